@@ -11,6 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/nodeconfig"
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
 // checkedArguments parses a command line and applies checkArguments, without running the command.
@@ -77,12 +80,12 @@ func TestEveryPathArgument(t *testing.T) {
 	if count < 40 {
 		t.Errorf("only %d path arguments were found", count)
 	}
-	if _, err := inputPath("https://example.invalid/node.conf", ""); err == nil {
+	if _, err := nodeconfig.InputPath("https://example.invalid/node.conf", ""); err == nil {
 		t.Error("serve accepts a URL as its configuration file")
 	}
-	s := nodeSettings{values: map[string]flagValue{"data": {value: "nas:/data", raw: "nas:/data"}}}
-	if dir, _, err := s.dataDir("node1"); err == nil {
-		t.Errorf("serve uses the data directory %s", dir)
+	t.Chdir(t.TempDir())
+	if got := summarizeConfig(t, "node.conf", "", "--data", "nas:/data"); !strings.Contains(got, "HOST:PATH") {
+		t.Errorf("serve accepts a remote data directory: %s", got)
 	}
 }
 
@@ -109,7 +112,7 @@ func TestPathSpellings(t *testing.T) {
 		"node12:2026/x": true, "./nas:x": false, "a/b:c": false, "2026-01-02T10:30:00+01:00": false, "at-9:05.jsonl": false,
 		"dump_20260102_10:30": false, "10:30": false, "a b: c": false,
 	} {
-		if err := checkLocal(path); (err != nil) != remote {
+		if err := cliargs.CheckLocal(path); (err != nil) != remote {
 			t.Errorf("%s: got %v", path, err)
 		}
 	}

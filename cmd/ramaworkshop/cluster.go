@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -32,7 +33,7 @@ func newCluster(f *flags) *cobra.Command {
 				names = append(names, sub.Name())
 			}
 			return fmt.Errorf("unknown command \"cluster %s\"%s\nAvailable commands: %s", args[0],
-				didYouMean(args[0], names), strings.Join(names, ", "))
+				near.Suggestion(args[0], names), strings.Join(names, ", "))
 		},
 	}
 	cmd.AddCommand(

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/nodeconfig"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -101,7 +102,7 @@ func (r *targetFlags) resolve() (address string, tlsConfig *tls.Config, err erro
 	}
 	if dir := cmp.Or(r.tlsDir, os.Getenv("RAMAWORKSHOP_TLS_DIR")); dir != "" {
 		// Resolve the path in case it came from RAMAWORKSHOP_TLS_DIR. A path from --tls-dir has already been resolved.
-		if dir, err = inputPath(dir, ""); err != nil {
+		if dir, err = nodeconfig.InputPath(dir, ""); err != nil {
 			return "", nil, fmt.Errorf("RAMAWORKSHOP_TLS_DIR: %w", err)
 		}
 		if tlsConfig, err = certs.Client(dir); err != nil {

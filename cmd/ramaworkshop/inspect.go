@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/nodeconfig"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
@@ -50,7 +51,7 @@ func (r *targetFlags) target() (t clustercmd.Target, err error) {
 	}
 	t.Address = address
 	if tlsConfig != nil {
-		t.TLSDir, err = inputPath(cmp.Or(r.tlsDir, os.Getenv("RAMAWORKSHOP_TLS_DIR")), "")
+		t.TLSDir, err = nodeconfig.InputPath(cmp.Or(r.tlsDir, os.Getenv("RAMAWORKSHOP_TLS_DIR")), "")
 	}
 	return t, err
 }

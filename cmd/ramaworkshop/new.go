@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -27,7 +28,7 @@ client and tests, and DIR/cmd/server is an HTTP server for it.`,
 			w, dir := cmd.OutOrStdout(), shellPath(args[0])
 			operand := dir
 			if found, _, _ := cmd.Root().Find([]string{dir}); found != cmd.Root() { // the name of a command
-				operand = localName(dir)
+				operand = cliargs.LocalName(dir)
 			}
 			printLine(w, "Created %s. To run and review it on every save:", dir)
 			printLine(w, "  ramaworkshop %s", operand)

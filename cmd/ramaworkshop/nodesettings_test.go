@@ -13,6 +13,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
+	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/nodeconfig"
 )
 
 // summarizeConfig writes a configuration file and loads it as "serve" would. It returns the node's name, data
@@ -32,11 +33,11 @@ func summarizeConfig(t *testing.T, file, text string, args ...string) string {
 	}
 	var log bytes.Buffer
 	c := node.Config{Log: slog.New(slog.NewTextHandler(&log, nil))}
-	s, err := loadNodeSettings(cmd, file)
+	s, err := nodeconfig.Load(cmd, file)
 	if err == nil {
 		c.Name, _ = cmd.Flags().GetString("name")
 		c.Join, _ = cmd.Flags().GetStringSlice("join")
-		err = s.complete(&c)
+		err = s.Complete(&c)
 	}
 	result := fmt.Sprintf("name=%s data=<%s> join=%q %s", c.Name, c.Data, c.Join, &log)
 	if err != nil {

@@ -5,13 +5,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -33,7 +33,7 @@ var (
 	jsonLinesFile = pathUse{format: "JSON Lines", extensions: []string{".jsonl", ".ndjson", ".txt", ".gz"}, optional: true}
 
 	// pathFlags lists the flags that take a path. A key is "FLAG" or "COMMAND FLAG" (see flagRule). The serve command
-	// resolves its own paths, in nodepaths.go.
+	// resolves its own paths, in package nodeconfig.
 	pathFlags = map[string]pathUse{
 		"dir": {}, "tls-dir": {}, "data": {}, "deploy source": {}, "repl source": {optional: true}, "append file": {},
 		"export file": jsonLinesFile, "run journal": jsonLinesFile, "link library": {},
@@ -101,24 +101,24 @@ func resolvePaths(cmd *cobra.Command, args []string) (err error) {
 func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 	if u.isBackup && path == "-" {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+
-			"that name", localName(path))
+			"that name", cliargs.LocalName(path))
 	}
 	// Reject a path that looks remote, such as host:file. As an exception, allow reading an existing local file with
 	// such a name, because an earlier release may have created it.
-	if err := checkLocal(path); err != nil && (u.format != "" || u.isBackup || !exists(path)) {
+	if err := cliargs.CheckLocal(path); err != nil && (u.format != "" || u.isBackup || !exists(path)) {
 		return "", err
 	}
-	expanded, err := expandHome(path)
+	expanded, err := cliargs.ExpandHome(path)
 	switch literal := expanded != path && exists(path); {
 	case literal && err != nil:
 	case err != nil:
 		return "", err
 	case literal && !exists(expanded):
-		printLine(warnings, "Warning: using %s, because it exists and %s does not.", localName(path), expanded)
-		path = localName(path)
+		printLine(warnings, "Warning: using %s, because it exists and %s does not.", cliargs.LocalName(path), expanded)
+		path = cliargs.LocalName(path)
 	case literal:
 		printLine(warnings, "Warning: using %s. To use the one in the current directory, write %s.", expanded,
-			localName(path))
+			cliargs.LocalName(path))
 		fallthrough
 	default:
 		path = expanded
@@ -143,53 +143,7 @@ func (u pathUse) misleadingExtension(path string) string {
 	return ""
 }
 
-var (
-	urlSyntax  = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]+://`)
-	hostSyntax = regexp.MustCompile(`^([^/\\@:]+@)?(\w[\w.-]*|\[[0-9A-Fa-f:]+\]):`)
-	// timeInName matches a file name that contains a time, such as dump-2026-01-02T10:30.jsonl. Despite its colon, such
-	// a name is not a remote HOST:PATH location.
-	timeInName = regexp.MustCompile(`^([^:@]*[^\d.:@])?([\d.]*\d{8})?\d?\d:[0-5]\d(\D|$)`)
-)
-
-// checkLocal returns an error if path is a URL, or has the HOST:PATH form that scp and rsync use.
-func checkLocal(path string) error {
-	kind := ""
-	switch {
-	case strings.HasPrefix(strings.ToLower(path), "file://"):
-		return fmt.Errorf("%s is a URL: specify the path without file://", path)
-	case urlSyntax.MatchString(path):
-		kind = "is a URL"
-	case hostSyntax.MatchString(path) && !timeInName.MatchString(path) && filepath.VolumeName(path) == "":
-		kind = "has the form HOST:PATH"
-	default:
-		return nil
-	}
-	return fmt.Errorf("%s %s, but only local paths are supported: mount the remote storage, or use a local path and "+
-		"copy the files with a tool such as rsync or rclone. If this is the name of a local file, write %s", path, kind,
-		localName(path))
-}
-
-// localName prefixes a relative path with "./", so that it cannot be read as a remote location or a home directory.
-func localName(path string) string { return "." + string(filepath.Separator) + path }
-
 func exists(path string) bool {
 	_, err := os.Lstat(path)
 	return err == nil
-}
-
-// expandHome replaces a leading ~ with the home directory. This is needed because the shell does not expand ~ in
-// configuration files or in --flag=~/path.
-func expandHome(path string) (string, error) {
-	rest, ok := strings.CutPrefix(path, "~")
-	if !ok {
-		return path, nil
-	}
-	if rest != "" && !os.IsPathSeparator(rest[0]) {
-		return "", fmt.Errorf("cannot expand %q: only ~ and ~/ refer to a home directory; specify an absolute path", path)
-	}
-	home, err := os.UserHomeDir()
-	if err != nil {
-		return "", fmt.Errorf("cannot expand %q: %w; specify an absolute path", path, err)
-	}
-	return filepath.Join(home, rest), nil
 }

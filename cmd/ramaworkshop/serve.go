@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/signal"
 	"runtime/debug"
-	"strings"
 	"syscall"
 	"time"
 
@@ -15,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/nodeconfig"
 )
 
 func newServe() *cobra.Command {
@@ -29,7 +29,7 @@ func newServe() *cobra.Command {
 		Example: "  ramaworkshop serve\n" +
 			"  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join 127.0.0.1:7946",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			settings, err := loadNodeSettings(cmd, config)
+			settings, err := nodeconfig.Load(cmd, config)
 			if err != nil {
 				return err
 			}
@@ -43,7 +43,7 @@ func newServe() *cobra.Command {
 			}
 			c.Worker = []string{self, workerCommand}
 			c.Log, c.Version = log, version()
-			if err := settings.complete(&c); err != nil {
+			if err := settings.Complete(&c); err != nil {
 				return err
 			}
 			return serve(cmd, c)
@@ -119,19 +119,6 @@ func clientFlags(n *node.Node, c node.Config) string {
 		flags += " --tls-dir " + c.TLSDir
 	}
 	return flags
-}
-
-func hostname() string {
-	name, err := os.Hostname()
-	if err != nil || name == "" {
-		return "node1"
-	}
-	return strings.Map(func(r rune) rune {
-		if r == '.' || r == '-' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
-			return r
-		}
-		return '-'
-	}, name)
 }
 
 func newLog(w io.Writer, format, level string) (*slog.Logger, error) {

@@ -21,6 +21,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
@@ -227,7 +228,7 @@ func shellPath(file string) string {
 		}
 	}
 	if strings.HasPrefix(file, "-") || strings.HasPrefix(file, "~") { // neither a flag nor a home directory
-		file = localName(file)
+		file = cliargs.LocalName(file)
 	}
 	if strings.ContainsAny(file, " '\"$&;()*?!\\<>|#`[]{}\t") {
 		return "'" + strings.ReplaceAll(file, "'", `'\''`) + "'"

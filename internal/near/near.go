@@ -65,3 +65,11 @@ func Distance(a, b string) int {
 	}
 	return rows[len(x)][len(y)]
 }
+
+// Suggestion returns "; did you mean NAME?" for the result of Name, or "" if no name is similar.
+func Suggestion(want string, names []string) string {
+	if name := Name(want, names); name != "" {
+		return "; did you mean " + name + "?"
+	}
+	return ""
+}

@@ -1,4 +1,6 @@
-package main
+// Package nodeconfig reads the settings of a node from flags, environment variables and a configuration file, and
+// selects its data directory.
+package nodeconfig
 
 import (
 	"cmp"
@@ -10,11 +12,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
-	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// nodeSettings records the value and origin of each flag of the serve command.
-type nodeSettings struct {
+// Settings records the value and origin of each flag of the serve command.
+type Settings struct {
 	file   string // the configuration file; empty if there is none
 	values map[string]flagValue
 	// dataInFile reports whether the configuration file specifies a data directory, even if that value is overridden.
@@ -24,11 +25,11 @@ type nodeSettings struct {
 // settable reports whether a flag can be set in the configuration file and in the environment.
 func settable(f *pflag.Flag) bool { return f.Name != "config" && f.Name != "help" }
 
-// loadNodeSettings fills in the flags that were not given on the command line. It takes each value from the
+// Load fills in the flags that were not given on the command line. It takes each value from the
 // environment, or else from the configuration file. The flag --data is resolved separately, by dataDir.
-func loadNodeSettings(cmd *cobra.Command, file string) (s nodeSettings, err error) {
+func Load(cmd *cobra.Command, file string) (s Settings, err error) {
 	flags := cmd.LocalNonPersistentFlags()
-	if s.file, err = inputPath(cmp.Or(file, os.Getenv(envVarName("config"))), ""); err != nil {
+	if s.file, err = InputPath(cmp.Or(file, os.Getenv(envVarName("config"))), ""); err != nil {
 		return s, fmt.Errorf("--config: %w", err)
 	}
 	s.values = map[string]flagValue{}
@@ -65,11 +66,11 @@ func loadNodeSettings(cmd *cobra.Command, file string) (s nodeSettings, err erro
 	return s, err
 }
 
-// complete finishes a node's configuration: it splits list values, sets the default node name, and resolves paths.
-func (s nodeSettings) complete(c *node.Config) error {
+// Complete finishes a node's configuration: it splits list values, sets the default node name, and resolves paths.
+func (s Settings) Complete(c *node.Config) error {
 	c.Join, c.Roles = listItems(c.Join...), listItems(c.Roles...)
 	var err error
-	if c.TLSDir, err = inputPath(c.TLSDir, s.baseFile("tls-dir")); err != nil {
+	if c.TLSDir, err = InputPath(c.TLSDir, s.baseFile("tls-dir")); err != nil {
 		return fmt.Errorf("%s: %w", s.values["tls-dir"].origin, err)
 	}
 	unnamed := c.Name == ""
@@ -91,16 +92,9 @@ func (s nodeSettings) complete(c *node.Config) error {
 
 // baseFile returns the configuration file's path, for resolving a relative path in the flag's value. It returns "" if
 // the flag was set on the command line or in the environment.
-func (s nodeSettings) baseFile(flag string) string {
+func (s Settings) baseFile(flag string) string {
 	if v := s.values[flag]; v.inFile || v.raw == "" {
 		return s.file
-	}
-	return ""
-}
-
-func didYouMean(name string, names []string) string {
-	if suggestion := near.Name(name, names); suggestion != "" {
-		return fmt.Sprintf("; did you mean %s?", suggestion)
 	}
 	return ""
 }
@@ -108,4 +102,17 @@ func didYouMean(name string, names []string) string {
 // envVarName returns the name of the environment variable that sets a flag.
 func envVarName(flag string) string {
 	return "RAMAWORKSHOP_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+}
+
+func hostname() string {
+	name, err := os.Hostname()
+	if err != nil || name == "" {
+		return "node1"
+	}
+	return strings.Map(func(r rune) rune {
+		if r == '.' || r == '-' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
+			return r
+		}
+		return '-'
+	}, name)
 }

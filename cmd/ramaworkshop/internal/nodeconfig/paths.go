@@ -1,4 +1,4 @@
-package main
+package nodeconfig
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
 // defaultDataParent is where a node creates its data directory if --data is not given.
@@ -85,16 +86,16 @@ func isSameDir(a, b string) bool {
 	return errA == nil && errB == nil && os.SameFile(x, y)
 }
 
-// inputPath finds an existing file or directory. It tries path as given, and then in other places, such as next to
+// InputPath finds an existing file or directory. It tries path as given, and then in other places, such as next to
 // configFile. If it finds nothing, it returns path with ~ expanded; this is not an error.
-func inputPath(path, configFile string) (string, error) {
+func InputPath(path, configFile string) (string, error) {
 	if _, err := os.Stat(path); err == nil || path == "" {
 		return path, nil
 	}
-	if err := checkLocal(path); err != nil {
+	if err := cliargs.CheckLocal(path); err != nil {
 		return "", err
 	}
-	path, err := expandHome(path)
+	path, err := cliargs.ExpandHome(path)
 	if err != nil {
 		return "", err
 	}
@@ -112,15 +113,15 @@ func inputPath(path, configFile string) (string, error) {
 // configuration file. dataDir then picks the directory that already holds a node's data, and returns a warning. It
 // fails if several of the directories hold data, or if none does. If no path is configured, the default is used even if
 // it holds no data yet.
-func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
+func (s Settings) dataDir(name string) (dir, warning string, err error) {
 	v := s.values["data"]
 	origin, base := cmp.Or(v.origin, "--data"), s.baseFile("data")
-	path, pathErr := expandHome(v.value)
+	path, pathErr := cliargs.ExpandHome(v.value)
 	switch {
 	case v.err != nil:
 		pathErr = v.err
-	case checkLocal(v.value) != nil:
-		pathErr = checkLocal(v.value)
+	case cliargs.CheckLocal(v.value) != nil:
+		pathErr = cliargs.CheckLocal(v.value)
 	case v.value == "" && v.inFile:
 		pathErr = errors.New("data has no value; specify a directory, or remove the line")
 	case v.value == "" && s.dataInFile && !v.inFile:

@@ -1,4 +1,4 @@
-package main
+package nodeconfig
 
 import (
 	"errors"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
@@ -67,7 +68,7 @@ func readConfigFile(file string, flags *pflag.FlagSet) (map[string]flagValue, er
 				"as name = node1", origin, name)
 		case !slices.Contains(names, name):
 			visible := strings.Trim(fmt.Sprintf("%+q", name), `"`)
-			return nil, fmt.Errorf("%s: unknown flag --%s%s", origin, visible, didYouMean(name, names))
+			return nil, fmt.Errorf("%s: unknown flag --%s%s", origin, visible, near.Suggestion(name, names))
 		}
 		v := flagValue{raw: raw, origin: origin, inFile: true}
 		if _, isList := flags.Lookup(name).Value.(pflag.SliceValue); isList {
