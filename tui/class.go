@@ -13,16 +13,16 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 // ClassOptions configures WatchClass. Fields that also exist in Options have the same meaning.
 type ClassOptions struct {
 	Catalog *exercises.Catalog
 	// Read returns the current progress of the class's learners. It may block, and is never called concurrently.
-	Read func() *workshop.Class
+	Read func() *class.Summary
 	// Print is used only in plain mode, where no screen is drawn. It is called with each result of Read.
-	Print func(*workshop.Class) error
+	Print func(*class.Summary) error
 	// HideNames hides the learners' names when the screen opens.
 	HideNames bool
 	// Join is the command with which learners join over the network, and JoinWarning is shown below it. Both can be empty.
@@ -46,15 +46,15 @@ func WatchClass(ctx context.Context, o ClassOptions) error {
 	if !t.isPlain() {
 		return t.show(ctx, tea.NewProgram(newClassModel(o, env), t.options(ctx)...))
 	}
-	read := make(chan *workshop.Class, 1)
+	read := make(chan *class.Summary, 1)
 	for next := time.After(0); ; {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-next:
 			go func() { read <- o.Read() }()
-		case class := <-read:
-			if err := o.Print(class); err != nil {
+		case summary := <-read:
+			if err := o.Print(summary); err != nil {
 				return err
 			}
 			next = time.After(classPollInterval)
@@ -68,7 +68,7 @@ type classModel struct {
 	env environment
 	// wrongLayout is set if the last key was a non-Latin letter.
 	wrongLayout bool
-	class       *workshop.Class
+	class       *class.Summary
 	now         time.Time
 	// readingSince is the time at which the current call of Read began. It is zero between calls.
 	readingSince time.Time
@@ -83,7 +83,7 @@ type classModel struct {
 type classTickMsg time.Time
 
 func newClassModel(o ClassOptions, env environment) *classModel {
-	m := &classModel{ClassOptions: o, env: env, class: &workshop.Class{}}
+	m := &classModel{ClassOptions: o, env: env, class: &class.Summary{}}
 	m.background = draw.ParseBackground(env.get("COLORFGBG"))
 	m.theme = draw.NewTheme(m.profile, m.background)
 	return m
@@ -102,7 +102,7 @@ func (m *classModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		}
 		m.readingSince = m.now
 		return m, tea.Batch(tick, func() tea.Msg { return m.Read() })
-	case *workshop.Class:
+	case *class.Summary:
 		m.class, m.readingSince = msg, time.Time{}
 	case tea.WindowSizeMsg:
 		m.Width, m.Height = msg.Width, msg.Height

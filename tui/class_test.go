@@ -19,6 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 // writeLearner writes the exported progress file of learner n. The learner has passed the given number of exercises,
@@ -44,7 +45,7 @@ func writeLearner(t testing.TB, dir string, n, passed int) {
 }
 
 func classOptions(dir string) ClassOptions {
-	r := &workshop.ClassReader{Catalog: exercises.All(), Paths: []string{dir}, StuckAfter: 10 * time.Minute}
+	r := &class.Reader{Catalog: exercises.All(), Paths: []string{dir}, StuckAfter: 10 * time.Minute}
 	return ClassOptions{Catalog: r.Catalog, Read: r.Read, Env: []string{"TERM=xterm"}, Width: 80, Height: 24}
 }
 
@@ -107,7 +108,7 @@ func TestClassScreensFitAndHideNames(t *testing.T) {
 	l.Current.Finding.Description, m.class.Findings[0].Description = odd, odd
 	m.Join = "ramaworkshop progress share http://192.0.2.7:7070/k7mp-x3qa --name NAME"
 	m.JoinWarning = "Traffic is not encrypted."
-	m.class.Skipped = []workshop.SkippedFile{{File: "Pupil" + odd, Reason: odd}}
+	m.class.Skipped = []class.SkippedFile{{File: "Pupil" + odd, Reason: odd}}
 	for _, size := range [][2]int{{classMinWidth, classMinHeight}, {80, 24}, {120, 36}} {
 		m.Width, m.Height = size[0], size[1]
 		for _, key := range strings.Fields("1 pgdown 2 3 4 esc n 1 2 3 4 esc n") {
@@ -243,11 +244,11 @@ func BenchmarkClassOf200(b *testing.B) {
 			dir, catalog := b.TempDir(), exercises.All()
 			target := dir
 			if c.transport == "http" {
-				class, err := workshop.NewClassServer(catalog, dir)
+				handler, err := class.NewServer(catalog, dir)
 				must(err)
-				server := httptest.NewServer(class)
+				server := httptest.NewServer(handler)
 				defer server.Close()
-				target = server.URL + "/" + class.Code
+				target = server.URL + "/" + handler.Code
 			}
 			folders := make([]*workshop.Folder, 200)
 			for n := range folders {

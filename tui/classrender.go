@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 const (
@@ -159,12 +160,12 @@ func (m *classModel) footer() string {
 	return names + move + key("q", "quit")
 }
 
-func (m *classModel) isAway(l *workshop.Learner) bool {
+func (m *classModel) isAway(l *class.Learner) bool {
 	return l.Current != nil && l.SeenAt != nil && m.now.Sub(*l.SeenAt) >= classAwayAfter
 }
 
 // name returns a learner's name for display, or "" if names are hidden.
-func (m *classModel) name(l *workshop.Learner) string {
+func (m *classModel) name(l *class.Learner) string {
 	if m.HideNames {
 		return ""
 	}
@@ -312,7 +313,7 @@ func (m *classModel) skippedRows() (rows []string) {
 		name := filepath.Base(s.File)
 		// Hide file names too, because they often contain the learner's name.
 		if m.HideNames {
-			name = workshop.Hidden
+			name = class.Hidden
 		}
 		if row := value.Escape(name + ": " + s.Reason); m.expandedSection == 0 {
 			rows = append(rows, row)

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 func must(t testing.TB, err error) {
@@ -22,14 +23,14 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// readClass writes the given progress files to a temporary directory, and calls workshop.ReadClass on it.
-func readClass(t *testing.T, files map[string]string) *workshop.Class {
+// readClass writes the given progress files to a temporary directory, and calls class.Read on it.
+func readClass(t *testing.T, files map[string]string) *class.Summary {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range files {
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
 	}
-	return workshop.ReadClass(exercises.All(), []string{dir, dir}, 10*time.Minute)
+	return class.Read(exercises.All(), []string{dir, dir}, 10*time.Minute)
 }
 
 // exportOf returns the JSON of a progress export that was written at the given minute past 10:00. The learner has been

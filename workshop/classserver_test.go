@@ -21,10 +21,11 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
-func newServer(t *testing.T, dir string) *workshop.ClassServer {
-	s, err := workshop.NewClassServer(exercises.All(), dir)
+func newServer(t *testing.T, dir string) *class.Server {
+	s, err := class.NewServer(exercises.All(), dir)
 	must(t, err)
 	return s
 }
@@ -165,7 +166,7 @@ func TestShareExplainsBadURLs(t *testing.T) {
 }
 
 // wantStatus sends a request of unknown length with the token of the given learner.
-func wantStatus(t *testing.T, s *workshop.ClassServer, method string, learner int, body string, want int) {
+func wantStatus(t *testing.T, s *class.Server, method string, learner int, body string, want int) {
 	t.Helper()
 	w, r := httptest.NewRecorder(), httptest.NewRequest(method, "/"+s.Code, io.MultiReader(strings.NewReader(body)))
 	r.Header.Set("Authorization", fmt.Sprintf("Bearer ../%032d", learner))
@@ -321,7 +322,7 @@ func TestMemberKeepsPlaceInFullClass(t *testing.T) {
 			time.Sleep(time.Second)
 			must(t, s.SetName(name))
 			s.flush()
-			must(t, s.Share("http://"+host+"/"+network.Handler.(*workshop.ClassServer).Code))
+			must(t, s.Share("http://"+host+"/"+network.Handler.(*class.Server).Code))
 			s.flush()
 		}
 		join("first.test", "Ada")
@@ -332,7 +333,7 @@ func TestMemberKeepsPlaceInFullClass(t *testing.T) {
 		must(t, os.Remove(filepath.Join(s.shared, ".join-code")))
 		network.Handler = newServer(t, s.shared)
 		join("second.test", "Ada Lovelace")
-		if c := workshop.ReadClass(s.Catalog, []string{s.shared}, 0); len(c.Learners) != 1 {
+		if c := class.Read(s.Catalog, []string{s.shared}, 0); len(c.Learners) != 1 {
 			t.Errorf("got %d learners", len(c.Learners))
 		}
 	})

@@ -27,8 +27,8 @@ func (p *Progress) rewindFutureTimes() {
 	}
 }
 
-// useLocalClock converts the times that a teacher sees to this machine's clock. The export must have just been made.
-func (x *export) useLocalClock() {
+// UseLocalClock converts the times that a teacher sees to this machine's clock. The export must have just been made.
+func (x *Export) UseLocalClock() {
 	now := timestamp()
 	if at := x.Current; at != nil && at.Since != nil && x.ExportedAt != nil {
 		*at.Since = now.Add(at.Since.Sub(*x.ExportedAt))

@@ -19,8 +19,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// export is the format of exported progress. Exports of earlier releases have only the fields of Progress.
-type export struct {
+// Export is the format of exported progress. Exports of earlier releases have only the fields of Progress.
+type Export struct {
 	Progress
 	Name       string     `json:"name,omitempty"`
 	FolderID   string     `json:"folder_id,omitempty"`
@@ -38,7 +38,7 @@ type export struct {
 }
 
 // origin identifies the folder that wrote the export.
-func (x *export) origin() string { return cmp.Or(x.ShareID, x.FolderID) }
+func (x *Export) origin() string { return cmp.Or(x.ShareID, x.FolderID) }
 
 // Position is the exercise that a learner is working on, or will work on next.
 type Position struct {
@@ -60,12 +60,12 @@ type Finding struct {
 	Check string `json:"check"`
 	Code  string `json:"code,omitempty"`
 	Text  string `json:"text,omitempty"`
-	// Description explains the finding without quoting the learner's answer. It is set only in a Class.
+	// Description explains the finding without quoting the learner's answer. It is set only in a class.Summary.
 	Description string `json:"description,omitempty"`
 }
 
-// described returns a copy of f with its Description. Both f and e can be nil.
-func (f *Finding) described(e *exercises.Exercise) *Finding {
+// Described returns a copy of f with its Description. Both f and e can be nil.
+func (f *Finding) Described(e *exercises.Exercise) *Finding {
 	if f == nil {
 		return nil
 	}
@@ -96,7 +96,8 @@ func (f *Finding) Label() string {
 	return cmp.Or(f.Code, f.Check)
 }
 
-func (r *Record) finding() *Finding {
+// Finding returns the first failed check, or nil.
+func (r *Record) Finding() *Finding {
 	if i := slices.IndexFunc(r.Checks, failed); i >= 0 {
 		return &Finding{Check: r.Checks[i].Name, Code: r.Checks[i].Code, Text: r.Checks[i].Finding}
 	}
@@ -130,7 +131,7 @@ func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Positio
 	if since != nil && since.Before(passedAt) {
 		since = &passedAt
 	}
-	return &Position{current.ID, current.Chapter, r.Attempts, r.Hints, different, since, r.finding()}
+	return &Position{current.ID, current.Chapter, r.Attempts, r.Hints, different, since, r.Finding()}
 }
 
 // maxNameLength is the length limit of a learner's name, in characters.
@@ -139,7 +140,7 @@ const maxNameLength = 100
 // SetName sets the learner's name for all future exports. Pass "" to clear the stored name.
 func (f *Folder) SetName(name string) error {
 	name = strings.TrimSpace(name)
-	if err := checkName(name); err != nil {
+	if err := CheckName(name); err != nil {
 		return err
 	}
 	return f.changeSettings(func(s *settings) {
@@ -152,7 +153,8 @@ func (f *Folder) SetName(name string) error {
 	})
 }
 
-func checkName(name string) error {
+// CheckName returns an error if name is not a valid name for a learner.
+func CheckName(name string) error {
 	if utf8.RuneCountInString(name) > maxNameLength || value.Escape(name) != name {
 		return fmt.Errorf("invalid name: use one line of at most %d characters, without control characters",
 			maxNameLength)
@@ -187,10 +189,10 @@ func CheckReplaceable(file string) error {
 // must differ from ours. A different folder alone causes only a warning, because a learner may use two machines.
 func (f *Folder) CheckOwner(file string) error {
 	s, _ := f.settings() // Open has already reported a damaged settings file
-	old, err := readExport(file, f.Catalog)
+	old, err := ReadExport(file, f.Catalog)
 	switch {
 	case err != nil || old.FolderID == "" || old.FolderID == s.FolderID:
-	case old.Name != "" && s.Name != "" && normalizeName(old.Name) != normalizeName(s.Name):
+	case old.Name != "" && s.Name != "" && NormalizeName(old.Name) != NormalizeName(s.Name):
 		return fmt.Errorf(`%s is the export of %q: choose another file name, or use "ramaworkshop progress share DIR", `+
 			"which chooses one for you", file, old.Name)
 	default:
@@ -199,7 +201,7 @@ func (f *Folder) CheckOwner(file string) error {
 	return nil
 }
 
-// Export encodes the progress in the format that Import and ReadClass read.
+// Export encodes the progress in the format that Import and class.Read read.
 func (f *Folder) Export() ([]byte, error) {
 	p, err := f.Progress()
 	if err != nil {
@@ -223,7 +225,7 @@ func (f *Folder) Export() ([]byte, error) {
 // encodeExport encodes p as JSON, without local details such as the undo history. As a side effect, it clears those
 // details in p.
 func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
-	out := export{Progress: *p, Name: s.Name, FolderID: s.FolderID, Imported: s.Imported, ExportedAt: timestamp()}
+	out := Export{Progress: *p, Name: s.Name, FolderID: s.FolderID, Imported: s.Imported, ExportedAt: timestamp()}
 	if s.Share.on() {
 		out.ShareID, out.Sequence = s.Share.id(), s.Share.Sequence
 	}
@@ -237,4 +239,9 @@ func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 	}
 	b, err := json.MarshalIndent(out, "", "  ")
 	return append(b, '\n'), err
+}
+
+// NormalizeName returns the form in which the names of learners are compared.
+func NormalizeName(name string) string {
+	return strings.ToLower(strings.Join(strings.Fields(name), " "))
 }

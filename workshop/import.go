@@ -29,7 +29,7 @@ func (f *Folder) Import(b []byte) error {
 	if in.Version > progressVersion {
 		return errors.New("the file was exported by a newer version of ramaworkshop: use that version to import it")
 	}
-	if x, err := parseExport(b, f.Catalog); err == nil && x.origin() != "" {
+	if x, err := ParseExport(b, f.Catalog); err == nil && x.origin() != "" {
 		err := f.changeSettings(func(s *settings) {
 			s.Imported = slices.Concat(s.Imported, x.Imported, []string{x.origin()})
 			slices.Sort(s.Imported)

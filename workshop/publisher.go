@@ -14,13 +14,10 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/protocol"
 )
 
-// heartbeatInterval is how often unchanged progress is exported again. Repeating the export retries failed writes, and
-// shows the teacher how long the learner has been stuck.
-const heartbeatInterval = time.Minute
-
-// uploadRetryInterval replaces heartbeatInterval after a failed upload.
+// uploadRetryInterval replaces protocol.HeartbeatInterval after a failed upload.
 const uploadRetryInterval = 3 * time.Second
 
 // publisher exports a learner's progress to a directory or a URL, using at most one background goroutine. That
@@ -51,7 +48,7 @@ func (f *Folder) Publish() {
 	if p.heartbeat != nil {
 		p.heartbeat.Stop()
 	}
-	p.pending, p.heartbeat = true, time.AfterFunc(heartbeatInterval, f.Publish)
+	p.pending, p.heartbeat = true, time.AfterFunc(protocol.HeartbeatInterval, f.Publish)
 	if p.done == nil {
 		p.done = make(chan struct{})
 		go func() {
@@ -94,7 +91,7 @@ func (f *Folder) publishOnce() (stale bool) {
 		return false
 	}
 	before, _ := f.Kept("progress.json") // ignore the error, because a new folder has no progress file
-	watchdog := time.AfterFunc(shareTimeout, func() { f.setShareProblem(s.Share.timeoutError()) })
+	watchdog := time.AfterFunc(protocol.ShareTimeout, func() { f.setShareProblem(s.Share.timeoutError()) })
 	t, err := f.exportTo(shareTarget{})
 	watchdog.Stop()
 	now, _ := f.settings()
@@ -125,7 +122,7 @@ func (f *Folder) exportTo(join shareTarget) (t shareTarget, err error) {
 	var newer superseded
 	for range 3 {
 		var body []byte
-		if t, body, err = f.nextExport(join, newer.sequence); err != nil || !t.on() {
+		if t, body, err = f.nextExport(join, newer.Sequence); err != nil || !t.on() {
 			return shareTarget{}, err
 		}
 		// First remove the learner's earlier entries, which frees their places in a full class. After a failure, they
@@ -175,7 +172,7 @@ func (f *Folder) nextExport(join shareTarget, after int64) (t shareTarget, body 
 		t = shared.Share
 		body, err = f.encodeExport(p, shared)
 	})
-	if saveErr != nil { // do not wrap it, or shareProblem would attribute it to the shared directory
+	if saveErr != nil { // do not wrap it, or ShareProblem would attribute it to the shared directory
 		err = errors.New(saveErr.Error())
 	}
 	return t, body, err

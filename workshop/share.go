@@ -14,11 +14,12 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/protocol"
 )
 
 // shareTarget specifies where the progress is shared, and as whom.
 type shareTarget struct {
-	// Dir is a shared directory, and URL is that of a ClassServer. At most one is set.
+	// Dir is a shared directory, and URL is that of a class.Server. At most one is set.
 	Dir string `json:"dir"`
 	URL string `json:"url,omitempty"`
 	// Class is the ID that the server at URL has reported. A server of v0.5.0 has none.
@@ -48,7 +49,7 @@ func IsShareURL(where string) bool {
 	lower := strings.ToLower(where)
 	host, _, _ := strings.Cut(lower, "/")
 	mistyped := urlStart.MatchString(lower) ||
-		joinCodeFormat.MatchString(path.Base(lower)) && strings.ContainsAny(strings.Trim(host, ".:"), ".:")
+		protocol.JoinCodeFormat.MatchString(path.Base(lower)) && strings.ContainsAny(strings.Trim(host, ".:"), ".:")
 	return strings.Contains(where, "://") || mistyped && !exists(where)
 }
 
@@ -119,9 +120,7 @@ const (
 	shareReportedFile = "share-reported"
 )
 
-func (t shareTarget) file() string { return filepath.Join(t.Dir, learnerFile(t.id())) }
-
-func learnerFile(shareID string) string { return "learner-" + shareID + ".json" }
+func (t shareTarget) file() string { return filepath.Join(t.Dir, protocol.LearnerFile(t.id())) }
 
 // Sharing tells whether the learner's progress is being sent to the teacher, in a file or to a URL. The zero value
 // means that it is not.
@@ -176,7 +175,7 @@ func (s Sharing) String() string {
 	return value.Escape(fmt.Sprintf("Your progress is shared %s %s.%s", who, where, warning))
 }
 
-// Share turns sharing on. where is a directory, or the URL of a ClassServer. Share exports the progress there, and
+// Share turns sharing on. where is a directory, or the URL of a class.Server. Share exports the progress there, and
 // updates the export after every change. If the folder was sharing with another class, that export is removed. If the
 // first export fails, the folder keeps sharing as before. Call FlushSharing before the process exits.
 func (f *Folder) Share(where string) error {
@@ -193,7 +192,7 @@ func (f *Folder) Share(where string) error {
 		return joinError(t.URL, err)
 	default:
 		return fmt.Errorf("cannot share your progress in %s: %s; specify an existing directory that you can write to",
-			t.Dir, shareProblem(err))
+			t.Dir, ShareProblem(err))
 	}
 	f.setShareProblem(nil)
 	defer f.Publish()
@@ -230,26 +229,23 @@ func (f *Folder) Share(where string) error {
 	return nil
 }
 
-// shareTimeout is the time after which the shared directory or the server counts as unresponsive.
-const shareTimeout = 10 * time.Second
-
 var errUnresponsive = errors.New("the directory is not responding")
 
-// withShareTimeout runs an operation on the shared directory, and stops waiting for it after shareTimeout.
+// withShareTimeout runs an operation on the shared directory, and stops waiting for it after protocol.ShareTimeout.
 func withShareTimeout(do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
 	select {
 	case err := <-done:
 		return err
-	case <-time.After(shareTimeout):
+	case <-time.After(protocol.ShareTimeout):
 		return errUnresponsive
 	}
 }
 
-// shareProblem returns a short message that tells the learner why the shared progress file could not be written. It
+// ShareProblem returns a short message that tells the learner why the shared progress file could not be written. It
 // leaves out the path in err, which may be that of a temporary file.
-func shareProblem(err error) string {
+func ShareProblem(err error) string {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return "the directory does not exist"
@@ -265,7 +261,7 @@ func shareProblem(err error) string {
 // saved reason. File errors are ignored, so that the learner is not interrupted.
 func (f *Folder) setShareProblem(err error) {
 	if err != nil {
-		_ = os.WriteFile(f.state(shareProblemFile), []byte(shareProblem(err)), 0o644)
+		_ = os.WriteFile(f.state(shareProblemFile), []byte(ShareProblem(err)), 0o644)
 		return
 	}
 	_ = os.Remove(f.state(shareProblemFile))

@@ -17,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 // sharer is a learner who shares their progress in a directory.
@@ -55,9 +56,9 @@ func (s sharer) fail(source, code string, passed int) {
 }
 
 // wantLearners returns the learners as the teacher sees them, and checks that there are n.
-func (s sharer) wantLearners(n int) []*workshop.Learner {
+func (s sharer) wantLearners(n int) []*class.Learner {
 	s.t.Helper()
-	c := workshop.ReadClass(s.Catalog, []string{s.shared}, 10*time.Minute)
+	c := class.Read(s.Catalog, []string{s.shared}, 10*time.Minute)
 	if len(c.Learners) != n || len(c.Skipped) > 0 {
 		s.t.Fatalf("got %d learners and skipped %v, want %d learners", len(c.Learners), c.Skipped, n)
 	}
@@ -207,8 +208,8 @@ func TestStuckCountsTimeAndDifferentAttempts(t *testing.T) {
 func TestClassReaderFollowsChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		file, stamp := filepath.Join(t.TempDir(), "a.json"), time.Now()
-		r := workshop.ClassReader{Catalog: exercises.All(), Paths: []string{filepath.Dir(file)}}
-		read := func(text string, wait time.Duration) *workshop.Class {
+		r := class.Reader{Catalog: exercises.All(), Paths: []string{filepath.Dir(file)}}
+		read := func(text string, wait time.Duration) *class.Summary {
 			must(t, os.WriteFile(file, []byte(text), 0o644))
 			must(t, os.Chtimes(file, stamp, stamp))
 			time.Sleep(wait)

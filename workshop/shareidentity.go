@@ -53,7 +53,7 @@ func (t shareTarget) id() string { return fmt.Sprintf("%.5x", sha256.Sum256([]by
 func (f *Folder) identify(s *settings) (copied bool) {
 	old, t := s.Share, &s.Share
 	t.Name, t.Path, t.On = s.Name, resolveSymlinks(f.Dir), thisMachine()
-	renamed := normalizeName(old.Name) != normalizeName(t.Name)
+	renamed := NormalizeName(old.Name) != NormalizeName(t.Name)
 	anonymousJoin := !old.on() && t.Name == "" // no name would distinguish the copies
 	if old.Seed != "" && !renamed && !old.relocated(t.Path, t.On) && !anonymousJoin {
 		return false

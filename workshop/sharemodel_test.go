@@ -21,6 +21,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 // modelLearner is a learner's folder, and what the class must show for it.
@@ -45,7 +46,7 @@ type classHistory struct {
 	*testing.T
 	*rand.Rand
 	dir, address string
-	server       *workshop.ClassServer
+	server       *class.Server
 	learners     []*modelLearner
 	faulty       bool            // whether requests can fail in this step
 	delayed      []*http.Request // requests that have timed out, and have yet to arrive
@@ -238,9 +239,9 @@ func (h *classHistory) step() {
 }
 
 // entries returns the learners of the class by their number.
-func (h *classHistory) entries() map[int][]*workshop.Learner {
-	entries := map[int][]*workshop.Learner{}
-	for _, l := range workshop.ReadClass(exercises.All(), []string{h.dir}, time.Hour).Learners {
+func (h *classHistory) entries() map[int][]*class.Learner {
+	entries := map[int][]*class.Learner{}
+	for _, l := range class.Read(exercises.All(), []string{h.dir}, time.Hour).Learners {
 		var number int
 		_, err := fmt.Sscanf(l.Name, "L%d.", &number)
 		must(h, err)

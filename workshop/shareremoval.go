@@ -1,7 +1,6 @@
 package workshop
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +8,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/protocol"
 )
 
 // StopSharing stops sharing the learner's progress. The caller must then call remove, from any goroutine, to delete the
@@ -49,7 +50,7 @@ func (f *Folder) removeLeftovers(locate func(shareTarget) shareTarget) error {
 		if err := f.removeExport(t); err != nil {
 			failed[t.place()] = true
 			problems = append(problems, fmt.Sprintf("the teacher's copy at %s is no longer updated, but could not be "+
-				"removed: %s", t.place(), shareProblem(err)))
+				"removed: %s", t.place(), ShareProblem(err)))
 			continue
 		}
 		f.forgetLeftover(leftover)
@@ -71,7 +72,7 @@ func (f *Folder) forgetLeftover(t shareTarget) {
 // again, or if it has given up the secret, which another copy of the folder must then be using.
 func (f *Folder) removeExport(t shareTarget) error {
 	err := t.remove()
-	newer, ok := errors.AsType[superseded](err)
+	newer, ok := errors.AsType[protocol.Superseded](err)
 	if !ok {
 		return err
 	}
@@ -79,7 +80,7 @@ func (f *Folder) removeExport(t shareTarget) error {
 	err = f.updateSettings(func(s *settings) {
 		keep = t.secret() != s.Share.secret() || sameClass(t, s.Share)
 		if !keep {
-			s.Share.Sequence = max(s.Share.Sequence, newer.sequence)
+			s.Share.Sequence = max(s.Share.Sequence, newer.Sequence)
 			t.Sequence = s.Share.Sequence
 		}
 	})
@@ -96,8 +97,8 @@ func (t shareTarget) remove() error {
 		return err
 	}
 	return withShareTimeout(func() error {
-		if stored := storedSequence(t.file()); stored > t.Sequence {
-			return superseded{stored}
+		if stored := StoredSequence(t.file()); stored > t.Sequence {
+			return protocol.Superseded{Sequence: stored}
 		}
 		err := os.Remove(t.file())
 		if errors.Is(err, fs.ErrNotExist) {
@@ -107,13 +108,4 @@ func (t shareTarget) remove() error {
 		}
 		return err
 	})
-}
-
-// storedSequence returns the sequence number of the export in a file, or 0 if it has none or cannot be read.
-func storedSequence(file string) int64 {
-	var x struct{ Sequence int64 }
-	if b, err := readExportFile(file); err == nil {
-		_ = json.Unmarshal(b, &x)
-	}
-	return x.Sequence
 }

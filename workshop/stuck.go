@@ -69,9 +69,9 @@ func (p program) fingerprint() string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:4])
 }
 
-// stuck reports whether the learner was stuck at the time of the export. It also returns how long the learner had gone
+// Stuck reports whether the learner was stuck at the time of the export. It also returns how long the learner had gone
 // without progress.
-func (p *Position) stuck(exportedAt *time.Time, threshold time.Duration) (bool, time.Duration) {
+func (p *Position) Stuck(exportedAt *time.Time, threshold time.Duration) (bool, time.Duration) {
 	switch {
 	case exportedAt == nil: // the oldest export format has no timestamps, so judge by the attempts alone
 		return p.Attempts >= StuckAttempts, 0

@@ -20,6 +20,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 func newClass(f *flags) *cobra.Command {
@@ -74,7 +75,7 @@ not different attempts.`, workshop.StuckAttempts),
 				return err
 			}
 			if watch || listening {
-				reader := &workshop.ClassReader{Catalog: course.Catalog, Paths: args, StuckAfter: stuckAfter}
+				reader := &class.Reader{Catalog: course.Catalog, Paths: args, StuckAfter: stuckAfter}
 				view := tui.ClassOptions{
 					Catalog: course.Catalog, Read: reader.Read, HideNames: hideNames, Plain: f.plain,
 				}
@@ -88,12 +89,12 @@ not different attempts.`, workshop.StuckAttempts),
 				view.Print = classPrinter(cmd.OutOrStdout(), course.Chapters, view)
 				return tui.WatchClass(cmd.Context(), view)
 			}
-			class := workshop.ReadClass(course.Catalog, args, stuckAfter)
+			summary := class.Read(course.Catalog, args, stuckAfter)
 			if hideNames {
-				class.HideNames()
+				summary.HideNames()
 			}
-			printSkippedExports(cmd.ErrOrStderr(), class)
-			if len(class.Learners) == 0 {
+			printSkippedExports(cmd.ErrOrStderr(), summary)
+			if len(summary.Learners) == 0 {
 				return errors.New(`found no progress exports; each learner writes one with "ramaworkshop progress share ` +
 					`--name NAME DIR"`)
 			}
@@ -102,12 +103,12 @@ not different attempts.`, workshop.StuckAttempts),
 			case asJSON:
 				err = printJSON(w, struct {
 					Version int `json:"version"`
-					*workshop.Class
-				}{1, class})
+					*class.Summary
+				}{1, summary})
 			case asCSV:
-				printClassCSV(w, class)
+				printClassCSV(w, summary)
 			default:
-				printClass(w, class, course.Chapters, time.Now())
+				printClass(w, summary, course.Chapters, time.Now())
 			}
 			return errors.Join(err, w.Flush())
 		},
@@ -125,18 +126,18 @@ not different attempts.`, workshop.StuckAttempts),
 
 // classPrinter returns a function that prints the summary of a class. The function prints nothing if the summary has
 // not changed since the previous call.
-func classPrinter(w io.Writer, chapters []*lessons.Chapter, view tui.ClassOptions) func(*workshop.Class) error {
+func classPrinter(w io.Writer, chapters []*lessons.Chapter, view tui.ClassOptions) func(*class.Summary) error {
 	last := ""
-	return func(class *workshop.Class) error {
+	return func(summary *class.Summary) error {
 		if view.HideNames {
-			class.HideNames()
+			summary.HideNames()
 		}
 		var b strings.Builder
 		if view.Join != "" {
 			fmt.Fprintf(&b, "To join, run:\n  %s\n\n", strings.TrimSpace(view.Join+"\n"+view.JoinWarning))
 		}
-		printSkippedExports(&b, class)
-		if printClass(&b, class, chapters, time.Now()); b.String() == last {
+		printSkippedExports(&b, summary)
+		if printClass(&b, summary, chapters, time.Now()); b.String() == last {
 			return nil
 		}
 		last = b.String()
@@ -145,8 +146,8 @@ func classPrinter(w io.Writer, chapters []*lessons.Chapter, view tui.ClassOption
 	}
 }
 
-func printSkippedExports(w io.Writer, class *workshop.Class) {
-	for _, s := range class.Skipped {
+func printSkippedExports(w io.Writer, summary *class.Summary) {
+	for _, s := range summary.Skipped {
 		printLine(w, "Skipped %s: %s.", s.File, s.Reason)
 	}
 }
@@ -156,11 +157,11 @@ const (
 	commonFindings = 5  // maximum number of entries under "Most common findings"
 )
 
-func printClass(w io.Writer, class *workshop.Class, chapters []*lessons.Chapter, now time.Time) {
+func printClass(w io.Writer, summary *class.Summary, chapters []*lessons.Chapter, now time.Time) {
 	rows := [][]string{{"NAME", "PASSED", "EXERCISE", "STUCK SINCE", "FINDING"}}
 	stuck, inChapter := 0, map[string]int{}
 	var exported []time.Time
-	for _, l := range class.Learners {
+	for _, l := range summary.Learners {
 		row := []string{l.Name, strconv.Itoa(l.Passed), "(finished)", "", ""}
 		if at := l.Current; at != nil {
 			row[2], row[4] = at.Exercise, at.Finding.Describe()
@@ -179,8 +180,8 @@ func printClass(w io.Writer, class *workshop.Class, chapters []*lessons.Chapter,
 		rows = append(rows, row)
 	}
 	printFitted(w, rows)
-	fmt.Fprintf(w, "\n%s, %d stuck.", plural.Count(len(class.Learners), "learner"), stuck)
-	if n := len(class.Skipped); n > 0 {
+	fmt.Fprintf(w, "\n%s, %d stuck.", plural.Count(len(summary.Learners), "learner"), stuck)
+	if n := len(summary.Skipped); n > 0 {
 		fmt.Fprintf(w, " %s skipped.", plural.Count(n, "file"))
 	}
 	if len(exported) > 0 {
@@ -197,10 +198,10 @@ func printClass(w io.Writer, class *workshop.Class, chapters []*lessons.Chapter,
 		fmt.Fprintln(w)
 		printFitted(w, rows)
 	}
-	if len(class.Findings) > 0 {
+	if len(summary.Findings) > 0 {
 		fmt.Fprintln(w, "\nMost common findings:")
 	}
-	for _, f := range class.Findings[:min(commonFindings, len(class.Findings))] {
+	for _, f := range summary.Findings[:min(commonFindings, len(summary.Findings))] {
 		text := fitLine(f.Exercise+": "+f.Description, 3*classWidth)
 		fmt.Fprintf(w, "%4d  %s\n", f.Learners, strings.ReplaceAll(ansi.Wrap(text, classWidth-6, ""), "\n", "\n      "))
 		if f.Text != "" && f.Text != f.Description {
@@ -255,7 +256,7 @@ func printFitted(w io.Writer, rows [][]string) {
 
 // printClassCSV writes the class as CSV. The output starts with a byte order mark, because Excel does not otherwise
 // read the file as UTF-8.
-func printClassCSV(w io.Writer, class *workshop.Class) {
+func printClassCSV(w io.Writer, summary *class.Summary) {
 	fmt.Fprint(w, "\ufeffname,passed,skipped,chapter,exercise,attempts,hints,stuck,since,minutes,finding,check,message,"+
 		"exported_at,file\r\n")
 	stamp := func(t *time.Time) string {
@@ -264,7 +265,7 @@ func printClassCSV(w io.Writer, class *workshop.Class) {
 		}
 		return t.UTC().Format(time.RFC3339)
 	}
-	for _, l := range class.Learners {
+	for _, l := range summary.Learners {
 		var at workshop.Position
 		var finding workshop.Finding
 		if l.Current != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 func TestClassOutputKeepsNamesAsText(t *testing.T) {
@@ -23,22 +24,22 @@ func TestClassOutputKeepsNamesAsText(t *testing.T) {
 		{"\t=1", `'\t=1`}, {"a\x1b[2J\r\n\u202eb", `a\x1b[2J\r\n\u202eb`},
 	}
 	now := time.Now()
-	class := &workshop.Class{}
+	summary := &class.Summary{}
 	for _, n := range names {
 		finding := workshop.Finding{Check: n[0], Text: n[0] + ".", Description: n[0]}
-		class.Learners = append(class.Learners, &workshop.Learner{Name: n[0], Stuck: true, Current: &workshop.Position{
+		summary.Learners = append(summary.Learners, &class.Learner{Name: n[0], Stuck: true, Current: &workshop.Position{
 			Exercise: n[0], Since: &now, Finding: &finding,
 		}})
-		class.Findings = append([]workshop.CommonFinding{{Exercise: n[0], Finding: finding}}, class.Findings...)
+		summary.Findings = append([]class.CommonFinding{{Exercise: n[0], Finding: finding}}, summary.Findings...)
 	}
 	var table, sheet strings.Builder
-	printClass(&table, class, lessons.All(), now)
+	printClass(&table, summary, lessons.All(), now)
 	for line := range strings.SplitSeq(table.String(), "\n") {
 		if ansi.StringWidth(line) > 80 || strings.ContainsFunc(line, value.IsControl) {
 			t.Errorf("too wide, or has a control character: %q", line)
 		}
 	}
-	printClassCSV(&sheet, class)
+	printClassCSV(&sheet, summary)
 	text, marked := strings.CutPrefix(sheet.String(), "\ufeff")
 	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	if err != nil || !marked || len(rows) != 1+len(names) {
@@ -55,11 +56,11 @@ func TestPlainWatchPrintsOnlyChanges(t *testing.T) {
 	var out strings.Builder
 	show := classPrinter(&out, lessons.All(), tui.ClassOptions{HideNames: true})
 	for _, passed := range []int{1, 1, 2} {
-		if err := show(&workshop.Class{Learners: []*workshop.Learner{{Name: "Ada", Passed: passed}}}); err != nil {
+		if err := show(&class.Summary{Learners: []*class.Learner{{Name: "Ada", Passed: passed}}}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if strings.Count(out.String(), workshop.Hidden) != 2 {
+	if strings.Count(out.String(), class.Hidden) != 2 {
 		t.Errorf("want two tables without names, got\n%s", &out)
 	}
 }

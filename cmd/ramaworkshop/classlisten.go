@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 // listenForClass receives exports into dir until stop is called. It adds the instructions for joining, and the
@@ -30,19 +31,19 @@ func listenForClass(view *tui.ClassOptions, address, publicURL, dir string) (sto
 		return nil, fmt.Errorf("cannot listen on %s: %w; choose another address or port", address,
 			cmp.Or(errors.Unwrap(err), err))
 	}
-	server, err := workshop.NewClassServer(view.Catalog, dir)
+	server, err := class.NewServer(view.Catalog, dir)
 	if err != nil {
 		l.Close()
 		return nil, err
 	}
 	view.Join, view.JoinWarning = joinInstructions(base, host, l.Addr().(*net.TCPAddr), server.Code)
 	read := view.Read
-	view.Read = func() *workshop.Class {
-		class := read()
+	view.Read = func() *class.Summary {
+		summary := read()
 		if err := server.Problem(); err != nil {
-			class.Skipped = append(class.Skipped, workshop.SkippedFile{File: "an upload", Reason: err.Error()})
+			summary.Skipped = append(summary.Skipped, class.SkippedFile{File: "an upload", Reason: err.Error()})
 		}
-		return class
+		return summary
 	}
 	return server.Serve(l), nil
 }

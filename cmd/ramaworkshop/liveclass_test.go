@@ -20,6 +20,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 // projector is an emulated terminal that shows the class view, which displays the learners' progress.
@@ -36,7 +37,7 @@ func (p projector) Write(b []byte) (int, error) {
 // newProjector opens the class view on a directory. The view counts a learner as stuck as soon as an exercise fails.
 func newProjector(t *testing.T, dir string) projector {
 	p := projector{t, vt10x.New(vt10x.WithSize(120, 36))}
-	r := &workshop.ClassReader{Catalog: exercises.All(), Paths: []string{dir}}
+	r := &class.Reader{Catalog: exercises.All(), Paths: []string{dir}}
 	in, keys := io.Pipe()
 	done := make(chan error)
 	go func() {

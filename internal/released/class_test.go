@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
 // TestSharedProgress checks that a teacher can read the progress that v0.4.0 shared, and that the learner's folder
@@ -38,11 +39,11 @@ func TestUploadedProgress(t *testing.T) {
 		t.Fatal(err)
 	}
 	checkClass(t, teacher.Catalog, dir, "Learner")
-	class, err := workshop.NewClassServer(teacher.Catalog, filepath.Join(dir, "class"))
+	handler, err := class.NewServer(teacher.Catalog, filepath.Join(dir, "class"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewServer(class)
+	server := httptest.NewServer(handler)
 	defer server.Close()
 
 	// Point the folder at this server. Without a machine ID, the folder counts as being on the machine that joined.
@@ -72,11 +73,11 @@ func TestUploadedProgress(t *testing.T) {
 // checkClass checks that the class in dir has one learner, with the archived progress.
 func checkClass(t *testing.T, catalog *exercises.Catalog, dir, name string) {
 	t.Helper()
-	class := workshop.ReadClass(catalog, []string{filepath.Join(dir, "class")}, time.Hour)
-	if len(class.Learners) != 1 || len(class.Skipped) != 0 {
-		t.Fatalf("the class is %+v", class)
+	summary := class.Read(catalog, []string{filepath.Join(dir, "class")}, time.Hour)
+	if len(summary.Learners) != 1 || len(summary.Skipped) != 0 {
+		t.Fatalf("the class is %+v", summary)
 	}
-	if l := class.Learners[0]; l.Name != name || l.Skipped != 1 || l.Current == nil ||
+	if l := summary.Learners[0]; l.Name != name || l.Skipped != 1 || l.Current == nil ||
 		l.Current.Exercise != "first-module" {
 		t.Errorf("the learner is %+v at %+v", l, l.Current)
 	}

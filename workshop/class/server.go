@@ -1,4 +1,4 @@
-package workshop
+package class
 
 import (
 	"bytes"
@@ -15,7 +15,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -25,9 +24,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/protocol"
 )
 
-// The limits of a ClassServer. None applies to an IP address, because a whole class can be behind one.
+// The limits of a Server. None applies to an IP address, because a whole class can be behind one.
 const (
 	maxUploadBytes = 256 << 10
 	maxLearners    = 500
@@ -39,27 +40,15 @@ const (
 	maxBufferedBytes = 16 << 20
 )
 
-const (
-	// classHeader marks the responses of a ClassServer, as opposed to those of a proxy or a captive portal.
-	classHeader = "Ramaworkshop-Class"
-	// classIDHeader has the classState.ID.
-	classIDHeader = "Ramaworkshop-Class-Id"
-	// sequenceHeader has the sequence number of a request. In a response with status 409, it has the number that
-	// superseded the request.
-	sequenceHeader = "Ramaworkshop-Sequence"
-	sequenceBits   = 53 // JSON tools can represent such numbers exactly
-	// joinCodeFile is hidden, so that a ClassReader ignores it.
-	joinCodeFile = ".join-code"
-)
+// joinCodeFile is hidden, so that a Reader ignores it.
+const joinCodeFile = ".join-code"
 
-var joinCodeFormat = regexp.MustCompile(`^[a-z0-9]{4}-[a-z0-9]{4}$`)
-
-// ClassServer receives learners' exports over HTTP, and stores them in a directory for a ClassReader.
+// Server receives learners' exports over HTTP, and stores them in a directory for a Reader.
 //
 // The last element of a request's path is the join code, so a reverse proxy may keep or remove its path prefix. PUT
 // stores an export, and DELETE removes it; nothing can be read. Each learner chooses a secret bearer token, whose hash
 // names the learner's file. The directory is therefore the server's only durable state.
-type ClassServer struct {
+type Server struct {
 	// Code is the join code.
 	Code string
 
@@ -77,15 +66,15 @@ type ClassServer struct {
 	failedAt time.Time
 }
 
-// NewClassServer returns a server for dir. It creates the directory and the join code if they do not exist.
-func NewClassServer(catalog *exercises.Catalog, dir string) (*ClassServer, error) {
+// NewServer returns a server for dir. It creates the directory and the join code if they do not exist.
+func NewServer(catalog *exercises.Catalog, dir string) (*Server, error) {
 	file := filepath.Join(dir, joinCodeFile)
 	b, err := os.ReadFile(file)
 	code := strings.ToLower(strings.TrimSpace(string(textfile.Text(b))))
 	if errors.Is(err, fs.ErrNotExist) {
 		code, err = newJoinCode(), os.MkdirAll(dir, 0o700)
 	}
-	if err == nil && !joinCodeFormat.MatchString(code) {
+	if err == nil && !protocol.JoinCodeFormat.MatchString(code) {
 		return nil, fmt.Errorf("%s does not contain a join code: delete the file to generate a new code", file)
 	}
 	if err == nil {
@@ -97,9 +86,9 @@ func NewClassServer(catalog *exercises.Catalog, dir string) (*ClassServer, error
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot store exports in %s: %s; specify a directory that you can write to",
-			dir, shareProblem(err))
+			dir, workshop.ShareProblem(err))
 	}
-	return &ClassServer{Code: code, store: store, catalog: catalog}, nil
+	return &Server{Code: code, store: store, catalog: catalog}, nil
 }
 
 // newJoinCode returns a random code without the letters that resemble 0 and 1.
@@ -112,9 +101,9 @@ func newJoinCode() string {
 }
 
 // Serve handles the connections of l in the background, until stop is called.
-func (s *ClassServer) Serve(l net.Listener) (stop func()) {
+func (s *Server) Serve(l net.Listener) (stop func()) {
 	server := &http.Server{
-		Handler: s, ReadTimeout: shareTimeout, WriteTimeout: 2 * shareTimeout, MaxHeaderBytes: 16 << 10,
+		Handler: s, ReadTimeout: protocol.ShareTimeout, WriteTimeout: 2 * protocol.ShareTimeout, MaxHeaderBytes: 16 << 10,
 		ErrorLog: log.New(io.Discard, "", 0), // log lines would corrupt the class view
 	}
 	done := make(chan struct{})
@@ -129,28 +118,28 @@ func (s *ClassServer) Serve(l net.Listener) (stop func()) {
 }
 
 // Problem returns the reason why the server recently could not accept a valid export, or nil.
-func (s *ClassServer) Problem() error {
+func (s *Server) Problem() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if time.Since(s.failedAt) > heartbeatInterval {
+	if time.Since(s.failedAt) > protocol.HeartbeatInterval {
 		return nil
 	}
 	return s.problem
 }
 
-func (s *ClassServer) report(err error) {
+func (s *Server) report(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.problem, s.failedAt = err, time.Now()
 }
 
 // ServeHTTP implements http.Handler.
-func (s *ClassServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set(classHeader, "1")
-	w.Header().Set(classIDHeader, s.store.state.ID)
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set(protocol.ClassHeader, "1")
+	w.Header().Set(protocol.ClassIDHeader, s.store.state.ID)
 	status, err := s.handle(r)
-	if newer, ok := errors.AsType[superseded](err); ok {
-		w.Header().Set(sequenceHeader, strconv.FormatInt(newer.sequence, 10))
+	if newer, ok := errors.AsType[protocol.Superseded](err); ok {
+		w.Header().Set(protocol.SequenceHeader, strconv.FormatInt(newer.Sequence, 10))
 	}
 	switch status {
 	case http.StatusNoContent:
@@ -172,7 +161,7 @@ var (
 	errBusy       = errors.New("the server is receiving too many uploads at once")
 )
 
-func (s *ClassServer) handle(r *http.Request) (status int, err error) {
+func (s *Server) handle(r *http.Request) (status int, err error) {
 	token, bearer := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	sum := sha256.Sum256([]byte(token))
 	id := fmt.Sprintf("%x", sum[:10])
@@ -185,7 +174,7 @@ func (s *ClassServer) handle(r *http.Request) (status int, err error) {
 	case !bearer || len(token) < 32:
 		return http.StatusBadRequest, errors.New("the Authorization header is missing or invalid; a proxy must forward it")
 	case !valid:
-		return http.StatusBadRequest, fmt.Errorf("the %s header is not a valid number", sequenceHeader)
+		return http.StatusBadRequest, fmt.Errorf("the %s header is not a valid number", protocol.SequenceHeader)
 	case r.ContentLength > maxUploadBytes:
 		return http.StatusRequestEntityTooLarge, errUploadSize
 	case !s.allow(id):
@@ -198,11 +187,11 @@ func (s *ClassServer) handle(r *http.Request) (status int, err error) {
 }
 
 func requestSequence(r *http.Request) (sequence int64, valid bool) {
-	text := r.Header.Get(sequenceHeader)
+	text := r.Header.Get(protocol.SequenceHeader)
 	if text == "" {
 		return unnumbered, true
 	}
-	n, err := strconv.ParseUint(text, 10, sequenceBits)
+	n, err := strconv.ParseUint(text, 10, protocol.SequenceBits)
 	return int64(n), err == nil
 }
 
@@ -211,16 +200,16 @@ func storeStatus(err error) (int, error) {
 	switch {
 	case err == nil:
 		return http.StatusNoContent, nil
-	case errors.As(err, new(superseded)), errors.Is(err, errJustRemoved):
+	case errors.As(err, new(protocol.Superseded)), errors.Is(err, errJustRemoved):
 		return http.StatusConflict, err
 	case errors.Is(err, errClassFull):
 		return http.StatusInsufficientStorage, err
 	}
-	return http.StatusInsufficientStorage, errors.New("on the teacher's machine, " + shareProblem(err))
+	return http.StatusInsufficientStorage, errors.New("on the teacher's machine, " + workshop.ShareProblem(err))
 }
 
 // allow applies the rate limits. Refused requests are not counted, so one learner cannot use up the class's limit.
-func (s *ClassServer) allow(id string) bool {
+func (s *Server) allow(id string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if time.Since(s.window) >= time.Second {
@@ -250,7 +239,7 @@ func (u *upload) Read(b []byte) (int, error) {
 	return n, err
 }
 
-func (s *ClassServer) receive(id string, sequence int64, body io.Reader) (status int, err error) {
+func (s *Server) receive(id string, sequence int64, body io.Reader) (status int, err error) {
 	u := &upload{body: io.LimitReader(body, maxUploadBytes+1), total: &s.buffered}
 	defer func() { s.buffered.Add(-u.size) }()
 	b, err := io.ReadAll(u)
@@ -265,19 +254,19 @@ func (s *ClassServer) receive(id string, sequence int64, body io.Reader) (status
 		return http.StatusRequestEntityTooLarge, fmt.Errorf("the export exceeds the limit of %d values", maxUploadValues)
 	}
 	s.parsing.Lock()
-	x, err := parseExport(b, s.catalog)
+	x, err := workshop.ParseExport(b, s.catalog)
 	if err == nil {
-		err = checkName(x.Name)
-		x.trim(s.catalog)
+		err = workshop.CheckName(x.Name)
+		x.Trim(s.catalog)
 	}
 	s.parsing.Unlock()
-	if errors.Is(err, errOtherCourse) {
+	if errors.Is(err, workshop.ErrOtherCourse) {
 		return http.StatusBadRequest, errors.New("the class is taking a different course")
 	} else if err != nil {
 		return http.StatusBadRequest, fmt.Errorf("the export was refused: %w", err)
 	}
 	// Only the token identifies the learner, so an upload cannot claim to supersede another learner's file.
 	x.ShareID, x.Imported = id, nil
-	x.useLocalClock()
+	x.UseLocalClock()
 	return storeStatus(s.store.put(id, sequence, x))
 }

@@ -1,4 +1,5 @@
-package workshop
+// Package class is the teacher's side of progress sharing: it receives, reads and summarizes learners' exports.
+package class
 
 import (
 	"cmp"
@@ -8,11 +9,12 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// Class summarizes the progress files that a group of learners have exported. Its strings come from those files, and
+// Summary describes the progress files that a group of learners have exported. Its strings come from those files, and
 // must be escaped before they are printed.
-type Class struct {
+type Summary struct {
 	// Learners lists all learners. Stuck learners come first, starting with the one who has gone longest without
 	// progress. The others are sorted by the position of their current exercise in the course.
 	Learners []*Learner `json:"learners"`
@@ -34,15 +36,15 @@ type Learner struct {
 	Passed     int        `json:"passed"`
 	Skipped    int        `json:"skipped"`
 	// Current is the exercise that the learner is working on, or nil if no exercise is left.
-	Current *Position `json:"current,omitempty"`
-	Stuck   bool      `json:"stuck"`
+	Current *workshop.Position `json:"current,omitempty"`
+	Stuck   bool               `json:"stuck"`
 	// Minutes is the time without progress, measured from Current.Since to ExportedAt.
 	Minutes int `json:"minutes"`
 	// SeenAt is the time of the last export. For a shared file, it is the modification time, because the learner's clock
 	// may be wrong.
 	SeenAt *time.Time `json:"-"`
 
-	export *export // shared with the cache of the ClassReader, so it must not be modified
+	export *workshop.Export // shared with the cache of the Reader, so it must not be modified
 	// normalizedName is the form of the name that is used to compare learners. It is "" if the learner gave no name.
 	normalizedName string
 }
@@ -50,7 +52,7 @@ type Learner struct {
 // CommonFinding is a failed check, and the number of learners who currently fail it.
 type CommonFinding struct {
 	Exercise string `json:"exercise"`
-	Finding
+	workshop.Finding
 	Learners int `json:"learners"`
 }
 
@@ -60,17 +62,17 @@ type SkippedFile struct {
 	Reason string `json:"reason"`
 }
 
-// ReadClass reads the learners' progress files once, and summarizes them. The parameters correspond to the fields of
-// ClassReader.
-func ReadClass(catalog *exercises.Catalog, paths []string, stuckAfter time.Duration) *Class {
-	return (&ClassReader{Catalog: catalog, Paths: paths, StuckAfter: stuckAfter}).Read()
+// Read reads the learners' progress files once, and summarizes them. The parameters correspond to the fields of
+// Reader.
+func Read(catalog *exercises.Catalog, paths []string, stuckAfter time.Duration) *Summary {
+	return (&Reader{Catalog: catalog, Paths: paths, StuckAfter: stuckAfter}).Read()
 }
 
 // Hidden is the placeholder that HideNames puts in place of a name.
 const Hidden = "(hidden)"
 
 // HideNames replaces the names of all learners and files with Hidden.
-func (c *Class) HideNames() {
+func (c *Summary) HideNames() {
 	for _, l := range c.Learners {
 		l.Name, l.File = Hidden, Hidden
 	}
@@ -80,7 +82,7 @@ func (c *Class) HideNames() {
 }
 
 // summarize fills in c.Learners and c.Findings from the learners' exported progress.
-func (c *Class) summarize(all []*Learner, catalog *exercises.Catalog) {
+func (c *Summary) summarize(all []*Learner, catalog *exercises.Catalog) {
 	c.keepLatest(all)
 	order := func(l *Learner) int {
 		switch {
@@ -92,16 +94,16 @@ func (c *Class) summarize(all []*Learner, catalog *exercises.Catalog) {
 		return slices.Index(catalog.Exercises, catalog.Find(l.Current.Exercise)) + 1
 	}
 	slices.SortStableFunc(c.Learners, func(a, b *Learner) int {
-		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(normalizeName(a.Name), normalizeName(b.Name)),
+		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(workshop.NormalizeName(a.Name), workshop.NormalizeName(b.Name)),
 			cmp.Compare(a.File, b.File))
 	})
 	c.countFindings(catalog)
 }
 
-func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter time.Duration) *Learner {
+func newLearner(file string, x *workshop.Export, catalog *exercises.Catalog, stuckAfter time.Duration) *Learner {
 	l := &Learner{
 		Name: cmp.Or(strings.TrimSpace(x.Name), strings.TrimSuffix(filepath.Base(file), ".json")), File: file,
-		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x, normalizedName: normalizeName(x.Name),
+		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x, normalizedName: workshop.NormalizeName(x.Name),
 		SeenAt: x.ExportedAt,
 	}
 	for _, e := range catalog.Exercises {
@@ -113,15 +115,15 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 	}
 	if l.Current != nil {
 		at := *l.Current
-		at.Finding, l.Current = at.Finding.described(catalog.Find(at.Exercise)), &at
-		stuck, failing := at.stuck(x.ExportedAt, stuckAfter)
+		at.Finding, l.Current = at.Finding.Described(catalog.Find(at.Exercise)), &at
+		stuck, failing := at.Stuck(x.ExportedAt, stuckAfter)
 		l.Stuck, l.Minutes = stuck, int(failing/time.Minute)
 	}
 	return l
 }
 
 // keepLatest fills in c.Learners, using only the most recent progress file of each learner.
-func (c *Class) keepLatest(all []*Learner) {
+func (c *Summary) keepLatest(all []*Learner) {
 	// work measures a learner's activity. It breaks the tie between two progress files with the same timestamp.
 	work := func(l *Learner) int {
 		n := l.Passed + l.Skipped
@@ -168,7 +170,7 @@ func (l *Learner) sameAs(other *Learner) bool {
 			return true
 		}
 	}
-	return sameFolder || a.imported(b) || b.imported(a)
+	return sameFolder || imported(a, b) || imported(b, a)
 }
 
 // distinctFrom reports whether two exports come from different learners, even if their names and early progress match.
@@ -176,22 +178,22 @@ func (l *Learner) sameAs(other *Learner) bool {
 func (l *Learner) distinctFrom(other *Learner) bool {
 	a, b := l.export, other.export
 	switch {
-	case a.imported(b) || b.imported(a):
+	case imported(a, b) || imported(b, a):
 		return false
 	case a.ShareID != "" && b.ShareID != "":
 		return a.ShareID != b.ShareID
 	}
-	return a.aheadOf(b) && b.aheadOf(a)
+	return aheadOf(a, b) && aheadOf(b, a)
 }
 
 // imported reports whether the folder of x has imported progress from the folder of other.
-func (x *export) imported(other *export) bool {
+func imported(x, other *workshop.Export) bool {
 	return slices.Contains(x.Imported, other.ShareID) ||
 		x.FolderID != other.FolderID && slices.Contains(x.Imported, other.FolderID)
 }
 
 // aheadOf reports whether x has a pass, an attempt or a hint that other lacks.
-func (x *export) aheadOf(other *export) bool {
+func aheadOf(x, other *workshop.Export) bool {
 	for id := range x.Exercises {
 		a, b := x.Record(id), other.Record(id)
 		if a.Attempts > b.Attempts || a.Hints > b.Hints || a.PassedAt != nil && b.PassedAt == nil {
@@ -201,16 +203,12 @@ func (x *export) aheadOf(other *export) bool {
 	return false
 }
 
-func normalizeName(name string) string {
-	return strings.ToLower(strings.Join(strings.Fields(name), " "))
-}
-
-func (c *Class) countFindings(catalog *exercises.Catalog) {
+func (c *Summary) countFindings(catalog *exercises.Catalog) {
 	for _, e := range catalog.Exercises {
 		index := map[string]int{}
 		for _, l := range c.Learners {
 			r := l.export.Record(e.ID)
-			f := r.finding()
+			f := r.Finding()
 			if l.Current != nil && l.Current.Exercise == e.ID {
 				f = l.Current.Finding
 			}
@@ -219,7 +217,7 @@ func (c *Class) countFindings(catalog *exercises.Catalog) {
 			}
 			if _, ok := index[f.Label()]; !ok {
 				index[f.Label()] = len(c.Findings)
-				c.Findings = append(c.Findings, CommonFinding{Exercise: e.ID, Finding: *f.described(e)})
+				c.Findings = append(c.Findings, CommonFinding{Exercise: e.ID, Finding: *f.Described(e)})
 			}
 			c.Findings[index[f.Label()]].Learners++
 		}

@@ -1,4 +1,4 @@
-package workshop
+package class
 
 import (
 	"crypto/rand"
@@ -13,10 +13,12 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/protocol"
 )
 
 const (
-	// classStateFile holds a classState. It is hidden, so that a ClassReader ignores it.
+	// classStateFile holds a classState. It is hidden, so that a Reader ignores it.
 	classStateFile = ".class-state"
 	// maxRemovals is the number of removals that a class remembers.
 	maxRemovals = 4 * maxLearners
@@ -24,7 +26,7 @@ const (
 	unnumbered = -1
 )
 
-// classStore keeps the files of a ClassServer, and applies each learner's requests in the order of their sequence
+// classStore keeps the files of a Server, and applies each learner's requests in the order of their sequence
 // numbers. The number of the last upload is in the learner's file, and that of a removal is in the classStateFile.
 type classStore struct {
 	dir string
@@ -90,17 +92,17 @@ func (s *classStore) lastRemoval(id string) removal {
 }
 
 // put stores x, unless a request with the same or a higher sequence number has arrived before it.
-func (s *classStore) put(id string, sequence int64, x *export) error {
+func (s *classStore) put(id string, sequence int64, x *workshop.Export) error {
 	s.learners[id[0]].Lock()
 	defer s.learners[id[0]].Unlock()
-	name, removed := learnerFile(id), s.lastRemoval(id)
+	name, removed := protocol.LearnerFile(id), s.lastRemoval(id)
 	file := filepath.Join(s.dir, name)
-	last := max(storedSequence(file), removed.Sequence)
+	last := max(workshop.StoredSequence(file), removed.Sequence)
 	switch {
 	case sequence == unnumbered && time.Now().Before(removed.blockedUntil):
 		return errJustRemoved
 	case sequence != unnumbered && sequence <= last:
-		return superseded{last}
+		return protocol.Superseded{Sequence: last}
 	case !s.reserve(name):
 		return errClassFull
 	}
@@ -118,13 +120,13 @@ func (s *classStore) put(id string, sequence int64, x *export) error {
 func (s *classStore) remove(id string, sequence int64) error {
 	s.learners[id[0]].Lock()
 	defer s.learners[id[0]].Unlock()
-	name, removed := learnerFile(id), s.lastRemoval(id)
+	name, removed := protocol.LearnerFile(id), s.lastRemoval(id)
 	file := filepath.Join(s.dir, name)
-	stored := storedSequence(file)
+	stored := workshop.StoredSequence(file)
 	if sequence == unnumbered {
 		removed.blockedUntil = time.Now().Add(time.Minute)
 	} else if sequence < stored {
-		return superseded{stored}
+		return protocol.Superseded{Sequence: stored}
 	}
 	if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -147,7 +149,7 @@ func (s *classStore) reserve(name string) bool {
 	defer s.mu.Unlock()
 	if time.Since(s.listedAt) >= time.Second { // the teacher may have deleted files
 		s.files, s.listedAt = map[string]bool{}, time.Now()
-		stored, _ := fs.Glob(os.DirFS(s.dir), learnerFile("*")) // the pattern is valid
+		stored, _ := fs.Glob(os.DirFS(s.dir), protocol.LearnerFile("*")) // the pattern is valid
 		for _, file := range stored {
 			s.files[file] = true
 		}

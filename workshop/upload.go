@@ -17,17 +17,19 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/protocol"
 )
 
 // classClient follows no redirects, because they could send the export to another host, or without encryption.
 var classClient = &http.Client{
-	Timeout:       shareTimeout,
+	Timeout:       protocol.ShareTimeout,
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
 var errNoResponse = errors.New("the server is not responding")
 
-// ParseClassURL parses the URL of a ClassServer, with or without the join code. It removes trailing slashes, and
+// ParseClassURL parses the URL of a class.Server, with or without the join code. It removes trailing slashes, and
 // punctuation that was pasted with the URL.
 func ParseClassURL(text string) (*url.URL, error) {
 	u, err := url.Parse(strings.TrimRight(strings.Trim(text, "\"'“”‘’`<>()., \u00a0\t\r\n\ufeff"), "/"))
@@ -44,11 +46,6 @@ func ParseClassURL(text string) (*url.URL, error) {
 	return u, nil
 }
 
-// superseded is the error for a request that is older than one that the class has already applied.
-type superseded struct{ sequence int64 }
-
-func (superseded) Error() string { return "the class has a newer export from a copy of this folder" }
-
 // receipt describes the outcome of a request, in addition to its error.
 type receipt struct {
 	class string // the ID of the class that responded, or ""
@@ -57,7 +54,7 @@ type receipt struct {
 	mayArrive bool
 }
 
-// request sends a request to a ClassServer. If it exceeds the rate limit, it is retried once.
+// request sends a request to a class.Server. If it exceeds the rate limit, it is retried once.
 func (t shareTarget) request(method string, body []byte) (receipt, error) {
 	for retried := false; ; retried = true {
 		var sent atomic.Bool
@@ -70,7 +67,7 @@ func (t shareTarget) request(method string, body []byte) (receipt, error) {
 		}
 		token := sha256.Sum256([]byte("token " + t.secret()))
 		req.Header.Set("Authorization", fmt.Sprintf("Bearer %x", token))
-		req.Header.Set(sequenceHeader, strconv.FormatInt(t.Sequence, 10))
+		req.Header.Set(protocol.SequenceHeader, strconv.FormatInt(t.Sequence, 10))
 		req.Header.Set("Content-Type", "application/json")
 		req.Close = true // an idle connection would not survive a restart or a change of network
 		resp, err := classClient.Do(req)
@@ -82,10 +79,10 @@ func (t shareTarget) request(method string, body []byte) (receipt, error) {
 		switch status := resp.StatusCode; {
 		case status == http.StatusTooManyRequests && !retried:
 			time.Sleep(time.Second)
-		case resp.Header.Get(classHeader) == "":
+		case resp.Header.Get(protocol.ClassHeader) == "":
 			return receipt{mayArrive: status >= http.StatusInternalServerError}, t.nameProxy(err)
 		default:
-			return receipt{class: resp.Header.Get(classIDHeader), full: status == http.StatusInsufficientStorage}, err
+			return receipt{class: resp.Header.Get(protocol.ClassIDHeader), full: status == http.StatusInsufficientStorage}, err
 		}
 	}
 }
@@ -139,7 +136,7 @@ func responseProblem(resp *http.Response) error {
 	if to, err := resp.Location(); err == nil {
 		return fmt.Errorf("the server redirects to %.200s", to)
 	}
-	if resp.Header.Get(classHeader) == "" {
+	if resp.Header.Get(protocol.ClassHeader) == "" {
 		switch resp.StatusCode {
 		case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 			return fmt.Errorf("a proxy received no valid response from the server (HTTP status %d)", resp.StatusCode)
@@ -152,9 +149,9 @@ func responseProblem(resp *http.Response) error {
 		return nil
 	}
 	// Accept half of what a server does, so that counting on from here stays valid.
-	last, err := strconv.ParseUint(resp.Header.Get(sequenceHeader), 10, sequenceBits-1)
+	last, err := strconv.ParseUint(resp.Header.Get(protocol.SequenceHeader), 10, protocol.SequenceBits-1)
 	if resp.StatusCode == http.StatusConflict && err == nil {
-		return superseded{int64(last)}
+		return protocol.Superseded{Sequence: int64(last)}
 	}
 	reason, _ := io.ReadAll(io.LimitReader(resp.Body, maxFindingLength)) // a partial reason is still useful
 	if reason = bytes.TrimSpace(reason); len(reason) == 0 {
