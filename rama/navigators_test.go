@@ -19,6 +19,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
+//go:generate go test -vet=off . -run NavigatorScripts -rewrite
+
 // The scripts in testdata/navigators say, for each navigator, what it visits and what a transform
 // through it makes of a value:
 //

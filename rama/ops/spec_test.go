@@ -24,6 +24,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
+//go:generate go test -vet=off . -run Specification -rewrite
+
 var rewrite = flag.Bool("rewrite", false, "write what the operations do into testdata")
 
 // A line of the specification is a call and what comes of it, as in the comments of the operations:
