@@ -12,7 +12,7 @@ import (
 )
 
 // storedCosts has the cost reports of the built-in solutions, so that a check does not measure them again. Each line is
-// a result of MeasureReference. To regenerate the file, run "go test ./program -run StoredCosts -rewrite".
+// a result of MeasureReference. To regenerate the file, run "go generate ./...".
 //
 //go:embed referencecosts.txt
 var storedCosts string

@@ -17,6 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
+//go:generate go test -vet=off . -run Language|Mistakes|^TestSession$ -rewrite
+
 const languageDir = "testdata/language"
 
 // scriptDirs are the folders of scripts: what the language is, what a mistake is told, and random programs,

@@ -19,18 +19,19 @@ type publicName struct {
 }
 
 // publicNames returns the DSL's exported names, with keys such as "Key" and "ops.Count". It omits the methods of
-// UUIDValue, which come from a library.
+// UUIDValue and ramatest.T, which come from libraries.
 func publicNames(t *testing.T) map[string]publicName {
 	t.Helper()
 	out := map[string]publicName{}
-	for pkg, prefix := range map[string]string{"rama": "", "ops": "ops.", "aggs": "aggs.", "helpers": "helpers."} {
+	for _, pkg := range []string{"rama", "ops", "aggs", "helpers", "invariant", "ramatest"} {
+		prefix := strings.TrimPrefix(pkg+".", "rama.")
 		f, err := parser.ParseFile(token.NewFileSet(), "../workshop/stubs/"+pkg+".go.txt", nil, parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)
 		}
 		out[pkg] = publicName{doc: f.Doc.Text(), isType: true}
 		add := func(owner string, name *ast.Ident, n publicName) {
-			if name.IsExported() && (owner == "" || token.IsExported(owner) && owner != "UUIDValue") {
+			if name.IsExported() && (owner == "" || token.IsExported(owner) && owner != "UUIDValue" && owner != "T") {
 				out[prefix+strings.TrimPrefix(owner+"."+name.Name, ".")] = n
 			}
 		}

@@ -13,6 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
+//go:generate go test -vet=off . -run StoredCosts -rewrite
+
 var rewriteCosts = flag.Bool("rewrite", false, "regenerate exercises/referencecosts.txt")
 
 // TestStoredCosts notices a change in how the engine counts, after which learners would be compared with old figures.
@@ -35,7 +37,7 @@ func TestStoredCosts(t *testing.T) {
 		}
 		lines += line
 		if !*rewriteCosts && !bytes.Contains(stored, []byte(line)) {
-			t.Errorf("the stored costs of %s are outdated: run go test ./program -run StoredCosts -rewrite", id)
+			t.Errorf("the stored costs of %s are outdated: run go generate ./...", id)
 		}
 	}
 	if *rewriteCosts {

@@ -24,6 +24,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
+//go:generate go test -vet=off . -run Documentation|Screens -rewrite
+
 var rewrite = flag.Bool("rewrite", false, "write the goldens anew")
 
 // driver runs the program as a learner sees it: keys go in, a screen comes out.

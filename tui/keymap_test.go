@@ -167,7 +167,7 @@ func TestPaletteIsComplete(t *testing.T) {
 	}
 }
 
-// docs/reference/keys.md is made of the table of keys: go test ./tui -run Documentation -rewrite
+// docs/reference/keys.md is made of the table of keys: go generate ./...
 func TestKeysDocumentation(t *testing.T) {
 	const file = "../docs/reference/keys.md"
 	want := keysDocumentation()

@@ -1,5 +1,3 @@
-// Package worker runs a subset of a module's task threads in one process, and connects them to the module's other
-// workers and to clients.
 package worker
 
 import (

@@ -37,12 +37,12 @@ func TestClojure(t *testing.T) {
 			continue
 		}
 		golden := strings.TrimSuffix(file, ".go") + ".clj"
-		if updates {
+		if *rewrite {
 			if err := os.WriteFile(golden, got, 0o644); err != nil {
 				t.Fatal(err)
 			}
 		} else if want, err := os.ReadFile(golden); err != nil || string(got) != string(want) {
-			t.Errorf("%s differs (%v); run UPDATE_SCRIPTS=1 go test ./cmd/ramaworkshop -run Clojure, and review it", golden, err)
+			t.Errorf("%s differs (%v); run go generate ./..., and review it", golden, err)
 		}
 	}
 }

@@ -206,7 +206,7 @@ func TestClusterScripts(t *testing.T) {
 			"edit": edit, "eventually": eventuallyPrints, "outrun": outrun,
 		},
 		Condition:     scriptCondition,
-		UpdateScripts: updates,
+		UpdateScripts: *rewrite,
 	})
 }
 

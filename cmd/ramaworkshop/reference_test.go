@@ -14,8 +14,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
+//go:generate go test -vet=off . -run Reference$|^TestClojure$|^TestScripts$/^first_start$ -rewrite
+
 // generatedMark separates the introduction of a reference page from the part that is generated from the code.
-const generatedMark = "<!-- The rest is generated: UPDATE_SCRIPTS=1 go test ./cmd/ramaworkshop -run Reference -->\n"
+const generatedMark = "<!-- The rest is generated: go generate ./... -->\n"
 
 func checkGenerated(t *testing.T, page, want string) {
 	t.Helper()
@@ -25,12 +27,12 @@ func checkGenerated(t *testing.T, page, want string) {
 		t.Fatal(err)
 	}
 	intro, got, _ := strings.Cut(string(text), generatedMark)
-	if updates {
+	if *rewrite {
 		if err := os.WriteFile(file, []byte(intro+generatedMark+want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	} else if got != want {
-		t.Errorf("docs/reference/%s is out of date; run UPDATE_SCRIPTS=1 go test ./cmd/ramaworkshop -run Reference", page)
+		t.Errorf("docs/reference/%s is out of date; run go generate ./...", page)
 	}
 }
 

@@ -80,7 +80,7 @@ func eventually(holds func() bool) bool {
 //	unhurried ARGS...       run "ramaworkshop ARGS...", again if the grader's time limit cuts it short
 //
 // The condition [long] holds in the long suite. $WITHOUT_GO is a PATH without the go command.
-// With UPDATE_SCRIPTS=1 the outputs in the scripts are written anew.
+// The -rewrite flag regenerates the outputs in the scripts.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	// The compiler of --native needs its caches, which it looks for in the home folder.
@@ -109,7 +109,7 @@ func TestScripts(t *testing.T) {
 			"solve": solve, "edit": edit, "shows": shows, "overrun": overrun, "unhurried": unhurried,
 		},
 		Condition:     scriptCondition,
-		UpdateScripts: updates,
+		UpdateScripts: *rewrite,
 	})
 }
 
@@ -196,8 +196,8 @@ func shows(ts *testscript.TestScript, neg bool, args []string) {
 	got := took.ReplaceAllString(ts.ReadFile("stdout"), "(N ms)")
 	got = strings.ReplaceAll(got, ts.Getenv("WORK"), "HOME")
 	want := ts.ReadFile(args[0])
-	if got != want && !neg && updates {
-		ts.Check(rewrite(filepath.Join("testdata", ts.Name()+".txtar"), args[0], got))
+	if got != want && !neg && *rewrite {
+		ts.Check(rewriteFile(filepath.Join("testdata", ts.Name()+".txtar"), args[0], got))
 		return
 	}
 	if (got == want) == neg {
@@ -205,10 +205,10 @@ func shows(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-var updates = os.Getenv("UPDATE_SCRIPTS") != ""
+var rewrite = flag.Bool("rewrite", os.Getenv("UPDATE_SCRIPTS") != "", "regenerate the expected output")
 
-// rewrite replaces a file inside of a script.
-func rewrite(script, name, text string) error {
+// rewriteFile replaces a file inside of a script.
+func rewriteFile(script, name, text string) error {
 	a, err := txtar.ParseFile(script)
 	if err != nil {
 		return err

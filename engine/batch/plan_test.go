@@ -8,6 +8,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
+//go:generate go test -vet=off . -run Plan -rewrite
+
 // TestPlans runs the scripts in testdata.
 //
 // The command "plan" prints a block's plan or errors. The command "run tasks=N" executes the block. It prints the

@@ -21,6 +21,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
+//go:generate go test -vet=off . -run . -rewrite
+
 var rewrite = flag.Bool("rewrite", false, "regenerate the expected output")
 
 func build(t testing.TB, def *ModuleDef) *engine.Module {
