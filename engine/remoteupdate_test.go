@@ -1,9 +1,10 @@
-package engine
+package engine_test
 
 import (
 	"context"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -14,21 +15,21 @@ func (a *countingElsewhere) Modules(context.Context) ([]string, error) { return 
 
 func (a *countingElsewhere) Module(context.Context, string) (*task.Program, task.Sender, error) {
 	a.requests++
-	return nil, nil, ErrModuleNotFound
+	return nil, nil, engine.ErrModuleNotFound
 }
 
 // TestUpdatedWorkerDoesNotWaitForOtherModules checks that a worker does not contact other modules during an update,
 // because two simultaneous updates could then deadlock. Only the client checks those modules' mirrors.
 func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
-	open := func(others Elsewhere) *Cluster {
-		c, err := New(Config{Elsewhere: others})
+	open := func(others engine.Elsewhere) *engine.Cluster {
+		c, err := engine.New(engine.Config{Elsewhere: others})
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { c.Close() })
 		return c
 	}
-	m, l := &Module{Name: "M"}, Launch{Tasks: 1, Threads: 1, Workers: 1}
+	m, l := &engine.Module{Name: "M"}, engine.Launch{Tasks: 1, Threads: 1, Workers: 1}
 	old := open(nil)
 	err := old.Launch(t.Context(), m, l)
 	if err == nil {

@@ -168,6 +168,7 @@ const ramaPath = "github.com/ramaworkshop/ramaworkshop/rama/"
 // TestGeneralCauses checks that the grader diagnoses common mistakes that are not specific to one exercise. A correct
 // answer must pass even if it looks like such a mistake.
 func TestGeneralCauses(t *testing.T) {
+	t.Parallel()
 	for _, v := range variants {
 		if !v.quick && !suite.Long() {
 			continue

@@ -79,6 +79,7 @@ var runModes = []struct {
 // TestHindered checks that every run mode reports a failing topology in Outcome.Hindered. The report must appear even
 // if the program never receives the error or never exits.
 func TestHindered(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name, key, depot, end string
 		wantPos, want         string // the expected position and message; "" if nothing fails
@@ -150,6 +151,7 @@ func TestHindered(t *testing.T) {
 
 // TestNotHinderedByFaults checks that an injected fault causes a retry, and is not reported as a failing topology.
 func TestNotHinderedByFaults(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
 	// Make the program retry MicrobatchInfo after an error, because an injected crash can make that call fail too.
 	text := strings.NewReplacer("KEY", "String", "DEPOT", "*streamed", "err != nil || END",

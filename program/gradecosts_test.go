@@ -19,6 +19,7 @@ var rewriteCosts = flag.Bool("rewrite", false, "regenerate exercises/referenceco
 
 // TestStoredCosts notices a change in how the engine counts, after which learners would be compared with old figures.
 func TestStoredCosts(t *testing.T) {
+	t.Parallel()
 	const file = "../exercises/referencecosts.txt"
 	stored, err := os.ReadFile(file)
 	if err != nil {

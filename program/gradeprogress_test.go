@@ -10,6 +10,7 @@ import (
 // TestGraderReportsProgressOnlyOfSearches checks that a grader reports "Searching for failures" if and only if it
 // injects faults. Even a very short search must be reported.
 func TestGraderReportsProgressOnlyOfSearches(t *testing.T) {
+	t.Parallel()
 	g := grader(t)
 	for id, searches := range map[string]bool{"create-user": true, "library": true, "arithmetic": false} {
 		e, first := exercise(t, id), ""

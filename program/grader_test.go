@@ -194,6 +194,7 @@ func TestQuiet(t *testing.T) {
 
 // The same seed is the same run, to the letter.
 func TestSeeds(t *testing.T) {
+	t.Parallel()
 	e, g := exercise(t, "mend-the-counts"), grader(t)
 	run := func(seed uint64) string {
 		v, err := g.Grade(t.Context(), e, e.Start, exercises.Options{Seeds: []uint64{seed}, Timeout: patient.Timeout})
@@ -235,6 +236,7 @@ func TestCancelled(t *testing.T) {
 
 // An endless loop ends at the deadline, with its place.
 func TestDeadline(t *testing.T) {
+	t.Parallel()
 	e := exercise(t, "mend-the-counts")
 	endless := strings.Replace(string(e.Start), `setup.DeclareDepot("*depot", Random)`, "for {\n}", 1)
 	g := grader(t)
@@ -253,6 +255,7 @@ func TestDeadline(t *testing.T) {
 // So does an endless loop of dataflow, which the interpreter does not see: only the grader's line that
 // waits for it.
 func TestDeadlineInDataflow(t *testing.T) {
+	t.Parallel()
 	e := exercise(t, "explode-map")
 	endless := strings.Replace(string(e.Solution), ").Out(\"*key\", \"*value\"),\n	Emit(\"*key\", \"*value\"),", ").Out(\"*k\", \"*v\"),", 1)
 	endless = strings.Replace(endless, "ops.Next(", "ops.Identity(", 1)
@@ -288,6 +291,7 @@ func TestBrokenGrader(t *testing.T) {
 }
 
 func TestManyAtOnce(t *testing.T) {
+	t.Parallel()
 	g := grader(t)
 	if err := g.Warm(); err != nil {
 		t.Fatal(err)
@@ -310,6 +314,7 @@ const share = 16
 // The compiler comes to the same verdicts. RAMAWORKSHOP_LONG=SEED compiles some of all start files, solutions and wrong
 // answers, which the seed chooses.
 func TestNative(t *testing.T) {
+	t.Parallel()
 	g := grader(t)
 	seed := os.Getenv(suite.Variable)
 	for _, e := range interpreted() {
@@ -364,6 +369,7 @@ func sameVerdict(t *testing.T, g *program.Grader, e *exercises.Exercise, name st
 // What a learner's paths do to the TestPStates of a grader is in the journal; what the grader tries to recognise a
 // mistake is not.
 func TestJournalHasTheTestPStatesOfAGrader(t *testing.T) {
+	t.Parallel()
 	g := grader(t)
 	for id, want := range map[string]int{"build-the-value": 4, "schema-errors": 5, "four-queries": 8, "four-edits": 8} {
 		e := exercise(t, id)

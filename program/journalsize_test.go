@@ -98,6 +98,7 @@ func TestJournalOfAGrowingList(t *testing.T) {
 // TestJournalOfLargeRecords checks that a run with many records of 1 MB succeeds. Records must be stored in full until
 // the journal reaches its size limit, and truncated after that.
 func TestJournalOfLargeRecords(t *testing.T) {
+	t.Parallel()
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
 		`appends(60, func(i int) any { return fmt.Sprint(i, strings.Repeat("x", 1_000_000)) })`, 5*time.Minute)
 	if len(out.Mistakes) > 0 || !strings.Contains(out.Note, "were truncated") {
@@ -122,6 +123,7 @@ func TestJournalOfLargeRecords(t *testing.T) {
 // TestJournalOfWhatDoesNotEnd runs a program that is killed at its time limit. The journal must still contain the
 // program's writes.
 func TestJournalOfWhatDoesNotEnd(t *testing.T) {
+	t.Parallel()
 	suite.WithLimit(t, 500*time.Millisecond, func(limit time.Duration) error {
 		out, printed := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
 			"appends(3, func(i int) any { return i })\n\tfor {\n\t}", limit)

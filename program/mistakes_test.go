@@ -30,6 +30,7 @@ func firstFailure(t *testing.T, g *Grader, id, text string) (c grade.Check, ok b
 // TestSuggestionsFixTheMistake breaks a solution, replaces the mistake with what the verdict suggests, and expects
 // the result to pass.
 func TestSuggestionsFixTheMistake(t *testing.T) {
+	t.Parallel()
 	g := NewGrader()
 	defer g.Close()
 	suggestion := regexp.MustCompile(`did you mean ([^?]+)\?|(?:; write |, write |so use x)(.+)`)
@@ -80,6 +81,7 @@ func TestSuggestionsFixTheMistake(t *testing.T) {
 
 // TestVerdictPointsToTheMistake expects the verdict to name the cause, and the line that contains at.
 func TestVerdictPointsToTheMistake(t *testing.T) {
+	t.Parallel()
 	g := NewGrader()
 	defer g.Close()
 	cases := []struct{ id, right, wrong, at, want string }{

@@ -17,6 +17,7 @@ import (
 // TestNamesOfTheGrader checks that a learner's declarations do not clash with the grader's. It redeclares all of the
 // grader's names in the learner's file.
 func TestNamesOfTheGrader(t *testing.T) {
+	t.Parallel()
 	g := grader(t)
 	for _, e := range sampled(t) {
 		own, err := parser.ParseFile(token.NewFileSet(), "main.go", e.Solution, 0)

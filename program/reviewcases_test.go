@@ -259,6 +259,7 @@ func latest(pstate string) string {
 func accepting(code string) string { return "\n//review:accept-file " + code + " not the subject\n" }
 
 func TestReviewCases(t *testing.T) {
+	t.Parallel()
 	for _, c := range reviewCases {
 		t.Run(c.name, func(t *testing.T) {
 			if !c.quick {
@@ -270,6 +271,7 @@ func TestReviewCases(t *testing.T) {
 }
 
 func TestReviewShowsAGeneratedInput(t *testing.T) {
+	t.Parallel()
 	early := false
 	file, o, r := lastWins.run(t, program.ReviewOptions{Progress: func(check string, soFar *review.Report) {
 		early = early || check == "generated inputs" && len(soFar.Findings) > 0

@@ -97,6 +97,7 @@ func (p *prompt) expect(text, want string) {
 // TestSessionGoesOnAfterAnEndlessLoop checks that an endless loop can be interrupted. All variables remain usable,
 // including ctx.
 func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
+	t.Parallel()
 	p := newPrompt(t, time.Minute)
 	p.expect("x := 1", "")
 	for _, endless := range []string{
@@ -117,6 +118,7 @@ func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 // TestSessionBeginsAgain checks that a REPL session restarts if the running code ignores an interrupt. Go variables are
 // lost, but other declarations, such as types and functions, are restored.
 func TestSessionBeginsAgain(t *testing.T) {
+	t.Parallel()
 	p := newPrompt(t, 50*time.Millisecond, exercises.File{Name: "own.go", Text: []byte(
 		"package main\n\nvar start = 5\n\nfunc Twice(n int) int { return 2 * n }\n")})
 	p.expect("start++\nTwice(start)", "12")

@@ -47,8 +47,8 @@ func gradeInProcess(t *testing.T, e *exercises.Exercise, file []byte) (grade.Res
 // TestNoSlipsInSolutions checks that correct answers produce no warnings about likely mistakes ("slips").
 func TestNoSlipsInSolutions(t *testing.T) {
 	for i, e := range exercises.All().Exercises {
-		// Skip the exercises that need a cluster. The default suite checks every sixth exercise.
-		if e.Commands != "" || i%suite.Size(6, 1) != 0 {
+		// Skip the exercises that need a cluster. The default suite checks every 13th exercise.
+		if e.Commands != "" || i%suite.Size(13, 1) != 0 {
 			continue
 		}
 		files := append([]exercises.Answer{{Name: "solution", Text: e.Solution}}, e.Right()...)

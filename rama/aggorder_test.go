@@ -221,6 +221,7 @@ func feedOneMicrobatch(t *testing.T, c *Cluster, total int, records ...any) {
 // TestTopMonotonicIsExactAfterBatch checks that a stored ranking is sorted and pruned after each Batch, and holds the
 // best entry of each ID.
 func TestTopMonotonicIsExactAfterBatch(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		top := func() *Expr { return aggs.TopMonotonic(3, "*e", aggs.TopOptions{ID: ops.First, Sort: ops.Last}) }
 		launched(t, c, microbatchModule(func(mb *MicrobatchTopology) {

@@ -77,6 +77,7 @@ func (b bitset) MarshalBinary() ([]byte, error)     { return b.bits, nil }
 func (b *bitset) UnmarshalBinary(data []byte) error { b.bits = data; return nil }
 
 func TestChangesInPlaceAreAppliedOnce(t *testing.T) {
+	t.Parallel()
 	var calls atomic.Int64
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*d", Random)

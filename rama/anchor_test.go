@@ -109,6 +109,7 @@ func TestAnchorsInBranchesMistakes(t *testing.T) {
 // TestAnchorsInBranchesCrossTasks checks that *tag survives a hop inside an If branch. The branch itself does not use
 // *tag, but the code after the Hook does.
 func TestAnchorsInBranchesCrossTasks(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, Random, counts, Keys("*k", "*tag"),
 			If(ops.IsEven("*k"), HashPartition("*k"), Let("even").Out("*s"), Anchor("<e>"),

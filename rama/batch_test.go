@@ -45,6 +45,7 @@ func feed(t testing.TB, c *Cluster, records ...any) {
 // TestBatchCounts checks two-phase aggregation. Each task first counts the words in its own records. A word's partial
 // counts are then combined on the task that the word hashes to. NewVal must emit each changed count.
 func TestBatchCounts(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		m := microbatchModule(func(mb *MicrobatchTopology) {
 			wordCounts(mb)

@@ -177,6 +177,7 @@ func TestClientPaths(t *testing.T) {
 
 // A module that was destroyed is gone with its data; its handles say so.
 func TestDestroy(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		is(t, c.Destroy(ctx, "M"), ErrModuleNotFound, "launch it first")
@@ -308,6 +309,7 @@ func TestNothingIsLeftRunning(t *testing.T) {
 
 // A simulation whose events cause each other for ever can be left and closed.
 func TestEndlessEvents(t *testing.T) {
+	t.Parallel()
 	for _, opts := range [][]ClusterOption{{}, {Seed(1)}} {
 		c := NewCluster(opts...)
 		launch(t, c, 2, Random, nil, "*r", Loop(In("*i", 0), ShufflePartition(), Continue(ops.Inc("*i"))))

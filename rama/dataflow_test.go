@@ -42,6 +42,7 @@ func TestLoopSearchesInParallel(t *testing.T) {
 
 // An inner loop that goes on while the outer one continues, in a frame that was resumed.
 func TestLoopsInLoopsAfterAHop(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 2, Random, counts, "*r",
 			Loop(In("*i", 0),

@@ -45,6 +45,7 @@ func ends(t *testing.T, c *Cluster, module, depot string, partitions int) []int6
 // An append goes to the partition of the task where it runs, whatever the depot's partitioner says, and
 // what follows runs when it is there. No client can append to a depot that is disallowed.
 func TestDepotAppend(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		twoSteps(t, c, []Stmt{
 			DirectPartition("*r"),

@@ -3,6 +3,7 @@ package rama_test
 import (
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -86,7 +87,7 @@ func TestExpressionsWithoutEnd(t *testing.T) {
 	if err := Run(Let(e).Out("*v"), s); err != nil {
 		t.Error(err)
 	}
-	e, s = deep(200_000)
+	e, s = deep(suite.Size(20_000, 200_000))
 	wantShortError(t, "expressions", Run(Let(e).Out("*v")), "depth_test.go", "10000 levels")
 	wantShortError(t, "statements", Run(s), "depth_test.go", "10000 levels")
 	wantShortError(t, "a function", Run(LocalFn("%f", In(), Emit(e))), "depth_test.go", "10000 levels")

@@ -70,6 +70,7 @@ func copied(t testing.TB, dir string) string {
 // are one batch. Not after Close, not after an abrupt end, and not because of a record before it
 // that keeps failing.
 func TestProgressIsNotRepeated(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	c := start(t, dir, counting(), 2)
 	// A record that shares a batch with another attempt at a bad one is tried again itself: wait for that.
@@ -219,6 +220,7 @@ func TestDiskFault(t *testing.T) {
 
 // A process that is killed in the middle of appends loses nothing that it acknowledged.
 func TestKilledProcess(t *testing.T) {
+	t.Parallel()
 	if dir := os.Getenv("RAMA_TEST_KILLED"); dir != "" {
 		appendForEver(t, dir)
 		return

@@ -56,6 +56,7 @@ func total(t testing.TB, c *Cluster, tasks int, key any) int64 {
 
 // One program, three placements: what follows a branch runs for each way that gets there.
 func TestWhatAndWhere(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, Random, counts, Keys("*op", "*data"),
 			Cond(
@@ -93,6 +94,7 @@ func TestWhatAndWhere(t *testing.T) {
 // An operation may leave its task before it emits, also in the middle of a recursion: its
 // callers travel with it.
 func TestOperationsHop(t *testing.T) {
+	t.Parallel()
 	walk := RamaOp("walk", In("*n"),
 		HashPartition("*n"),
 		Emit("*n", ops.CurrentTaskID()),
@@ -122,6 +124,7 @@ func TestOperationsHop(t *testing.T) {
 
 // Closures cross tasks with what they captured.
 func TestClosuresCross(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		double := RamaFn("double", In("*x"), Emit(ops.Times(2, "*x")))
 		launch(t, c, 4, Random, counts, "*n",
@@ -141,6 +144,7 @@ func TestClosuresCross(t *testing.T) {
 }
 
 func TestGoFunctionPanics(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 2, Random, counts, "*r", Call(func(v any) any { panic("oh") }, "*r").Out("*x"))
 		_, err := c.Depot("M", "*in").Append(t.Context(), 1)

@@ -154,7 +154,7 @@ func ExampleKeys() {
 	m := rama.Module("Shop", func(setup *rama.Setup, topologies *rama.Topologies) {
 		setup.DeclareDepot("*items", rama.Random)
 		s := topologies.Stream("s")
-		s.Source("*items", rama.Keys("*price", "*quantity"), rama.AckReturn(ops.Mul("*price", "*quantity")))
+		s.Source("*items", rama.Keys("*price", "*quantity"), rama.AckReturn(ops.Times("*price", "*quantity")))
 	})
 
 	ctx := context.Background()
@@ -191,7 +191,7 @@ func ExampleExpr_Out() {
 	m := rama.Module("Squares", func(setup *rama.Setup, topologies *rama.Topologies) {
 		topologies.Query("sum", rama.In("*numbers"), "*sum",
 			ops.Explode("*numbers").Out("*n"),
-			ops.Mul("*n", "*n").Out("*square"),
+			ops.Times("*n", "*n").Out("*square"),
 			rama.OriginPartition(),
 			aggs.Sum("*square").Out("*sum"),
 		)

@@ -28,6 +28,7 @@ func timeoutContext(t testing.TB) context.Context {
 // TestStorageStops checks the behavior after a fatal storage error. Appends and reads must fail. Proxies must be
 // notified, even if their module is idle. Closing the cluster and reopening its directory must still work.
 func TestStorageStops(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "data")
 	c := start(t, dir, counting(), 2)
 	idle := Module("Idle", func(_ *Setup, topologies *Topologies) {
@@ -129,6 +130,7 @@ func countAll(topologies *Topologies, depot string) {
 // TestUnreadableRecords checks that reading a corrupt record returns an error. A topology must report the record's
 // offset, and wait until the record is skipped. This also applies to a mirrored depot.
 func TestUnreadableRecords(t *testing.T) {
+	t.Parallel()
 	const n = 400
 	dir := t.TempDir()
 	rng := rand.New(rand.NewPCG(1, 1))

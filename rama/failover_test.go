@@ -177,6 +177,7 @@ func TestFailoverWhileTimeIsHeld(t *testing.T) {
 // TestReplicatedOnDisk checks that committed data survives when a cluster is reopened from disk. The first two runs
 // simulate replication and a failover. The third reopens the data without replication.
 func TestReplicatedOnDisk(t *testing.T) {
+	t.Parallel()
 	dir := OnDisk(t.TempDir())
 	failover := Faults("partition leader after write 1")
 	for i, opts := range [][]ClusterOption{{dir, failover}, {dir, failover}, {dir}} {

@@ -293,6 +293,7 @@ func TestAsyncDoesNotBlock(t *testing.T) {
 
 // YieldIfOvertime changes nothing of what is emitted, only when.
 func TestYieldIfOvertime(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 2, HashBy("k"), counts, Keys("*k"),
 			Loop(In("*i", 0, "*sum", 0),

@@ -144,6 +144,7 @@ func TestDecoding(t *testing.T) {
 
 // TestDecodingOptionalKey reads only a key that the schema declares and the value lacks.
 func TestDecodingOptionalKey(t *testing.T) {
+	t.Parallel()
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*d", Random)
 		s := topologies.Stream("s")

@@ -143,6 +143,7 @@ func TestLocalFnLimitsOnTasks(t *testing.T) {
 }
 
 func TestLocalFnInMirrorPath(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launched(t, c, people, 2)
 		launched(t, c, Module("M", func(setup *Setup, topologies *Topologies) {

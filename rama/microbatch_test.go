@@ -37,6 +37,7 @@ func countWords() *ModuleDef {
 
 // TestMicrobatch checks that new records are processed together, each exactly once, on the tasks that store them.
 func TestMicrobatch(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
 		if err := c.Launch(ctx, countWords(), Launch{Tasks: 8, Threads: 2}); err != nil {
@@ -67,6 +68,7 @@ func TestMicrobatch(t *testing.T) {
 // TestMicrobatchPause checks that a paused topology processes no records, and that the first microbatch after the pause
 // processes the whole backlog.
 func TestMicrobatchPause(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
 		m := microbatchModule(func(mb *MicrobatchTopology) { mb.DeclarePState("$$ids", MapSchema(Long, Long), Global) },
@@ -121,6 +123,7 @@ func TestMicrobatchPause(t *testing.T) {
 // TestMicrobatchFails checks that a failed microbatch is rolled back and then retried with the same records. No task
 // may count a record twice.
 func TestMicrobatchFails(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
 		failed := 0
@@ -316,6 +319,7 @@ func TestMicrobatchDiesAnywhere(t *testing.T) {
 
 // TestMicrobatchDurable checks that a topology resumes from its stored position when its module is relaunched.
 func TestMicrobatchDurable(t *testing.T) {
+	t.Parallel()
 	ctx, dir := t.Context(), t.TempDir()
 	for round := range 3 {
 		c := NewCluster(OnDisk(dir))

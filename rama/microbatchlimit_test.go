@@ -13,6 +13,7 @@ import (
 // TestMicrobatchIsNotEndless checks that a microbatch fails if it changes more than task.MostChanged rows. It must fail
 // early, without first holding all the changed rows in memory.
 func TestMicrobatchIsNotEndless(t *testing.T) {
+	t.Parallel()
 	old := task.MostChanged
 	task.MostChanged = 100
 	defer func() { task.MostChanged = old }()

@@ -61,6 +61,7 @@ func texted(t testing.TB, c *Cluster, n int, form string) {
 // A migration is seen at once, and is stored in time; new writes go on, proxies hold the new value,
 // and the wrapper may go when all is done.
 func TestMigration(t *testing.T) {
+	t.Parallel()
 	const n = 600 // several slices on each task
 	clusters(t, func(t *testing.T, c *Cluster) {
 		old := version(in, state("$$p", MapSchema(String, Long)), written)
@@ -140,6 +141,7 @@ func TestMigrationFails(t *testing.T) {
 // A process that ends at any moment of an update or a migration: launched again on what it left, the
 // module goes on, and every value is the function's of what was acknowledged.
 func TestMigrationSurvives(t *testing.T) {
+	t.Parallel()
 	const n = 3000
 	dir := t.TempDir()
 	old := version(in, state("$$p", MapSchema(String, MapSchema(String, Long))), func(_ *Setup, s *StreamTopology) {
@@ -200,6 +202,7 @@ func TestMigrationSurvives(t *testing.T) {
 // A depot's migration: reads see it at once, offsets stay, dropped records are left out, and what was
 // not processed is processed in its new form.
 func TestDepotMigration(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		depot := func(opts ...Option) func(*Setup, *StreamTopology) {
 			return func(setup *Setup, s *StreamTopology) {

@@ -52,6 +52,7 @@ func TestMigrationsThatCannotBe(t *testing.T) {
 
 // A module that begins with a migration has nothing to migrate, and its functions are not asked.
 func TestMigrationFromTheStart(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		never := func(v any) any { panic("asked") }
 		m := version(in, state("$$p", MapSchema(String, Migrated(String, "m", never))), written)
@@ -148,6 +149,7 @@ func TestMigrationOfWhatIsMirrored(t *testing.T) {
 // A source that takes its records in order, one that takes each once, and one that begins later: of
 // what a migration of their depot drops they see nothing, and it holds nobody up.
 func TestDepotMigrationAndSources(t *testing.T) {
+	t.Parallel()
 	for _, mode := range []Retry{Individual, AllAfter, NoRetry} {
 		clusters(t, func(t *testing.T, c *Cluster) {
 			m := func(later bool, opts ...Option) *ModuleDef {
@@ -201,6 +203,7 @@ func TestDepotMigrationAndSources(t *testing.T) {
 // A client's select that takes many turns, and an event's, are answered whole, however often the module
 // is updated meanwhile, and while what they read migrates.
 func TestUpdateWhileReading(t *testing.T) {
+	t.Parallel()
 	const n = 5000
 	c := NewCluster()
 	defer c.Close()

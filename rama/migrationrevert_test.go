@@ -80,6 +80,7 @@ func TestConvertedDataPreventsRevert(t *testing.T) {
 }
 
 func TestRevertInMicrobatchTopology(t *testing.T) {
+	t.Parallel()
 	module := func(s Schema) *ModuleDef {
 		return Module("M", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*in", HashBy(ops.Identity))

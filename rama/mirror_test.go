@@ -80,6 +80,7 @@ func addPerson(t *testing.T, c *Cluster, name string, age int, friends ...any) {
 // A topology reads another module's PState: Select finds the partition by the key, LocalSelect reads
 // the one that a partitioner went to. What follows runs for each value, on the task where it was.
 func TestMirrorPState(t *testing.T) {
+	t.Parallel()
 	older := RamaFn("older", In("*age", "*by"), Emit(ops.Plus("*age", "*by")))
 	mirrored(t, func(t *testing.T, c *Cluster, launch func(body ...Stmt)) {
 		for i := range 10 {
@@ -109,6 +110,7 @@ func TestMirrorPState(t *testing.T) {
 
 // Appends to another module's depot go to the partition that a partitioner went to, at every level.
 func TestDepotAppendToAMirror(t *testing.T) {
+	t.Parallel()
 	mirrored(t, func(t *testing.T, c *Cluster, launch func(body ...Stmt)) {
 		launch(
 			DepotAppend("*log", L{"new", "*r"}),
@@ -162,6 +164,7 @@ func wait(t *testing.T, c *Cluster, tasks int, n int64) {
 // A topology gets the records of another module's depot: those that are appended after its launch, each
 // once while nothing fails.
 func TestMirrorDepot(t *testing.T) {
+	t.Parallel()
 	for _, tasks := range [][2]int{{1, 4}, {8, 2}, {2, 2}} {
 		t.Run(fmt.Sprint(tasks), func(t *testing.T) {
 			clusters(t, func(t *testing.T, c *Cluster) {
@@ -207,6 +210,7 @@ func TestMirrorDepotRetries(t *testing.T) {
 // The module with the mirror keeps how far it has come: launched again it takes up what was appended in
 // between, and nothing twice.
 func TestMirrorDepotGoesOnAfterARestart(t *testing.T) {
+	t.Parallel()
 	for _, seed := range []int64{0, 1, 2, 3} {
 		dir := t.TempDir()
 		n := int64(0)
@@ -242,6 +246,7 @@ func TestMirrorDepotGoesOnAfterARestart(t *testing.T) {
 
 // What is mirrored has to be there, and stays as long as it is mirrored.
 func TestMirrorsNeedTheirModule(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		module := func(setup func(*Setup)) *ModuleDef {
 			return Module("M", func(s *Setup, _ *Topologies) { setup(s) })
@@ -322,6 +327,7 @@ func TestMirrorMistakes(t *testing.T) {
 
 // A path that fails on the other side fails the event here, with the reason.
 func TestMirrorPStateFailure(t *testing.T) {
+	t.Parallel()
 	mirrored(t, func(t *testing.T, c *Cluster, launch func(body ...Stmt)) {
 		addPerson(t, c, "a", 1)
 		launch(Select("$$friends", Key("*r"), Key("age"), View(func(n int) (int, error) {
@@ -340,6 +346,7 @@ func TestMirrorPStateFailure(t *testing.T) {
 
 // Reads of a mirror see what is committed: never a write of an event that then fails.
 func TestMirrorPStateIsCommitted(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		source := Module("S", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*d", HashBy(ops.IsNil))

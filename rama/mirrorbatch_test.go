@@ -36,6 +36,7 @@ func censusCount(t *testing.T, c *Cluster, word string) int64 {
 // TestMirrorDepotInMicrobatches checks that a microbatch topology receives all records of a mirrored depot, even if the
 // two modules have different numbers of tasks. After a restart, the topology must resume where it stopped.
 func TestMirrorDepotInMicrobatches(t *testing.T) {
+	t.Parallel()
 	for _, tasks := range [][2]int{{1, 4}, {8, 2}, {4, 1}} {
 		for _, seed := range []int64{0, 1} {
 			t.Run(fmt.Sprint(tasks, seed), func(t *testing.T) {

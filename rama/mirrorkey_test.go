@@ -24,6 +24,7 @@ var backwardsModule = Module("Backwards", func(setup *Setup, topologies *Topolog
 // TestMirrorOfAKeyPartitioner checks that a mirror uses the mirrored module's key partitioner to locate a key, even if
 // that module runs in another process.
 func TestMirrorOfAKeyPartitioner(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
 		m := Module("M", func(setup *Setup, topologies *Topologies) {

@@ -144,6 +144,7 @@ func TestProxyDiffs(t *testing.T) {
 
 // A proxy begins with the whole value, tells each commit that changes it, and nothing else.
 func TestProxy(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		same := []Nav{Key("a"), Term(func(v any) any { return v })}
 		other := []Nav{Key("b"), TermVal(1)}
@@ -189,6 +190,7 @@ func anys(ss []string) (out []any) {
 // Whatever is written, and however batches fall, a proxy has what a select gives, and its callbacks
 // follow each other without a gap.
 func TestProxyFollows(t *testing.T) {
+	t.Parallel()
 	transforms := [][]Nav{
 		{Key("a"), MapVals, NilToVal(0), Term(func(v any) any { return L{v} })},
 		{Key("a", "x"), NoneElem, TermVal(1)},

@@ -56,6 +56,7 @@ var user = MapSchema(String, FixedKeys{
 
 // A subindexed structure of 100,000 elements is written at once and read element by element.
 func TestLargeSubindexed(t *testing.T) {
+	t.Parallel()
 	s := newStates(t, MapSchema(String, MapSchema(Long, Long).Subindexed()))
 	big := M{}
 	for i := range 100_000 {

@@ -77,6 +77,7 @@ func queryModule() *ModuleDef {
 }
 
 func TestQueries(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
 		if err := c.Launch(ctx, queryModule(), Launch{Tasks: 8, Threads: 2}); err != nil {
@@ -125,6 +126,7 @@ func TestQueries(t *testing.T) {
 
 // TestMirroredQuery checks that one module can invoke a query of another module, M, even after M is updated.
 func TestMirroredQuery(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
 		caller := Module("Asks", func(setup *Setup, topologies *Topologies) {

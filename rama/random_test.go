@@ -12,12 +12,13 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // What Run prints of a random program, and whether it fails, is what the reference evaluator says.
 func TestRandomPrograms(t *testing.T) {
-	hundreds(t, 15, func(t *rapid.T) {
+	hundreds(t, suite.Size(6, 15), func(t *rapid.T) {
 		body := (&gen{t: t}).program()
 		want, failed := expectedOutput(body)
 		if errors.Is(failed, errSteps) {

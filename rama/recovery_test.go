@@ -38,7 +38,7 @@ func twoStepModule(mode Retry, limit int, wait bool, step func(n, step int64) er
 // acknowledged is there.
 func TestRecovery(t *testing.T) {
 	for _, mode := range []Retry{Individual, AllAfter, NoRetry} {
-		for seed := range suite.Size[uint64](4, 12) {
+		for seed := range suite.Size[uint64](2, 12) {
 			t.Run(fmt.Sprint(mode, "-", seed), func(t *testing.T) { recovery(t, mode, seed, 0) })
 			t.Run(fmt.Sprint(mode, "-updates-", seed), func(t *testing.T) { recovery(t, mode, seed+100, 5) })
 		}

@@ -16,6 +16,7 @@ import (
 // request there, such as a depot append. B must receive the response, and A must learn that the record is finished. The
 // test covers successful and failed requests, with A and B on the same thread or on different threads.
 func TestAnswersFindTheirTask(t *testing.T) {
+	t.Parallel()
 	// Disable retries. The retry of a failed record could share a streaming batch with a later record, and make that
 	// record fail too.
 	noRetry := func(depot string) SourceOptions { return SourceOptions{Depot: depot, Retry: NoRetry} }

@@ -68,6 +68,7 @@ func logged(t testing.TB, c *Cluster) []any {
 // Individual: a failed record is processed again by itself, and writes of failed attempts are dropped:
 // here, where a record is one event, each counts exactly once.
 func TestIndividual(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		r := failing(map[int64]int{2: 2, 5: 1})
 		launched(t, c, sourced(SourceOptions{}, waitForRetry, Keys("*n"), inc("*n"), Call(r.run, "*n")), 1)
@@ -108,6 +109,7 @@ func TestIndividualDoesNotBlock(t *testing.T) {
 // AllAfter: with a failed record all behind it run again, in order, also those that were processed;
 // their appends wait or fail with it.
 func TestAllAfter(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		r := failing(map[int64]int{3: 2})
 		launched(t, c, sourced(SourceOptions{Retry: AllAfter}, waitForRetry, Keys("*n"),

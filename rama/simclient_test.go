@@ -140,6 +140,7 @@ func TestSimProxies(t *testing.T) {
 // TestClientErrorsAreTyped checks that Proxy and SelectOne return the same sentinel errors, such as ErrNotOne, on every
 // kind of cluster.
 func TestClientErrorsAreTyped(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()
 		if err := c.Launch(ctx, edits(), Launch{Tasks: 2, Threads: 2}); err != nil {

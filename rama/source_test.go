@@ -130,6 +130,7 @@ func TestManyOldRecords(t *testing.T) {
 
 // The values that the events of a record return become one for the appender.
 func TestAckReturnAgg(t *testing.T) {
+	t.Parallel()
 	add := RamaFn("add", In("*a", "*b"), Emit(ops.Plus("*a", "*b")))
 	for name, c := range map[string]struct {
 		agg  any
@@ -167,6 +168,7 @@ func TestAckReturnAgg(t *testing.T) {
 
 // An aggregator takes every returned value, also a single one, from whichever task returns it.
 func TestAckReturnAggregators(t *testing.T) {
+	t.Parallel()
 	cases := map[string]struct{ agg, ofOne, ofThree any }{
 		"sum":         {aggs.Sum, 4, 9},
 		"count":       {aggs.Count, 1, 3},

@@ -105,6 +105,7 @@ func TestReferencesInVariables(t *testing.T) {
 }
 
 func TestReferencesCannotLeaveTheirTask(t *testing.T) {
+	t.Parallel()
 	const local = `a reference to the subindexed set at ["a" "tags"] in $$users cannot be sent or stored`
 	cases := []struct {
 		body Stmt
@@ -140,6 +141,7 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 // TestReferencesInMicrobatch checks that a reference to a subindexed set sees later writes to that set. This must hold
 // even though the reference comes from a select with AllowYield, which reads from a snapshot.
 func TestReferencesInMicrobatch(t *testing.T) {
+	t.Parallel()
 	const keys = 300
 	sets := M{}
 	for i := range keys {

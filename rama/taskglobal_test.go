@@ -27,6 +27,7 @@ func (c *cache) see(k string) int {
 
 // Every task has its own instance, and the name is that of the current task, also after a hop.
 func TestTaskGlobal(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		var mu sync.Mutex
 		made, closed := map[int]bool{}, map[int]bool{}

@@ -75,6 +75,7 @@ func TestThrottleSkips(t *testing.T) {
 
 // A burst is no throttling: what comes at once waits its turn, up to a limit, and is processed in order.
 func TestBurst(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launched(t, c, while(Individual, nil), 1)
 		errs := appendAll(t, c, 200)

@@ -15,6 +15,7 @@ import (
 // A select that visits nothing cancels what follows, writes and acks included; one that visits
 // several repeats it.
 func TestSelectsMultiply(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 2, HashBy("k"), func(s *StreamTopology) {
 			counts(s)
@@ -39,6 +40,7 @@ func TestSelectsMultiply(t *testing.T) {
 // A partitioner ends the event and commits it, also when it goes where it is. What is written
 // before is there for everyone; what follows sees it, too.
 func TestAPartitionerCommits(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		m := Module("M", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*in", HashBy("k"))
@@ -185,6 +187,7 @@ func TestAcks(t *testing.T) {
 
 // HashPartition goes by the value, wherever it comes from; a client's path goes the same way.
 func TestRoutes(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 16, Random, counts, "*k", HashPartition("*k"), inc("*k"), AckReturn(ops.CurrentTaskID()))
 		tasks := map[any]any{}

@@ -87,6 +87,7 @@ func TestNestedEmitsKeepTheirOrder(t *testing.T) {
 }
 
 func TestLongLoopsAndDeepRecursion(t *testing.T) {
+	t.Parallel()
 	sum := RamaFn("sum", In("*n"),
 		Loop(In("*i", 0, "*acc", 0),
 			If(ops.Lt("*i", "*n"), Continue(ops.Inc("*i"), ops.Plus("*acc", "*i"))).Else(Emit("*acc")),

@@ -390,6 +390,7 @@ func TestRebuildAfterKeyChange(t *testing.T) {
 
 // A worker opens a copy of the store from before a migration, as it does after a rebuild from a lagging replica.
 func TestStoreMissedMigration(t *testing.T) {
+	t.Parallel()
 	class, build := ClassOf(Purse{}), func(n int) any { return Purse{n} }
 	migrated := func(id string, more ...func(*Setup, *StreamTopology)) *ModuleDef {
 		return purses(Migrated(class, id, func(p PurseV1) Purse { return Purse{p.Cents} }), build, more...)

@@ -47,6 +47,7 @@ func update(t testing.TB, c *Cluster, m *ModuleDef, del ...string) {
 
 // An update changes the code and keeps the data and the progress of what keeps its name.
 func TestUpdate(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		n := state("$$n", MapSchema(Object, Long))
 		extra := func(setup *Setup, s *StreamTopology) {
@@ -111,6 +112,7 @@ func refused(t testing.TB, c *Cluster, m *ModuleDef, del []string, texts ...stri
 
 // A topology is known by its name: under another one it is new, and begins with what comes.
 func TestUpdateTopologies(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		m := func(topology string) *ModuleDef {
 			return Module("M", func(setup *Setup, topologies *Topologies) {
@@ -215,6 +217,7 @@ func TestUpdateUnderLoad(t *testing.T) {
 
 // An append whose record takes longer than an update waits for it is answered by the new module.
 func TestUpdateTakesUp(t *testing.T) {
+	t.Parallel()
 	var began sync.WaitGroup
 	began.Add(1)
 	slow := func(fn func(ctx context.Context) (any, error)) *ModuleDef {
@@ -282,6 +285,7 @@ func TestUpdateProxies(t *testing.T) {
 // What a schema may become without a migration, and what it may not: on an update, and when a module
 // is launched on its data again.
 func TestSchemaChanges(t *testing.T) {
+	t.Parallel()
 	set := SetSchema(Long)
 	for _, c := range []struct {
 		was, now Schema
@@ -403,6 +407,7 @@ func eventually(t testing.TB, f func() error) {
 
 // A context that is over ends no module.
 func TestDestroyTooLate(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 2, Random, counts, "*r", inc("*r"))
 		append1(t, c, "a")

@@ -15,6 +15,7 @@ import (
 // Task globals are closed and made anew. Where that fails, the update is refused, and the module that
 // was there goes on, with its data.
 func TestUpdateTaskGlobals(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		var mu sync.Mutex
 		made, closed := map[string]int{}, map[string]int{}
@@ -140,6 +141,7 @@ func TestUpdateTicks(t *testing.T) {
 
 // Each source goes on where it was: by its topology, its depot and its ID.
 func TestUpdateSources(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		m := func(sources ...string) *ModuleDef {
 			return version(in, state("$$n", MapSchema(Object, Long)), func(_ *Setup, s *StreamTopology) {
@@ -221,6 +223,7 @@ func TestUpdateOptionsAndFailingRecords(t *testing.T) {
 
 // What another module mirrors stays, and stays to be read.
 func TestUpdateOfWhatIsMirrored(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launched(t, c, people, 2)
 		launched(t, c, follower(), 2)
@@ -259,6 +262,7 @@ func TestUpdateOfWhatIsMirrored(t *testing.T) {
 
 // Two modules that mirror each other are made in two steps.
 func TestUpdateToMirrorEachOther(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		m := func(name, other string) *ModuleDef {
 			return Module(name, func(setup *Setup, topologies *Topologies) {
@@ -295,6 +299,7 @@ func TestUpdateToMirrorEachOther(t *testing.T) {
 // A mirror goes on, whichever of the two modules is updated: every record comes once, every read and
 // append is answered.
 func TestMirrorsGoOnOverUpdates(t *testing.T) {
+	t.Parallel()
 	for _, tasks := range [][2]int{{4, 2}, {2, 4}} {
 		clusters(t, func(t *testing.T, c *Cluster) {
 			launched(t, c, people, tasks[0])

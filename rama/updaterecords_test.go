@@ -81,6 +81,7 @@ func TestEarlierResultIsNotConvertedAgain(t *testing.T) {
 }
 
 func TestChainOfMigrations(t *testing.T) {
+	t.Parallel()
 	const rows = 800 // several slices
 	module := func(s Schema) *ModuleDef {
 		return version(logDepot(), state("$$p", MapSchema(Long, s)),

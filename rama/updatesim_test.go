@@ -190,6 +190,7 @@ func TestSimUpdateIsKilled(t *testing.T) {
 // The clients of a simulation may be goroutines: an update does not tell them that nothing is left to
 // do.
 func TestSimUpdateUnderLoad(t *testing.T) {
+	t.Parallel()
 	for seed := range int64(5) {
 		c := NewCluster(Seed(seed + 1))
 		launched(t, c, counting(), 4)

@@ -15,6 +15,7 @@ import (
 // Keys of every kind are kept apart and found again: at the top, in subindexed maps and sets, in
 // plain maps, on every task.
 func TestKeysOfEveryKind(t *testing.T) {
+	t.Parallel()
 	keys := L{
 		math.NaN(), math.Inf(-1), int64(math.MinInt64), -1, -0.5, 0, 0.0, 1, 1.0, 1 << 53, float64(1 << 53), 1<<53 + 1,
 		int64(math.MaxInt64), math.MaxFloat64, math.Inf(1), false, true, "", "\x00", "a", "a\x00", "a\x00b", "ab", "é",
@@ -149,6 +150,7 @@ func nested(levels int) any {
 
 // Large values go everywhere; those that nest deeper than 1000 levels nowhere.
 func TestLargeAndDeepValues(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 2, Random, func(s *StreamTopology) { s.DeclarePState("$$v", MapSchema(String, Object)) }, "*v",
 			HashPartition("x"), LocalTransform("$$v", Key("x"), TermVal("*v")), AckReturn("*v"))

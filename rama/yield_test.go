@@ -26,6 +26,7 @@ func addNumbers() Stmt {
 // A select that may yield emits what the other one would, each value in its turn, and what was there
 // when it began.
 func TestAllowYield(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 2, HashBy("k"), func(s *StreamTopology) { numbers(s) }, Keys("*k", "*n"),
 			If("*n", addNumbers()).Else(
@@ -59,6 +60,7 @@ func TestAllowYield(t *testing.T) {
 // It ends its event, as a partitioner does: what stands before it is committed, whatever comes of
 // what follows. A failure on the way to the end fails the record, and the rest is given up.
 func TestAllowYieldEndsTheEvent(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 1, HashBy("k"), func(s *StreamTopology) {
 			numbers(s)
@@ -85,6 +87,7 @@ func TestAllowYieldEndsTheEvent(t *testing.T) {
 // Select goes to the key's task first; both travel with what they need; loops and operations go on
 // around them.
 func TestAllowYieldInside(t *testing.T) {
+	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, HashBy("k"), func(s *StreamTopology) { numbers(s) }, Keys("*k", "*n"),
 			If("*n", addNumbers()).Else(
@@ -173,6 +176,7 @@ func TestClientsSelectIsPaged(t *testing.T) {
 
 // Who waits for a long select when the cluster closes is told so.
 func TestSelectWhileClosing(t *testing.T) {
+	t.Parallel()
 	c := NewCluster()
 	launch(t, c, 1, HashBy("k"), func(s *StreamTopology) { numbers(s) }, Keys("*k", "*n"),
 		addNumbers())

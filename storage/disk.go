@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -31,6 +32,7 @@ type disk struct {
 
 	simulated bool // set for a simulated disk, whose syncs take no time
 	synced    synced
+	readDelay time.Duration
 }
 
 func (d *disk) isOutside(name string) bool {
@@ -118,7 +120,7 @@ func (d *disk) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &readFile{f, name}, nil
+	return &readFile{f, name, d.readDelay}, nil
 }
 
 // Link creates a hard link, or copies the file if the file system has no hard links.
@@ -341,7 +343,8 @@ func (f *file) Close() error {
 // readFile is a file opened for reading.
 type readFile struct {
 	vfs.File
-	name string
+	name  string
+	delay time.Duration // before the first retry; 0 means 10 ms
 }
 
 // readRetries is how often a failed read is retried. The delays double from 10 ms, and add up to about 2.5 seconds.
@@ -353,7 +356,7 @@ const readRetries = 8
 func (f *readFile) ReadAt(p []byte, off int64) (int, error) {
 	n, err := f.File.ReadAt(p, off)
 	for i := 0; err != nil && i < readRetries && errors.As(err, new(syscall.Errno)); i++ {
-		time.Sleep(10 * time.Millisecond << i)
+		time.Sleep(cmp.Or(f.delay, 10*time.Millisecond) << i)
 		n, err = f.File.ReadAt(p, off)
 	}
 	if err == nil {

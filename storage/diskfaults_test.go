@@ -76,7 +76,7 @@ func content(db *DB) (string, error) {
 }
 
 func (s *script) open() (*DB, error) {
-	return Open(Options{Dir: dir, MemTable: 32 << 10, fs: s.fs})
+	return Open(Options{Dir: dir, MemTable: 32 << 10, fs: s.fs, readDelay: time.Microsecond})
 }
 
 // play runs the script until an operation fails. Such failures are expected, because the test injects disk faults. play

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"syscall"
 	"testing"
+	"testing/synctest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -35,7 +36,10 @@ func TestTransientReadErrorIsNotCorruption(t *testing.T) {
 		"permanent": {flakyFile{failures: 1000, err: eio}, true},
 		"truncated": {flakyFile{failures: 1, err: io.EOF}, true},
 	} {
-		_, err := (&readFile{File: &c.file, name: "000001.sst"}).ReadAt(make([]byte, 8), 0)
+		var err error
+		synctest.Test(t, func(*testing.T) {
+			_, err = (&readFile{File: &c.file, name: "000001.sst"}).ReadAt(make([]byte, 8), 0)
+		})
 		if (err != nil) != c.corrupt || err != nil && !errors.Is(damage("get", err), ErrCorrupt) {
 			t.Errorf("%s: got %v", name, err)
 		}

@@ -96,7 +96,7 @@ func TestClassViewReportsAMissingDirectory(t *testing.T) {
 }
 
 func TestClassScreensFitAndHideNames(t *testing.T) {
-	dir := quickTempDir(t)
+	dir := t.TempDir()
 	for n := range 60 {
 		writeLearner(t, dir, n, n%26)
 	}
@@ -146,7 +146,7 @@ func TestClassScreensFitAndHideNames(t *testing.T) {
 // A learner who only reads lessons must learn that the periodic export fails.
 func TestBackgroundExportFailureIsShown(t *testing.T) {
 	t.Parallel()
-	d, dir := start(t, 120, 36, nil).sees("Overview"), quickTempDir(t)
+	d, dir := start(t, 120, 36, nil).sees("Overview"), t.TempDir()
 	if err := d.folder.Share(dir); err != nil {
 		t.Fatal(err)
 	}
@@ -161,7 +161,7 @@ func TestBackgroundExportFailureIsShown(t *testing.T) {
 }
 
 func TestSharingIsShownAndCanBeStopped(t *testing.T) {
-	h, dir := newHarness(t, 80, 24), quickTempDir(t)
+	h, dir := newHarness(t, 80, 24), t.TempDir()
 	f := h.shop.f
 	settle := func(err error) {
 		t.Helper()

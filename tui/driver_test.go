@@ -69,27 +69,12 @@ func (d *driver) Write(b []byte) (int, error) {
 // newFolder makes a learner's folder in a home of its own.
 func newFolder(t testing.TB) (f *workshop.Folder, env []string) {
 	t.Helper()
-	home := quickTempDir(t)
+	home := t.TempDir()
 	f, err := workshop.Open(filepath.Join(home, "ramaworkshop"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return f, []string{"HOME=" + home, "TERM=xterm-256color"}
-}
-
-// quickTempDir is t.TempDir in memory, if the system has such a file system. A learner's folder has hundreds of files and
-// directories, and on a disk, creating them takes longer than most tests.
-func quickTempDir(t testing.TB) string {
-	dir, err := os.MkdirTemp("/dev/shm", "ramaworkshop-test-")
-	if err != nil {
-		return t.TempDir()
-	}
-	t.Cleanup(func() {
-		if err := os.RemoveAll(dir); err != nil {
-			t.Error(err)
-		}
-	})
-	return dir
 }
 
 // start opens the workshop on a window of w × h. change may change the options.

@@ -15,6 +15,7 @@ func (h *harness) typed(s string) *harness { return h.press(strings.Split(s, "")
 
 // TestFind checks that search also matches lesson text, shows the context, and opens the lesson at the match.
 func TestFind(t *testing.T) {
+	t.Parallel()
 	h := newHarness(t, 80, 24).press("/").typed("NoneElem").has("find: NoneElem", "Paths that write", "a new element of")
 	h.press("enter").has("Showing matches for “NoneElem”. Press esc to clear the filter.")
 	h.press("enter").has("PStates · Paths that write", "NoneElem")
@@ -31,6 +32,7 @@ func TestFind(t *testing.T) {
 
 // TestNames checks that the Names page opens from every screen, and returns to that screen when closed.
 func TestNames(t *testing.T) {
+	t.Parallel()
 	for name, scene := range map[string]func(h *harness){
 		"home": func(*harness) {}, "lesson": func(h *harness) { h.press("enter") },
 		"exercise": func(h *harness) { h.open(countsID) }, "pane": func(h *harness) { h.open(countsID).press("5") },
@@ -76,6 +78,7 @@ func TestLessonAndBack(t *testing.T) {
 // TestSearchAndBack opens a lesson from an exercise, and then searches all lessons. Going back must return first to
 // that lesson and then to the exercise.
 func TestSearchAndBack(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ keys, back []string }{
 		{[]string{"tab"}, []string{"esc"}}, {[]string{"tab", "enter"}, []string{"esc"}},
 		{[]string{"/", "d", "e", "p", "enter", "tab"}, []string{"esc"}},
@@ -117,6 +120,7 @@ func TestSearchResultsHaveNoMarkup(t *testing.T) {
 // TestCheckShowsVerdict checks that pressing "c" in any pane shows the grader's verdict. The header must say what was
 // graded.
 func TestCheckShowsVerdict(t *testing.T) {
+	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}, {150, 50}} {
 		h := newHarness(t, size[0], size[1]).open(countsID)
 		for _, looking := range [][]string{{"1"}, {"2"}, {"3"}, {"4", "z"}, {"5", "/", "b", "enter"}, {"5", "o"}, {"6"}, {"3", "r"}} {
@@ -131,6 +135,7 @@ func TestCheckShowsVerdict(t *testing.T) {
 // TestFindInLesson checks that the n key visits every search match in a lesson, including matches that span lines. When
 // the search ends, n must regain its usual meaning, "next lesson".
 func TestFindInLesson(t *testing.T) {
+	t.Parallel()
 	h := newHarness(t, 80, 24)
 	h.openItem(h.course.find("lesson:one-platform"))
 	title := h.lesson.lesson.Title

@@ -49,6 +49,7 @@ func TestOutline(t *testing.T) {
 // TestOutlineFinds checks that a search matches keys and values, even in collapsed branches. Pressing the enter key
 // must jump to the match.
 func TestOutlineFinds(t *testing.T) {
+	t.Parallel()
 	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{
 		{Key: valueview.Caption("users: "), Value: users(100_000)},
 	}})
@@ -63,6 +64,7 @@ func TestOutlineFinds(t *testing.T) {
 
 // TestOutlineOfLongThings checks that a very long string can be expanded, scrolled and searched.
 func TestOutlineOfLongThings(t *testing.T) {
+	t.Parallel()
 	text := strings.Repeat("0123456789 漢字 and so on\n", 40_000) + "the end"
 	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{
 		{Key: valueview.Caption("text: "), Value: text}, {Key: valueview.Caption("n: "), Value: int64(1)},
@@ -97,6 +99,7 @@ func TestRowSelection(t *testing.T) {
 
 // TestManyPartitions checks that an outline of 5,000 partitions opens at the selected task, and can be searched.
 func TestManyPartitions(t *testing.T) {
+	t.Parallel()
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: 5000, Partition: 4, Vals: []any{"*d", "*e"}})
 	for i := range 5000 {

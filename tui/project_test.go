@@ -102,6 +102,7 @@ func TestWorkbench(t *testing.T) {
 
 // A project has no exercise, course or folder, so no action may depend on one.
 func TestWorkbenchKeys(t *testing.T) {
+	t.Parallel()
 	f := &fakeProject{}
 	f.text.Store("deposit()")
 	o := f.options(nil, nil)
@@ -151,6 +152,7 @@ func TestPlainWorkbench(t *testing.T) {
 }
 
 func TestPlainWorkbenchReportsDeletion(t *testing.T) {
+	t.Parallel()
 	f := &fakeProject{}
 	f.text.Store("slow")
 	got := typing(t, func(in io.Reader, out io.Writer) error {

@@ -108,6 +108,7 @@ func TestPromptLines(t *testing.T) {
 }
 
 func TestPromptHistory(t *testing.T) {
+	t.Parallel()
 	d, got := startPrompt(t, 60, 16, "first", "x := 1", "func f() {\n}", "x := 2")
 	d.sees(">").press("up").sees("> x := 2").press("up").sees("> func f() {\n. }").press("up", "up").sees("> x := 1")
 	d.press("ctrl+c").misses("x := 1").press("x", "up").sees("> x := 2").press("up").sees("> x := 1")

@@ -3,11 +3,8 @@ package tui
 import (
 	"context"
 	"errors"
-	"flag"
 	"os"
 	"path/filepath"
-	"runtime"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -20,10 +17,7 @@ import (
 
 func TestMain(m *testing.M) {
 	program.ServeIfChild()
-	// Most parallel tests wait for frames, so more of them can run than there are cores. -parallel overrides this.
-	if err := flag.Set("test.parallel", strconv.Itoa(max(4, runtime.GOMAXPROCS(0)))); err != nil {
-		panic(err)
-	}
+	suite.Configure(4)
 	suite.MainWithoutLeaks(m)
 }
 

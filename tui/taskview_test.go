@@ -34,6 +34,7 @@ func TestTaskNamesTheFolder(t *testing.T) {
 // TestTasksFitTheirPane checks the code samples in every exercise's instructions. In a multi-pane layout, each sample
 // must wrap to fit the Exercise pane without losing any words.
 func TestTasksFitTheirPane(t *testing.T) {
+	t.Parallel()
 	words := func(s string) string {
 		s = strings.NewReplacer("\\\n", " ", "//", " ").Replace(s)
 		return strings.Join(strings.Fields(s), " ")

@@ -37,6 +37,7 @@ func (d *driver) openGraded(id string) *driver {
 
 // What comes of wrong answers in the chapter on PStates, as the real grader tells it.
 func TestTreeScreens(t *testing.T) {
+	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()
 	for _, c := range []struct{ id, wrong string }{{"build-the-value", "twice-a0"}, {"four-edits", "b1-nil"}} {
@@ -54,6 +55,7 @@ func TestTreeScreens(t *testing.T) {
 }
 
 func TestFailedFaultSearchOpensAtFault(t *testing.T) {
+	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()
 	d := start(t, 120, 36, func(o *Options) { o.Grader = g }).open("inventory")
@@ -63,6 +65,7 @@ func TestFailedFaultSearchOpensAtFault(t *testing.T) {
 // What wrong answers of the to-do app have written, at the entry that the finding names, and a step
 // before it.
 func TestTodoScreens(t *testing.T) {
+	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()
 	for _, c := range []struct{ id, wrong string }{{"create-list", "over-again"}, {"move-todo", "no-bound"}} {

@@ -201,6 +201,7 @@ const own = "github.com/ramaworkshop/ramaworkshop/"
 
 // TestHoverTexts checks the doc comments that editors show for the DSL. Each comment must start with the declared name.
 func TestHoverTexts(t *testing.T) {
+	t.Parallel()
 	for pkg, keep := range map[string][]string{
 		"rama": nil, "rama/ops": {own + "rama"}, "rama/aggs": {own + "rama"}, "exercises/grade": {own + "rama"},
 		"rama/helpers": {own + "rama"}, "rama/invariant": nil,
@@ -263,6 +264,7 @@ var (
 // TestExamplesInTexts type-checks the code examples in the doc comments of the API stubs. It treats each example as
 // input at the interactive prompt.
 func TestExamplesInTexts(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	open(t, dir)
 	declarations := filepath.Join(dir, ".ramaworkshop", "stubs", "ramaworkshop", "rama", "rama.go")

@@ -119,7 +119,7 @@ func (f *Folder) publishOnce() (stale bool) {
 // exportTo exports the progress to a class that the learner is joining or, if join is the zero value, to the current
 // one. It returns the target that it used, which is the zero value if it sent nothing.
 func (f *Folder) exportTo(join shareTarget) (t shareTarget, err error) {
-	var newer superseded
+	var newer protocol.Superseded
 	for range 3 {
 		var body []byte
 		if t, body, err = f.nextExport(join, newer.Sequence); err != nil || !t.on() {

@@ -143,6 +143,7 @@ func awaitSameState(t *testing.T, nodes []*testNode) {
 // TestLeadersAreLost crashes leaders while clients submit commands. It checks that every acknowledged command is
 // applied exactly once, and that a restarted conductor catches up.
 func TestLeadersAreLost(t *testing.T) {
+	t.Parallel()
 	nodes := threeNodes(t)
 	var mu sync.RWMutex // guards the nodes slice
 	var next atomic.Int64
@@ -199,6 +200,7 @@ func TestLeadersAreLost(t *testing.T) {
 // TestSnapshots checks that both a restarted node and a newly joined node can get their state from a snapshot instead
 // of the log.
 func TestSnapshots(t *testing.T) {
+	t.Parallel()
 	nodes := []*testNode{newNode(t, "a")}
 	a := nodes[0]
 	if err := a.Bootstrap([]meta.Member{a.Member}); err != nil {
@@ -270,6 +272,7 @@ func mustEncode(t *testing.T, c meta.Command) []byte {
 // TestFullDisk fills one conductor's disk at a time. That conductor must stop with an error while the others continue.
 // The conductor must recover when space is freed and it is restarted.
 func TestFullDisk(t *testing.T) {
+	t.Parallel()
 	nodes := threeNodes(t)
 	if _, err := submit(t, nodes, launchAction(1)); err != nil {
 		t.Fatal(err)
@@ -293,6 +296,7 @@ func TestFullDisk(t *testing.T) {
 // TestNewerCommand checks how a conductor handles a Raft log command that has the format of a newer release. The
 // conductor must report meta.ErrFormat, and must not apply that command or any later one.
 func TestNewerCommand(t *testing.T) {
+	t.Parallel()
 	a := newNode(t, "a")
 	if err := a.Bootstrap([]meta.Member{a.Member}); err != nil {
 		t.Fatal(err)
@@ -312,6 +316,7 @@ func TestNewerCommand(t *testing.T) {
 
 // TestFreshWritesNothing checks that reading the state with Conductor.Fresh does not grow the Raft log.
 func TestFreshWritesNothing(t *testing.T) {
+	t.Parallel()
 	nodes := threeNodes(t)
 	want, err := submit(t, nodes, launchAction(1))
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 
 // A busy leader must keep replicating to a follower that rejects some appends. With Raft's pipelining, it deadlocks.
 func TestReplicationSurvivesRejectedAppends(t *testing.T) {
+	t.Parallel()
 	leader := newNode(t, "a")
 	if err := leader.Bootstrap([]meta.Member{leader.Member}); err != nil {
 		t.Fatal(err)
@@ -61,6 +62,7 @@ func TestReplicationSurvivesRejectedAppends(t *testing.T) {
 // Replication must continue while the stored address of a follower changes. With -race, this test can report a race
 // inside the Raft library; see race_cluster in .ci/long.
 func TestReplicationSurvivesAddressChanges(t *testing.T) {
+	t.Parallel()
 	nodes := threeNodes(t)
 	for i := range 30 {
 		renamed := nodes[i%3].Member

@@ -10,6 +10,7 @@ import (
 )
 
 func TestSuspendedLeaderWithHungDiskIsReplaced(t *testing.T) {
+	t.Parallel()
 	nodes := threeNodes(t)
 	if _, err := submit(t, nodes, launchAction(0)); err != nil {
 		t.Fatal(err)

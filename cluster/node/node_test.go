@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"log/slog"
 	"net"
@@ -36,10 +35,7 @@ func TestMain(m *testing.M) {
 		fakeWorkerMain()
 		return
 	}
-	// Run six tests at a time by default, because they mostly wait for gossip and elections.
-	if err := flag.Set("test.parallel", "6"); err != nil {
-		panic(err)
-	}
+	suite.Configure(suite.Size(12, 6))
 	// Ignore one known leak. Raft never completes some futures at shutdown, so the goroutines that wait for them never
 	// exit.
 	suite.MainWithoutLeaks(m,

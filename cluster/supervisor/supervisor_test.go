@@ -155,6 +155,7 @@ func inState(state meta.WorkerState) func(Status) bool {
 func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
 
 func TestKilledWorkerStartsAgain(t *testing.T) {
+	t.Parallel()
 	s, dir := setupSupervisor(t)
 	s.Set([]Want{newWant(dir, 1, "")})
 	first := awaitStatus(t, s, 1, "it runs", inState(meta.Serving))
@@ -183,6 +184,7 @@ func TestKilledWorkerStartsAgain(t *testing.T) {
 }
 
 func TestReasons(t *testing.T) {
+	t.Parallel()
 	s, dir := setupSupervisor(t)
 	for n, f := range []struct{ args, reason string }{
 		{"fail", "main.go:3: undefined: x"},
@@ -307,6 +309,7 @@ func TestLogsAreBounded(t *testing.T) {
 
 // TestKilledNode checks that no worker outlives its node, even if the node is killed.
 func TestKilledNode(t *testing.T) {
+	t.Parallel()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), asNode+"="+t.TempDir())
 	out, err := cmd.StdoutPipe()

@@ -11,6 +11,7 @@ import (
 
 // TestJSONOfFailures checks that every command with --json prints JSON when it fails.
 func TestJSONOfFailures(t *testing.T) {
+	t.Parallel()
 	n := 0
 	var check func(c *cobra.Command)
 	check = func(c *cobra.Command) {

@@ -118,6 +118,7 @@ func TestMonitoring(t *testing.T) {
 }
 
 func TestSystemModule(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
 	l.expect("!the only system module is monitoring", "deploy", "--action", "launch", "--system-module", "other")
 	l.expect("!cannot be combined with --source", "deploy", "--action", "launch", "--system-module", "monitoring",

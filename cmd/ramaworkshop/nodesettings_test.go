@@ -159,7 +159,7 @@ func TestDataDirSelection(t *testing.T) {
 				}
 			}
 			for flag, value := range c.env {
-				t.Setenv(envVarName(flag), value)
+				t.Setenv(nodeconfig.EnvVarName(flag), value)
 			}
 			if got := summarizeConfig(t, cmp.Or(c.file, "n.conf"), c.text, c.args...); !strings.Contains(got, c.want) {
 				t.Errorf("got  %s\nwant %s", got, c.want)

@@ -21,6 +21,7 @@ import (
 // TestWorkerIsLost checks the status reports of a module that has lost one worker. They must include the data of the
 // remaining workers, and state what is missing.
 func TestWorkerIsLost(t *testing.T) {
+	t.Parallel()
 	l, _ := startWebClusterN(t, "3")
 	const visits = "Visits <b>"
 	fetchStatus := func() (m status.Module) {

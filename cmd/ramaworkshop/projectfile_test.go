@@ -12,6 +12,7 @@ import (
 )
 
 func TestHandMadeFolderIsAProject(t *testing.T) {
+	t.Parallel()
 	dir, course := t.TempDir(), t.TempDir()
 	if opensWorkbench(dir) {
 		t.Error("an empty folder opens the workbench")

@@ -10,8 +10,6 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
-	"runtime"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -49,10 +47,7 @@ func prepareTests() {
 			signal.Notify(make(chan os.Signal, 1), sig)
 		}
 	}
-	// Most parallel tests wait for nodes, so more of them can run than there are cores. -parallel overrides this.
-	if err := flag.Set("test.parallel", strconv.Itoa(max(4, runtime.GOMAXPROCS(0)))); err != nil {
-		panic(err)
-	}
+	suite.Configure(suite.Size(6, 4))
 }
 
 // waitLimit is how long a test waits for a condition before it fails. Only a failing test takes that long.

@@ -21,6 +21,7 @@ import (
 // TestTracePage enables tracing in the web UI. It checks that the next record's trace appears as text and as a diagram,
 // in wide and narrow windows.
 func TestTracePage(t *testing.T) {
+	t.Parallel()
 	l, site := startWebCluster(t)
 	traces := site + "/modules/" + url.PathEscape("Visits <b>")
 	get := func(path string) string {

@@ -1,6 +1,7 @@
 package diff_test
 
 import (
+	"fmt"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -9,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // drawer draws values and paths. Few different keys and elements make paths that arrive somewhere, and values that are
@@ -270,9 +272,9 @@ func TestLarge(t *testing.T) { rapid.Check(t, checkLarge) }
 
 // A change of a large collection is told as small as it is.
 func TestLargeCollections(t *testing.T) {
-	const size = 100_000
+	size := suite.Size[int64](10_000, 100_000)
 	m, s, l := value.EmptyMap, value.EmptySet, value.EmptyList
-	for i := range int64(size) {
+	for i := range size {
 		m, s, l = m.Set(i, i), s.Add(i), l.Append(i)
 	}
 	for _, c := range []struct {
@@ -280,12 +282,12 @@ func TestLargeCollections(t *testing.T) {
 		want     string
 	}{
 		{m, m.Set(int64(500), "x"), `key [500] = "x"`},
-		{m, m.Delete(int64(99_999)), `keyRemove [99999]`},
+		{m, m.Delete(size - 1), fmt.Sprintf(`keyRemove [%d]`, size-1)},
 		{m, m.Set(0.5, nil), `key [0.5] = nil`},
 		{s, s.Add("x"), `setAdd ["x"]`},
 		{s, s.Delete(int64(5)), `setRemove [5]`},
 		{l, l.Set(7, nil), `indexChange [7] = nil`},
-		{l, l.Append("x", "y"), `multi(insert [100000] = "x"; insert [100001] = "y")`},
+		{l, l.Append("x", "y"), fmt.Sprintf(`multi(insert [%d] = "x"; insert [%d] = "y")`, size, size+1)},
 		{l, l.Prepend("x"), `insert [0] = "x"`},
 		{value.NewList(m, s), value.NewList(m, s.Add("x")), `setAdd [1 "x"]`},
 	} {

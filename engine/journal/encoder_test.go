@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // roundTrip encodes entries with one Encoder, and decodes them with one Decoder. It returns the decoded entries, their
@@ -47,10 +48,11 @@ func growingListJournal(n int) []*journal.Entry {
 
 // TestGrowingList checks that the journal's size grows only linearly as elements are appended to a list.
 func TestGrowingList(t *testing.T) {
-	es := growingListJournal(5000)
+	n := suite.Size(1500, 5000)
+	es := growingListJournal(n)
 	got, size, note := roundTrip(t, es)
-	if _, small, _ := roundTrip(t, growingListJournal(500)); size > 12*small || size > 200*len(es) {
-		t.Errorf("%d bytes for 5,000 elements, %d for 500", size, small)
+	if _, small, _ := roundTrip(t, growingListJournal(n/10)); size > 12*small || size > 200*len(es) {
+		t.Errorf("%d bytes for %d elements, %d for a tenth", size, n, small)
 	}
 	if note != "" {
 		t.Error(note)

@@ -76,6 +76,7 @@ func appendWord(ctx context.Context, c *clustertest.Cluster, word string) error 
 // TestConnectionsBreak checks that no record is lost or duplicated when connections to clients or between workers
 // break.
 func TestConnectionsBreak(t *testing.T) {
+	t.Parallel()
 	c := wordCountCluster(t)
 	rng := rand.New(rand.NewPCG(1, 1))
 	var running sync.WaitGroup
@@ -267,6 +268,7 @@ func TestRestart(t *testing.T) {
 // TestLeaveEndless checks that a worker can shut down (Leave) while module code blocks a thread forever. Appends that
 // are queued for that thread must not be stored, because the client resends them to the replacement worker.
 func TestLeaveEndless(t *testing.T) {
+	t.Parallel()
 	release := make(chan struct{})
 	m, err := ramabridge.Module(Module("Endless", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*d", Random)

@@ -18,6 +18,7 @@ import (
 // TestLargeResults checks the size limit on the result of a select. A memory budget of 8 MB gives a limit of 2 MB.
 // Selecting the key "some" (1.2 MB) must succeed. Selecting the key "many" (2.4 MB) must fail.
 func TestLargeResults(t *testing.T) {
+	t.Parallel()
 	const some, many = 600, 1200
 	ctx := t.Context()
 	m, err := ramabridge.Module(Module("M", func(setup *Setup, topologies *Topologies) {

@@ -141,6 +141,7 @@ func (l *workload) verify(t *testing.T) {
 }
 
 func TestAppendsAreStoredOnceAcrossCrashes(t *testing.T) {
+	t.Parallel()
 	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
 	must(t, err)
 	t.Cleanup(func() { c.Close() })

@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -34,7 +35,7 @@ func noteLedgerWarning(text string) {
 
 func exploreLedgers(t *testing.T) {
 	end := time.Now().Add(*duration)
-	seed, last := simtest.Seeds(8)
+	seed, last := simtest.Seeds(suite.Size[int64](4, 8))
 	for ; *duration == 0 && seed <= last || time.Now().Before(end); seed++ {
 		if !t.Run(fmt.Sprint(seed), func(t *testing.T) { runLedger(t, uint64(seed)) }) && !*keepGoing {
 			t.Fatalf("to repeat it: go test ./internal/lifecycle -run LifeCycles -seed %d", seed)

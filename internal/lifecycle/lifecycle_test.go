@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 var (
@@ -39,7 +40,7 @@ func TestLifeCycles(t *testing.T) {
 		}
 	})
 	running.Go(func() { t.Run("ledger", exploreLedgers) })
-	explore(t, true, 3, 4) // a history on workers mostly waits
+	explore(t, true, suite.Size[int64](2, 3), 4) // a history on workers mostly waits
 	running.Wait()
 }
 

@@ -69,6 +69,7 @@ func importChain(graph map[string][]string, pkg, target string, visited map[stri
 }
 
 func TestForbiddenImports(t *testing.T) {
+	t.Parallel()
 	graph := importGraph(t)
 	for _, rule := range forbiddenImports {
 		if graph[rule.from] == nil {

@@ -15,6 +15,7 @@ var slowPackages = []struct{ path, instead string }{
 }
 
 func TestNoSlowDependencies(t *testing.T) {
+	t.Parallel()
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", module+"cmd/ramaworkshop").CombinedOutput()
 	linked := strings.Fields(string(out))
 	if err != nil || !slices.Contains(linked, module+"bench") {

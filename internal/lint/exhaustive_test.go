@@ -55,6 +55,7 @@ var exhaustiveFuncs = []struct {
 }
 
 func TestKindsAreKnown(t *testing.T) {
+	t.Parallel()
 	for _, r := range exhaustiveFuncs {
 		kinds, names := readStructTypes(t, filepath.Join(root, r.dir))
 		n := 0

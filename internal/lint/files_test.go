@@ -49,6 +49,7 @@ const (
 )
 
 func TestFiles(t *testing.T) {
+	t.Parallel()
 	for _, file := range goFiles(t) {
 		b, err := os.ReadFile(filepath.Join(root, file))
 		if err != nil {

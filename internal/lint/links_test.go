@@ -107,6 +107,7 @@ func brokenLinks(t *testing.T, tree fs.FS) (broken []string) {
 }
 
 func TestLinks(t *testing.T) {
+	t.Parallel()
 	for _, link := range brokenLinks(t, os.DirFS(root)) {
 		t.Errorf("%s does not exist", link)
 	}

@@ -110,6 +110,7 @@ func typeText(e ast.Expr) string {
 
 // TestNames checks that every exported identifier of a release still exists with the same type.
 func TestNames(t *testing.T) {
+	t.Parallel()
 	public, err := packages.Load(&packages.Config{Mode: packages.NeedName, Dir: "../.."}, "./rama/...", "./exercises/grade")
 	if err != nil {
 		t.Fatal(err)

@@ -35,6 +35,7 @@ const compatibilityPage = "../../docs/reference/compatibility.md"
 // TestNamesAreFrozen checks that package rama has no top-level name that v0.4.0 lacks. It also checks that the manual
 // lists the names that v0.1.0 lacks, and that an interpreted program can declare them.
 func TestNamesAreFrozen(t *testing.T) {
+	t.Parallel()
 	first := topLevelNames(readText(t, "testdata/first/names.txt"))
 	frozen := topLevelNames(readText(t, "testdata/fourth/names.txt"))
 	loaded, err := packages.Load(&packages.Config{Mode: packages.NeedTypes}, interp.DSL)

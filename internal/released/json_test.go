@@ -16,6 +16,7 @@ import (
 // TestJSONFields checks that each command still prints the JSON fields of earlier releases. It reads the types from the
 // source, because many fields are printed only during a failure.
 func TestJSONFields(t *testing.T) {
+	t.Parallel()
 	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadSyntax}, "../../cmd/ramaworkshop")
 	if err != nil || packages.PrintErrors(loaded) > 0 {
 		t.Fatal("cannot load the command:", err)

@@ -141,6 +141,7 @@ func firstCatalog(t *testing.T) *exercises.Catalog {
 
 // TestExercises checks that the graders and solutions of the first release still compile and pass.
 func TestExercises(t *testing.T) {
+	t.Parallel()
 	c := firstCatalog(t)
 	if len(c.Exercises) != 31 {
 		t.Errorf("there are %d exercises", len(c.Exercises))

@@ -29,7 +29,7 @@ func settable(f *pflag.Flag) bool { return f.Name != "config" && f.Name != "help
 // environment, or else from the configuration file. The flag --data is resolved separately, by dataDir.
 func Load(cmd *cobra.Command, file string) (s Settings, err error) {
 	flags := cmd.LocalNonPersistentFlags()
-	if s.file, err = InputPath(cmp.Or(file, os.Getenv(envVarName("config"))), ""); err != nil {
+	if s.file, err = InputPath(cmp.Or(file, os.Getenv(EnvVarName("config"))), ""); err != nil {
 		return s, fmt.Errorf("--config: %w", err)
 	}
 	s.values = map[string]flagValue{}
@@ -46,8 +46,8 @@ func Load(cmd *cobra.Command, file string) (s Settings, err error) {
 		v := s.values[f.Name]
 		if f.Changed {
 			v = flagValue{value: f.Value.String(), raw: f.Value.String(), origin: "--" + f.Name}
-		} else if text, ok := os.LookupEnv(envVarName(f.Name)); ok {
-			v = flagValue{value: text, raw: text, origin: envVarName(f.Name)}
+		} else if text, ok := os.LookupEnv(EnvVarName(f.Name)); ok {
+			v = flagValue{value: text, raw: text, origin: EnvVarName(f.Name)}
 			if _, isList := f.Value.(pflag.SliceValue); isList {
 				v.value, v.err = configList(text)
 			}
@@ -99,8 +99,8 @@ func (s Settings) baseFile(flag string) string {
 	return ""
 }
 
-// envVarName returns the name of the environment variable that sets a flag.
-func envVarName(flag string) string {
+// EnvVarName returns the name of the environment variable that sets a flag.
+func EnvVarName(flag string) string {
 	return "RAMAWORKSHOP_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 

@@ -1,4 +1,4 @@
-package task_test
+package engine_test
 
 import (
 	"context"

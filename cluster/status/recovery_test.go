@@ -1,4 +1,4 @@
-package meta_test
+package status_test
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package trace_test
+package engine_test
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package task_test
+package engine_test
 
 import (
 	"cmp"
@@ -22,8 +22,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
-
-//go:generate go test -vet=off . -run Scripts -rewrite
 
 // The scripts in testdata/threads check how a module's threads handle messages, turn by turn. A
 // thread is a pure state machine: it takes messages and a time, and returns a batch, messages and

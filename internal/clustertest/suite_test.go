@@ -1,0 +1,5 @@
+package clustertest_test
+
+import "github.com/ramaworkshop/ramaworkshop/internal/suite"
+
+func init() { suite.Configure(6) }
