@@ -104,7 +104,8 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	if err = u.refusal(); err != nil {
 		err = fmt.Errorf("update %s: %w", m.Name, err)
 	}
-	return &Readings{Gone: u.old.removedSources(u.num), New: u.old.addedSources(u.prog), Changes: u.changes()}, err
+	gone := u.old.removedSources(u.num, u.prog)
+	return &Readings{Gone: gone, New: u.old.addedSources(u.prog), Changes: u.changes()}, err
 }
 
 // declaredByWorkers describes the running version of a module from its catalog. It returns nil if no worker responds.

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -20,7 +21,7 @@ type Readings struct {
 
 // removedSources returns the topologies and sources that are in n but not in updated. A source is omitted if its
 // topology or depot was removed too.
-func (n *numbers) removedSources(updated *numbers) []Reading {
+func (n *numbers) removedSources(updated *numbers, p *task.Program) []Reading {
 	var out []Reading
 	for _, name := range n.names() {
 		kind, topology, _ := strings.Cut(name, " ")
@@ -41,7 +42,8 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 				r = Reading{}
 			}
 		}
-		if _, depotKept := updated.objects[r.Depot]; r.Topology != "" && (r.Depot == "" || depotKept) {
+		depotKept := slices.ContainsFunc(p.Depots, func(d task.Depot) bool { return d.Name == r.Depot })
+		if r.Topology != "" && (r.Depot == "" || depotKept) {
 			out = append(out, r)
 		}
 	}
