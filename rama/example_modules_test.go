@@ -52,7 +52,7 @@ func ExampleSetup_DeclareDepot() {
 func ExampleTopologies() {
 	m := rama.Module("Calculator", func(setup *rama.Setup, topologies *rama.Topologies) {
 		topologies.Query("double", rama.In("*n"), "*result",
-			ops.Mul("*n", 2).Out("*result"),
+			ops.Times("*n", 2).Out("*result"),
 			rama.OriginPartition(),
 		)
 	})

@@ -24,14 +24,14 @@ func ExampleMust() {
 	fmt.Println(rama.TransformIn(stock, rama.Must("tea"), rama.TermVal(5)))
 	fmt.Println(rama.TransformIn(stock, rama.Must("jam"), rama.TermVal(5)))
 	// Output:
-	// {"tea": 5} <nil>
-	// {"tea": 1} <nil>
+	// map[tea:5] <nil>
+	// map[tea:1] <nil>
 }
 
 // TermVal replaces the value at the end of a path.
 func ExampleTermVal() {
 	fmt.Println(rama.TransformIn(map[string]string{"ann": "Oslo"}, rama.Key("ann"), rama.TermVal("Lima")))
-	// Output: {"ann": "Lima"} <nil>
+	// Output: map[ann:Lima] <nil>
 }
 
 // Path groups navigators where one path is expected.
@@ -41,13 +41,13 @@ func ExamplePath() {
 		rama.Path(rama.Key("a"), rama.Term(ops.Inc)),
 		rama.Path(rama.Key("b"), rama.TermVal(0)),
 	)))
-	// Output: {"a": 2, "b": 0} <nil>
+	// Output: map[a:2 b:0] <nil>
 }
 
 // All visits each element.
 func ExampleNav_all() {
 	fmt.Println(rama.TransformIn([]int{1, 2, 3}, rama.All, rama.Term(ops.Inc)))
-	// Output: [2, 3, 4] <nil>
+	// Output: [2 3 4] <nil>
 }
 
 // A subindexed map stores each entry separately, so a range query reads only the entries that it returns.
@@ -58,7 +58,7 @@ func ExampleMapSchema() {
 		log.Fatal(err)
 	}
 	fmt.Println(p.SelectOne(rama.Key("ann"), rama.SortedMapRange(2, 4)))
-	// Output: {2: "b", 3: "c"} <nil>
+	// Output: map[2:b 3:c] <nil>
 }
 
 // A PState refuses a value that does not fit its schema.
@@ -90,7 +90,7 @@ func ExampleSchema_long() {
 // Value converts a Go value to the form that dataflow uses.
 func ExampleValue() {
 	fmt.Println(rama.Value(map[string][]int{"a": {1, 2}}))
-	// Output: {"a": [1, 2]}
+	// Output: {"a": [1 2]}
 }
 
 // UUIDValue is the Go type of the schema UUID.

@@ -7,11 +7,12 @@ import (
 	"cmp"
 	"fmt"
 	"go/format"
-	"go/token"
 	"go/types"
 	"regexp"
+	"slices"
 	"sort"
 	"strings"
+	"sync"
 
 	"golang.org/x/tools/go/packages"
 )
@@ -35,17 +36,23 @@ var isAny = regexp.MustCompile(`(?m)^type (\w+) any$`)
 // exported, others of the same module that these mention. What mentions more is left out.
 func Generate(path string, keep ...string) ([]byte, error) { return generate(path, false, keep) }
 
+// loadPublic loads the public packages together, because each run of the go command takes about a second.
+var loadPublic = sync.OnceValues(func() ([]*packages.Package, error) {
+	const module = "github.com/ramaworkshop/ramaworkshop/"
+	cfg := &packages.Config{Mode: packages.LoadSyntax | packages.NeedModule}
+	return packages.Load(cfg, module+"rama/...", module+"exercises/grade")
+})
+
 func generate(path string, reference bool, keep []string) ([]byte, error) {
-	cfg := &packages.Config{
-		// Only the package itself is read as source: of what it imports the compiler's export data is enough.
-		Mode: packages.LoadSyntax | packages.NeedModule,
-		Fset: token.NewFileSet(),
-	}
-	pkgs, err := packages.Load(cfg, path)
+	pkgs, err := loadPublic()
 	if err != nil {
 		return nil, err
 	}
-	p := pkgs[0]
+	i := slices.IndexFunc(pkgs, func(p *packages.Package) bool { return p.PkgPath == path })
+	if i < 0 {
+		return nil, fmt.Errorf("%s is not a public package", path)
+	}
+	p := pkgs[i]
 	if len(p.Errors) > 0 {
 		return nil, fmt.Errorf("%s: %v", path, p.Errors[0])
 	}

@@ -94,7 +94,8 @@ func (c *Summary) summarize(all []*Learner, catalog *exercises.Catalog) {
 		return slices.Index(catalog.Exercises, catalog.Find(l.Current.Exercise)) + 1
 	}
 	slices.SortStableFunc(c.Learners, func(a, b *Learner) int {
-		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(workshop.NormalizeName(a.Name), workshop.NormalizeName(b.Name)),
+		return cmp.Or(cmp.Compare(order(a), order(b)),
+			cmp.Compare(workshop.NormalizeName(a.Name), workshop.NormalizeName(b.Name)),
 			cmp.Compare(a.File, b.File))
 	})
 	c.countFindings(catalog)
@@ -103,8 +104,8 @@ func (c *Summary) summarize(all []*Learner, catalog *exercises.Catalog) {
 func newLearner(file string, x *workshop.Export, catalog *exercises.Catalog, stuckAfter time.Duration) *Learner {
 	l := &Learner{
 		Name: cmp.Or(strings.TrimSpace(x.Name), strings.TrimSuffix(filepath.Base(file), ".json")), File: file,
-		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x, normalizedName: workshop.NormalizeName(x.Name),
-		SeenAt: x.ExportedAt,
+		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x,
+		normalizedName: workshop.NormalizeName(x.Name), SeenAt: x.ExportedAt,
 	}
 	for _, e := range catalog.Exercises {
 		if r := x.Record(e.ID); r.PassedAt != nil {
