@@ -99,7 +99,7 @@ var Steps = []Step{
 	},
 }
 
-// ownTask stands in a step's text for the task of the learner's name.
+// ownTask is the placeholder in a step's text for the task of the learner's name.
 const ownTask = "{task}"
 
 // TextFor returns the step's text for the run that it shows, which may not have been recorded yet.
