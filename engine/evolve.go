@@ -35,9 +35,12 @@ func (u *evolution) evolve(b *storage.Batch, finished finished) error {
 			if err != nil {
 				return err
 			}
-			if before := u.old.types.revertible[p.Name]; before != nil && !p.MigratesBeyond(before) {
-				shape, ended = before, true
-				u.revert(p.Name, b)
+			p.Before = u.old.shapeBefore(p.Name)
+			if !ended && u.old.revertible(p.Name) && !p.MigratesBeyond(p.Before) {
+				if reverted := pstate.Reverted(shape, p.Before); reverted != nil {
+					shape, ended = reverted, true
+					u.revert(p.Name, shape, b)
+				}
 			}
 			u.unfinished[p.Name] = !ended
 			e, err := p.Evolve(shape, ended)
@@ -62,17 +65,23 @@ func (u *evolution) evolve(b *storage.Batch, finished finished) error {
 		if err != nil {
 			return err
 		}
-		if before := u.old.types.revertible[d.Name]; before != nil && d.Migration == nil {
-			was, ended = before, true
-			u.revert(d.Name, b)
+		before := u.old.shapeBefore(d.Name)
+		earlier, _ := before.Get("migration")
+		if !ended && u.old.revertible(d.Name) && (d.Migration == nil || earlier == any(d.Migration.ID)) {
+			was, ended = before.Set("gen", gen), true
+			u.revert(d.Name, was, b)
 		}
 		u.unfinished[d.Name] = !ended
-		next, err := evolveDepot(d.Definition, was, ended)
+		next, err := evolveDepot(d.Definition, was, ended, before != nil)
 		if err != nil {
 			errs = append(errs, err)
 		}
 		if id, _ := was.Get("migration"); !ended && d.Migration != nil && id != any(d.Migration.ID) {
-			u.evolved[d.Name] = pstate.Evolution{Abandoned: []string{fmt.Sprint(id)}}
+			e := pstate.Evolution{Undoes: d.Migration.Undoes}
+			if !e.Undoes {
+				e.Abandoned = []string{fmt.Sprint(id)}
+			}
+			u.evolved[d.Name] = e
 		}
 		num.shapes[d.Name] = next
 	}
@@ -210,8 +219,6 @@ type evolution struct {
 	// abandoning joins the reasons that end when the running migrations finish.
 	abandoning error
 	report     typeReport
-	// evolved holds the effects on each object's migrations.
-	evolved map[string]pstate.Evolution
 	// reverted holds the objects whose failed migration is removed.
 	reverted map[string]bool
 	// findings holds the results of checkPartitioners and checkMigrations, and overlapsAndGaps those of checkFeeds.
@@ -232,8 +239,7 @@ func (c *Router) compileOn(
 	if err != nil {
 		return nil, err
 	}
-	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num, evolved: map[string]pstate.Evolution{}}
-	u.reverted = map[string]bool{}
+	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num, reverted: map[string]bool{}}
 	prog.Structs = u.catalog.GoTypes()
 	u.findFeeds(c.program)
 	num.progress = storedProgress{}
@@ -256,5 +262,5 @@ func (u *evolution) remove(del []string, b *storage.Batch) {
 // refusal returns all reasons why the new version cannot use the data, or nil.
 func (u *evolution) refusal() error {
 	return pstate.Join(u.incompatible, u.abandoning, u.report.refused, pstate.Join(u.report.blocked()...),
-		u.lateConversions(), u.refusedWarnings())
+		u.lateConversions(u.old), u.refusedWarnings())
 }

@@ -72,7 +72,7 @@ func writtenNames(body []dataflow.Stmt) map[string]bool {
 	return names
 }
 
-// assumedHistory stands in for the history that v0.6.0 and earlier did not record. It assumes that the existing targets
+// assumedHistory estimates the history that v0.6.0 and earlier did not record. It assumes that the existing targets
 // of the new version have received the same depots from the beginning.
 func (u *evolution) assumedHistory() *lineage.History {
 	h := &lineage.History{}
@@ -94,7 +94,7 @@ func (u *evolution) assumedHistory() *lineage.History {
 			source := u.old.objects[name]
 			preceded := moved || f.Source >= u.old.next && !u.num.used[name]
 			if reads && (owner == "" || owner == topology) && (source == f.Source || preceded) {
-				h.Feeds = append(h.Feeds, lineage.Feed{Link: f.Link, Source: source})
+				h.Feeds = append(h.Feeds, lineage.Feed{Link: f.Link, Source: source, Bound: lineage.AtMost})
 			}
 		}
 	}
@@ -108,11 +108,16 @@ type updateData struct {
 	// mirrored holds the offsets of other modules' depots. ask supplies the missing ones, unless it is nil.
 	mirrored map[lineage.Object][]task.Offsets
 	ask      *Router
+	// running is set if the old version continues after the plan, and stale if it has done so.
+	running, stale bool
 }
+
+// Stale implements lineage.Data.
+func (d *updateData) Stale() bool { return d.stale }
 
 // data describes the data for u. mirrored is task.Env.Offsets, or nil.
 func (u *evolution) data(mirrored map[int][]task.Offsets, ask *Router) *updateData {
-	d := &updateData{&u.old.progress, u, map[lineage.Object][]task.Offsets{}, ask}
+	d := &updateData{storedProgress: &u.old.progress, u: u, mirrored: map[lineage.Object][]task.Offsets{}, ask: ask}
 	for i, offsets := range mirrored {
 		d.mirrored[u.depots[i]] = offsets
 	}
@@ -221,17 +226,20 @@ func (u *evolution) checkFeeds(data *updateData) {
 	update := u.record(data)
 	u.overlapsAndGaps = nil
 	for _, f := range update.Findings() {
-		// The count is one of offsets, and a migration may have left tombstones at some of them.
+		// The count is one of offsets, and a migration may have left tombstones at some of them. The migrations of a
+		// mirrored or deleted depot are unknown.
 		shape := u.num.shapes[f.Depot.Name]
-		migrated := f.Depot.Module == "" && (generationOf(shape) > 0 || shape.Has("migration") ||
-			u.num.types.Past[f.Depot.Name] != nil)
-		records := choose(f.Inexact || migrated, "up to ", "") + plural.Count(f.Count, "record")
-		u.overlapsAndGaps = append(u.overlapsAndGaps,
-			Change{Action: ActionWarn, Object: f.Target.String(), Detail: fmt.Sprintf(findingTexts[f.Kind], records, f.Depot)})
+		if f.Depot.Module != "" || f.Kind == lineage.Recreated || generationOf(shape) > 0 || shape.Has("migration") ||
+			u.num.types.Past[f.Depot.Name] != nil {
+			f.Bound |= lineage.AtMost
+		}
+		detail := fmt.Sprintf(findingTexts[f.Kind], f.Bound.String()+plural.Count(f.Count, "record"), f.Depot) +
+			choose(data.running, ". The count can change until the running version stops", "")
+		u.overlapsAndGaps = append(u.overlapsAndGaps, Change{Action: ActionWarn, Object: f.Target.String(), Detail: detail})
 	}
 }
 
-// assumeProgress stands in for the progress that workers of v0.6.0 and earlier do not report. It assumes that no source
+// assumeProgress estimates the progress that workers of v0.6.0 and earlier do not report. It assumes that no source
 // has a backlog.
 func (c *Router) assumeProgress(u *evolution, data *updateData) {
 	feeds := u.assumedHistory().Feeds

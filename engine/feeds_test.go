@@ -37,7 +37,8 @@ func wired(sources string) (*ModuleDef, []string) {
 				write = LocalTransform(f[3], TermVal(1))
 			}
 			if f[1] != "-" {
-				s.SourceWith(SourceOptions{Depot: f[2], StartFrom: pick[any](f[1] == "End", Beginning, End)}, "*r", write)
+				starts := map[string]any{"Beginning": Beginning, "End": End, "Day": OffsetAgo(1, "days")}
+				s.SourceWith(SourceOptions{Depot: f[2], StartFrom: starts[f[1]]}, "*r", write)
 			}
 		}
 	}), objects
@@ -50,20 +51,22 @@ func TestOverlapsAndGaps(t *testing.T) {
 	defer func(old func(string)) { value.Warn = old }(value.Warn)
 	value.Warn = func(text string) { warnings = append(warnings, strings.TrimPrefix(text, "module M: ")) }
 	for _, tc := range [][]string{
+		{direct, "b Day *in $$p", "$$p would receive up to 3 records"},
+		{"a - *in $$p", "b Day *in $$p", direct, "$$p would receive up to 6 records"},
 		{direct, "b End *in $$p", ""},
 		{direct, "b Beginning *in $$q", ""},
 		{direct, "a Beginning *in $$q", "$$q would miss 3 records of *in that the deleted"},
 		{direct, "a - *in $$p", direct, "$$p would receive 3 records of *in again"},
 		{direct, "a - *in $$p", "a End *in $$p", "$$p would miss 3 records"},
 		{"a - *in $$p", "a End *in $$p", "b End *in $$p", direct, "$$p would receive 6 records"},
-		{direct, "a - *y $$p", "b Beginning *in $$q", "$$q would miss 3 records of an earlier depot *in"},
-		{"a Beginning *m1 $$p", "a Beginning *m2 $$p", "$$p would receive 3 records of *in of module Other"},
-		{"a Beginning *m1 $$p", "a - *m1 $$p", "a End *m2 $$p", "$$p would miss 3 records of *in of module Other"},
-		{indirect, "s Beginning *in *x, a Beginning *x $$p", "$$p would receive 3 records of *in again"},
-		{indirect, "s Beginning *in *y, a End *y $$p", "$$p would receive 3 records of *in again"},
-		{indirect, direct, "$$p would receive 3 records of *in again"},
-		{direct, indirect, "$$p would receive 3 records of *in again"},
-		{direct + ", r End *in *x", indirect, "$$p would receive 3 records of *in again"},
+		{direct, "a - *y $$p", "b Beginning *in $$q", "$$q would miss up to 3 records of an earlier depot *in"},
+		{"a Beginning *m1 $$p", "a Beginning *m2 $$p", "$$p would receive up to 3 records of *in of module Other"},
+		{"a Beginning *m1 $$p", "a - *m1 $$p", "a End *m2 $$p", "$$p would miss up to 3 records of *in of module Other"},
+		{indirect, "s Beginning *in *x, a Beginning *x $$p", "$$p would receive up to 3 records of *in again"},
+		{indirect, "s Beginning *in *y, a End *y $$p", "$$p would receive up to 3 records of *in again"},
+		{indirect, direct, "$$p would receive up to 3 records of *in again"},
+		{direct, indirect, "$$p would receive up to 3 records of *in again"},
+		{direct + ", r End *in *x", indirect, "$$p would receive up to 3 records of *in again"},
 		{direct, "r End *in *x, a Beginning *x $$p", ""},
 		{indirect, indirect + ", b Beginning *x $$q", ""},
 	} {
@@ -88,7 +91,8 @@ func TestOverlapsAndGaps(t *testing.T) {
 			objects, planned, warnings = kept, nil, nil
 			for _, change := range plan.Changes {
 				if change.Action == engine.ActionWarn {
-					planned = append(planned, change.Object+" "+change.Detail)
+					detail, _, _ := strings.Cut(change.Detail, ". The count can change")
+					planned = append(planned, change.Object+" "+detail)
 				}
 			}
 			p.must(c.Update(ctx, p.built(next), launch.Delete))

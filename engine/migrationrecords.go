@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // migrationRecords holds what later versions and releases must know to continue the declared migrations as they began.
@@ -20,6 +20,8 @@ type migrationRecords struct {
 	Originals map[string]bool `json:"originals,omitempty"`
 	// Results holds the forms that a migration has produced in earlier versions, by object and ID.
 	Results map[string][]*recordtype.Catalog `json:"results,omitempty"`
+	// Inputs holds the form that the result type of a migration had before it began, by object, ID and type.
+	Inputs map[string]*recordtype.Catalog `json:"inputs,omitempty"`
 	// RoutesUnconverted holds depot.Definition.RoutesUnconverted, by depot.
 	RoutesUnconverted map[string]bool `json:"routes_unconverted,omitempty"`
 	// Past holds the latest maxPastMigrations that each object no longer declares, oldest first.
@@ -46,14 +48,16 @@ func (u *evolution) begunIn(object, id string) *numbers {
 
 // continueMigrations applies the migrationRecords to the new version, and extends them.
 func (u *evolution) continueMigrations() {
-	u.num.types.migrationRecords = migrationRecords{
-		Originals: map[string]bool{}, Results: map[string][]*recordtype.Catalog{}, RoutesUnconverted: map[string]bool{},
-	}
 	u.recordPastMigrations()
 	u.recordShapesBefore()
+	old, next := &u.old.types, &u.num.types
+	next.Originals, next.Results, next.Inputs = dormant(u, old.Originals), dormant(u, old.Results), dormant(u, old.Inputs)
+	next.RoutesUnconverted = map[string]bool{}
 	for _, p := range u.prog.PStates {
 		if p.Mirror == nil {
-			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration { return u.restricted(p.Name, m) })
+			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration {
+				return u.restricted(p.Name, m).ForStored(u.input(p.Name, m), false)
+			})
 		}
 	}
 	for _, d := range u.prog.Depots {
@@ -65,15 +69,44 @@ func (u *evolution) continueMigrations() {
 		if n := u.begunIn(d.Name, m.ID); n != nil && (n.declared == nil || n.types.RoutesUnconverted[d.Name]) {
 			d.RoutesUnconverted, u.num.types.RoutesUnconverted[d.Name] = true, true
 		}
-		if next := u.restricted(d.Name, m.Records); next != m.Records {
-			m.Records, m.Fn = next, next.Restrict(m.Fn)
+		if m.Records != nil {
+			appended := u.restricted(d.Name, m.Records)
+			m.Records = appended.ForStored(u.input(d.Name, m.Records), true)
+			m.Fn, m.Stored = appended.Apply, m.Records.Apply
 		}
 	}
 }
 
-// restricted returns a migration that skips the records of its result type that it must not convert. m may be nil.
+// dormant returns the records of the migrations that may return, because a launch omits their object or because their
+// successor may be reverted.
+func dormant[V any](u *evolution, records map[string]V) map[string]V {
+	out := map[string]V{}
+	for key, record := range records {
+		object, _, _ := strings.Cut(key, " ")
+		if u.old.shapes[object] != nil && !u.num.used[object] || u.num.types.Before[object] != nil {
+			out[key] = record
+		}
+	}
+	return out
+}
+
+// input records and returns a migration's entry in migrationRecords.Inputs. It is nil if an earlier release began the
+// migration, or if the rows are a mix of converted and unconverted ones.
+func (u *evolution) input(object string, m *recordtype.Migration) (input *recordtype.Catalog) {
+	key := object + " " + m.ID() + " " + m.Produces()
+	_, missed := u.old.types.Missed[object]
+	if begun := u.begunIn(object, m.ID()); begun != nil {
+		input = begun.types.Inputs[key]
+	} else if !missed && u.evolved[object].Abandoned == nil {
+		input = m.Result(cmp.Or(u.old.types.Omitted[object], u.old.types.Catalog, &recordtype.Catalog{}))
+	}
+	u.num.types.Inputs[key] = input
+	return input
+}
+
+// restricted returns a migration that skips the records of its result type that it must not convert.
 func (u *evolution) restricted(object string, m *recordtype.Migration) *recordtype.Migration {
-	if m == nil || m.Takes() == "" {
+	if m.Takes() == "" {
 		return m
 	}
 	old := cmp.Or(u.old.types.Omitted[object], u.old.types.Catalog, &recordtype.Catalog{})
@@ -92,8 +125,8 @@ func (u *evolution) restricted(object string, m *recordtype.Migration) *recordty
 		if was := m.Result(old); was != nil && !was.Equal(m.Result(u.catalog)) && !slices.ContainsFunc(results, was.Equal) {
 			results = append(results, was)
 		}
-		u.num.types.Results[id] = results
 	}
+	u.num.types.Results[id] = results
 	if !original && results == nil {
 		return m
 	}
@@ -132,29 +165,6 @@ func (u *evolution) checkMigrations() (ineffective, abandoning error) {
 		}
 	}
 	return ineffective, abandoning
-}
-
-// checkMigratedMaps warns of the Maps that a struct would misread, unless a sample shows that their depot's migration
-// converts them.
-func (u *evolution) checkMigratedMaps(sample depotSampler) {
-	records := func(partitions map[int][]any) []any { return slices.Concat(slices.Collect(maps.Values(partitions))...) }
-	for i := range u.prog.Depots {
-		d := &u.prog.Depots[i]
-		if len(u.report.expected[d.Name]) == 0 {
-			continue
-		}
-		stored, err := sample(d, sampledRecords)
-		before := records(stored)
-		converted, err := u.migratedSample(d, func(*task.Depot, int) (map[int][]any, error) { return stored, err })
-		var unresolved []recordtype.Problem
-		for _, p := range u.report.expected[d.Name] {
-			if err != nil || !slices.ContainsFunc(before, p.Affects) || slices.ContainsFunc(records(converted), p.Affects) {
-				unresolved = append(unresolved, p.Problem)
-			}
-		}
-		unresolved = slices.CompactFunc(unresolved, func(a, b recordtype.Problem) bool { return a.Change == b.Change })
-		u.findings = appendErrors(u.findings, ActionWarn, updateErrors(d.Name, unresolved))
-	}
 }
 
 // awaitMigrations waits while the migrations of a module make progress.

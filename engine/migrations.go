@@ -88,7 +88,7 @@ func (c *Router) MigrationsOn(
 
 // evolveDepot compares a depot with the shape that its data has, nil for a new one, and returns the
 // shape that it has then.
-func evolveDepot(d *depot.Definition, was *value.Map, finished bool) (*value.Map, error) {
+func evolveDepot(d *depot.Definition, was *value.Map, finished, undoable bool) (*value.Map, error) {
 	get := func(k string) any {
 		v, _ := was.Get(k)
 		return v
@@ -114,16 +114,17 @@ func evolveDepot(d *depot.Definition, was *value.Map, finished bool) (*value.Map
 		if id != "" && !finished {
 			return nil, &UpdateError{Object: d.Name, Was: fmt.Sprintf("being migrated (migration "+
 				"%q)", id), Do: "the migration has not finished; keep DepotMigration in the module until Migrations reports that " +
-				"the migration is done. " + pstate.FailedMigrationAdvice}
+				"the migration is done. " + pstate.FailedMigrationAdvice(id, undoable)}
 		}
 		return out.Set("gen", gen), nil
 	}
 	if m.Gen, m.Done = gen, true; was != nil {
-		if m.Done = finished; m.ID != id {
-			m.Gen, m.Done = gen+1, false
+		m.Done, m.Undoes = finished, get("undoes") == true
+		if m.ID != id {
+			m.Gen, m.Done, m.Undoes = gen+1, false, undoable && !finished && m.ID == pstate.UndoID(id)
 		}
 	}
-	return out.Set("gen", m.Gen).Set("migration", m.ID).Set("done", m.Done), nil
+	return out.Set("gen", m.Gen).Set("migration", m.ID).Set("done", m.Done).Set("undoes", m.Undoes), nil
 }
 
 // storedDepotMigration is pstate.StoredMigration for the shape of a depot, nil for a new one.

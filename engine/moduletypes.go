@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/agg"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -57,7 +58,12 @@ func (m *Module) types() moduleTypes {
 			c.Bodies = append(c.Bodies, b)
 		}
 	}
-	c.Cases, f.catalog = f.cases, c
+	c.Cases, c.Grouped, f.catalog = f.cases, map[string]bool{}, c
+	for _, b := range f.grouping {
+		for _, object := range b.Objects {
+			c.Grouped[object] = true
+		}
+	}
 	return f.moduleTypes
 }
 
@@ -70,6 +76,7 @@ type typeFinder struct {
 	cases     map[string][]string
 	classes   map[string][]recordtype.Ref // by PState
 	bodies    []*recordtype.Body
+	grouping  []*recordtype.Body
 
 	// The position of the walk. body is nil in the declaration of a PState, and source is nil outside of sources.
 	body        *recordtype.Body
@@ -149,6 +156,9 @@ func (f *typeFinder) visit(p any) bool {
 		return false
 	}
 	f.seen[p] = true
+	if f.body != nil && groups(p) {
+		f.grouping = append(f.grouping, f.body)
+	}
 	switch p := p.(type) {
 	case *value.Record, *value.List, *value.Set, *value.Map:
 		f.constants.Note(0, recordtype.Value, p)
@@ -173,6 +183,21 @@ func (f *typeFinder) visit(p any) bool {
 		return false
 	}
 	return true
+}
+
+// groups reports whether a part of the syntax tree merges equal values.
+func groups(syntax any) bool {
+	switch s := syntax.(type) {
+	case *dataflow.GroupBy:
+		return true
+	case *agg.Agg:
+		return s.Grows && s.Name != "aggs.VecAgg"
+	case *dataflow.Call:
+		builtin, ok := s.Op.(dataflow.Builtin)
+		_, compound := s.Op.(dataflow.CompoundOp)
+		return compound || ok && builtin.Name == "ToSet"
+	}
+	return false
 }
 
 // call notes what a call accesses or compares.

@@ -36,11 +36,12 @@ func (u *evolution) recordPastMigrations() {
 	u.num.types.Past = map[string][]migrationName{}
 	for object, shape := range u.old.shapes {
 		past, declared := slices.Clone(u.old.types.Past[object]), migrationsIn(u.num.shapes[object])
-		if u.reverted[object] {
-			shape = u.old.types.revertible[object]
-			past = slices.DeleteFunc(past, func(m migrationName) bool { return slices.Contains(migrationsIn(shape), m) })
-		}
 		past = append(past, migrationsIn(shape)...)
+		past = slices.DeleteFunc(past, func(m migrationName) bool { // a migration and its undo cancel each other
+			return slices.ContainsFunc(declared, func(d migrationName) bool {
+				return d.Place == m.Place && (d.ID == pstate.UndoID(m.ID) || m.ID == pstate.UndoID(d.ID))
+			})
+		})
 		past = slices.DeleteFunc(past, func(m migrationName) bool { return slices.Contains(declared, m) })
 		if len(past) > 0 {
 			u.num.types.Past[object] = past[max(0, len(past)-maxPastMigrations):]

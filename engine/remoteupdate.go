@@ -97,10 +97,11 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 		u.old.declared = c.declaredByWorkers(m.Name, u.num.declared)
 	}
 	data := u.data(nil, c)
+	data.running = true
 	if !data.known() {
 		c.assumeProgress(u, data)
 	}
-	c.planUpdate(u, c.remoteSampler(m.Name), data)
+	c.planUpdate(u, c.remoteSampler(m.Name), c.remoteRows(m.Name), data)
 	if err = u.refusal(); err != nil {
 		err = fmt.Errorf("update %s: %w", m.Name, err)
 	}
@@ -221,7 +222,9 @@ func (c *Cluster) takeOver(
 		local.types.Catalog.Equal(u.catalog)) {
 		u.report.refused = nil
 	}
-	if err := pstate.Join(u.incompatible, u.report.refused); err != nil { // unreadable objects do not stop a worker
+	local.readProgress(c.db)
+	// Unreadable objects do not stop a worker.
+	if err := pstate.Join(u.incompatible, u.report.refused, u.lateConversions(local)); err != nil {
 		return nil, fmt.Errorf("update %s: %w", m.Name, err)
 	}
 	for _, name := range local.names() {

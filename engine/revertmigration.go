@@ -11,8 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// This file lets an update remove a migration that failed before it converted anything. That requires all partitions
-// in one store, because other workers could write between the check and the update.
+// This file lets an update remove a migration that failed before it converted anything.
 
 // recordShapesBefore sets migrationRecords.Before.
 func (u *evolution) recordShapesBefore() {
@@ -28,50 +27,46 @@ func (u *evolution) recordShapesBefore() {
 	}
 }
 
-// findRevertible sets storedTypes.revertible.
-func (n *numbers) findRevertible(db *storage.DB) {
-	n.types.revertible = map[string]*value.Map{}
-	if n.declared == nil {
-		return
-	}
-	for name, encoded := range n.types.Before {
-		object, generation := n.objects[name], generationOf(n.shapes[name])
-		shape := n.shapes[name].Delete("migration")
-		unconverted := func(t int) bool { return depot.Unconverted(db, n.id, t, object, generation) }
-		if strings.HasPrefix(name, "$$") {
-			decoded, _ := value.Decode(encoded) // Reverted rejects a damaged shape
-			before, _ := decoded.(*value.Map)
-			owner := n.objects[n.declared.Of[name]["owner"]]
-			var nodes []int
-			shape, nodes = pstate.Reverted(n.shapes[name], before)
-			unconverted = func(t int) bool { return pstate.Unconverted(db, n.id, t, object, owner, generation, nodes) }
-		}
-		failed, intact := false, shape != nil
-		for t := 0; t < n.tasks && intact; t++ {
-			m, err := pstate.ReadMoving(db, n.id, t, object, generation)
-			failed, intact = failed || m.Err != "", err == nil && unconverted(t)
-		}
-		if failed && intact {
-			n.types.revertible[name] = shape
-		}
-	}
+// shapeBefore returns nil unless an object has a migration that can be undone.
+func (n *numbers) shapeBefore(object string) *value.Map {
+	decoded, _ := value.Decode(n.types.Before[object]) // nil after an error
+	shape, _ := decoded.(*value.Map)
+	return shape
 }
 
-// revert discards the progress of an object's failed migration.
-func (u *evolution) revert(name string, b *storage.Batch) {
-	u.reverted[name] = true
+// unconverted implements storedProgress.Unconverted for one partition.
+func (n *numbers) unconverted(db *storage.DB, name string, task int) bool {
+	object, generation := n.objects[name], generationOf(n.shapes[name])
+	if strings.HasPrefix(name, "*") {
+		return depot.Unconverted(db, n.id, task, object, generation)
+	}
+	return pstate.Unconverted(db, n.id, task, object, n.objects[n.declared.Of[name]["owner"]], generation)
+}
+
+// revertible accepts the failure of any migration, because the others may be waiting for it.
+func (n *numbers) revertible(object string) bool {
+	return len(n.progress.Failed) > 0 && n.progress.Unconverted[n.objects[object]]
+}
+
+// revert discards the progress of an object's migration. shape is the object's shape without it.
+func (u *evolution) revert(name string, shape *value.Map, b *storage.Batch) {
+	u.reverted[name], u.old.shapes[name] = true, shape
+	u.note(ActionChange, name, false, "loses its unfinished migration, which has changed no data")
 	for t := range u.prog.Tasks {
 		b.Delete(pstate.MovingKey(u.prog.ID, t, u.old.objects[name]))
 	}
 }
 
-// lateConversions refuses to revert the migrations whose objects have been written since the plan.
-func (u *evolution) lateConversions() (err error) {
+// lateConversions refuses to revert the migrations whose objects have been written since the plan. now describes
+// the store after the old version has stopped, or after the new one has run if a worker is restarting.
+func (u *evolution) lateConversions(now *numbers) (err error) {
 	for _, name := range slices.Sorted(maps.Keys(u.reverted)) {
-		if u.old.types.revertible[name] == nil {
+		if now.types.Before[name] != nil && generationOf(now.shapes[name]) == generationOf(u.old.shapes[name]) &&
+			!now.progress.Unconverted[now.objects[name]] {
 			err = pstate.Join(err, &UpdateError{
 				Object: name, Was: "being migrated",
-				Do: "data was written during the update, so the migration cannot be removed. " + pstate.FailedMigrationAdvice,
+				Do: "data was written during the update, so the migration cannot be removed. Repeat the update to see " +
+					"how to undo the migration",
 			})
 		}
 	}

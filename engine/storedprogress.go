@@ -2,6 +2,7 @@ package engine
 
 import (
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
@@ -20,6 +21,8 @@ type storedProgress struct {
 	Committed map[int]int64 `json:"committed"`
 	// Failed holds the objects whose migration has stopped at an error.
 	Failed map[int]bool `json:"failed"`
+	// Unconverted holds the objects whose data has not changed since their migration began.
+	Unconverted map[int]bool `json:"unconverted"`
 }
 
 // known is false for the metadata of a worker that runs v0.6.0 or earlier.
@@ -28,7 +31,9 @@ func (p *storedProgress) known() bool { return p.Depots != nil }
 // readProgress reads the progress of the partitions in db. Its cost does not depend on the number of rows. It skips
 // what it cannot read, because damage must not prevent the update that deletes it, and the tasks report it.
 func (n *numbers) readProgress(db *storage.DB) {
-	p := storedProgress{map[int]map[int]task.Offsets{}, map[int]map[int]task.Position{}, map[int]int64{}, map[int]bool{}}
+	p := storedProgress{
+		map[int]map[int]task.Offsets{}, map[int]map[int]task.Position{}, map[int]int64{}, map[int]bool{}, map[int]bool{},
+	}
 	for name, object := range n.objects {
 		if topology, _, isSource := strings.Cut(name, " source *"); isSource {
 			microbatch, owner := strings.HasPrefix(name, "microbatch "), n.objects[topology]
@@ -45,6 +50,9 @@ func (n *numbers) readProgress(db *storage.DB) {
 					p.Depots[object][t] = task.Offsets{Start: start, End: end}
 				}
 			}
+		}
+		if n.types.Before[name] != nil {
+			p.Unconverted[object] = !slices.ContainsFunc(upTo(n.tasks), func(t int) bool { return !n.unconverted(db, name, t) })
 		}
 		for t := 0; t < n.tasks && n.shapes[name].Has("migration"); t++ {
 			if m, _ := pstate.ReadMoving(db, n.id, t, object, generationOf(n.shapes[name])); m.Err != "" {
@@ -69,6 +77,7 @@ func (p *storedProgress) merge(other storedProgress) {
 		p.Committed[object] = max(p.Committed[object], other.Committed[object])
 	}
 	maps.Copy(p.Failed, other.Failed)
+	maps.DeleteFunc(p.Unconverted, func(object int, _ bool) bool { return !other.Unconverted[object] })
 }
 
 // Passed implements lineage.Data.

@@ -39,9 +39,6 @@ type storedTypes struct {
 	pending recordtype.Inventory
 	// held holds the facts of all partitions. It is sent to other processes, but each task stores its own facts.
 	held recordtype.Inventory
-	// revertible holds the objects whose migration has failed and converted nothing, with their shapes without it. It is
-	// not sent to other processes.
-	revertible map[string]*value.Map
 	// sampled is set once held includes the samples, which the pause of an update need not repeat.
 	sampled bool
 }
@@ -109,7 +106,6 @@ func (n *numbers) readFacts(db *storage.DB) error {
 		sampled.Drain(facts.Add)
 	}
 	n.types.sampled = true
-	n.findRevertible(db)
 	return nil
 }
 
@@ -119,23 +115,25 @@ const (
 	sampleBytes = 1 << 20
 )
 
+func sampleEnds(db *storage.DB, prefix []byte, tasks int, note func(key, row []byte)) {
+	it, err := db.Iter(prefix, storage.After(prefix))
+	if err != nil {
+		return
+	}
+	defer it.Close()
+	for _, direction := range [][2]func() bool{{it.First, it.Next}, {it.Last, it.Prev}} {
+		rows, bytes := max(1, sampleRows/tasks), sampleBytes/tasks
+		for move := direction[0]; rows > 0 && bytes > 0 && move(); move = direction[1] {
+			note(it.Key()[len(prefix):], it.Value())
+			rows, bytes = rows-1, bytes-len(it.Value())
+		}
+	}
+}
+
 // sample notes the first and last rows of a partition that was written without facts. It ignores rows that it cannot
 // read, because they must not prevent a launch.
 func (n *numbers) sample(db *storage.DB, name string, task int, t *recordtype.Tracker) {
-	ends := func(prefix []byte, note func(key, row []byte)) {
-		it, err := db.Iter(prefix, storage.After(prefix))
-		if err != nil {
-			return
-		}
-		defer it.Close()
-		for _, direction := range [][2]func() bool{{it.First, it.Next}, {it.Last, it.Prev}} {
-			rows, bytes := max(1, sampleRows/n.tasks), sampleBytes/n.tasks
-			for move := direction[0]; rows > 0 && bytes > 0 && move(); move = direction[1] {
-				note(it.Key()[len(prefix):], it.Value())
-				rows, bytes = rows-1, bytes-len(it.Value())
-			}
-		}
-	}
+	ends := func(prefix []byte, note func(key, row []byte)) { sampleEnds(db, prefix, n.tasks, note) }
 	noteValue := func(node int, encoded []byte) {
 		if t.Concerns(encoded) {
 			if v, err := value.Decode(encoded); err == nil {

@@ -22,10 +22,12 @@ type typeCheck struct {
 	old *numbers
 	// unfinished holds the objects whose previous migration has not finished.
 	unfinished map[string]bool
+	// evolved holds the effects on each object's migrations.
+	evolved map[string]pstate.Evolution
 }
 
 func newTypeCheck(m *Module, prog *task.Program, old *numbers) typeCheck {
-	return typeCheck{m, prog, m.types(), old, map[string]bool{}}
+	return typeCheck{m, prog, m.types(), old, map[string]bool{}, map[string]pstate.Evolution{}}
 }
 
 // typeReport is the result of a typeCheck.
@@ -140,7 +142,7 @@ func (c *typeCheck) checks() (out []objectCheck) {
 		check := recordtype.Check{
 			Object: name, Old: old, New: c.catalog, Retired: baseline.Retired[name], Keys: keys,
 			OldKeys: old.WithFields(oldKeys), PlacesData: placesData && c.prog.Tasks > 1, Confirmed: c.m.Confirmed[name],
-			Migrations: migrations, Begins: map[int]bool{0: generation > previous},
+			Migrations: migrations, Begins: map[int]bool{0: generation > previous}, Undoes: c.evolved[name].Undoes,
 		}
 		if baseline.Confirmed[name] != nil && !old.Equal(c.catalog) {
 			check.Leftover = baseline.Confirmed[name]
@@ -271,6 +273,9 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	for _, d := range c.prog.Depots {
 		if pending := r.pending[d.Name]; len(pending) > 0 && d.Unreadable == nil {
 			d.Migration.Fn = recordtype.Guard(pending, d.Migration.Fn)
+			if d.Migration.Stored != nil {
+				d.Migration.Stored = recordtype.Guard(pending, d.Migration.Stored)
+			}
 		}
 	}
 }

@@ -51,6 +51,7 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (migra
 	if err != nil {
 		return nil, err
 	}
+	num.readProgress(c.db)
 	l := Launch{Tasks: old.prog.Tasks, Threads: old.prog.Threads}
 	b := c.db.NewBatch()
 	defer b.Close()
@@ -59,9 +60,8 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (migra
 		return nil, err
 	}
 	u.remove(del, b)
-	u.old.readProgress(c.db)
 	data := u.data(nil, c.Router)
-	c.planUpdate(u, c.storedSampler(u.prog), data)
+	c.planUpdate(u, c.storedSampler(u.prog), c.storedRows(u.prog), data)
 	if u.abandoning != nil && u.incompatible == nil && u.report.refused == nil {
 		migrating = u.old
 	}
@@ -90,7 +90,7 @@ func (c *Cluster) replace(ctx context.Context, old *running, u *evolution, data 
 			return err
 		}
 		u.report = u.run()
-		if h := u.old.history; h == nil || !slices.EqualFunc(h.Feeds, u.feeds, lineage.Feed.Same) {
+		if h := u.old.history; h == nil || len(u.reverted) > 0 || !slices.EqualFunc(h.Feeds, u.feeds, lineage.Feed.Same) {
 			u.old.readProgress(c.db)
 			u.checkFeeds(data)
 		}

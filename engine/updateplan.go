@@ -33,12 +33,12 @@ const (
 
 // planUpdate completes the checks of a new version with those that involve other modules and the stored records. An
 // update, its dry run and a launch on existing data all act on the result: u.refusal and u.changes.
-func (c *Router) planUpdate(u *evolution, sample depotSampler, data *updateData) {
+func (c *Router) planUpdate(u *evolution, sample depotSampler, rows rowSampler, data *updateData) {
 	mirrors := c.mirrorsOf(u.m.Name)
 	ineffective, abandoning := u.checkMigrations()
 	u.incompatible, u.abandoning = pstate.Join(u.incompatible, ineffective, unoffered(u.prog, mirrors)), abandoning
 	u.checkRepeatedMigrations()
-	u.checkMigratedMaps(sample)
+	u.checkMigratedMaps(sample, rows)
 	u.checkPartitioners(sample, mirrors)
 	u.checkFeeds(data)
 }

@@ -59,6 +59,6 @@ func migrationFunc(id string, fn any, to *pstate.Schema) (func(any) (any, error)
 	for ; to != nil; to = to.Elem {
 		class, mixed = to.Struct, to.Class == value.KindNone || to.Class == value.KindList || to.Class == value.KindMap
 	}
-	m := recordtype.NewMigration(id, signature, mixed, class)
-	return m.Restrict(call), m, nil
+	m := recordtype.NewMigration(id, call, signature, mixed, class)
+	return m.Apply, m, nil
 }

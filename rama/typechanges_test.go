@@ -198,7 +198,7 @@ func TestStoredRecordEqualsEditedStruct(t *testing.T) {
 			LocalTransform("$$p", Key("ann"), TermVal("*v")), LocalTransform("$$p", Key("bob"), nav, None)))
 	}
 	before, after := zeroOf[struct{ A int }], zeroOf[struct{ A, B int }]
-	wantWarning(t, launchWith(t, module(before, PredEq("*v")), 1), module(after, PredEq("*v")), "compares")
+	wantWarning(t, launchWith(t, module(before, PredEq("*v")), 1), module(after, PredEq("*v")), "may compare")
 	update(t, launchWith(t, module(before, PredEq(1)), 1), module(after, PredEq(1)))
 }
 

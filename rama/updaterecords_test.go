@@ -257,3 +257,94 @@ func TestMigrationMustConvertMisreadMaps(t *testing.T) {
 		wantWarning(t, c, version(logDepot(migration), sourceOn("*in", Call(tc.reader, "*r"))), tc.want)
 	}
 }
+
+func TestPStateMigrationMustConvertMisreadMaps(t *testing.T) {
+	log := ListSchema(Long).Subindexed()
+	for _, s := range []Schema{Object, FixedKeys{"qty": Long, "count": Long, "log": log}} {
+		module := func(s Schema, reader any) *ModuleDef {
+			return version(logDepot(), state("$$p", MapSchema(Long, s)), sourceOn("*in",
+				LocalTransform("$$p", Key("*r"), TermVal(M{"qty": "*r"})),
+				LocalSelect("$$p", Key("*r"), Submap("qty", "count")).Out("*v"), Call(reader, "*v")))
+		}
+		hereAndOnWorkers(t, module(s, asIs[struct{ Qty int }]), func(t *testing.T, c *Cluster) {
+			movedTo := func(key string) *ModuleDef {
+				fn := func(m map[string]any) any { return M{key: 1000 * m["qty"].(int64)} }
+				return module(Migrated(s, "m", fn), asIs[struct{ Count int }])
+			}
+			wantRefusal(t, c.Update(t.Context(), movedTo("qty"), UpdateOptions{RefuseWarnings: true}), `rama:"qty"`)
+			wantWarning(t, c, movedTo("count"), "")
+		})
+	}
+}
+
+func TestStoredRecordThatLooksConverted(t *testing.T) {
+	type Toll struct{ Amount int }
+	type TollV1 struct{ Amount float64 }
+	type TollV2 struct{ Amount int }
+	module := func(s Schema, example any, options ...Option) *ModuleDef {
+		return version(logDepot(options...), state("$$p", MapSchema(Long, ListSchema(s).Subindexed())), declared(example),
+			sourceOn("*in", LocalTransform("$$p", Key(0), AfterElem, TermVal("*r"))))
+	}
+	c := launchWith(t, module(Object, Toll{}), Toll{5})
+	{
+		type Toll struct{ Amount float64 }
+		update(t, c, module(Object, Toll{}))
+		append1(t, c, Toll{6})
+	}
+	cents := func(v TollV1) Toll { return Toll{int(100 * v.Amount)} }
+	for _, id := range []string{"m", "m", "again"} { // TollV1 is no copy of the struct that "again" finds
+		update(t, c, module(Migrated(Object, id, cents), Toll{}, DepotMigration(id, cents)))
+		append1(t, c, Toll{700})
+	}
+	const want = "[Toll{amount: 500} Toll{amount: 600} Toll{amount: 700}] <nil>"
+	if got := fmt.Sprint(c.Depot("M", "*in").Read(t.Context(), 0, 0, 3)); got != want {
+		t.Errorf("the depot has %s", got)
+	}
+	finish(t, c)
+	wantWarning(t, c, module(Migrated(Object, "fee", func(v TollV2) Toll { return Toll{v.Amount + 1} }), Toll{}), "")
+	append1(t, c, Toll{9})
+	for i, want := range []string{"501", "601", "701", "701", "701", "9"} {
+		wantSelected(t, c, want, Key(0, i, "amount"))
+	}
+}
+
+func TestAddedFieldOfAnonymousStructAndKey(t *testing.T) {
+	type before = struct{ Street string }
+	type after = struct {
+		Street string
+		Floor  int
+	}
+	c := launchWith(t, purses(Object, func(int) any { return before{"Elm"} }, declared(before{})), 1)
+	module := func(body ...Stmt) *ModuleDef {
+		return version(logDepot(), state("$$p", MapSchema(String, Object)), declared(after{}), sourceOn("*in", body...))
+	}
+	groups := module(LocalSelect("$$p", Subselect(MapVals)).Out("*l"), AckReturn(ops.ToSet("*l")))
+	wantRefusal(t, c.Update(t.Context(), groups, UpdateOptions{RefuseWarnings: true}), "would not equal new ones")
+	wantWarning(t, c, module(LocalTransform("$$p", Key("ann", "*r"), Term(ops.Inc))), "")
+	append1(t, c, "floor")
+	wantSelected(t, c, `struct{street: "Elm", floor: 1}`, Key("ann"))
+
+	keyed := func(key any) *ModuleDef {
+		return version(logDepot(), state("$$p", MapSchema(Object, Long)), declared(key),
+			sourceOn("*in", LocalTransform("$$p", Key("*r"), TermVal(1))))
+	}
+	c = launchWith(t, keyed(before{}), before{"Elm"})
+	wantRefusal(t, c.Update(t.Context(), keyed(after{})), "keys cannot be migrated")
+	wantSelected(t, c, "1", Key(before{"Elm"}))
+}
+
+// Workers record the offsets of the plan, and the old version may process more records after it.
+func TestCountAfterHandover(t *testing.T) {
+	p := state("$$p", Long)
+	reading := version(logDepot(), p, func(_ *Setup, s *StreamTopology) {
+		s.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "*r", LocalTransform("$$p", TermVal("*r")))
+	})
+	hereAndOnWorkers(t, reading, func(t *testing.T, c *Cluster) {
+		update(t, c, version(logDepot(), p))
+		want := "would receive 12 records"
+		if strings.HasSuffix(t.Name(), "workers") {
+			want = "would receive at least 12 records"
+		}
+		wantWarning(t, c, reading, want)
+	})
+}

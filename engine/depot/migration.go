@@ -23,6 +23,8 @@ type Migration struct {
 	// Fn makes a new record of an old one, or Tombstone. It is also given records that are new
 	// already, and those that are appended, and has to leave them as they are.
 	Fn func(v any) (any, error)
+	// Stored, if set, replaces Fn for the records that were stored before the migration began.
+	Stored func(v any) (any, error)
 	// Records describes which records Fn converts. It is nil if Fn converts none.
 	Records *recordtype.Migration
 	// Origin is the dataflow.Callee that Fn was made from, for tools that print the program.
@@ -34,6 +36,8 @@ type Migration struct {
 	// cluster sets them.
 	Gen  int64
 	Done bool
+	// Undoes makes the migration skip new records, and those that the previous generation has not converted.
+	Undoes bool
 }
 
 // moving is where a partition's records are rewritten: those from next on and before end are not.
@@ -41,6 +45,8 @@ type moving struct {
 	key        []byte
 	end        int64
 	now, after position // as committed, and with what waits
+	// The records from skipFrom on and before skipTo stay as they are. See Migration.Undoes.
+	skipFrom, skipTo int64
 }
 
 type position struct {
@@ -48,6 +54,7 @@ type position struct {
 	done       bool
 	err        string
 	saved      bool
+	changed    bool // the function has changed a stored record
 }
 
 // Migrate begins the migration of a partition, or takes it up where it was.
@@ -57,16 +64,27 @@ func (p *Partition) Migrate(m *Migration, module uint32, task, object int) error
 		return nil
 	}
 	p.Types.Generation = m.Gen
+	g, err := p.loadMoving(m, module, task, object)
+	if err == nil && !g.now.done {
+		p.moving = g
+	}
+	return err
+}
+
+func (p *Partition) loadMoving(m *Migration, module uint32, task, object int) (*moving, error) {
 	g := &moving{key: storage.ObjectPrefix(module, task, storage.SpaceProgress, object), end: p.end}
 	g.now.next = p.start
+	if m.Undoes {
+		g.skipTo = p.end
+	}
 	b, ok, err := p.db.Get(nil, g.key)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if ok {
 		v, err := value.Decode(b)
 		if err != nil {
-			return fmt.Errorf("read the migration progress of %s: %w", p.name, err)
+			return nil, fmt.Errorf("read the migration progress of %s: %w", p.name, err)
 		}
 		row, _ := v.(*value.Map)
 		long := func(k string) int64 {
@@ -75,15 +93,16 @@ func (p *Partition) Migrate(m *Migration, module uint32, task, object int) error
 			return n
 		}
 		if long("gen") == m.Gen {
-			g.end = long("end")
+			g.end, g.skipFrom, g.skipTo = long("end"), long("skipFrom"), long("skipTo")
+			changed, _ := row.Get("changed") // earlier releases did not record it
 			done, _ := row.Get("done")
-			g.now = position{long("next"), long("rows"), done == true, "", true}
+			g.now = position{long("next"), long("rows"), done == true, "", true, changed != false && long("rows") > 0}
+		} else if m.Undoes && long("gen") == m.Gen-1 {
+			g.skipFrom, g.skipTo = long("next"), long("end")
 		}
 	}
-	if g.after = g.now; !g.now.done {
-		p.moving = g
-	}
-	return nil
+	g.after = g.now
+	return g, nil
 }
 
 // Migrating reports whether the partition has records left to rewrite.
@@ -94,11 +113,26 @@ func (p *Partition) Running() *Migration { return p.runs.Load() }
 
 // Migrated returns what becomes of a record that is appended, and whether it is dropped.
 func (p *Partition) Migrated(v any) (out any, dropped bool, err error) {
-	if p.mig == nil {
+	if p.mig == nil || p.mig.Undoes {
 		return v, false, nil
 	}
+	return p.apply(p.mig.Fn, v)
+}
+
+// convert is Migrated for a stored record that has not been rewritten.
+func (p *Partition) convert(offset int64, v any) (out any, dropped bool, err error) {
+	switch {
+	case offset >= p.moving.skipFrom && offset < p.moving.skipTo:
+		return v, false, nil
+	case p.mig.Stored != nil:
+		return p.apply(p.mig.Stored, v)
+	}
+	return p.apply(p.mig.Fn, v)
+}
+
+func (p *Partition) apply(fn func(any) (any, error), v any) (out any, dropped bool, err error) {
 	p.runs.Store(p.mig)
-	out, err = p.mig.Fn(v)
+	out, err = fn(v)
 	if p.runs.Store(nil); err != nil {
 		return nil, false, fmt.Errorf("%w %q of %s: %w", ErrMigration, p.mig.ID, p.name, err)
 	}
@@ -153,7 +187,7 @@ func (p *Partition) saveMoving(b *storage.Batch) {
 	g, at := p.moving, &p.moving.after
 	at.saved = true
 	b.Set(g.key, value.Encode(nil, value.MapOf("gen", p.mig.Gen, "next", at.next, "end", g.end, "rows", at.rows,
-		"done", at.done, "err", at.err)))
+		"done", at.done, "err", at.err, "changed", at.changed, "skipFrom", g.skipFrom, "skipTo", g.skipTo)))
 }
 
 func (p *Partition) rewrite(b *storage.Batch, offset int64, row []byte) error {
@@ -161,7 +195,7 @@ func (p *Partition) rewrite(b *storage.Batch, offset int64, row []byte) error {
 	if err = errors.Join(err, p.Unreadable); err != nil {
 		return err
 	}
-	out, dropped, err := p.Migrated(v)
+	out, dropped, err := p.convert(offset, v)
 	if !dropped {
 		p.Types.Note(0, recordtype.Value, out)
 	}
@@ -175,6 +209,7 @@ func (p *Partition) rewrite(b *storage.Batch, offset int64, row []byte) error {
 	default:
 		b.Set(p.key(nil, offset), value.Encode(append([]byte{}, row[:8]...), out))
 	}
+	p.moving.after.changed = true
 	if p.Observe != nil {
 		p.Observe(offset, v, out, dropped)
 	}
@@ -195,7 +230,7 @@ func (p *Partition) read(offset int64, row []byte) (r Record, ok bool, err error
 	}
 	if g := p.moving; g != nil && offset >= g.now.next && offset < g.end {
 		var dropped bool
-		r.Value, dropped, r.Err = p.Migrated(r.Value)
+		r.Value, dropped, r.Err = p.convert(offset, r.Value)
 		return r, !dropped, nil
 	}
 	return r, true, nil
@@ -214,13 +249,13 @@ func (p *Partition) settleMoving(keep bool) {
 	}
 }
 
-// Unconverted reports whether the store shows that a partition has neither rewritten nor received a record since a
+// Unconverted reports whether the store shows that a partition has neither changed nor received a record since a
 // generation began.
 func Unconverted(db *storage.DB, module uint32, task, object int, generation int64) bool {
 	p, err := Open(db, module, task, object, "")
-	if err != nil || p.Migrate(&Migration{Gen: generation}, module, task, object) != nil {
+	if err != nil {
 		return false
 	}
-	g := p.moving
-	return p.start == p.end || g != nil && g.now.saved && g.now.rows == 0 && g.end == p.end
+	g, err := p.loadMoving(&Migration{Gen: generation}, module, task, object)
+	return err == nil && !g.now.changed && g.end == p.end
 }

@@ -7,8 +7,21 @@ type Finding struct {
 	Link
 	Kind  Kind
 	Count int
-	// Inexact is set if Count is only an upper bound.
-	Inexact bool
+	Bound Bound
+}
+
+// A Bound relates the true number of records to a count. It is 0 if the count is exact.
+type Bound uint8
+
+// The bounds. A count that has both can be wrong in either direction.
+const (
+	AtMost Bound = 1 << iota
+	AtLeast
+)
+
+// String returns the words that precede the count.
+func (b Bound) String() string {
+	return [...]string{"", "up to ", "at least ", "about "}[b&(AtMost|AtLeast)]
 }
 
 // Kind is the cause of a Finding.
@@ -29,8 +42,7 @@ func (u *Update) Findings() (out []Finding) {
 		return nil
 	}
 	report := func(l Link, kind Kind, records Records) {
-		inexact := slices.ContainsFunc(u.begun, func(f Feed) bool { return f.Depot == l.Depot && u.data.Start(f).Inexact })
-		if f := (Finding{l, kind, records.Count(), inexact}); f.Count > 0 && !slices.Contains(out, f) {
+		if f := (Finding{l, kind, records.Count(), u.bound(l, kind)}); f.Count > 0 && !slices.Contains(out, f) {
 			out = append(out, f)
 		}
 	}
@@ -67,6 +79,40 @@ func (u *Update) Findings() (out []Finding) {
 		}
 	}
 	return out
+}
+
+// bound qualifies the count of a finding.
+func (u *Update) bound(l Link, kind Kind) (b Bound) {
+	relays := func(via Link) bool {
+		first := Link{l.Depot, via.Depot}
+		return via.Target == l.Target && u.received(first, nil).Count()+u.coming(first, true, nil).Count() > 0
+	}
+	indirect := slices.ContainsFunc(u.before, func(p Past) bool { return relays(p.Link) }) ||
+		slices.ContainsFunc(u.Next.Feeds, func(f Feed) bool { return relays(f.Link) })
+	for _, p := range u.before {
+		if p.Link == l || p.Depot.String() == l.Depot.String() && (indirect || kind == Recreated || kind == Replaced) {
+			b |= p.Bound
+		}
+	}
+	switch {
+	case kind == Dropped || kind == Trimmed: // these count the records that the target has not passed
+		passedMore := b&AtLeast != 0
+		b = 0
+		if passedMore {
+			b = AtMost
+		}
+		if indirect {
+			b |= AtLeast
+		}
+	case indirect:
+		b |= AtMost
+	}
+	for _, f := range u.begun {
+		if f.Link == l {
+			b |= f.Bound
+		}
+	}
+	return b
 }
 
 // links pairs every target of the new version with every depot that has been read.

@@ -31,6 +31,8 @@ type Feed struct {
 	Source int `json:"source"`
 	// Skipped holds the records before the start of the feed.
 	Skipped Records `json:"skipped,omitempty"`
+	// Bound qualifies the records that the feed is recorded to have processed.
+	Bound Bound `json:"bound,omitempty"`
 }
 
 // Same reports whether two feeds connect the same source and target.
@@ -42,6 +44,7 @@ type Past struct {
 	// Received holds the records that they processed. Passed also includes the records before their starts.
 	Received Records `json:"received,omitempty"`
 	Passed   Records `json:"passed,omitempty"`
+	Bound    Bound   `json:"bound,omitempty"`
 }
 
 // A History describes the origins of a module's data. Its JSON encoding is stored.
@@ -69,6 +72,8 @@ type Data interface {
 	Start(f Feed) Start
 	// Keeps reports whether an object still has its data after the update.
 	Keeps(o Object) bool
+	// Stale reports whether the old version has continued to run since the offsets were read.
+	Stale() bool
 }
 
 // An Update is the step from one History to the next.
@@ -88,6 +93,9 @@ func (h History) Update(feeds []Feed, data Data) *Update {
 		passed := data.Passed(f.Source)
 		u.before = addPast(u.before, f, passed)
 		if !slices.ContainsFunc(feeds, f.Same) {
+			if data.Stale() {
+				f.Bound |= AtLeast
+			}
 			u.ended, u.Next.Past = append(u.ended, f), addPast(u.Next.Past, f, passed)
 		}
 	}
@@ -95,7 +103,11 @@ func (h History) Update(feeds []Feed, data Data) *Update {
 		if i := slices.IndexFunc(h.Feeds, f.Same); i >= 0 {
 			f = h.Feeds[i]
 		} else {
-			f.Skipped = data.Start(f).Skipped
+			start := data.Start(f)
+			f.Skipped = start.Skipped
+			if start.Inexact || data.Stale() && !start.Rebuilds {
+				f.Bound = AtMost
+			}
 			u.begun = append(u.begun, f)
 		}
 		u.Next.Feeds = append(u.Next.Feeds, f)
@@ -113,6 +125,7 @@ func addPast(all []Past, f Feed, passed Records) []Past {
 		i, all = len(all), append(all, Past{Link: f.Link})
 	}
 	p := &all[i]
+	p.Bound |= f.Bound
 	p.Received, p.Passed = p.Received.Union(passed.Without(f.Skipped)), p.Passed.Union(passed).Union(f.Skipped)
 	return all
 }

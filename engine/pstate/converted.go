@@ -14,9 +14,26 @@ type position struct {
 	// key is the last row that has been visited.
 	key  string
 	done bool
+	// since is part.since, and therefore the value of the part's marks.
+	since int64
+	// undone is where the migration stopped that this one undoes, or nil.
+	undone *position
 }
 
 func (p position) passed(key string) bool { return p.done || key <= p.key }
+
+// skips reports whether a row ahead of the cursor already has its new form, given its mark or nil.
+func (p position) skips(key string, mark any) bool {
+	return mark == any(p.since) || p.undone != nil && !p.undone.passed(key) && !p.undone.skips(key, mark)
+}
+
+func (p position) encode() *value.Map {
+	m := value.MapOf("since", p.since, "key", []byte(p.key), "done", p.done)
+	if p.undone != nil {
+		m = m.Set("undone", p.undone.encode())
+	}
+	return m
+}
 
 // marksPrefix starts the keys of a partition's marks. The value of a mark is part.since.
 func marksPrefix(module uint32, task, object int) []byte {
@@ -25,11 +42,10 @@ func marksPrefix(module uint32, task, object int) []byte {
 
 func markKey(rowKey string) string { return string(rune(inMarks)) + rowKey[1:] }
 
-// positionOf returns the progress in the structure of a row, and the generation of that structure's marks. g may be
-// nil.
-func (g *moving) positionOf(key string, v View) (at position, since int64) {
+// positionOf returns the progress in the structure of a row. g may be nil.
+func (g *moving) positionOf(key string, v View) position {
 	if g == nil {
-		return position{done: true}, 0
+		return position{done: true}
 	}
 	c := &g.now
 	if v == Pending {
@@ -38,27 +54,27 @@ func (g *moving) positionOf(key string, v View) (at position, since int64) {
 	for i, part := range g.m.parts {
 		// A collection that becomes subindexed needs no mark, because it leaves its row when it is converted.
 		if part.node() == int(key[1]) && !part.pl.indexed() {
-			return c.parts[i], part.since
+			return c.parts[i]
 		}
 	}
-	return position{done: true}, 0
+	return position{done: true}
 }
 
 // mark records that a row is being written in its new form.
 func (r *rows) mark(key string) {
-	at, since := r.mig.positionOf(key, Pending)
+	at := r.mig.positionOf(key, Pending)
 	if at.passed(key) {
 		return
 	}
 	meter, noting := r.meter, r.noting
 	r.meter, r.noting = nil, 0
-	r.put([]byte(markKey(key)), since)
+	r.put([]byte(markKey(key)), at.since)
 	r.meter, r.noting = meter, noting
 }
 
 // converted reports whether a row has its new form.
 func (r *rows) converted(key string, v View) (bool, error) {
-	at, since := r.mig.positionOf(key, v)
+	at := r.mig.positionOf(key, v)
 	if at.passed(key) {
 		return true, nil
 	}
@@ -66,14 +82,13 @@ func (r *rows) converted(key string, v View) (bool, error) {
 	r.meter = nil
 	mark, _, err := r.get([]byte(markKey(key)), v)
 	r.meter = meter
-	return mark == any(since), err
+	return at.skips(key, mark), err
 }
 
 // A markScan is rows.converted for the rows of a scan. Like that scan, it ignores the writes that follow its start.
 type markScan struct {
 	*scan
-	at    position
-	since int64
+	at position
 	// markKey and mark are the latest mark that was read. ended is set if no more marks follow.
 	markKey string
 	mark    any
@@ -82,12 +97,12 @@ type markScan struct {
 
 // scanMarks returns nil if all rows of the structure are converted. Otherwise, the caller must close the result.
 func (r *rows) scanMarks(lo, hi string, backward bool, v View) (*markScan, error) {
-	at, since := r.mig.positionOf(lo, v)
+	at := r.mig.positionOf(lo, v)
 	if at.done {
 		return nil, nil
 	}
 	s, err := r.newScan(markKey(lo), markKey(hi), backward, v)
-	return &markScan{scan: s, at: at, since: since}, err
+	return &markScan{scan: s, at: at}, err
 }
 
 // converted must be called in the order of the scan.
@@ -102,27 +117,44 @@ func (s *markScan) converted(key string) (_ bool, err error) {
 		s.markKey, s.mark, ok, err = s.next()
 		s.ended = !ok
 	}
-	return !s.ended && s.markKey == want && s.mark == any(s.since), err
+	if s.ended || s.markKey != want {
+		return s.at.skips(key, nil), err
+	}
+	return s.at.skips(key, s.mark), err
 }
 
 // positions returns the progress of each part, given the stored cursor, which may belong to an earlier generation.
 func (m *migration) positions(stored *value.Map, generation int64) []position {
 	out := make([]position, len(m.parts))
-	byNode, _ := at(stored, "parts").(*value.Map)
 	for i, part := range m.parts {
-		entry, _ := byNode.Get(int64(part.node()))
-		own, _ := entry.(*value.Map)
-		switch {
-		case part.since == 0:
-			out[i].done = true
-		case byNode == nil:
-			out[i] = sharedPosition(stored, generation, i, part)
-		case at(own, "since") == any(part.since):
-			key, _ := at(own, "key").([]byte)
-			out[i] = position{string(key), at(own, "done") == true}
+		out[i] = storedPosition(stored, generation, i, part)
+		if part.undoes > 0 {
+			part.since = part.undoes
+			undone := storedPosition(stored, part.undoes, i, part)
+			out[i].undone = &undone
 		}
 	}
 	return out
+}
+
+func storedPosition(stored *value.Map, generation int64, i int, part part) (p position) {
+	byNode, _ := at(stored, "parts").(*value.Map)
+	entry, _ := byNode.Get(int64(part.node()))
+	own, _ := entry.(*value.Map)
+	if at(own, "since") != any(part.since) {
+		own, _ = at(own, "undone").(*value.Map)
+	}
+	switch {
+	case part.since == 0:
+		p.done = true
+	case byNode == nil:
+		p = sharedPosition(stored, generation, i, part)
+	case at(own, "since") == any(part.since):
+		key, _ := at(own, "key").([]byte)
+		p.key, p.done = string(key), at(own, "done") == true
+	}
+	p.since = part.since
+	return p
 }
 
 // sharedPosition reads the position of part i from a cursor of v0.6.0 or earlier, which went through all parts in
@@ -150,14 +182,13 @@ func (g *moving) flush(b *storage.Batch) {
 	// A replica that runs an earlier release continues at the first unfinished part.
 	byNode, first, firstKey := value.EmptyMap, len(c.parts), ""
 	for i, p := range c.parts {
-		part := g.m.parts[i]
-		byNode = byNode.Set(int64(part.node()), value.MapOf("since", part.since, "key", []byte(p.key), "done", p.done))
+		byNode = byNode.Set(int64(g.m.parts[i].node()), p.encode())
 		if !p.done && i < first {
 			first, firstKey = i, p.key
 		}
 	}
 	b.Set(g.stored, value.Encode(nil, value.MapOf("gen", g.gen, "parts", byNode, "part", int64(first),
-		"key", []byte(firstKey), "rows", c.Rows, "done", c.Done, "err", c.Err)))
+		"key", []byte(firstKey), "rows", c.Rows, "done", c.Done, "err", c.Err, "tracked", g.tracked)))
 	if c.Done {
 		b.DeleteRange(g.marks, storage.After(g.marks))
 	}

@@ -14,6 +14,8 @@ type Evolution struct {
 	Gone []int
 	// Abandoned holds the IDs of the unfinished migrations that others replace.
 	Abandoned []string
+	// Undoes is set if a new migration undoes an unfinished one.
+	Undoes bool
 	// Ineffective describes the new migrations whose functions would skip the collections that are already subindexed.
 	Ineffective []error
 }
@@ -49,6 +51,8 @@ type evolving struct {
 	d       *Definition
 	running stored
 	errs    []error
+	// unsplits is set if the schema declares a collection as one value that a migration has subindexed.
+	unsplits bool
 }
 
 // step says what may be done about a place.
@@ -83,6 +87,7 @@ func (e *evolving) compare(was, now *place, at []string, s step) {
 		s.legal, s.name = now, locate(at)
 	}
 	top := len(at) == 0
+	e.unsplits = e.unsplits || was.indexed() && !now.indexed() && e.running.ids[locate(at)] != ""
 	if m := b.Migration; m != nil {
 		if e.running.ids[locate(at)] != m.ID {
 			e.migrated(was, now, at, s)

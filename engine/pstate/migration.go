@@ -45,6 +45,8 @@ type part struct {
 	way []string
 	// since is the generation in which the migration of the place began, or 0 if the PState was created with it.
 	since int64
+	// undoes is the since of the migration that this one undoes, or 0. See UndoID.
+	undoes int64
 }
 
 // declared finds the migrations of a schema, and refuses those that cannot be.
@@ -218,16 +220,19 @@ type stored struct {
 	ids map[string]string
 	// since holds part.since by place. It is nil in a shape of v0.6.0 or earlier, whose parts all began together.
 	since *value.Map
-	done  bool
+	// undoes holds part.undoes by place.
+	undoes *value.Map
+	done   bool
 }
 
 func (m *migration) shape() *value.Map {
-	ids, since := value.EmptyMap, value.EmptyMap
+	ids, since, undoes := value.EmptyMap, value.EmptyMap, value.EmptyMap
 	for _, p := range m.parts {
 		ids = ids.Set(locate(p.at), p.pl.mig.ID)
 		since = since.Set(locate(p.at), p.since)
+		undoes = undoes.Set(locate(p.at), p.undoes)
 	}
-	return value.MapOf("ids", ids, "since", since, "done", m.done)
+	return value.MapOf("ids", ids, "since", since, "undoes", undoes, "done", m.done)
 }
 
 func readMigration(v any) stored {
@@ -235,6 +240,7 @@ func readMigration(v any) stored {
 	out := stored{ids: map[string]string{}}
 	out.done, _ = at(m, "done").(bool)
 	out.since, _ = at(m, "since").(*value.Map)
+	out.undoes, _ = at(m, "undoes").(*value.Map)
 	ids, _ := at(m, "ids").(*value.Map)
 	for k, v := range ids.All() {
 		where, _ := k.(string)
@@ -242,11 +248,6 @@ func readMigration(v any) stored {
 	}
 	return out
 }
-
-// FailedMigrationAdvice ends the refusal to remove an unfinished migration of a depot or PState.
-const FailedMigrationAdvice = "If the migration function fails or hangs, fix the function and keep the same " +
-	"migration ID. To undo the migration, let it finish, and then reverse it with a new ID. A function that replaces " +
-	"it earlier also receives unconverted data, so it must take any and return that data unchanged"
 
 // migrations decides what is left to migrate.
 func (e *evolving) migrations(finished bool) {
@@ -261,19 +262,30 @@ func (e *evolving) migrations(finished bool) {
 			if since, ok := at(e.running.since, where).(int64); ok {
 				p.since = since
 			}
-			if previous := e.running.ids[where]; previous != p.pl.mig.ID {
-				same, p.since = false, e.d.gen+1
-				if previous != "" && !done {
-					e.Abandoned = append(e.Abandoned, previous)
-				}
+			switch previous := e.running.ids[where]; {
+			case previous == p.pl.mig.ID:
+				p.undoes, _ = at(e.running.undoes, where).(int64)
+				continue
+			case previous == "" || done:
+			case p.pl.mig.ID == UndoID(previous) && e.d.Before != nil:
+				p.undoes, e.Undoes = p.since, true
+				e.checkUndo(where, previous)
+			default:
+				e.Abandoned = append(e.Abandoned, previous)
 			}
+			same, p.since = false, e.d.gen+1
 		}
 	}
 	for where, id := range e.running.ids {
 		if !done && ids[where] == "" {
+			advice := FailedMigrationAdvice(id, e.d.Before != nil)
+			if e.unsplits {
+				advice = fmt.Sprintf("Subindexing cannot be undone. To return to the previous version, keep this Migrated and "+
+					"its ID %q in that version, with a function that does not fail, such as ops.Identity", id)
+			}
 			e.errs = append(e.errs, &UpdateError{e.d.Name, where, fmt.Sprintf("being migrated (migration %q)", id), "",
 				"the migration has not finished; keep Migrated in the schema until Migrations reports that the migration is " +
-					"done. " + FailedMigrationAdvice})
+					"done. " + advice})
 		}
 	}
 	if m := e.d.migration; m != nil {

@@ -35,6 +35,7 @@ type moving struct {
 	gen       int64
 	now, next cursor // as committed, and with what waits
 	advanced  bool   // next may differ from now
+	tracked   bool   // no release without changedKey has run the migration
 }
 
 // MovingKey is where a partition keeps how far its migration has come.
@@ -115,7 +116,7 @@ func openMoving(db *storage.DB, module uint32, task, object int, d *Definition) 
 		return nil, nil
 	}
 	g.now = cursor{progress, g.m.positions(stored, g.gen)}
-	g.next = g.now
+	g.next, g.tracked = g.now, progress.Rows == 0 || at(stored, "tracked") == true
 	return g, nil
 }
 
@@ -220,10 +221,11 @@ func (p *Partition) Migrate(n int) error {
 			g.next.Err = err.Error()
 			return err
 		}
-		if n -= did; n <= 0 {
+		n -= did
+		if n <= 0 {
 			return nil
 		}
-		*at = position{done: true}
+		*at = position{done: true, since: at.since}
 	}
 	g.next.Done = true
 	return nil
@@ -276,6 +278,8 @@ func (p *Partition) migratePart(part *part, at *position, n int) (did int, err e
 		at.key = r.key // before the write, which then needs no mark
 		if err == nil && !r.converted {
 			err = p.migrateRow(part, r.key, r.v)
+		} else if at.undone != nil { // the facts about a skipped row must outlast the migration
+			rowsOf(p).types.Note(part.node(), recordtype.Value, r.v)
 		}
 		if err != nil {
 			at.key = previous

@@ -2,6 +2,7 @@ package pstate
 
 import (
 	"slices"
+	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -79,6 +80,38 @@ func (d *Definition) RecordMigrations() map[int][]*recordtype.Migration {
 	return out
 }
 
+func (d *Definition) partOf(node int) part {
+	return d.migration.parts[slices.IndexFunc(d.migration.parts, func(p part) bool { return p.node() == node })]
+}
+
+// Convert applies the migration of a structure in RecordMigrations to the value of a row.
+func (d *Definition) Convert(node int, v any) (any, error) {
+	return d.partOf(node).pl.remake(v, new(atomic.Pointer[Migration]))
+}
+
+// MigratedRows assembles the arguments of Convert from the exported entries of the previous version.
+func (d *Definition) MigratedRows(node int, entries []Entry) (rows []any) {
+	p, byPath := d.partOf(node), value.EmptyMap
+	n := len(p.way)
+	for _, e := range entries {
+		if len(e.Path) < n || len(e.Path) > n+1 ||
+			!slices.EqualFunc(p.way, e.Path[:n], func(name string, k any) bool { return name == "" || name == k }) {
+			continue
+		}
+		key := value.NewList(e.Path[:n]...)
+		if len(e.Path) > n { // fixed keys beside a subindexed one are exported separately
+			row, _ := byPath.Get(key)
+			others, _ := row.(*value.Map)
+			e.Value = others.Set(e.Path[n], e.Value)
+		}
+		byPath = byPath.Set(key, e.Value)
+	}
+	for _, row := range byPath.All() {
+		rows = append(rows, row)
+	}
+	return rows
+}
+
 // BegunAfter returns the structures whose rows pass through a migration that began after a generation.
 func (d *Definition) BegunAfter(generation int64) map[int]bool {
 	nodes := map[int]bool{}
@@ -98,7 +131,7 @@ func (d *Definition) ReplaceMigrations(f func(*recordtype.Migration) *recordtype
 	for _, part := range d.migration.parts {
 		if own := *part.pl.mig; own.Records != nil { // a copy, because the module may be launched elsewhere too
 			if next := f(own.Records); next != own.Records {
-				own.Records, own.Fn = next, next.Restrict(own.Fn)
+				own.Records, own.Fn = next, next.Apply
 				part.pl.mig = &own
 			}
 		}

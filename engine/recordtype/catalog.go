@@ -29,6 +29,8 @@ type Catalog struct {
 	Interfaces map[string][]string `json:"interfaces,omitempty"`
 	// Bodies describes where the module uses its types.
 	Bodies []*Body `json:"bodies,omitempty"`
+	// Grouped holds the objects of the bodies that group values or collect them in sets.
+	Grouped map[string]bool `json:"grouped,omitempty"`
 	// Complete is set if all of the program's types are known, which is not the case in a program that uses the library.
 	Complete bool `json:"-"`
 
@@ -144,7 +146,9 @@ func (c *Catalog) Equal(other *Catalog) bool {
 		}
 		return maps.Equal(c.Used, other.Used) && maps.EqualFunc(c.Cases, other.Cases, slices.Equal)
 	}
-	a, _ := json.Marshal(c) // plain fields cannot fail to encode
+	own := *c
+	own.Grouped = other.Grouped // earlier releases did not record it
+	a, _ := json.Marshal(own)   // plain fields cannot fail to encode
 	b, _ := json.Marshal(other)
 	return bytes.Equal(a, b)
 }

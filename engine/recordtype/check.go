@@ -38,6 +38,8 @@ type Check struct {
 	Begins     map[int]bool
 	// Pending holds the facts that an earlier update left to a migration, if that migration has not finished.
 	Pending Facts
+	// Undoes is set if the new migrations skip the rows that have the Pending facts.
+	Undoes bool
 	// Problems holds the problems that the caller has found, so that they can be confirmed like the others.
 	Problems []Problem
 }
@@ -161,7 +163,7 @@ func (c *Check) wasKey(f Fact) bool {
 // isCompared reports whether a version may compare stored records that value.Equivalent cannot convert, because their
 // struct has no name.
 func (c *Check) isCompared(version *Catalog, f Fact) bool {
-	return f.Record.Name == anonymous && c.isPState() && version.compares(c.Object)
+	return f.Record.Name == anonymous && c.isPState() && (version.compares(c.Object) || version.Grouped[c.Object])
 }
 
 // problem returns the problem that the new version introduces for a fact, or nil.
@@ -169,7 +171,7 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 	p := c.New.misfit(s.next, f, c.isKey(f))
 	if p != nil && f.Role < Key && !c.Keys[f.Record.Name] && c.New.misfit(s.next, f, false) == nil {
 		p.Uncertain = true
-		p.Do = "the module compares these records, and stored ones would not equal new ones. Keep the struct as it was"
+		p.Do = "the module may compare or group these records, and stored ones would not equal new ones. Keep the struct as it was"
 	}
 	switch {
 	case p == nil:
@@ -389,7 +391,7 @@ func (c *Check) replaced(f Fact, s *shape) *Problem {
 
 // migrates reports whether a migration will receive the values of a fact intact.
 func (c *Check) migrates(f Fact) bool {
-	return f.Role < RowKey && (c.Begins[f.Node] || c.Pending[f]) &&
+	return f.Role < RowKey && (c.Begins[f.Node] || c.Pending[f]) && !(c.Undoes && c.Pending[f]) &&
 		slices.ContainsFunc(c.Migrations[f.Node], func(m *Migration) bool { return m.receives(f) })
 }
 

@@ -145,25 +145,28 @@ func (c *Check) convertsMaps(f Fact) bool {
 // A MapProblem is a problem with an entry of stored Maps that a migration receives.
 type MapProblem struct {
 	Problem
-	fact Fact
+	Fact
 	// successors holds the keys that the entry may have been renamed to, in order.
 	successors []string
 }
 
 func (c *Check) mapProblem(p Problem, f Fact) MapProblem {
-	p.Do += ". A test on the latest records did not show that the migration converts this key. If it does, add " +
+	p.Do += ". A test on some stored values did not show that the migration converts this key. If it does, add " +
 		confirmation(c.Object, c.confirmationOf(p))
-	out := MapProblem{Problem: p, fact: f}
+	out := MapProblem{Problem: p, Fact: f}
 	if was, now := c.Old.MapKeys(c.Object), c.New.MapKeys(c.Object); !slices.Contains(now, f.Field) {
 		out.successors = slices.DeleteFunc(now, func(key string) bool { return slices.Contains(was, key) })
 	}
 	return out
 }
 
-// Affects reports whether a depot record has the entry, and no key that may replace it.
-func (p MapProblem) Affects(record any) bool {
-	entry, successors := Tracker{MapKeys: []string{p.fact.Field}}, Tracker{MapKeys: p.successors}
-	entry.Note(0, Value, record)
-	successors.Note(0, Value, record)
-	return slices.Contains(entry.unsaved, p.fact) && !slices.ContainsFunc(successors.unsaved, Fact.OfMap)
+// Affects reports whether a value has the entry, in a Map or as a field, and no key that may replace it.
+func (p MapProblem) Affects(v any) bool {
+	t := Tracker{MapKeys: slices.Sorted(slices.Values(append([]string{p.Field}, p.successors...)))}
+	t.Note(0, Value, v)
+	isEntry := func(f Fact) bool {
+		return f.Field == p.Field && f.Kind == p.Kind && (f.Size == p.Size || p.successors != nil)
+	}
+	isSuccessor := func(f Fact) bool { return slices.Contains(p.successors, f.Field) }
+	return slices.ContainsFunc(t.unsaved, isEntry) && !slices.ContainsFunc(t.unsaved, isSuccessor)
 }

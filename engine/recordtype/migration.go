@@ -29,12 +29,15 @@ type Migration struct {
 	original bool
 	// results describes the earlier forms of produces that the migration has converted records to.
 	results []*Catalog
+	// all is set if every stored record of the result type is known to be unconverted, whatever its form.
+	all bool
+	fn  func(any) (any, error)
 }
 
-// NewMigration describes a migration. fn is the type of its Go function, or nil. mixed is set for a depot and for the
-// class Object. Otherwise, class is the struct that the schema requires, or nil if it accepts no records.
-func NewMigration(id string, fn reflect.Type, mixed bool, class reflect.Type) *Migration {
-	m := &Migration{id: id, produces: structIn(class), mixed: mixed}
+// NewMigration describes the migration that runs call. fn is the type of its Go function, or nil. mixed is set for a
+// depot and for the class Object. Otherwise, class is the struct that the schema requires, or nil if it has none.
+func NewMigration(id string, call func(any) (any, error), fn reflect.Type, mixed bool, class reflect.Type) *Migration {
+	m := &Migration{id: id, fn: call, produces: structIn(class), mixed: mixed}
 	if fn != nil && fn.NumIn() == 1 && fn.NumOut() > 0 {
 		m.param, m.takes, m.decodes = fn.In(0), structIn(fn.In(0)), value.InterfaceAt(fn.In(0), fn, 0) != nil
 		if m.produces == nil {
@@ -67,6 +70,14 @@ func (m *Migration) Takes() string {
 	return value.RecordName(m.takes)
 }
 
+// Produces is Takes for the result.
+func (m *Migration) Produces() string {
+	if m.produces == nil {
+		return ""
+	}
+	return value.RecordName(m.produces)
+}
+
 // TakesOriginal reports whether the function's parameter was a record type of an object before the migration began.
 func (m *Migration) TakesOriginal(object string, facts Facts, old, next *Catalog) bool {
 	name := m.Takes()
@@ -86,11 +97,11 @@ func (m *Migration) ID() string { return m.id }
 
 // Result returns the part of a catalog that describes the function's result, or nil.
 func (m *Migration) Result(c *Catalog) *Catalog {
-	if m.produces == nil || c.Structs[value.RecordName(m.produces)] == nil {
+	if c.Structs[m.Produces()] == nil {
 		return nil
 	}
 	out := &Catalog{Format: 1, Structs: map[string][]*Struct{}, Interfaces: c.Interfaces}
-	for name := range c.WithFields(map[string]bool{value.RecordName(m.produces): true}) {
+	for name := range c.WithFields(map[string]bool{m.Produces(): true}) {
 		out.Structs[name] = c.Structs[name]
 	}
 	return out
@@ -104,6 +115,40 @@ func (m *Migration) With(original bool, results []*Catalog) *Migration {
 	return &out
 }
 
+// ForStored returns the migration for the rows that are recorded as unconverted. before is the Result for the version
+// that stored them, or nil. If the parameter is a copy of that struct, it also receives the records that look converted.
+//
+// A depot also converts new records, which only their form can classify, so its result must differ from the parameter.
+func (m *Migration) ForStored(before *Catalog, depot bool) *Migration {
+	if before == nil || m.takes == nil || m.original {
+		return m
+	}
+	now := NewCatalog([]reflect.Type{m.takes, m.produces}, nil)
+	param := now.layout(&Type{Kind: value.KindRecord, Go: m.Takes()}, 0)
+	result := &Type{Kind: value.KindRecord, Go: m.Produces()}
+	out := *m
+	out.all = before.layout(result, 0) == param && (!depot || now.layout(result, 0) != param)
+	return &out
+}
+
+// layout prints the keys and kinds of a type, without the names of its structs.
+func (c *Catalog) layout(t *Type, depth int) string {
+	if t == nil || depth > maxPath {
+		return ""
+	}
+	structs := c.Structs[t.Go]
+	if t.Struct != nil {
+		structs = []*Struct{t.Struct}
+	}
+	fields := map[string]string{}
+	for _, s := range structs {
+		for _, f := range s.Fields {
+			fields[f.Key] += c.layout(f.Type, depth+1)
+		}
+	}
+	return fmt.Sprint(t.Kind, fields, c.layout(t.Key, depth+1), c.layout(t.Elem, depth+1))
+}
+
 // describes reports whether a record has exactly the fields and kinds of the catalog's structs.
 func (c *Catalog) describes(r *value.Record) bool {
 	var t Tracker
@@ -115,9 +160,7 @@ func (c *Catalog) describes(r *value.Record) bool {
 	})
 }
 
-func (m *Migration) isProduct(r *value.RecordType) bool {
-	return m.produces != nil && r.Name == value.RecordName(m.produces)
-}
+func (m *Migration) isProduct(r *value.RecordType) bool { return r.Name == m.Produces() }
 
 // accepts reports whether a function that takes a struct is meant for records of a type.
 func (m *Migration) accepts(r *value.RecordType) bool {
@@ -132,7 +175,7 @@ func (m *Migration) accepts(r *value.RecordType) bool {
 
 // isCurrent reports whether r already has the form that the function produces from another type.
 func (m *Migration) isCurrent(r *value.Record) bool {
-	if t := value.TypeOf(r); !m.isProduct(t) || t.Name == m.Takes() {
+	if t := value.TypeOf(r); m.all || !m.isProduct(t) || t.Name == m.Takes() {
 		return false
 	}
 	if slices.ContainsFunc(m.results, func(c *Catalog) bool { return c.describes(r) }) {
@@ -188,30 +231,28 @@ func (m *Migration) match(v any, t reflect.Type, s *selection) {
 	}
 }
 
-// Restrict returns a function that calls fn with the values that it is meant for, and returns other values unchanged.
-func (m *Migration) Restrict(fn func(any) (any, error)) func(any) (any, error) {
-	return func(v any) (any, error) {
-		var s selection
-		if m.takes != nil {
-			m.match(v, m.param, &s)
-		}
-		switch {
-		case s.err != nil:
-			return nil, s.err
-		case s.foreign != nil && s.wanted:
-			return nil, fmt.Errorf("the function takes %s, but the collection also contains %s: let the function take "+
-				"elements of type any", m.param, value.Describe(s.foreign))
-		case s.foreign != nil:
-			return v, nil
-		}
-		out, err := fn(v)
-		// A function that takes a Go map can return a record only as a map, even if it does not change the record.
-		if r, ok := v.(*value.Record); ok && err == nil && m.mixed && m.param != nil && m.param.Kind() == reflect.Map &&
-			value.Equal(out, r.Map()) {
-			return v, nil
-		}
-		return out, err
+// Apply calls the function with the values that it is meant for, and returns other values unchanged.
+func (m *Migration) Apply(v any) (any, error) {
+	var s selection
+	if m.takes != nil {
+		m.match(v, m.param, &s)
 	}
+	switch {
+	case s.err != nil:
+		return nil, s.err
+	case s.foreign != nil && s.wanted:
+		return nil, fmt.Errorf("the function takes %s, but the collection also contains %s: let the function take "+
+			"elements of type any", m.param, value.Describe(s.foreign))
+	case s.foreign != nil:
+		return v, nil
+	}
+	out, err := m.fn(v)
+	// A function that takes a Go map can return a record only as a map, even if it does not change the record.
+	if r, ok := v.(*value.Record); ok && err == nil && m.mixed && m.param != nil && m.param.Kind() == reflect.Map &&
+		value.Equal(out, r.Map()) {
+		return v, nil
+	}
+	return out, err
 }
 
 // receives reports whether the values of a fact reach the function intact.
@@ -278,9 +319,11 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 		p.Do = "the schema does not accept these records, so they would be converted too. Let the function take a *Record"
 	case m.mixed && products && outdated && !unreadable && !resumed && old.Structs[takes] != nil && !old.Used[takes]:
 		p.Uncertain = true
-		p.Was = "an earlier form of " + short(value.RecordName(m.produces))
+		p.Was = "an earlier form of " + short(m.Produces())
 		p.Do = fmt.Sprintf("the previous version declares %s too, so it is not known whether the function is meant for "+
 			"these records. Let the function take a *Record", short(takes))
+	case m.all && products:
+		return nil
 	case current != "" && !resumed && (outdated || old.Used[takes]):
 		p.Was, p.Uncertain = "also "+current, true
 		p.Do = "these records have the fields and kinds of the function's result, so they would not be converted. If they " +
@@ -288,7 +331,7 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 	case own || forced != nil || products && outdated || resumed && old.Structs[takes] != nil:
 		return nil
 	case products && !old.Used[takes]:
-		p.Was = signature(value.RecordName(m.produces), structOf(m.produces).keys())
+		p.Was = signature(m.Produces(), structOf(m.produces).keys())
 		p.Do = "old and new records have the same fields and kinds, so they cannot be told apart, and nothing would be " +
 			"converted. Rename the field whose meaning changes"
 	case skipped != nil && old.Structs[takes] == nil:

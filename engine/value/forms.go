@@ -124,13 +124,33 @@ func SetOf(elems ...any) *Set {
 	return s
 }
 
+func registerAnonymous(t reflect.Type) {
+	registered.Lock()
+	defer registered.Unlock()
+	registered.anonymous = append([]reflect.Type{t}, registered.anonymous...)
+}
+
+// versionsOf returns the Go types of a record's name. For an anonymous struct, these must have all of its fields.
+func versionsOf(r *RecordType) []reflect.Type {
+	if named := registeredTypes(r.Name); named != nil {
+		return named
+	}
+	registered.RLock()
+	all := slices.Clone(registered.anonymous)
+	registered.RUnlock()
+	return slices.DeleteFunc(all, func(t reflect.Type) bool {
+		next := planOf(t).record
+		return next.Name != r.Name || slices.ContainsFunc(r.Fields, func(key string) bool { return next.Index(key) < 0 })
+	})
+}
+
 // WithField returns a record that has a field, and the field's index. If r was created before its struct gained the
 // field, the result has the zero value there. The index is -1 if the struct has no such field either.
 func WithField(r *Record, key string) (*Record, int) {
 	if i := r.t.Index(key); i >= 0 || r.t.binary { // the marshaled bytes would override the field
 		return r, i
 	}
-	for _, t := range registeredTypes(r.t.Name) {
+	for _, t := range versionsOf(TypeOf(r)) {
 		if t.Kind() != reflect.Struct || planOf(t).record.Index(key) < 0 {
 			continue
 		}

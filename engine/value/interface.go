@@ -13,6 +13,8 @@ var registered = struct {
 	sync.RWMutex
 	types   map[string][]reflect.Type
 	program []reflect.Type
+	// anonymous holds the unnamed structs that have been converted, newest first.
+	anonymous []reflect.Type
 	// waiting holds the callbacks of WhenRegistered, by type name and ID.
 	waiting map[string]map[string]func(reflect.Type)
 }{types: map[string][]reflect.Type{}, waiting: map[string]map[string]func(reflect.Type){}}

@@ -127,6 +127,9 @@ func planOf(t reflect.Type) *structPlan {
 				"MarshalBinary and UnmarshalBinary methods"))
 	}
 	Register(t)
+	if t.Name() == "" {
+		registerAnonymous(t)
+	}
 	got, _ := structPlans.LoadOrStore(t, p)
 	return got.(*structPlan)
 }

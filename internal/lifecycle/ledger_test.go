@@ -63,7 +63,7 @@ type ledger struct {
 
 var ledgerEdits = []string{
 	"refactor", "erase", "trim", "add-field", "rename-field", "double", "shift", "rename-topology", "toggle-source",
-	"rebuild", "roll-back",
+	"rebuild", "roll-back", "undo",
 }
 
 func runLedger(t *testing.T, seed uint64) {
@@ -138,8 +138,10 @@ func (l *ledger) edited(edit string) ledgerVersion {
 		v.Noted = true
 	case "double":
 		v.Doublings++
-	case "shift":
-		v.Shifts++
+	case "shift", "fail":
+		v.Shifts, v.Undone, v.Fails = v.Shifts+1, 0, edit == "fail"
+	case "undo":
+		v.Shifts, v.Undone = v.Shifts-1, v.Shifts
 	case "rename-topology":
 		v.Counter.Topology, v.Counter.Start = (v.Counter.Topology+1)%3, start
 	case "toggle-source":
@@ -164,6 +166,12 @@ func (l *ledger) change(edit string) {
 		l.checkRenamedField()
 		return
 	}
+	if edit == "undo" {
+		l.sim.Advance(5000) // the earlier migrations finish
+		l.change("fail")
+		l.sim.Advance(l.rng.Int64N(200))
+		l.book(l.rng.IntN(6))
+	}
 	old, next := l.running, l.edited(edit)
 	if old.Counter.Start != "" {
 		l.settled = l.sent
@@ -174,7 +182,7 @@ func (l *ledger) change(edit string) {
 	if edit == "rebuild" {
 		before, l.settled = make([]int64, l.sent), 0
 	}
-	replaces := edit == "double" && old.Doublings > 0 || edit == "shift" && old.Shifts > 0
+	replaces := edit == "double" && old.Doublings > 0 || edit == "shift" && old.Shifts+old.Undone > 0
 	mayRefuse := replaces && l.migrating()
 	if err := l.deploy(edit, next); err != nil && !(mayRefuse && errors.As(err, new(*engine.UpdateError))) {
 		l.failf("a safe update was refused: %v", err)

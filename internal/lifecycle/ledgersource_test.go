@@ -24,6 +24,9 @@ type ledgerVersion struct {
 	Noted bool
 	// Doublings and Shifts count the migrations of the balances, and of the subindexed amounts beside them.
 	Doublings, Shifts int
+	// Fails makes the last shift fail for some amounts. Undone is the number of a shift that is being undone, or 0.
+	Fails  bool
+	Undone int
 	// Microbatch is the kind of the topology that owns the balances.
 	Microbatch bool
 }
@@ -71,8 +74,10 @@ var Ledger = Module("Ledger", func(setup *Setup, topologies *Topologies) {
 {{- end}}
 
 	var amount Schema = Long
-{{- if .Shifts}}
-	amount = Migrated(Long, "{{.Shifts}}", func(n int) int { return n + 100 })
+{{- if .Undone}}
+	amount = Migrated(Long, "undo {{.Undone}}", func(n int) int { return n - 100 })
+{{- else if .Shifts}}
+	amount = Migrated(Long, "{{.Shifts}}", func(n int) int { return n + 100{{if .Fails}} + 0/(n%100-7){{end}} })
 {{- end}}
 	const balance = "v{{.Doublings}}"
 	var account Schema = FixedKeys{balance: Long, "amounts": MapSchema(Long, amount).Subindexed()}
