@@ -152,7 +152,7 @@ func (u *evolution) checkMigrations() (ineffective, abandoning error) {
 			switch {
 			case slices.Contains(u.m.Confirmed[object], change):
 				u.note(ActionConfirm, object, false, fmt.Sprintf("replaces the unfinished migration %q", id))
-			case failed:
+			case failed && !u.num.hasMigration(object, pstate.UndoID(id)): // an undo expects only converted values
 				u.note(ActionWarn, object, false, fmt.Sprintf("replaces the failed migration %q, so %s", id, effect))
 			default:
 				abandoning = pstate.Join(abandoning, &UpdateError{

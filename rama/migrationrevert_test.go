@@ -257,3 +257,11 @@ func TestWorkerRefusesRevertAfterLateWrite(t *testing.T) {
 		wantOutcome(t, err, want)
 	}
 }
+
+func TestUndoRequiresRecordedProgress(t *testing.T) {
+	c := launchWith(t, keyedByRecord(Long), 6, 7)
+	updateToFailure(t, c, keyedByRecord(Migrated(Long, "a", failsAtSeven)))
+	updateToFailure(t, c, keyedByRecord(Migrated(Long, "b", failsAtSeven)))
+	wantRefusal(t, c.Update(t.Context(), keyedByRecord(Long)), "let it finish")
+	wantRefusal(t, c.Update(t.Context(), keyedByRecord(Migrated(Long, "undo b", ops.Inc))), "converted and unconverted")
+}

@@ -225,7 +225,7 @@ func migratedIsMapped(rt *rapid.T, t *testing.T, old *schema, now func() *schema
 		rt.Fatal(err)
 	}
 	s.commit()
-	if k := s.keys(); k > 1 { // the row of the migration itself
+	if k := s.keys(); k > 2 { // the cursor and changedKey
 		rt.Fatalf("%d rows are left behind", k)
 	}
 }
@@ -277,8 +277,8 @@ func TestMigrateFixedKeys(t *testing.T) {
 	}
 	s.must(n("Key", "a"), n("None"))
 	s.commit()
-	if k := s.keys(); k != 1 {
-		t.Errorf("%d rows are left behind", k-1)
+	if k := s.keys(); k != 2 {
+		t.Errorf("%d rows are left behind", k-2)
 	}
 }
 

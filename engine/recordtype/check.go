@@ -171,7 +171,8 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 	p := c.New.misfit(s.next, f, c.isKey(f))
 	if p != nil && f.Role < Key && !c.Keys[f.Record.Name] && c.New.misfit(s.next, f, false) == nil {
 		p.Uncertain = true
-		p.Do = "the module may compare or group these records, and stored ones would not equal new ones. Keep the struct as it was"
+		p.Do = "the module may compare or group these records, and stored ones would not equal new ones. " +
+			"Keep the struct as it was"
 	}
 	switch {
 	case p == nil:

@@ -116,7 +116,7 @@ func (m *Migration) With(original bool, results []*Catalog) *Migration {
 }
 
 // ForStored returns the migration for the rows that are recorded as unconverted. before is the Result for the version
-// that stored them, or nil. If the parameter is a copy of that struct, it also receives the records that look converted.
+// that stored them, or nil. If the parameter is a copy of that struct, it also receives records that look converted.
 //
 // A depot also converts new records, which only their form can classify, so its result must differ from the parameter.
 func (m *Migration) ForStored(before *Catalog, depot bool) *Migration {
