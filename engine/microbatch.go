@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -49,6 +50,9 @@ const maxWaitAttempts = 100
 
 // WaitForMicrobatch implements Client.
 func (c *Router) WaitForMicrobatch(ctx context.Context, module, topology string, records int64) error {
+	watching, stop := context.WithCancel(ctx)
+	defer stop()
+	isPaused := c.watchPause(watching, module, topology)
 	var err error
 	for range maxWaitAttempts {
 		_, err = c.callMicrobatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
@@ -62,7 +66,7 @@ func (c *Router) WaitForMicrobatch(ctx context.Context, module, topology string,
 	if err == nil {
 		return nil
 	}
-	if !errors.As(err, new(*task.Failure)) && c.isPaused(ctx, module, topology) {
+	if !errors.As(err, new(*task.Failure)) && isPaused() {
 		err = pausedError{module, topology, err}
 	}
 	return fmt.Errorf("wait for %s to process a total of %d records: %w", topology, records, err)
@@ -80,21 +84,34 @@ func (e pausedError) Error() string {
 
 func (e pausedError) Unwrap() error { return e.error }
 
-// diagnosisTimeout is the extra time allowed for finding out why a wait failed. It is short, because the caller's
-// context may have ended. A simulation always answers, and its result must not depend on the machine's load.
-const diagnosisTimeout, simDiagnosisTimeout = 50 * time.Millisecond, time.Second
-
-// isPaused reports whether a microbatch topology is known to be paused. It works even if ctx has
-// ended.
-func (c *Router) isPaused(ctx context.Context, module, topology string) bool {
-	timeout := diagnosisTimeout
-	if !c.sched.RealTime() {
-		timeout = simDiagnosisTimeout
+// watchPause returns a function that reports whether a microbatch topology is known to be paused. Nothing may be sent
+// after ctx has ended, so watchPause polls until then.
+func (c *Router) watchPause(ctx context.Context, module, topology string) (isPaused func() bool) {
+	ask := func(ctx context.Context) bool {
+		p, err := c.Leads(ctx, module, topology)
+		return err == nil && p.Paused
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
-	defer cancel()
-	p, err := c.Leads(ctx, module, topology)
-	return err == nil && p.Paused
+	if !c.sched.RealTime() { // polling would make a simulation depend on the machine's speed
+		return func() bool {
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+			defer cancel()
+			return ask(ctx)
+		}
+	}
+	var paused atomic.Bool
+	go func() {
+		for delay := 10 * time.Millisecond; ; delay = min(2*delay, time.Second) {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(delay):
+			}
+			if answer := ask(ctx); ctx.Err() == nil {
+				paused.Store(answer)
+			}
+		}
+	}()
+	return paused.Load
 }
 
 // Leads returns the progress of a microbatch topology as task 0 reports it. Task 0 coordinates every microbatch.

@@ -134,5 +134,14 @@ func (c *Router) await(ctx context.Context, name string) (*running, error) {
 	return nil, fmt.Errorf("module %q: %w; running modules: %s", name, ErrModuleNotFound, strings.Join(names, ", "))
 }
 
+// ProgramContext describes a module: its depots, PStates and topologies.
+func (c *Router) ProgramContext(ctx context.Context, module string) (*task.Program, error) {
+	r, err := c.await(ctx, module)
+	if err != nil {
+		return nil, err
+	}
+	return r.prog, nil
+}
+
 // Scheduler returns the scheduler that runs the cluster's task threads.
 func (c *Router) Scheduler() sched.Scheduler { return c.sched }

@@ -95,14 +95,17 @@ func TestMicrobatchPause(t *testing.T) {
 		}
 		canceled, cancel := context.WithCancel(ctx)
 		cancel()
-		for range 200 { // on a busy machine, the call can return before it has learned the reason
-			if err = c.WaitForMicrobatch(canceled, "M", "mb", 10); strings.Contains(fmt.Sprint(err), "paused") {
+		for i := range 100 { // the call can return before it has learned the reason
+			brief, cancel := context.WithTimeout(ctx, time.Duration(i)*20*time.Millisecond)
+			err = c.WaitForMicrobatch(brief, "M", "mb", 10)
+			cancel()
+			if strings.Contains(fmt.Sprint(err), "paused") {
 				break
 			}
 		}
 		if want := `wait for mb to process a total of 10 records: the topology is paused: resume it with ResumeMicrobatch(ctx, "M", ` +
 			`"mb")`; err == nil ||
-			err.Error() != want || !errors.Is(err, context.Canceled) {
+			err.Error() != want || !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("waiting for a paused topology ends with %v", err)
 		}
 		if err := errors.Join(c.ResumeMicrobatch(ctx, "M", "mb"), c.WaitForMicrobatch(ctx, "M", "mb", 10)); err != nil {

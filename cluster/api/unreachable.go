@@ -57,6 +57,9 @@ type ifRefused struct {
 
 // explain translates a gRPC error into an error for the user.
 func (c *Client) explain(ctx context.Context, err error) error {
+	if deadline, ok := ctx.Deadline(); ok && !time.Now().Before(deadline) {
+		<-ctx.Done() // gRPC can notice the deadline before the context does
+	}
 	s := status.Convert(err)
 	text := s.Message()
 	has := func(phrase string) bool { return strings.Contains(text, phrase) }

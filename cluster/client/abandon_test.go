@@ -1,14 +1,18 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -21,6 +25,14 @@ type outage struct {
 	answer error
 	// mayStore is set if the client cannot know the outcome of an append.
 	mayStore bool
+}
+
+func (o outage) reply(s *shop) {
+	for _, reply := range s.takeRequests() {
+		if o.answer != nil {
+			reply.Answer(nil, o.answer)
+		}
+	}
 }
 
 func withoutWorkers(second string) func(*shop, *link.Host) func() {
@@ -67,6 +79,12 @@ func clientCalls(ctx context.Context, r *engine.Router) map[string]func() error 
 			}
 			return errorOf(p.Wait(ctx))
 		},
+		"Import": func() (err error) {
+			records := 0
+			next := func() (transfer.Record, bool) { records++; return transfer.Record{Value: "tea"}, records <= 3 }
+			transfer.Depot{Client: r, Module: "Shop", Name: "*global"}.Send(ctx, next, func(o *transfer.Outcome) { err = o.Err })
+			return cmp.Or(err, ctx.Err())
+		},
 		"PartitionInfo":     func() error { return errorOf(r.PartitionInfo(ctx, "Shop", "*global", 0)) },
 		"Read":              func() error { return errorOf(r.Read(ctx, "Shop", "*global", 0, 0, 1)) },
 		"Select":            func() error { return errorOf(r.Select(ctx, "Shop", "$$total", stay, nil)) },
@@ -101,17 +119,16 @@ func TestCallsEndWithTheirContexts(t *testing.T) {
 					began, result := time.Now(), make(chan error)
 					go func() { result <- clientCalls(ctx, engine.NewRouter(s.c))[method]() }()
 					synctest.Wait()
-					for _, reply := range s.takeRequests() {
-						if o.answer != nil {
-							reply.Answer(nil, o.answer)
-						}
-					}
+					o.reply(s)
+					time.Sleep(deadline - time.Nanosecond)
+					synctest.Wait()
+					s.takeRequests()
 					err := <-result
 					want := context.DeadlineExceeded
 					if state == "crashing" && slices.Contains([]string{"Skip", "PauseMicrobatch", "SetOption"}, method) {
 						want = task.ErrUnanswered // these changes are not retried
 					}
-					if took := time.Since(began); !errors.Is(err, want) || took > deadline+100*time.Millisecond {
+					if took := time.Since(began); !errors.Is(err, want) || took > deadline {
 						t.Errorf("after %v: %v", took, err)
 					}
 					if stored, known := task.AppendOutcome(err); method == "Append" && (stored || known == o.mayStore) {
@@ -119,7 +136,6 @@ func TestCallsEndWithTheirContexts(t *testing.T) {
 					}
 
 					synctest.Wait()
-					s.takeRequests()
 					end()
 					time.Sleep(2 * unavailableTimeout)
 					if late := s.takeRequests(); len(late) > 0 {
@@ -131,6 +147,69 @@ func TestCallsEndWithTheirContexts(t *testing.T) {
 			})
 		}
 	}
+}
+
+// TestNodeCallsEndWithTheirContexts makes the calls that a node answers, instead of a worker. The fake node
+// never finishes an operation, like one that is busy with an update.
+func TestNodeCallsEndWithTheirContexts(t *testing.T) {
+	t.Parallel()
+	for state, begin := range map[string]func(*fakeNode){
+		"down":     (*fakeNode).Stop,
+		"paused":   func(n *fakeNode) { n.stalled.Store(true) },
+		"electing": func(n *fakeNode) { n.retryLater.Store(true) },
+		"updating": func(*fakeNode) {},
+	} {
+		c := &fakeCluster{t: t}
+		node := c.start("n1")
+		o := c.openClient(node, time.Hour)
+		begin(node)
+		for method, call := range map[string]func(context.Context) error{
+			"Modules":  func(ctx context.Context) error { return errorOf(o.Modules(ctx)) },
+			"Destroy":  func(ctx context.Context) error { return o.Destroy(ctx, "Shop") },
+			"Replicas": func(ctx context.Context) error { return errorOf(o.Node().StateNow(ctx, api.StateQuery{})) },
+		} {
+			cause := errors.New("the caller's deadline")
+			ctx, cancel := context.WithTimeoutCause(t.Context(), 30*time.Millisecond, cause)
+			err := call(ctx)
+			cancel()
+			answeredEarlier := map[string]bool{
+				"down":     errors.Is(err, api.ErrUnreachable),
+				"electing": method == "Replicas" && api.Later(err),
+				"updating": method != "Destroy" && err == nil,
+			}
+			saysUnknown := err != nil && strings.Contains(err.Error(), "may or may not have taken effect")
+			if !errors.Is(err, cause) && !answeredEarlier[state] || saysUnknown != (method == "Destroy") {
+				t.Errorf("%s/%s: %v", state, method, err)
+			}
+		}
+	}
+}
+
+// BenchmarkCancel reports the longest time that any call takes to return after it is canceled during an outage.
+func BenchmarkCancel(b *testing.B) {
+	var slowest time.Duration
+	for b.Loop() {
+		for _, o := range outages {
+			s := newShop(b)
+			worker := s.start(0, "a")
+			s.start(1, "b")
+			s.setAddresses("a", "b")
+			s.awaitTable()
+			o.begin(s, worker)
+			for method := range clientCalls(b.Context(), nil) {
+				ctx, cancel := context.WithCancel(b.Context())
+				result := make(chan error)
+				go func() { result <- clientCalls(ctx, engine.NewRouter(s.c))[method]() }()
+				time.Sleep(20 * time.Millisecond)
+				o.reply(s)
+				canceled := time.Now()
+				cancel()
+				<-result
+				slowest = max(slowest, time.Since(canceled))
+			}
+		}
+	}
+	b.ReportMetric(slowest.Seconds()*1000, "max-ms")
 }
 
 // takeRequests returns the Replies of the requests that have reached a worker.

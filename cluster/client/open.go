@@ -91,10 +91,11 @@ func (o *Opened) Destroy(ctx context.Context, module string) error {
 	return changeError(ctx, destroyError(err))
 }
 
-// changeError says that the outcome of a change is unknown if ctx ended after the change may have been sent.
+// changeError says that the outcome of a change is unknown if the change may have been sent, but got no answer.
 func changeError(ctx context.Context, err error) error {
-	interrupted := ctx.Err() != nil && errors.Is(err, ctx.Err())
-	if !interrupted || errors.Is(err, errNotSent) {
+	interrupted := ctx.Err() != nil && (errors.Is(err, ctx.Err()) || errors.Is(err, context.Cause(ctx)))
+	unanswered := interrupted || errors.Is(err, api.ErrUnreachable)
+	if !unanswered || errors.Is(err, errNotSent) {
 		return err
 	}
 	return fmt.Errorf("%w; the request may or may not have taken effect", err)
@@ -167,7 +168,7 @@ func (o *Opened) logOperation(ctx context.Context, module, what string) {
 // node if that one stops answering. To query one particular node, use api.Dial.
 func (o *Opened) Node() *api.Client { return o.nodes.currentNode().Client }
 
-// Program describes a module: its depots, PStates and topologies.
+// Program is ProgramContext for a caller that has no context.
 func (o *Opened) Program(module string) (*task.Program, error) {
 	p, _, err := o.modules.Module(context.Background(), module)
 	return p, err

@@ -23,7 +23,7 @@ import (
 // The client gets worker addresses from the fixture, through the Map interface. The fixture never announces an address
 // change, so the client must poll.
 type shop struct {
-	t        *testing.T
+	t        testing.TB
 	net      link.Memory
 	place    atomic.Pointer[Place]
 	received chan task.Reply // gets the Reply of each message that reaches a worker
@@ -41,17 +41,19 @@ var shopProgram = &task.Program{
 	Queries:      []task.Query{{Topology: task.Topology{Name: "q"}}},
 }
 
+func newShop(t testing.TB) *shop {
+	s := &shop{t: t, received: make(chan task.Reply, 10)}
+	host := link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: s.net.Dial})
+	s.c = New(s, host)
+	t.Cleanup(host.Close)
+	t.Cleanup(s.c.Close)
+	return s
+}
+
 func withShop(t *testing.T, test func(t *testing.T, s *shop)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &shop{t: t, received: make(chan task.Reply, 10)}
-		host := link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: s.net.Dial})
-		s.c = New(s, host)
-		t.Cleanup(func() {
-			s.c.Close()
-			host.Close()
-			time.Sleep(unavailableTimeout) // let the timers expire
-		})
-		test(t, s)
+		t.Cleanup(func() { time.Sleep(unavailableTimeout) }) // let the timers expire
+		test(t, newShop(t))
 	})
 }
 

@@ -133,7 +133,7 @@ func (x *exporter) exportRecords(ctx context.Context, partition int, from, to in
 }
 
 func (x *exporter) exportPState(ctx context.Context) error {
-	program, err := x.Client.Program(x.Module)
+	program, err := x.Client.ProgramContext(ctx, x.Module)
 	if err != nil {
 		return err
 	}

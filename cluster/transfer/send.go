@@ -12,8 +12,8 @@ import (
 
 // Client is the part of a cluster's client that this package uses. *client.Opened implements it.
 type Client interface {
-	Program(module string) (*task.Program, error)
-	Append(module, depot string, v any, level task.AckLevel) (engine.Pending, error)
+	ProgramContext(ctx context.Context, module string) (*task.Program, error)
+	AppendContext(ctx context.Context, module, depot string, v any, level task.AckLevel) (engine.Pending, error)
 	DepotInfo(ctx context.Context, module, depot string) (partitions int, err error)
 	PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error)
 	DepotPage(ctx context.Context, module, depot string, partition int, from, to int64) (task.Followed, error)
@@ -73,10 +73,11 @@ func (d Depot) Send(ctx context.Context, next func() (Record, bool), onOutcome f
 		w.close(false)
 		time.AfterFunc(d.Grace, abandon)
 	})()
-	go d.feed(w, next)
+	go d.feed(ctx, w, next)
 	for f := range w.queue {
 		o := f.wait(waitCtx)
 		if errors.Is(o.Err, context.Canceled) && ctx.Err() != nil {
+			o.Sent = o.Sent && !errors.Is(o.Err, task.ErrNotStored)
 			o.Err = context.Cause(ctx)
 		}
 		if stored, _ := o.Stored(); ctx.Err() != nil || o.Err != nil && (!d.KeepGoing || o.Sent && !stored) {
@@ -89,7 +90,7 @@ func (d Depot) Send(ctx context.Context, next func() (Record, bool), onOutcome f
 }
 
 // feed sends each record that next() returns. It stops when there are no more records or w is closed.
-func (d Depot) feed(w *window, next func() (Record, bool)) {
+func (d Depot) feed(ctx context.Context, w *window, next func() (Record, bool)) {
 	for {
 		r, ok := next()
 		if !ok {
@@ -104,7 +105,7 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 			return
 		}
 		if r.Err == nil {
-			f.pending, f.err = d.Client.Append(d.Module, d.Name, r.Value, d.Level)
+			f.pending, f.err = d.Client.AppendContext(ctx, d.Module, d.Name, r.Value, d.Level)
 			close(f.submitted)
 		}
 		if f.err != nil && (!d.KeepGoing || errors.Is(f.err, task.ErrNotStored) || errors.Is(f.err, task.ErrClosed)) {
@@ -117,7 +118,7 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 // A pendingAppend is an append whose outcome has not been reported yet.
 type pendingAppend struct {
 	record Record
-	// submitted is closed once Client.Append has returned, and its results are in pending and err. Append can block for
+	// submitted is closed once AppendContext has returned, and its results are in pending and err. It can block for
 	// a long time if the module has no workers.
 	submitted chan struct{}
 	pending   engine.Pending

@@ -62,7 +62,7 @@ func launch(t *testing.T) *clustertest.Cluster {
 func load(
 	ctx context.Context, c transfer.Client, depot string, in io.Reader, skip transfer.Ranges, progress func(int64),
 ) (transfer.Report, error) {
-	program, err := c.Program("M")
+	program, err := c.ProgramContext(ctx, "M")
 	if err != nil {
 		return transfer.Report{}, err
 	}
@@ -98,7 +98,7 @@ func appendAll(t *testing.T, c transfer.Client, depot string, vs ...any) {
 	t.Helper()
 	var all []engine.Pending
 	for _, v := range vs {
-		p, err := c.Append("M", depot, v, task.FullAck)
+		p, err := c.AppendContext(t.Context(), "M", depot, v, task.FullAck)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -264,7 +264,7 @@ type scriptedAppend struct {
 	v any
 }
 
-func (s *scriptedClient) Append(_, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
+func (s *scriptedClient) AppendContext(_ context.Context, _, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
 	s.sent.Add(1)
 	return scriptedAppend{s, v}, nil
 }

@@ -48,7 +48,7 @@ func sendBatch(ctx context.Context, c transfer.Client, module, depot string, bod
 	if _, err := c.DepotInfo(ctx, module, depot); err != nil {
 		return Batch{}, err
 	}
-	program, err := c.Program(module)
+	program, err := c.ProgramContext(ctx, module)
 	if err != nil {
 		return Batch{}, err
 	}

@@ -17,9 +17,11 @@ import (
 type fakeCluster struct{ transfer.Client }
 
 func (fakeCluster) DepotInfo(context.Context, string, string) (int, error) { return 1, nil }
-func (fakeCluster) Program(string) (*task.Program, error)                  { return &task.Program{}, nil }
+func (fakeCluster) ProgramContext(context.Context, string) (*task.Program, error) {
+	return &task.Program{}, nil
+}
 
-func (fakeCluster) Append(_, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
+func (fakeCluster) AppendContext(_ context.Context, _, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
 	if err := map[any]error{"refused": errors.New("refused"), "down": task.ErrNotStored}[v]; err != nil {
 		return nil, err
 	}

@@ -95,7 +95,7 @@ func (a *apiRequest) program() (*task.Program, error) {
 		return nil, fmt.Errorf("module %s is %s and has no running workers; %s", m.Name, m.State, cmp.Or(m.Reason,
 			`run "ramaworkshop status" for details`))
 	}
-	return a.c.Program(m.Name)
+	return a.c.ProgramContext(a.ctx, m.Name)
 }
 
 // workerReports returns the metrics of all workers, optionally filtered by module and node.

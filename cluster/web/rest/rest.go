@@ -136,7 +136,7 @@ func appendTo(r *request) (any, error) {
 	if _, err := r.c.DepotInfo(r.ctx, r.module, r.name); err != nil {
 		return nil, err
 	}
-	program, err := r.c.Program(r.module)
+	program, err := r.c.ProgramContext(r.ctx, r.module)
 	if err != nil {
 		return nil, err
 	}
@@ -218,7 +218,7 @@ func invoke(r *request) (any, error) {
 
 // wrongArgCount reports whether args has the wrong length for the requested query topology.
 func (r *request) wrongArgCount(args []any) bool {
-	p, err := r.c.Program(r.module)
+	p, err := r.c.ProgramContext(r.ctx, r.module)
 	if err != nil {
 		return false
 	}
