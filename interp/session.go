@@ -40,6 +40,8 @@ type Session struct {
 	opened  []*def   // the declarations loaded by the last call of Open or Reopen
 	checked *Checked // the files of that call
 	serial  int
+	// packageName is that of the files passed to Open. It is part of the names of records.
+	packageName string
 	// qualifyDSL is set if an opened file declares a name that conflicts with the DSL. DSL names then need the prefix
 	// "rama.".
 	qualifyDSL bool
@@ -76,7 +78,7 @@ type Typed struct {
 
 // NewSession returns a session in which only the DSL is declared.
 func NewSession(o LoadOptions) *Session {
-	s := &Session{load: o, stop: newCell(), defs: newDefs(nil)}
+	s := &Session{load: o, stop: newCell(), defs: newDefs(nil), packageName: "main"}
 	if s.load.Mark == nil {
 		s.load.Mark = &newCell().N
 	}
@@ -383,7 +385,7 @@ func (s *Session) check(existing, added []*def) (*checker, *lower.Package) {
 	for i, f := range append(groupIntoFiles(existing, declared), groupIntoFiles(added, declared)...) {
 		name := fmt.Sprintf("file%d", i)
 		s.files[name] = f
-		c.files = append(c.files, File{Name: name, Text: f.source(s.qualifyDSL)})
+		c.files = append(c.files, File{Name: name, Text: f.source(s.packageName, s.qualifyDSL)})
 	}
 	c.ran = func(pos token.Pos) bool {
 		d := s.defAt(pos)

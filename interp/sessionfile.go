@@ -38,8 +38,8 @@ func (f *sessionFile) acceptsImports(paths map[string]string) bool {
 func groupIntoFiles(defs []*def, declared map[string]bool) (out []*sessionFile) {
 	for _, d := range defs {
 		text, paths := d.source(declared)
-		i := slices.IndexFunc(out, func(f *sessionFile) bool { return f.acceptsImports(paths) })
-		if i < 0 {
+		i := len(out) - 1 // an earlier file would change the order of initialization
+		if i < 0 || !out[i].acceptsImports(paths) {
 			i, out = len(out), append(out, &sessionFile{paths: map[string]string{}})
 		}
 		f := out[i]
@@ -54,8 +54,8 @@ func groupIntoFiles(defs []*def, declared map[string]bool) (out []*sessionFile) 
 
 // source returns the file's text, including the package clause and imports. It dot-imports the DSL unless qualifyDSL is
 // set.
-func (f *sessionFile) source(qualifyDSL bool) []byte {
-	head := "package main;"
+func (f *sessionFile) source(packageName string, qualifyDSL bool) []byte {
+	head := "package " + packageName + ";"
 	if !qualifyDSL {
 		head += fmt.Sprintf("import . %q;", DSL)
 	}

@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
@@ -35,7 +36,7 @@ func (s *Session) Open(files []File) ([]Problem, error) {
 		return problems, nil
 	}
 	news := declarationsOf(files)
-	s.opened, s.checked = news, checked
+	s.opened, s.checked, s.packageName = news, checked, checked.pkg.Name()
 	s.qualifyDSL = s.qualifyDSL || shadowsDSL(news)
 	if len(news) == 0 {
 		return nil, nil
@@ -44,9 +45,10 @@ func (s *Session) Open(files []File) ([]Problem, error) {
 	return problems, err
 }
 
-// declarationsOf returns the declarations in the given files. The files must have passed Check.
+// declarationsOf returns the declarations in the go command's order of files. The files must have passed Check.
 func declarationsOf(files []File) (out []*def) {
-	for _, f := range files {
+	byName := func(a, b File) int { return strings.Compare(a.Name, b.Name) }
+	for _, f := range slices.SortedStableFunc(slices.Values(files), byName) {
 		imports := map[string]string{}
 		for _, p := range splitPieces(string(textfile.FromUTF16(f.Text))) {
 			d := &def{filename: f.Name, piece: p, imports: imports, fromFile: true}
