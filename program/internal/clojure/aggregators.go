@@ -134,6 +134,9 @@ func (t *translator) aggregator(a *agg.Agg, args, newVal []*form, result *shape)
 	if ok || t.exact {
 		f.withDifference(a.Name)
 	}
+	if text := aggregatorDifferences[a.Name]; text != "" && t.exact {
+		f.withNote(text)
+	}
 	if !ok {
 		return f.add(args...).add(newVal...)
 	}
@@ -205,5 +208,8 @@ func (t *translator) limit(o dataflow.LimitOp, args []any) *form {
 		options = append(options, t.option("aggs.LimitOptions.Index", t.variable(o.Index)))
 	}
 	f := t.call("aggs.Limit", vector(integer(origin.N))).add(t.arguments(args, t.place())...)
+	if t.exact {
+		f.withNote(noteTies)
+	}
 	return withAggregatorOptions(f, options)
 }

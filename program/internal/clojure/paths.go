@@ -15,6 +15,10 @@ type cursor struct {
 	collected []*shape
 	recursive []*shape // where each enclosing RecursivePath starts, innermost last
 	selecting bool     // the order of the visited values is observable
+	reading   bool     // in a path that only reads, such as a condition
+	missing   int      // how many of the enclosing values may be missing
+	previous  string   // the name of the last navigator
+	unsorted  *shape   // the latest Submap or Subset, which is not sorted even if its source is
 }
 
 // result returns the shape of what a select emits at c.
@@ -43,7 +47,8 @@ func (t *translator) path(navs []path.Nav, c *cursor) *form {
 }
 
 func (t *translator) navigators(navs []path.Nav, c *cursor) (out []*form) {
-	for _, n := range navs {
+	for i, n := range navs {
+		before, first := *c, len(out)
 		switch n.Name {
 		case "Key", "Must":
 			var keys []*form
@@ -52,9 +57,25 @@ func (t *translator) navigators(navs []path.Nav, c *cursor) (out []*form) {
 				c.at = c.at.at(a)
 			}
 			out = append(out, t.keyPath(n.Name, keys)...)
+			c.missing += len(keys)
 		default:
-			from := c.at
-			out = append(out, annotate(t.navigator(n, c), n.Name, from, c.selecting))
+			hasDefault := strings.HasPrefix(c.previous, "NilTo") || c.at.has(sorted)
+			if name := nilDefaults[n.Name]; name != "" && t.exact && !hasDefault {
+				out = append(out, t.name(name))
+			}
+			out = append(out, annotate(t.navigator(n, c), n.Name, before.at, c.selecting))
+		}
+		c.previous = n.Name
+		switch n.Name {
+		case "Must", "All", "MapVals", "SetElem": // these visit only what exists
+			c.missing = 0
+		case "NilToVal", "NilToList", "NilToSet", "Submap", "SubmapOf", "Subset", "SubsetOf":
+			c.missing = max(c.missing, 1)
+		}
+		if t.exact {
+			for _, text := range pathDifferences(n, before, i == len(navs)-1) {
+				out[first].withNote(text)
+			}
 		}
 	}
 	return out
@@ -135,7 +156,11 @@ func (t *translator) move(n path.Nav, c *cursor) *shape {
 	case "Dispense":
 		c.collected = nil
 	case "Subset":
+		c.unsorted = s
 		return s.mark(isSet).items()
+	case "SubsetOf":
+		c.unsorted = s
+		unify(args.items(), s.mark(isSet).items())
 	case "TermVal", "NilToVal", "NoneToVal", "PredEq":
 		return s
 	}
@@ -154,6 +179,7 @@ func (t *translator) navigator(n path.Nav, c *cursor) *form {
 			keys = n.Args[0]
 		}
 		f, _ := t.keyList(keys, s, false)
+		c.unsorted = s
 		return t.call(n.Name, f)
 	case n.Name == "MapKey":
 		c.at = s.keys()
@@ -186,6 +212,8 @@ func (t *translator) navigator(n path.Nav, c *cursor) *form {
 			return t.call(n.Name, list(atom("hash-set")).add(args...))
 		}
 		return t.call(n.Name, hashSet(args...))
+	case n.Name == "SubsetOf" && !of.isOnly(isSet):
+		return t.call(n.Name, t.operation("ToSet", args))
 	case n.Name == "CustomNav":
 		return list(t.noEquivalent(n.Name), str(n.Fn.Name)).add(args...)
 	case strings.HasSuffix(n.Name, "FromStart") || strings.HasSuffix(n.Name, "ToEnd"):
@@ -209,11 +237,12 @@ func (t *translator) nestedNavigator(n path.Nav, c *cursor) *form {
 		start, end := *c, t.place()
 		for i, p := range n.Paths {
 			inner = start
-			f.add(t.path(p, &inner))
 			isCondition := n.Name == "IfPath" && i == 0 || n.Name == "CondPath" && i%2 == 0
+			inner.reading = start.reading || isCondition
+			f.add(t.path(p, &inner))
 			if !isCondition && !isTerminal(p) {
 				unify(end, inner.at)
-				c.collected = inner.collected
+				c.collected, c.missing = inner.collected, max(c.missing, inner.missing)
 			}
 		}
 		c.at = end
@@ -227,7 +256,13 @@ func (t *translator) nestedNavigator(n path.Nav, c *cursor) *form {
 		c.at = inner.at
 		return f
 	case "Filtered":
-		inner.at = c.at.items()
+		inner.at, inner.reading = c.at.items(), true
+	case "Selected", "NotSelected", "CollectOne":
+		inner.reading = true
+	case "Subselect", "Collect":
+		inner.selecting = true
+	case "Transformed":
+		inner = cursor{at: c.at}
 	}
 	inner.collected = nil
 	f.add(t.navigators(n.Paths[0], &inner)...)
@@ -243,7 +278,7 @@ func (t *translator) nestedNavigator(n path.Nav, c *cursor) *form {
 	case "Collect", "CollectOne":
 		c.collected = append(slices.Clip(c.collected), visited)
 	case "WithFreshCollected":
-		c.at = inner.at
+		c.at, c.missing = inner.at, inner.missing
 	case "ContinueThenStay", "StayThenContinue":
 		unify(c.at, inner.at)
 	}

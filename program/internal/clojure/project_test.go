@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/agg"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/program/internal/scenario"
@@ -39,6 +41,52 @@ func TestExpectedKeysMatchStoredKeys(t *testing.T) {
 			if _, test, _ := strings.Cut(p.Files["test/workshop_test.clj"], testSupport); !strings.Contains(test, want) {
 				t.Errorf("%s: want %s in\n%s", nav, want, test)
 			}
+		}
+	}
+}
+
+func TestExportedPathsKeepOrFlagResults(t *testing.T) {
+	for names, want := range map[string]string{ // a part of a note, or the code if there is none
+		"Key AfterElem TermVal": `[:a NIL->VECTOR AFTER-ELEM (termval "a")]`,
+		"Key SubsetOf":          `[:a NIL->SET (subset (ws/ToSet "a"))]`,
+		"Must Key None":         `[(must :a) :a NONE>]`,
+		"Key Key None":          noteAddsKey,
+		"Key SetElem None":      noteAddsKey,
+		"Key All":               noteOrder,
+		"Submap First":          noteOrder,
+		"SortedMapRangeFrom":    noteUnsorted,
+		"PredLt":                "only numbers",
+		"IndexNav TermVal":      "clamps",
+		"AfterElem":             noteNewPosition,
+		"NoneElem Key TermVal":  noteNewPosition,
+	} {
+		var navs []path.Nav
+		selecting := true
+		for name := range strings.FieldsSeq(names) {
+			args := []any{dataflow.Const{V: "a"}}[:path.FormOf(name).Args]
+			navs, selecting = append(navs, path.Nav{Name: name, Args: args}), !path.FormOf(name).Terminal
+		}
+		var f *form
+		infer(nil, nil, func(t *translator) {
+			t.exact = true
+			f = t.path(navs, &cursor{at: t.place(), selecting: selecting})
+		})
+		got := f.flat()
+		if notes := f.allNotes(); len(notes) > 0 {
+			got = fmt.Sprint(notes)
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", names, got, want)
+		}
+	}
+}
+
+func TestExportedAggregatorsAreFlagged(t *testing.T) {
+	portable := map[string]bool{"aggs.Count": true, "aggs.Sum": true, "aggs.SetAgg": true}
+	for _, name := range agg.Names() {
+		f := (&translator{exact: true}).aggregator(agg.Get(name), nil, nil, nil)
+		if portable[name] != (len(f.notes) == 0) {
+			t.Errorf("%s has the notes %v", name, f.notes)
 		}
 	}
 }
