@@ -15,8 +15,10 @@ type Files struct {
 	// First is the path of the file that represents the program, and Beside are the others.
 	First  string
 	Beside []exercises.File
-	// Notes explain why files of the directory are omitted. ImportNotes explain why files are kept although only the
-	// Go compiler accepts their imports.
+	// FrontEnd are further files of the package, which only the Go compiler can load.
+	FrontEnd []exercises.File
+	// Notes explain why files of the directory are omitted. ImportNotes concern only the interpreter, and start with
+	// one for each file of FrontEnd.
 	Notes, ImportNotes []string
 }
 
@@ -61,6 +63,9 @@ func filesIn(dir string, s *bundle.Source) *Files {
 	out := &Files{First: filepath.Join(dir, s.Files[first].Name), Notes: s.Notes, ImportNotes: s.ImportNotes}
 	for _, f := range slices.Concat(s.Files[:first], s.Files[first+1:]) {
 		out.Beside = append(out.Beside, exercises.File{Name: f.Name, Text: []byte(f.Text)})
+	}
+	for _, f := range s.FrontEnd {
+		out.FrontEnd = append(out.FrontEnd, exercises.File{Name: f.Name, Text: []byte(f.Text)})
 	}
 	return out
 }

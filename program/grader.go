@@ -57,7 +57,7 @@ func (g *Grader) Grade(
 	if err != nil {
 		return nil, err
 	}
-	v.DurationMS, v.Omitted = time.Since(start).Milliseconds(), files.Notes
+	v.DurationMS, v.Omitted = time.Since(start).Milliseconds(), files.ImportNotes[:len(files.FrontEnd)]
 	return v, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
@@ -77,14 +78,17 @@ func outputOf(t *testing.T, path string, native bool) string {
 		run = program.RunNative
 	}
 	var printed strings.Builder
-	out, err := run(t.Context(), files.First, program.RunOptions{Beside: files.Beside, Stdout: &printed, Stderr: io.Discard})
+	out, err := run(t.Context(), files.First, program.RunOptions{
+		Beside: files.Beside, FrontEnd: files.FrontEnd, Stdout: &printed, Stderr: io.Discard,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, m := range out.Mistakes {
 		printed.WriteString(m.String())
 	}
-	return printed.String()
+	note, _, _ := strings.Cut(out.Note, ",")
+	return printed.String() + note
 }
 
 func TestLayoutsAgreeWithGoRun(t *testing.T) {
@@ -105,6 +109,11 @@ func TestLayoutsAgreeWithGoRun(t *testing.T) {
 				t.Errorf("seed %d, %s: run and deploy read different files", seed, path)
 			}
 		}
+		found, _ := program.FindFiles(dir, true)
+		opened, _ := found.Read()
+		if got := newPrompt(t, 0, opened...).run("Main(ctx)", time.Minute); got != string(want) {
+			t.Errorf("seed %d, at the prompt:\n got %s\nwant %s", seed, got, want)
+		}
 		if suite.Long() && seed%6 == 0 { // linking takes seconds
 			if got := outputOf(t, dir, true); got != string(want) {
 				t.Errorf("seed %d, compiled:\n got %s\nwant %s", seed, got, want)
@@ -116,6 +125,9 @@ func TestLayoutsAgreeWithGoRun(t *testing.T) {
 func TestNativeBuildsInTheUsersModule(t *testing.T) {
 	suite.OnlyLong(t)
 	suite.ShareBuildCache(t)
+	const scenario = `package main
+import ("context"; "fmt")
+func Main(context.Context) error { fmt.Print("ok"); return nil }`
 	const alone = "package main\nimport \"fmt\"\nfunc main() { fmt.Print(\"ok\") }\n"
 	dir := writeTree(t, map[string]string{
 		"app/go.mod":                  "module example.com/app\ngo 1.21\n",
@@ -129,12 +141,16 @@ type Book struct{}
 func Main(context.Context) error { fmt.Printf("%s %d %T", greeting, rules.Limit, Book{}); return nil }`,
 		"app/two words/x_plan9.go": "//go:build ignore\n\n" + alone,
 		"app/wrong/x.go":           "package main\nfunc main() { missing() }\n",
+		"app/front/x.go":           scenario,
+		"app/front/server.go":      "package main\nimport \"os\"\nvar n, _ = os.Stdout.WriteString(\"front \")\nfunc main() {}",
+		"unfinished/x.go":          scenario,
+		"unfinished/server.go":     "package main\nimport \"os\"\nfunc main() { os.Missing() }",
 		"broken/go.mod":            "not a module",
 		"broken/main.go":           alone,
 	})
 	for path, want := range map[string]string{
 		"app/seats": "hello 3 seats.Book", "app/two words/x_plan9.go": "ok", "broken": "ok",
-		"app/wrong": "x.go:2:15: undefined: missing",
+		"app/wrong": "x.go:2:15: undefined: missing", "app/front": "front ok", "unfinished": "okOmitting the front end",
 	} {
 		if got := outputOf(t, filepath.Join(dir, path), true); got != want {
 			t.Errorf("%s: got %q, want %q", path, got, want)

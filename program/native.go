@@ -65,7 +65,7 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	bin, err := pkg.compile(ctx, filepath.Dir(file), dir)
+	bin, err := pkg.compile(ctx, filepath.Dir(file), dir, o.FrontEnd)
 	var ce *exercises.CompileError
 	if errors.As(err, &ce) {
 		return &Outcome{Mistakes: pkg.own(ce.Mistakes)}, nil
@@ -93,7 +93,7 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 		return nil, context.Cause(ctx)
 	}
 	out := lastWordsOf(words)
-	out.Cost = costOf(report)
+	out.Cost, out.Note = costOf(report), pkg.note
 	// The warnings about the source come from the interpreter's check, which refuses some programs that Go compiles.
 	own := append([]exercises.File{{Name: name, Text: text}}, o.Beside...)
 	if checked, _ := interp.Check(checkable(own), interp.CheckOptions{}); checked != nil {
@@ -143,11 +143,19 @@ type nativePackage struct {
 	harness, main string
 	// prefix starts the names that the harness declares, and start is nativebuild.Program.Start.
 	prefix, start string
+	// note says why compile has omitted the front end.
+	note string
 }
 
-// compile builds the package in place of the one in sourceDir, and returns the path of the binary.
-func (p *nativePackage) compile(ctx context.Context, sourceDir, tempDir string) (string, error) {
+// compile builds the package in place of the one in sourceDir, and returns the path of the binary. The program does not
+// need its front end, so one that does not compile is omitted.
+func (p *nativePackage) compile(
+	ctx context.Context, sourceDir, tempDir string, frontEnd []exercises.File,
+) (string, error) {
 	files := maps.Clone(p.files)
+	for _, f := range frontEnd {
+		files[f.Name] = withoutMain(f.Text)
+	}
 	// The file that the user names runs even if its build constraint or its name would exclude it from a package.
 	files[p.name] = buildConstraint.ReplaceAll(files[p.name], []byte("$1//"))
 	if !isBuilt(p.name) {
@@ -155,10 +163,24 @@ func (p *nativePackage) compile(ctx context.Context, sourceDir, tempDir string) 
 		delete(files, p.name)
 	}
 	binary, err := nativebuild.Program{Dir: sourceDir, Files: files, Start: p.start}.Build(ctx, tempDir)
+	if err != nil && len(frontEnd) > 0 {
+		p.note = fmt.Sprintf("Omitting the front end, because the package does not compile with it:\n%v", err)
+		return p.compile(ctx, sourceDir, tempDir, nil)
+	}
 	if failed, ok := errors.AsType[*nativebuild.BuildError](err); ok {
 		return "", exercises.ParseBuildOutput(failed.Output, p.files)
 	}
 	return binary, err
+}
+
+// withoutMain renames a front end's func main to _, so that the program starts at Main, as it does in the interpreter.
+func withoutMain(text []byte) []byte {
+	f, _ := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution) // the compiler reports errors
+	text = slices.Clone(text)
+	for _, fn := range declared(f, "main") {
+		copy(text[fn.Name.Pos()-f.FileStart:], "_   ")
+	}
+	return text
 }
 
 // buildConstraint matches the start of a file up to "//go:build".
@@ -218,7 +240,7 @@ func withHarness(name string, text []byte, beside []exercises.File) (*nativePack
 	case !hasMain:
 		return nil, []dataflow.Mistake{nothingToRun(name)}
 	}
-	for p.harness = "harness.go"; p.files[p.harness] != nil; {
+	for p.harness = "ramaworkshop_harness.go"; p.files[p.harness] != nil; {
 		p.harness = "its_" + p.harness
 	}
 	runs := "runs" // whatever the program calls its own things

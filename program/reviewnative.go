@@ -38,7 +38,7 @@ func reviewNative(ctx context.Context, sourceDir string, own ownFiles, o ReviewO
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	bin, err := pkg.compile(ctx, sourceDir, dir)
+	bin, err := pkg.compile(ctx, sourceDir, dir, o.FrontEnd)
 	if ce, ok := errors.AsType[*exercises.CompileError](err); ok {
 		return unreviewable(pkg.own(ce.Mistakes)), nil
 	} else if err != nil {
@@ -79,6 +79,9 @@ func reviewNative(ctx context.Context, sourceDir string, own ownFiles, o ReviewO
 		n, _ := stderr.ReadAt(printed, 0)
 		result.Problems = []review.Gap{{Text: fmt.Sprintf("%s: %v\n%s", stage, cmd.ProcessState,
 			bytes.TrimSpace(printed[:n]))}}
+	}
+	if pkg.note != "" {
+		result.Warnings = append(result.Warnings, review.Gap{Text: pkg.note})
 	}
 	for i := range result.Findings {
 		result.Findings[i].Replay = nil

@@ -27,8 +27,8 @@ import (
 type RunOptions struct {
 	// Stdout and Stderr take what it prints, while it runs.
 	Stdout, Stderr io.Writer
-	// Beside are the other files of its package.
-	Beside []exercises.File
+	// Beside are the other files of its package. FrontEnd is Files.FrontEnd.
+	Beside, FrontEnd []exercises.File
 	// Cluster is the address that OpenCluster opens when it is given none; "" leaves that to the environment.
 	Cluster string
 	// Timeout ends it; 0 means a minute.

@@ -72,6 +72,7 @@ func newReview(f *flags) *cobra.Command {
 			file := files.First
 			o.Beside = files.Beside
 			if o.Native {
+				o.FrontEnd = files.FrontEnd
 				printLine(cmd.ErrOrStderr(), "Note: every replay repeats the side effects of the module's Go functions.")
 			}
 			progress := newProgressLine(cmd.ErrOrStderr())

@@ -211,6 +211,7 @@ func (f *flags) runFile(ctx context.Context, file string, o program.RunOptions, 
 		o.Cluster = clusterAround(file) // the folder that --dir names has no cluster
 	}
 	if native {
+		o.FrontEnd = files.FrontEnd
 		return program.RunNative(ctx, files.First, o)
 	}
 	return program.Run(ctx, files.First, o)

@@ -28,7 +28,9 @@ type Source struct {
 	Excluded []string `json:"-"`
 	// Notes explain why other files of the directory are omitted.
 	Notes []string `json:"-"`
-	// ImportNotes explain why files are kept although the interpreter cannot load them.
+	// FrontEnd are the files that OmitFrontEnd has removed.
+	FrontEnd []File `json:"-"`
+	// ImportNotes explain why files that the interpreter cannot load are omitted or kept.
 	ImportNotes []string `json:"-"`
 	// Configure, if set, supplies the module's deployment configuration, such as its settings. Load calls it before
 	// running the function that defines the module.

@@ -213,8 +213,11 @@ func (s *Source) OmitFrontEnd(runs bool, callers []File) {
 		}
 	}
 	if len(omitted) < len(s.Files) { // otherwise, the compiler's errors say more
+		for _, i := range omitted {
+			s.FrontEnd = append(s.FrontEnd, s.Files[i])
+		}
 		s.remove(omitted)
-		s.Notes, s.ImportNotes = append(s.Notes, reasons...), kept
+		s.ImportNotes = append(reasons, kept...)
 	}
 }
 

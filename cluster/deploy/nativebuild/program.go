@@ -44,7 +44,7 @@ func (p Program) Build(ctx context.Context, tempDir string) (binary string, err 
 	if moduleErr != nil {
 		dir := filepath.Join(tempDir, "source")
 		goMod := "module example.com/program\ngo " + strings.TrimPrefix(goversion.Language, "go") + "\n"
-		err := errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o600))
+		err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o600))
 		if err != nil {
 			return "", err
 		}
