@@ -103,6 +103,11 @@ func TestDecoding(t *testing.T) {
 		Name string `rama:"display-name"`
 	}
 	type twins struct{ UserID, Userid int }
+	type Base struct{ Name, ID string }
+	type derived struct {
+		*Base
+		ID int `rama:"id,omitempty"`
+	}
 	ann := user{"ann", "a@example.org"}
 	for _, test := range []struct {
 		sent, before, want any // the destination must not change if problem is set
@@ -120,6 +125,7 @@ func TestDecoding(t *testing.T) {
 		{sent: L{M{"name": "bob"}, ann}, before: []email{}, want: []email{{}, {ann.Email}}},
 		{sent: M{"user-id": 1}, before: map[string]int{"old": 1}, want: map[string]int{"user-id": 1}},
 		{sent: Set{"a"}, before: map[string]bool{}, want: map[string]bool{"a": true}},
+		{sent: M{"name": "bob", "id": 1}, before: derived{}, want: derived{&Base{Name: "bob"}, 1}},
 
 		{sent: M{"age": 1, "mail": "b"}, before: ann, problem: `nearest to Email is "mail"`},
 		{sent: L{M{"nmae": "b"}}, before: []*user{}, problem: `nearest to Name is "nmae"`},
@@ -127,7 +133,10 @@ func TestDecoding(t *testing.T) {
 		{sent: M{"name": "bob", "email": 1}, before: ann, problem: "email"},
 		{sent: M{"at": 5}, before: struct{ At time.Time }{}, problem: "time.UnixMilli"},
 		{sent: M{"name": "bob"}, before: struct{ name string }{"ann"}, problem: "no exported fields"},
-		{sent: 1e300, before: float32(1), problem: "float32"},
+		{sent: 1e300, before: float32(1), problem: "float32: 1e+300 is out of range"},
+		{sent: L{1, 2}, before: [1]int{}, problem: "its length is 2"},
+		{sent: nil, before: ann, problem: "use a pointer"},
+		{sent: MapOf(1, "a", 1.0, "b"), before: map[float64]string{}, problem: "the same float64"},
 	} {
 		dst := reflect.New(reflect.TypeOf(test.before))
 		dst.Elem().Set(reflect.ValueOf(test.before))
@@ -162,8 +171,9 @@ func TestDecodingOptionalKey(t *testing.T) {
 		if err := c.PState("M", "$$p").SelectInto(ctx, &declared, Key("bob")); err != nil || declared.Email != "" {
 			t.Errorf("got %v, %v", declared, err)
 		}
-		if err := c.PState("M", "$$p").SelectInto(ctx, new(struct{ Mail string }), Key("bob")); err == nil {
-			t.Error("a field that the schema lacks was accepted")
+		err := c.PState("M", "$$p").SelectInto(ctx, new(struct{ Mail string }), Key("bob"))
+		if err == nil || !strings.Contains(err.Error(), `nearest to Mail is "email"`) {
+			t.Errorf("a field that the schema lacks: %v", err)
 		}
 	})
 }

@@ -92,7 +92,9 @@ func (d *decoding) decode(dst reflect.Value, v any, s Shape, declared *Interface
 			return d.part(dst.Elem(), v, s, t, 0)
 		}
 	case reflect.Struct:
-		return d.decodeStruct(dst, v, s)
+		if v != nil || t.NumField() == 0 {
+			return d.decodeStruct(dst, v, s)
+		}
 	case reflect.Map:
 		if isRecord {
 			return d.decodeMap(dst, r.Map(), s)
@@ -115,13 +117,19 @@ func (d *decoding) decode(dst reflect.Value, v any, s Shape, declared *Interface
 	case reflect.Array:
 		if elems, _ := elements(v); kind == KindList && len(elems) == t.Len() {
 			return d.decodeElems(dst, elems, s)
+		} else if kind == KindList {
+			return &ConvertError{"", fmt.Sprintf("%v: its length is %d", misfit(v, t), len(elems))}
 		}
 	case reflect.Float32:
 		if f, ok := v.(float64); ok && !math.IsInf(f, 0) && dst.OverflowFloat(f) {
-			return misfit(v, t)
+			return &ConvertError{"", fmt.Sprintf("%v: %v is out of range", misfit(v, t), f)}
 		}
 	}
-	return store(dst, v)
+	err := store(dst, v)
+	if err != nil && v == nil {
+		return &ConvertError{"", err.Error() + ": use a pointer for a value that can be missing"}
+	}
+	return err
 }
 
 // elements returns the elements of a List or a Set.
@@ -165,6 +173,9 @@ func (d *decoding) decodeMap(dst reflect.Value, m *Map, s Shape) error {
 			key = reflect.ValueOf(d.AnyKey(k))
 		} else if !hashable(k) && !isKey(key) {
 			return &ConvertError{"", fmt.Sprintf("%s cannot be used as a Go map key", Describe(k))}
+		}
+		if !d.Lenient && dst.MapIndex(key).IsValid() {
+			return &ConvertError{"", fmt.Sprintf("the key %s and another key become the same %s", Brief(k), t.Key())}
 		}
 		dst.SetMapIndex(key, elem)
 	}

@@ -16,7 +16,10 @@ var keySeparators = strings.NewReplacer("-", "", "_", "", " ", "", "?", "")
 
 // NamesField reports whether a key, such as "user-id", corresponds to a field, such as UserID.
 func NamesField(key string, f reflect.StructField) bool {
-	return strings.EqualFold(keySeparators.Replace(key), keySeparators.Replace(cmp.Or(f.Tag.Get("rama"), f.Name)))
+	tag := f.Tag.Get("rama")
+	name, _, _ := strings.Cut(tag, ",") // as in "name,omitempty"
+	return tag != "" && key == tag ||
+		strings.EqualFold(keySeparators.Replace(key), keySeparators.Replace(cmp.Or(name, f.Name)))
 }
 
 // mismatch is a value that has no key for any of the given fields of the struct type t.
@@ -79,6 +82,11 @@ func (d *decoding) decodeStruct(dst reflect.Value, v any, s Shape) error {
 			if err := d.part(settableField(dst, i), e, shapeAt(s, key), t, i); err != nil {
 				return within("."+key, err)
 			}
+		} else if promoted := promotedEntries(m, t, i); promoted.Len() > 0 {
+			matches = true
+			if err := d.part(settableField(dst, i), promoted, s, t, i); err != nil {
+				return err
+			}
 		} else if len(declared) > 0 && !namesAny(declared, t, i) {
 			return &ConvertError{"", "the data has no field " + t.Field(i).Name + nearestKey(declared, t, i)}
 		}
@@ -91,6 +99,23 @@ func (d *decoding) decodeStruct(dst reflect.Value, v any, s Shape) error {
 		d.mismatches = append(d.mismatches, mismatch{t, fields, m})
 	}
 	return nil
+}
+
+// promotedEntries returns the entries of m for the exported fields that t gets by embedding its field i.
+func promotedEntries(m *Map, t reflect.Type, i int) *Map {
+	out := EmptyMap
+	if !t.Field(i).Anonymous {
+		return out
+	}
+	for _, f := range reflect.VisibleFields(t) {
+		isPromoted := len(f.Index) > 1 && f.Index[0] == i && f.IsExported()
+		for k, v := range m.All() {
+			if key, ok := k.(string); ok && isPromoted && NamesField(key, f) {
+				out = out.Set(k, v)
+			}
+		}
+	}
+	return out
 }
 
 // settableField returns field i of a struct, even if the field is unexported.
@@ -143,11 +168,18 @@ func namesAny(keys []string, t reflect.Type, fields ...int) bool {
 
 func (d *decoding) checkMismatches() error {
 	for _, m := range d.mismatches {
-		if slices.Contains(d.matched, m.t) || d.OptionalKeys != nil && namesAny(d.OptionalKeys(), m.t, m.fields...) {
+		if slices.Contains(d.matched, m.t) {
+			continue
+		}
+		var optional []string
+		if d.OptionalKeys != nil {
+			optional = d.OptionalKeys()
+		}
+		if namesAny(optional, m.t, m.fields...) {
 			continue
 		}
 		return &ConvertError{"", fmt.Sprintf("no key of %s matches a field of Go type %s%s", Brief(m.v), m.t,
-			nearestKey(stringKeys(m.v), m.t, m.fields...))}
+			nearestKey(append(stringKeys(m.v), optional...), m.t, m.fields...))}
 	}
 	return nil
 }
