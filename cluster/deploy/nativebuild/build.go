@@ -165,6 +165,7 @@ func (b *builder) run(ctx context.Context, verb string, args ...string) ([]byte,
 func (b *builder) goCommand(ctx context.Context, args ...string) ([]byte, error) {
 	cmd := sandbox.Apart(exec.CommandContext(ctx, "go", args...))
 	cmd.Dir, cmd.Env, cmd.WaitDelay = b.dir, append(append(os.Environ(), "PWD="+b.dir), b.env...), time.Second
+	cmd.Env = append(cmd.Env, "GOTMPDIR="+cmp.Or(os.Getenv("GOTMPDIR"), b.tempDir)) // a killed build leaves its files
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
