@@ -62,6 +62,7 @@ func pathDifferences(n path.Nav, c cursor, endsPath bool) (notes []string) {
 	alwaysVisits := is(`Key Stay MultiPath AfterElem BeforeElem BeforeIndex NoneElem NilToVal NilToList NilToSet NoneToVal
 		Term TermVal None`)
 	note(writes && c.missing > 0 && !alwaysVisits, noteAddsKey)
+	note(writes && is("Subselect"), "Rama may write back the selected values even if they are unchanged.")
 	note(is("None") && c.missing > 1, noteAddsKey)
 	note(writes && is("View Transformed"), "Rama may store the viewed value even if the rest of the path changes nothing.")
 	note(writes && c.at.has(isRecord) && is("MapVals MapKey Submap SubmapOf"), "Rama may not keep the record's type.")

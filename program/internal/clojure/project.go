@@ -94,13 +94,21 @@ func Export(definitions []any, r *Recording, sourceOf SourceFunc, remarks map[st
 func (p *Project) add(name, text string, lines []Line) {
 	p.Files[name] = text + Text(lines)
 	first := strings.Count(text, "\n") + 1
+	var warnings []string
+	numbers := map[string][]string{} // the lines of each warning
 	for i, l := range lines {
 		for _, todo := range l.todos {
 			p.ToWrite = append(p.ToWrite, fmt.Sprintf("%s:%d: %s", name, first+i, todo))
 		}
-		for _, warning := range l.warnings {
-			p.ToCheck = append(p.ToCheck, fmt.Sprintf("%s:%d: %s", name, first+i, warning))
+		for _, w := range l.warnings {
+			if numbers[w] == nil {
+				warnings = append(warnings, w)
+			}
+			numbers[w] = append(numbers[w], fmt.Sprint(first+i))
 		}
+	}
+	for _, w := range warnings {
+		p.ToCheck = append(p.ToCheck, fmt.Sprintf("%s:%s: %s", name, strings.Join(numbers[w], ", "), w))
 	}
 }
 

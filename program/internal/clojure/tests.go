@@ -104,16 +104,16 @@ func (t *translator) clientCall(c *scenario.Call) *form {
 	}
 	switch {
 	case c.Failed:
-		return list(atom("is"), list(atom("thrown?"), atom("Exception"), f))
+		return list(atom("is"), list(atom("thrown?"), atom("Exception"), f), str(c.At))
 	case c.Kind != scenario.Append:
 		f.open = "#("
 		return block(forms(atom("expect"), str(c.At)), t.constant(c.Result, result), f)
 	case c.Result == scenario.Any:
 		return f
 	case value.Equal(c.Result, value.EmptyMap):
-		return list(atom("is"), list(atom("empty?"), f))
+		return list(atom("is"), list(atom("empty?"), f), str(c.At))
 	}
-	return list(atom("is"), list(atom("matches?"), t.constant(c.Result, result), f))
+	return list(atom("is"), list(atom("matches?"), t.constant(c.Result, result), f), str(c.At))
 }
 
 // acksOf identifies the shape of the values that the topologies of a module return to clients.

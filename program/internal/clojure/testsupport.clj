@@ -3,6 +3,7 @@
   [want got]
   (cond
     (= want :any) true
+    (and (double? want) (NaN? want)) (and (double? got) (NaN? got))
     (bytes? want) (and (bytes? got) (= (seq want) (seq got)))
     (vector? want) (and (instance? java.util.List got) (= (count want) (count got))
                         (every? true? (map matches? want got)))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -13,8 +14,18 @@ import (
 
 // The functions in this file escape text for Clojure. All text from the Go program passes through them.
 
-// str returns s as a Clojure string literal.
+// maxLiteralRunes keeps a string literal below the JVM's limit of 64 KB. The JVM needs up to six bytes for a rune.
+const maxLiteralRunes = 10_000
+
+// str returns s as a Clojure string literal, or as a concatenation of literals if it is too long for one.
 func str(s string) *form {
+	if utf8.RuneCountInString(s) > maxLiteralRunes {
+		f := list(atom("clojure.core/str"))
+		for part := range slices.Chunk(strings.Split(s, ""), maxLiteralRunes) {
+			f.add(str(strings.Join(part, "")))
+		}
+		return f
+	}
 	var b strings.Builder
 	b.WriteByte('"')
 	for _, r := range s {

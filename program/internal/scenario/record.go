@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"reflect"
 	"slices"
 	"sync"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -237,3 +239,10 @@ func (r *recorder) PartitionInfo(ctx context.Context, module, depot string, part
 	r.skip("PartitionInfo", depot, "because Rama can choose other partitions")
 	return r.Client.PartitionInfo(ctx, module, depot, partition)
 }
+
+// Invariant, Assume and Misused implement ramabridge.Reviewed.
+func (r *recorder) Invariant(_, name string, _ func(ramabridge.World) error) {
+	_ = r.add(&Call{Omitted: true, Caveat: "the invariant " + value.Brief(name) + ", which only a review checks"}, nil)
+}
+func (*recorder) Assume(string, reflect.Type, func(reflect.Value, ramabridge.World) bool) {}
+func (*recorder) Misused(_, _ string)                                                     {}

@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
+	"github.com/ramaworkshop/ramaworkshop/rama/invariant"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
@@ -57,5 +59,7 @@ func Main(ctx context.Context) error {
 	for i := range 100 {
 		c.Query("Notes", "half").Invoke(ctx, i, 1) // want (cluster-1-part-1 ipc)
 	}
+	in.Append(ctx, M{"user": "bob", "text": strings.Repeat("😀", 12_000)}) // want (clojure.core/str "😀
+	c.Invariant("holds", func(*invariant.State) error { return nil })     // want left out: the invariant \"holds\"
 	return nil
 }

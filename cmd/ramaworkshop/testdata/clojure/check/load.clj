@@ -30,3 +30,4 @@
       ((:test (meta (resolve 'workshop-test/go-shout-test)))))
     (prn @seen)))
 (prn (map (partial (resolve 'workshop-test/matches?) [{:a :any :b 1}]) [[{:a 2 :b 1}] [{:a 2 :b 2}] [{:b 1}] []]))
+(assert ((resolve 'workshop-test/matches?) ##NaN (Double/parseDouble "NaN")))
