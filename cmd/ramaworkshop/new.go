@@ -51,7 +51,7 @@ func newLink() *cobra.Command {
 		Long: `Make the Go module in DIR, or around it, use the library in a clone of the
 ramaworkshop repository, so that "go test" and "go run" work. The command edits
 go.mod and go.sum, and removes the stubs that "ramaworkshop new" wrote. It needs
-no network. Run it again after you move or update the clone.`,
+no network. Run it again after you update the clone, or move it or the project.`,
 		Example: "  ramaworkshop link\n  ramaworkshop link seats --library ~/src/ramaworkshop",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file, clone, err := workshop.Link(filepath.Clean(strings.Join(args, "")), library)
