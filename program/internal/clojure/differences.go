@@ -16,7 +16,7 @@ const (
 	noteRowOrder = "The result depends on the order of the rows, which Rama does not specify in a batch."
 	noteNoRows   = "For no rows, the result may not be nil in Rama."
 	noteNilInput = "If the result is nil, the workshop stores false, but Rama may store nil and start over."
-	noteAddsKey  = "Rama may create a missing value even if nothing inside it changes. Guard its key with must."
+	noteAddsKey  = "Rama may create a missing value even if nothing inside it changes. Unlike keypath, must creates none."
 
 	noteNewPosition = "Rama may visit NONE at a new position. Only termval is portable here."
 )
@@ -61,7 +61,8 @@ func pathDifferences(n path.Nav, c cursor, endsPath bool) (notes []string) {
 
 	alwaysVisits := is(`Key Stay MultiPath AfterElem BeforeElem BeforeIndex NoneElem NilToVal NilToList NilToSet NoneToVal
 		Term TermVal None`)
-	note(writes && c.missing > 0 && !alwaysVisits, noteAddsKey)
+	ifAbsent := is("Pred") && n.Fn.Name == "ops.IsNil"
+	note(writes && c.missing > 0 && !alwaysVisits && !ifAbsent, noteAddsKey)
 	note(writes && is("Subselect"), "Rama may write back the selected values even if they are unchanged.")
 	note(is("None") && c.missing > 1, noteAddsKey)
 	note(writes && is("View Transformed"), "Rama may store the viewed value even if the rest of the path changes nothing.")

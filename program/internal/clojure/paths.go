@@ -67,7 +67,7 @@ func (t *translator) navigators(navs []path.Nav, c *cursor) (out []*form) {
 		}
 		c.previous = n.Name
 		switch n.Name {
-		case "Must", "All", "MapVals", "SetElem": // these visit only what exists
+		case "Must", "All", "MapVals", "IndexedVals", "SetElem": // these visit only what exists
 			c.missing = 0
 		case "NilToVal", "NilToList", "NilToSet", "Submap", "SubmapOf", "Subset", "SubsetOf":
 			c.missing = max(c.missing, 1)
