@@ -3,6 +3,7 @@ package dataflow
 import (
 	"fmt"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -83,8 +84,8 @@ func (p *prog) branchStep(b *block, k step) step {
 }
 
 func (p *prog) buildFilter(n *nFilter, k step) step {
-	cond, stop := build(n.cond), p.deadEnd(n.at, "Filter", nil, n.cond)
-	k = p.clause(n.at, "Filter", nil, k, n.cond)
+	cond, stop := build(n.cond), p.deadEnd(n.at, journal.WhyFilter, nil, n.cond)
+	k = p.clause(n.at, journal.WhyFilter, nil, k, n.cond)
 	return func(f *frame) error {
 		v, err := cond(f)
 		next := k
@@ -100,8 +101,8 @@ func (p *prog) buildFilter(n *nFilter, k step) step {
 
 func (p *prog) buildIf(n *nIf, k step) step {
 	cond := build(n.cond)
-	then := p.clause(n.at, "If", nil, p.branchStep(n.then, k), n.cond)
-	els := p.clause(n.at, "Else", nil, p.branchStep(n.els, k), n.cond)
+	then := p.clause(n.at, journal.WhyIf, nil, p.branchStep(n.then, k), n.cond)
+	els := p.clause(n.at, journal.WhyElse, nil, p.branchStep(n.els, k), n.cond)
 	return func(f *frame) error {
 		v, err := cond(f)
 		if err != nil {
@@ -118,11 +119,11 @@ func (p *prog) buildCond(n *nCond, k step) step {
 	conds := buildAll(n.conds)
 	bodies := make([]step, len(n.bodies))
 	for i, b := range n.bodies {
-		bodies[i] = p.clause(n.clauseAt[i], "Case", nil, p.branchStep(b, k), n.conds[i])
+		bodies[i] = p.clause(n.clauseAt[i], journal.WhyCase, nil, p.branchStep(b, k), n.conds[i])
 	}
-	def := p.deadEnd(n.at, "Cond", noText, n.conds...)
+	def := p.deadEnd(n.at, journal.WhyCond, noText, n.conds...)
 	if n.def != nil {
-		def = p.clause(n.clauseAt[len(bodies)], "Default", noText, p.branchStep(n.def, k), n.conds...)
+		def = p.clause(n.clauseAt[len(bodies)], journal.WhyDefault, noText, p.branchStep(n.def, k), n.conds...)
 	}
 	return func(f *frame) error {
 		for i, c := range conds {
@@ -150,7 +151,7 @@ func (p *prog) buildTypes(n *nTypes, k step) step {
 			continue
 		}
 		name := func() []string { return []string{shortType(n.types[i])} }
-		bodies[n.types[i]] = p.clause(n.clauseAt[i], "On", name, func(f *frame) error {
+		bodies[n.types[i]] = p.clause(n.clauseAt[i], journal.WhyOn, name, func(f *frame) error {
 			v, err := val(f)
 			if err == nil {
 				err = f.bind(bind, v)
@@ -161,9 +162,9 @@ func (p *prog) buildTypes(n *nTypes, k step) step {
 			return body(f)
 		})
 	}
-	def := p.deadEnd(n.at, "SubSource", noText, n.val)
+	def := p.deadEnd(n.at, journal.WhySubSource, noText, n.val)
 	if n.def != nil {
-		def = p.clause(n.clauseAt[len(n.bodies)], "Default", noText, p.branchStep(n.def, k), n.val)
+		def = p.clause(n.clauseAt[len(n.bodies)], journal.WhyDefault, noText, p.branchStep(n.def, k), n.val)
 	}
 	return func(f *frame) error {
 		v, err := val(f)

@@ -126,7 +126,7 @@ func (p *prog) selectDecision(n *nSelect) *decision {
 	if !p.traced {
 		return nil
 	}
-	return p.decision(n.at, "LocalSelect", func() []string {
+	return p.decision(n.at, journal.WhySelect, func() []string {
 		on := p.target(n.on)
 		if n.val != nil {
 			on = p.expr(n.val)

@@ -90,6 +90,17 @@ const (
 	Read
 )
 
+// The Why of a Branch or a Stop. An operation that emits nothing has its own name, such as "ops.Explode".
+const (
+	WhyFilter, WhySelect         = "Filter", "LocalSelect"
+	WhyIf, WhyElse               = "If", "Else"
+	WhyCond, WhyCase, WhyDefault = "Cond", "Case", "Default"
+	WhySubSource, WhyOn          = "SubSource", "On"
+)
+
+// WhyTick is the Why of an Append to a tick depot.
+const WhyTick = "Tick"
+
 // Stored is the Why of an Ack for which only microbatch topologies read the depot: they take the record later.
 const Stored = "stored"
 
@@ -145,7 +156,7 @@ type Entry struct {
 	Partition int
 	Offset    int64
 
-	Why string // the partitioner
+	Why string // the partitioner of an Append or a Hop; see each Kind for its other meanings
 	Key any
 	To  int
 

@@ -129,7 +129,7 @@ func (t *Task) tickDepot(n int) {
 	t.ticks[n]++
 	now := t.th.day()
 	entry := t.journal(journal.Entry{
-		Kind: journal.Append, Object: t.th.env.Program.Depots[n].Name, Offset: off, Why: "Tick",
+		Kind: journal.Append, Object: t.th.env.Program.Depots[n].Name, Offset: off, Why: journal.WhyTick,
 	})
 	for _, r := range t.th.env.Program.find().readers[n] {
 		t.streams[r.topology].begin(r.source, 0, depot.Record{Offset: off, Millis: now}, nil, entry)

@@ -98,6 +98,6 @@ func (h *host) Decided(e journal.Entry) {
 // foundNothing records that a select whose values arrive in a later event has none.
 func (h *host) foundNothing(at dataflow.Pos) {
 	if h.ObservesDecisions() {
-		h.Decided(journal.Entry{Kind: journal.Stop, At: string(at), Why: "LocalSelect"})
+		h.Decided(journal.Entry{Kind: journal.Stop, At: string(at), Why: journal.WhySelect})
 	}
 }

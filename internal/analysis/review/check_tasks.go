@@ -247,7 +247,7 @@ func (r taskCheck) explainMiss(f *Finding, got *replay.Replay, m miss) task.Acce
 	f.Text += fmt.Sprintf(" The statement at %s writes %s on task %d, but %s %s it on task %d.", report.LineOf(m.write.At),
 		replay.Leaf{Object: replay.PStateOf(m.write), Path: m.write.Keys}.Place(), m.write.Task, who, verb, m.access.Task)
 	event := got.Entry(culprit.Event)
-	if cause := got.Entry(event.Cause); cause.Kind == journal.Append && cause.Why != "Tick" && cause.Cause == 0 {
+	if cause := got.Entry(event.Cause); cause.Kind == journal.Append && cause.Why != journal.WhyTick && cause.Cause == 0 {
 		depot := r.Depots[replay.Object{Module: cause.Module, Name: cause.Object}]
 		f.Text += fmt.Sprintf(" The task was chosen by the depot's partitioner, %s (%s).", cmp.Or(depot.By, "Random"),
 			report.LineOf(string(depot.At)))

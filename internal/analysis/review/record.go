@@ -144,7 +144,7 @@ func (r *recorder) observe(e *journal.Entry) {
 			t.Busy = true
 			clear(r.reads)
 		}
-	case e.Kind == journal.Append && e.Why == "Tick":
+	case e.Kind == journal.Append && e.Why == journal.WhyTick:
 		tick := &replay.Call{Kind: replay.TickCall, Object: replay.Object{Module: e.Module, Name: e.Object},
 			Millis: e.Millis, Version: r.version}
 		start := len(r.calls) - len(r.ticks)

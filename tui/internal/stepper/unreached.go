@@ -84,9 +84,9 @@ func outcomeOf(e *journal.Entry) outcomes {
 		return ran
 	case e.Kind != journal.Branch:
 		return ran | continued
-	case e.Why == "If":
+	case e.Why == journal.WhyIf:
 		return ran | continued | tookIf
-	case e.Why == "Else":
+	case e.Why == journal.WhyElse:
 		return ran | continued | tookElse
 	}
 	return ran | continued | branched
