@@ -17,6 +17,13 @@ import (
 // UpdateError is why a module cannot take the place of another whose data is there.
 type UpdateError = pstate.UpdateError
 
+// These parts of an UpdateError name the Go API. The command replaces them to name its flag. Compiled modules of
+// earlier releases send them as text, so they must not change.
+const (
+	DeleteAdvice   = "list it in UpdateOptions{Delete: []string{%q}}"
+	ListedInDelete = "listed in Delete"
+)
+
 // finished reports whether the migration of an object has come to its end.
 type finished func(prog *task.Program, object int, shape *value.Map, gen int64, on bool) (bool, error)
 
@@ -98,9 +105,9 @@ func (n *numbers) deletable(del []string) error {
 					"Beginning can rebuild the data from a depot)"
 			}
 			errs = append(errs, &UpdateError{Object: name, Was: "declared", Want: "missing", Do: fmt.Sprintf(
-				"its data would be deleted%s; declare it again, or list it in UpdateOptions{Delete: []string{%q}}", anew, name)})
+				"its data would be deleted%s; declare it again, or "+DeleteAdvice, anew, name)})
 		case n.used[name] && listed:
-			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: "the module still declares it. Either " +
+			errs = append(errs, &UpdateError{Object: name, Was: ListedInDelete, Do: "the module still declares it. Either " +
 				"remove the declaration, or take the name off the Delete list"})
 		}
 	}
@@ -110,7 +117,7 @@ func (n *numbers) deletable(del []string) error {
 			if like := near.Name(name, known); like != "" {
 				do = fmt.Sprintf("the module has no such depot or PState; did you mean %s?", like)
 			}
-			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: do})
+			errs = append(errs, &UpdateError{Object: name, Was: ListedInDelete, Do: do})
 		}
 	}
 	return pstate.Join(errs...)

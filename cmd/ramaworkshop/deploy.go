@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -200,7 +201,7 @@ func readModuleSource(f *flags, source, system, module string) (*bundle.Source, 
 }
 
 // deleteAdvice matches the part of an engine error that recommends UpdateOptions.Delete.
-var deleteAdvice = regexp.MustCompile(`list it in UpdateOptions\{Delete: \[\]string\{"([^"]*)"\}\}`)
+var deleteAdvice = regexp.MustCompile(strings.Replace(regexp.QuoteMeta(engine.DeleteAdvice), "%q", `"([^"]*)"`, 1))
 
 // withFlagAdvice rewrites an error message to recommend the --objects-to-delete flag instead of the equivalent Go API.
 func withFlagAdvice(err error) error {
@@ -209,7 +210,7 @@ func withFlagAdvice(err error) error {
 		return err
 	}
 	text := deleteAdvice.ReplaceAllString(err.Error(), "delete it with --objects-to-delete '${1}'")
-	return errors.New(strings.ReplaceAll(text, "was listed in Delete:", "was listed in --objects-to-delete:"))
+	return errors.New(strings.ReplaceAll(text, engine.ListedInDelete+":", "listed in --objects-to-delete:"))
 }
 
 func printDeployed(w io.Writer, m status.Row) error {
