@@ -24,6 +24,8 @@ type Replica struct {
 	// Damaged is set if the replica's data directory was found to be missing, corrupt or outdated. The process can keep
 	// running despite the damage, so its state may still be Serving.
 	Damaged bool `json:"damaged,omitempty"`
+	// CannotRun is set if a replica is Down because it has reported that it cannot run the module.
+	CannotRun bool `json:"cannot_run,omitempty"`
 	// These flags are set while one replica replaces another. Joining marks the new replica until it becomes a voter.
 	// Leaving marks the old replica until it is removed.
 	Joining bool `json:"joining,omitempty"`
@@ -215,7 +217,7 @@ func (i *Instance) replica(r *Report) *Replica {
 // applyReport updates a replica from its report.
 func (x *Replica) applyReport(r *Report) {
 	x.Worker = Worker{x.Node, r.State, r.Address, r.Incarnation, r.Reason}
-	x.Leads, x.Damaged = r.Leads, r.Damaged
+	x.Leads, x.Damaged, x.CannotRun = r.Leads, r.Damaged, r.CannotRun
 }
 
 // applyToReplica applies a replica's report to the replicated instance i.

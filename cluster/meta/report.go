@@ -28,6 +28,8 @@ type Report struct {
 	Replica uint64     `json:"replica,omitempty"`
 	Leads   Leadership `json:"leads,omitzero"`
 	Damaged bool       `json:"damaged,omitempty"`
+	// CannotRun is like Refuses, but is set for any instance, and only affects the status.
+	CannotRun bool `json:"cannot_run,omitempty"`
 	// Led is the last Raft term in which this process was the leader. If the process is known to have won a later term,
 	// the report is stale and is ignored.
 	Led uint64 `json:"led,omitempty"`

@@ -297,7 +297,7 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		r := meta.Report{
 			Module: m.Name, Instance: i.Number, Worker: number, Incarnation: max(st.Incarnation, w.Incarnation),
 			State: st.State, Address: f.cfg.advertised(st.Address), Reason: st.Reason, Refuses: st.Refuses && deploying,
-			Replica: w.ID, Leads: st.Leads, Led: st.Led, Damaged: st.Damaged,
+			Replica: w.ID, Leads: st.Leads, Led: st.Led, Damaged: st.Damaged, CannotRun: st.Refuses && st.State == meta.Down,
 		}
 		all = append(all, r)
 		if f.unreachable && w.State == meta.Lost {

@@ -38,6 +38,6 @@ func Remedy(m *meta.Module) string {
 // module. For example, the constructor of a task global may panic on each new leader.
 func failsToLaunch(i *meta.Instance, worker int) bool {
 	return !i.LostQuorum(worker) && slices.ContainsFunc(i.Processes(worker), func(r meta.Replica) bool {
-		return r.State == meta.Down && strings.HasPrefix(r.Reason, "launch ")
+		return r.State == meta.Down && (r.CannotRun || strings.HasPrefix(r.Reason, "launch ")) // older nodes send only text
 	})
 }
