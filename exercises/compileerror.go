@@ -20,6 +20,9 @@ func (e *CompileError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
+// wholeFile is the position of an error about a declaration that the file lacks, also in the interpreter.
+const wholeFile = "main.go:1:1"
+
 // The "of" method selects the compiler errors to show to the learner. It prefers errors in the learner's files: main.go
 // and otherFiles.
 //
@@ -37,7 +40,7 @@ func (e *CompileError) of(otherFiles []File) []dataflow.Mistake {
 		if name, ok := strings.CutPrefix(m.Text, "undefined: "); ok {
 			text = "your file must define " + name
 		}
-		if m = (dataflow.Mistake{At: "main.go:1:1", Text: text}); !slices.Contains(missing, m) {
+		if m = (dataflow.Mistake{At: wholeFile, Text: text}); !slices.Contains(missing, m) {
 			missing = append(missing, m)
 		}
 	}

@@ -158,7 +158,7 @@ func isExplained(e *Exercise) func(v *Verdict) string {
 		if len(v.Checks) > 0 && v.Checks[0].Code == "compile" {
 			// An empty file lacks the exercise's declarations, and so may the solution of the previous exercise.
 			mayLack := declaresNothing(e.Start) || e.Continues != ""
-			if c := v.Checks[0]; !mayLack || !strings.HasPrefix(c.Finding, "your file must define ") {
+			if c := v.Checks[0]; !mayLack || c.At != wholeFile {
 				return "a start file must compile: " + c.At + ": " + c.Finding
 			}
 		}

@@ -290,6 +290,7 @@ func (c *checker) typeError(e types.Error) {
 	if name, ok := strings.CutPrefix(e.Msg, "undefined: "); ok {
 		if msg := c.undefined(name, e.Pos); msg != "" {
 			c.add(e.Pos, Type, msg)
+			c.problems[len(c.problems)-1].Unknown = msg == name+unknownName
 		}
 		return
 	}

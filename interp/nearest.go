@@ -48,8 +48,10 @@ func (c *checker) undefined(name string, pos token.Pos) string {
 	if like != "" {
 		return name + " is not declared; did you mean " + like + "?"
 	}
-	return name + " is not declared; declare it or check the spelling"
+	return name + unknownName
 }
+
+const unknownName = " is not declared; declare it or check the spelling"
 
 // unquoted is the variable of dataflow that a name without quotes stands for: *k1, or k1 where the file has "*k1".
 func (c *checker) unquoted(name string, pos token.Pos) string {

@@ -20,6 +20,8 @@ type Problem struct {
 	Line, Col int
 	Kind      Kind
 	Message   string
+	// Unknown is set for an undeclared name if the message suggests no replacement.
+	Unknown bool `json:",omitempty"`
 }
 
 // At is where it is, file:line:col.

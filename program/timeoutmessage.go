@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -30,6 +31,5 @@ const topologyFails = "; a topology is failing, so the program may be waiting fo
 // whereTopologiesFail returns the timeout message to use when a topology was failing. It drops the usual advice to look
 // for an infinite loop, because the program was probably just waiting for that topology.
 func whereTopologiesFail(end sandbox.Outcome) string {
-	message, _, _ := strings.Cut(end.Message, "; look for ")
-	return message + topologyFails
+	return cmp.Or(end.Observed, end.Message) + topologyFails
 }

@@ -77,7 +77,7 @@ func (f *FindingRuns) position() int {
 		}
 		if e.At == f.At && f.At != "" {
 			last = i + 1
-			if len(e.Path) > 0 && strings.Contains(f.Text, e.Object+"["+valueview.Format(e.Path[0])+"]") {
+			if len(e.Path) > 0 && strings.HasPrefix(f.Place, e.Object+"["+valueview.Format(e.Path[0])+"]") {
 				named = last
 			}
 		}

@@ -38,7 +38,7 @@ func pathError(text string, problems []interp.Problem) error {
 		}
 	}
 	plain := strings.TrimSpace(text)
-	if !strings.ContainsAny(plain, "(),\"`") && (first.Kind == interp.Syntax || isUndeclared(first)) {
+	if !strings.ContainsAny(plain, "(),\"`") && (first.Kind == interp.Syntax || first.Unknown) {
 		return fmt.Errorf("%s is not a path: if you meant it as a key, write %s", value.Cut(plain, value.Quoted),
 			Quote("Key("+formatKey(plain)+")"))
 	}

@@ -24,11 +24,6 @@ func Quote(arg string) string {
 // quoteString quotes text twice: as a string literal, and then for a shell. For example, abc becomes '"abc"'.
 func quoteString(text string) string { return Quote(value.String(text)) }
 
-// isUndeclared reports whether p is an "undeclared name" error without a "did you mean" suggestion.
-func isUndeclared(p interp.Problem) bool {
-	return strings.HasSuffix(p.Message, " is not declared; declare it or check the spelling")
-}
-
 var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 
 // missingQuotesError returns an error with a suggested fix if the shell seems to have stripped an argument's quotes,
@@ -41,7 +36,7 @@ func missingQuotesError(what, text string, problems []interp.Problem, wrapKey fu
 		return nil
 	}
 	for _, p := range slices.Backward(problems) {
-		if !isUndeclared(p) || p.Line != 1 || p.Col > len(text) {
+		if !p.Unknown || p.Line != 1 || p.Col > len(text) {
 			return nil
 		}
 		before, rest := text[:p.Col-1], text[p.Col-1:]

@@ -31,6 +31,8 @@ type Outcome struct {
 	CPU     time.Duration
 	// Waits is the compiled function that had not returned at the deadline, such as time.Sleep; "" for none.
 	Waits string
+	// Observed is the Message of a Deadline without its advice.
+	Observed string
 }
 
 // judge tells what became of the child, from what it has sent, how it ended and what it wrote.
@@ -62,7 +64,12 @@ func (r *Run) judge() Outcome {
 		if r.stuck != nil && !r.stuck.Busy && !r.stuck.GoesOn {
 			o.Waits = r.stuck.Waits
 		}
-		o.Kind, o.Message = Deadline, r.deadlineSentence(o)
+		state, lookFor := r.stateAtDeadline(o)
+		o.Observed = fmt.Sprintf("the program did not finish within %v: it %s", r.limit, state)
+		o.Kind, o.Message = Deadline, o.Observed
+		if lookFor != "" {
+			o.Message += "; look for " + lookFor
+		}
 	default:
 		o.Kind, o.Message = r.lastWords(o)
 	}
@@ -91,34 +98,27 @@ func (r *Run) place() string {
 // startCPU is more than a child needs to begin with.
 const startCPU = time.Second
 
-// deadlineSentence tells a loop from a sleep and a wait, and from one thing after the other: by what the child said, or
+// stateAtDeadline tells a loop from a sleep and a wait, and from one thing after the other: by what the child said, or
 // else by the time that the processor has spent.
-func (r *Run) deadlineSentence(o Outcome) string {
+func (r *Run) stateAtDeadline(o Outcome) (state, lookFor string) {
 	waits := o.CPU < o.Elapsed/5
 	if r.stuck != nil {
 		waits = !r.stuck.Busy
 	}
 	switch {
 	case waits && r.stuck != nil && r.stuck.GoesOn: // such as a loop of calls that others answer
-		return fmt.Sprintf("the program did not finish within %v: it was still making progress%s; look for an infinite "+
-			"loop, or for work that needs more time", r.limit, at(o.Pos))
+		return "was still making progress" + at(o.Pos), "an infinite loop, or for work that needs more time"
 	case o.Waits != "" && !strings.HasPrefix(o.Waits, "sync.") && !r.stuck.Sleeps:
-		return fmt.Sprintf("the program did not finish within %v: it was blocked%s, waiting for %s to "+
-			"return", r.limit, at(o.Pos),
-			o.Waits[strings.LastIndexByte(o.Waits, '.')+1:])
+		return "was blocked" + at(o.Pos) + ", waiting for " + o.Waits[strings.LastIndexByte(o.Waits, '.')+1:] + " to return", ""
 	case waits && r.stuck != nil && r.stuck.Sleeps:
-		return fmt.Sprintf("the program did not finish within %v: it was sleeping%s; look for an infinite loop or a sleep "+
-			"that is too long", r.limit, at(o.Pos))
+		return "was sleeping" + at(o.Pos), "an infinite loop or a sleep that is too long"
 	case waits && r.stuck == nil && o.CPU > o.Elapsed/5+startCPU:
-		return fmt.Sprintf("the program did not finish within %v: it computed for a long time and was then blocked%s; look "+
-			"for an infinite loop, or for a channel, lock or WaitGroup that blocks forever",
-			r.limit, at(o.Pos))
+		return "computed for a long time and was then blocked" + at(o.Pos),
+			"an infinite loop, or for a channel, lock or WaitGroup that blocks forever"
 	case waits:
-		return fmt.Sprintf("the program did not finish within %v: it was blocked%s; look for a channel, lock or WaitGroup "+
-			"that blocks forever", r.limit, at(o.Pos))
+		return "was blocked" + at(o.Pos), "a channel, lock or WaitGroup that blocks forever"
 	}
-	return fmt.Sprintf("the program did not finish within %v: it was still running%s; look for an infinite "+
-		"loop", r.limit, at(o.Pos))
+	return "was still running" + at(o.Pos), "an infinite loop"
 }
 
 func at(pos string) string {

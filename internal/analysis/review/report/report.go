@@ -79,6 +79,8 @@ type Finding struct {
 	Text   string `json:"text"`
 	Remedy string `json:"remedy"`
 	Lesson string `json:"lesson"`
+	// Place is the stored value that a wrong task or a race affects, such as $$balances["ana"].
+	Place string `json:"place,omitempty"`
 	// Accepted is the reason given by the comment that accepts the finding.
 	Accepted string  `json:"accepted,omitempty"`
 	Replay   *Replay `json:"replay,omitempty"`
