@@ -118,19 +118,15 @@ func (r *recording) record(b *storage.Batch) {
 	})
 }
 
-// recorded runs f and returns every batch that it wrote.
-func recorded(f func() error) (*recording, error) {
+// recorded runs f and returns every batch of the clusters that have the option tap.
+func recorded(f func(tap ClusterOption) error) (*recording, error) {
 	var mu sync.Mutex
 	r := &recording{}
-	env := runenv.Get()
-	env.Tap = func(b *storage.Batch) {
+	err := f(runenv.Hooks{Tap: func(b *storage.Batch) {
 		mu.Lock()
 		defer mu.Unlock()
 		r.record(b)
-	}
-	old := runenv.Set(env)
-	defer runenv.Set(old)
-	err := f()
+	}})
 	return r, err
 }
 

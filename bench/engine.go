@@ -64,10 +64,10 @@ func appendFigure(ctx context.Context, f Figure, m *ModuleDef, n int, disk bool)
 		}
 		return []ClusterOption{OnDisk(d)}, err
 	}
-	rec, err := recorded(func() error {
+	rec, err := recorded(func(tap ClusterOption) error {
 		o, err := opts()
 		if err == nil {
-			_, err = appendAll(ctx, m, n, o...)
+			_, err = appendAll(ctx, m, n, append(o, tap)...)
 		}
 		return err
 	})

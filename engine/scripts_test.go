@@ -38,9 +38,8 @@ func TestModuleScripts(t *testing.T) {
 	for _, f := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(f), ".txt"), func(t *testing.T) {
 			disk := storeCopy{}
-			defer runenv.Set(runenv.Set(runenv.Settings{Tap: disk.apply}))
 			dir := t.TempDir()
-			open := func() *Cluster { return NewCluster(OnDisk(dir), Seed(1)) }
+			open := func() *Cluster { return NewCluster(OnDisk(dir), Seed(1), runenv.Hooks{Tap: disk.apply}) }
 			c := open()
 			defer func() { c.Close() }()
 			datadriven.RunTest(t, f, func(t *testing.T, d *datadriven.TestData) string {

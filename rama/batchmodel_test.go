@@ -232,14 +232,11 @@ func TestRelations(t *testing.T) {
 		}
 		q = newBatchCase(rand.New(rand.NewPCG(seed, 1)))
 		want = q.addAggregators(func(v any) Stmt { return LocalTransform("$$all", TermVal(v)) }, GlobalPartition())
-		old := runenv.Get()
+		var hooks runenv.Hooks
 		if seed%20 == 0 { // make most rows spill to disk
-			env := old
-			env.Room = 200
-			runenv.Set(env)
+			hooks.Room = 200
 		}
-		c := NewCluster(Seed(int64(seed)))
-		runenv.Set(old)
+		c := NewCluster(Seed(int64(seed)), hooks)
 		m := microbatchModule(func(mb *MicrobatchTopology) { mb.DeclarePState("$$all", Object, Global) },
 			Batch(q.body...))
 		if err := c.Launch(t.Context(), m, Launch{Tasks: 4, Threads: 2}); err != nil {

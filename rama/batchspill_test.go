@@ -14,12 +14,9 @@ import (
 // TestBatchLargerThanMemory checks that a Batch that exceeds its memory budget spills to disk, and still computes the
 // correct result. It must then delete the spilled rows.
 func TestBatchLargerThanMemory(t *testing.T) {
-	old := runenv.Get()
-	defer runenv.Set(old)
-	env, written := old, 0
+	hooks, written := runenv.Hooks{Room: 100_000}, 0
 	spilled := map[string]bool{}
-	env.Room = 100_000
-	env.Tap = func(b *storage.Batch) {
+	hooks.Tap = func(b *storage.Batch) {
 		b.Each(func(key, val []byte, ranged bool) {
 			switch {
 			case key[7] != byte(storage.SpaceScratch):
@@ -31,9 +28,8 @@ func TestBatchLargerThanMemory(t *testing.T) {
 			}
 		})
 	}
-	runenv.Set(env)
 	const n = 30_000
-	c := NewCluster(Seed(1))
+	c := NewCluster(Seed(1), hooks)
 	defer c.Close()
 	m := microbatchModule(func(mb *MicrobatchTopology) { mb.DeclarePState("$$sums", MapSchema(Long, Long)) }, Batch(
 		Invoke("%mb").Out("*n"), ops.Range(0, "*n").Out("*i"),

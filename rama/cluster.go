@@ -78,8 +78,7 @@ func Faults(words string) ClusterOption { return faults(words) }
 //	defer cluster.Close()
 func NewCluster(opts ...ClusterOption) *Cluster {
 	env := runenv.Get()
-	cfg := engine.Config{Seed: env.Seed, Journal: env.Journal, Tap: env.Tap, Fault: env.Fault}
-	cfg.Fail, cfg.Skip, cfg.Room, cfg.Forget = env.Fail, env.Skip, env.Room, env.Forget
+	cfg := engine.Config{Seed: env.Seed, Journal: env.Journal, Fail: env.Fail, Skip: env.Skip, Forget: env.Forget}
 	if env.TinyCaches {
 		cfg.Memory = task.Memory{Rows: 1000, Encoded: pstate.NewEncodedCache(16 << 10)}
 	}
@@ -115,6 +114,8 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 			if simulate == nil {
 				simulate = func(n uint64) sched.Scheduler { return sched.NewSim(n) }
 			}
+		case runenv.Hooks:
+			cfg.Tap, cfg.Fault, cfg.Room = o.Tap, o.Fault, o.Room
 		case countCost:
 			counts = true
 		default:

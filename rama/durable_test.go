@@ -38,9 +38,9 @@ func countingWith(bad Stmt) *ModuleDef {
 	})
 }
 
-func start(t testing.TB, dir string, m *ModuleDef, tasks int) *Cluster {
+func start(t testing.TB, dir string, m *ModuleDef, tasks int, opts ...ClusterOption) *Cluster {
 	t.Helper()
-	c := NewCluster(OnDisk(dir))
+	c := NewCluster(append(opts, OnDisk(dir))...)
 	t.Cleanup(func() { c.Close() })
 	if err := c.Launch(context.Background(), m, Launch{Tasks: tasks, Threads: min(2, tasks)}); err != nil {
 		t.Fatal(err)
@@ -166,15 +166,14 @@ func TestModulesKeepApart(t *testing.T) {
 // when the folder is opened again, and what was not is processed then, or was never stored.
 func TestDiskFault(t *testing.T) {
 	var writes atomic.Int64
-	old := runenv.Set(runenv.Settings{Fault: func() error {
+	disk := runenv.Hooks{Fault: func() error {
 		if writes.Add(1) > 60 {
 			return errors.New("the disk is full")
 		}
 		return nil
-	}})
-	defer runenv.Set(old)
+	}}
 	dir := t.TempDir()
-	c := start(t, dir, counting(), 4)
+	c := start(t, dir, counting(), 4, disk)
 	var acked, tried atomic.Int64
 	var wg sync.WaitGroup
 	for i := range 8 {
@@ -198,7 +197,6 @@ func TestDiskFault(t *testing.T) {
 	if err := c.Close(); err == nil || !strings.Contains(err.Error(), "the disk is full") {
 		t.Errorf("close: %v", err)
 	}
-	runenv.Set(old)
 	c = start(t, dir, counting(), 4)
 	sum, records := int64(0), int64(0)
 	for i := range 8 {

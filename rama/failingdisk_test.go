@@ -82,12 +82,12 @@ func TestStorageStops(t *testing.T) {
 // not describe the record as "not stored".
 func TestStoredBeforeStorageStops(t *testing.T) {
 	var full atomic.Bool
-	old := runenv.Set(runenv.Settings{Fault: func() error {
+	disk := runenv.Hooks{Fault: func() error {
 		if full.Load() {
 			return errors.New("the disk is full")
 		}
 		return nil
-	}})
+	}}
 	dir := t.TempDir()
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -95,8 +95,7 @@ func TestStoredBeforeStorageStops(t *testing.T) {
 		counts(s)
 		s.Source("*in", "*r", Async(func(context.Context) error { full.Store(true); return nil }), inc("r"))
 	})
-	c := start(t, dir, m, 1)
-	runenv.Set(old)
+	c := start(t, dir, m, 1, disk)
 	_, err := c.Depot("M", "*in").Append(timeoutContext(t), 1)
 	if err == nil || !strings.Contains(err.Error(), "the record was stored, but it may not have been processed: storage "+
 		"stopped") {

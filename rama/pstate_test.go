@@ -92,9 +92,7 @@ func TestSubindexedLeavesNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			rows := map[string]bool{}
-			old := runenv.Set(runenv.Settings{Tap: tapRows(rows)})
-			defer runenv.Set(old)
-			c := NewCluster(Seed(1))
+			c := NewCluster(Seed(1), runenv.Hooks{Tap: tapRows(rows)})
 			defer c.Close()
 			launch(t, c, 1, Random, func(s *StreamTopology) { s.DeclarePState("$$u", user) }, "*what",
 				If(ops.Eq("*what", "write"), LocalTransform("$$u", Key("u"), TermVal(full))).

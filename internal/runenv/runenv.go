@@ -38,17 +38,11 @@ type Settings struct {
 	// Defined is told of each module, function and operation that the program defines, with a function
 	// that returns it as an *engine.Module or a *dataflow.Def; nil where nobody asks.
 	Defined func(build func() (any, error))
-	// Tap sees every batch that clusters write.
-	Tap func(b *storage.Batch)
-	// Fault may refuse the writes of clusters: a disk that fails.
-	Fault func() error
 	// Fail may fail an event of a topology before it begins, by its record's attempt from 0 on: a
 	// machine that stops between two events.
 	Fail func(topology string, attempt int) error
 	// Forget says which PStates forget what topologies write to them: checks that do not notice it check nothing.
 	Forget func(pstate string) bool
-	// Room is how many bytes the rows of Batches may have in the memory of a thread, 0 for what is usual.
-	Room int
 	// TinyCaches limits the row caches to a few rows, so that small tests evict rows.
 	TinyCaches bool
 	// Skip says which records are skipped as soon as they fail: what a command does to a cluster that
@@ -73,6 +67,15 @@ type Settings struct {
 	sims     []*openSim // copied on write
 	realTime bool       // see UsesRealTime
 	uuids    UUIDs
+}
+
+// Hooks is an option of rama.NewCluster for the project's own tests. Unlike Settings, it affects only one cluster.
+type Hooks struct {
+	// Tap sees every batch that the cluster writes, and Fault may refuse a write.
+	Tap   func(b *storage.Batch)
+	Fault func() error
+	// Room is the memory for the rows of Batches on one thread, in bytes, or 0 for the default.
+	Room int
 }
 
 var (

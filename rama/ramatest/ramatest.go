@@ -36,7 +36,8 @@ type T interface {
 // for each replay, and for each simulated restart. Every replay repeats all other side effects of the modules' Go
 // functions.
 //
-// Review affects every cluster that the process creates meanwhile, so it cannot be used in parallel tests.
+// Review cannot be used in parallel tests. NewCluster, NowMillis and NewUUID take no context, so Review redirects them
+// for the whole process.
 func Review(t T, main func(ctx context.Context) error, options ...any) {
 	t.Helper()
 	run(t, review.Program{Main: main}, options)
