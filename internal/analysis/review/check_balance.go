@@ -83,7 +83,8 @@ func (r balanceCheck) checkBalance() {
 				}
 				for _, c := range w.records {
 					p.Meter.Reset()
-					if p.Together(r.copies(w, c, 0, copies)...); p.Err == nil {
+					p.Together(r.copies(w, c, 0, copies)...)
+					if p.Err == nil {
 						after(p, c)
 					}
 				}

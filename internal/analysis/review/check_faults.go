@@ -103,7 +103,8 @@ func (r faultCheck) faulted(c *replay.Call, faults []sched.Fault, ticks ...*repl
 	return replay.Scenario{Faults: faults, Play: func(p *replay.Replay) {
 		p.Reach(before)
 		o := p.Start(c)
-		if p.Sim.Settle(); typical {
+		p.Sim.Settle()
+		if typical {
 			p.Finish(o)
 		} else { // see checkRetries
 			p.WithoutFaults(func() { p.Finish(o) })

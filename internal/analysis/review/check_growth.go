@@ -57,7 +57,8 @@ func (r growthCheck) workloads() []workload {
 				r.Inputs[fields.Hashable(e.Path[len(keys)])] {
 				fixed = r.inputsIn(keys, o.Call)
 			}
-			if seen[e.At] = true; len(fixed) > 0 && !seen[fmt.Sprint(fixed)] {
+			seen[e.At] = true
+			if len(fixed) > 0 && !seen[fmt.Sprint(fixed)] {
 				seen[fmt.Sprint(fixed)] = true
 				out = append(out, workload{r.typical(o.Call), fixed})
 			}
@@ -201,20 +202,7 @@ func (r growthCheck) checkWorkload(w workload, reported map[string]bool) {
 			slices.ContainsFunc(r.Base.Of(c).Entries, replay.Changes) {
 			r.gap(c.At, "Copies of %s with new keys wrote nothing, so their costs are unknown.", c)
 		}
-		// A scan explains the other costs of the call, such as a hop and a write for each row.
-		others := lists.Filter(all, func(n cost.Note) bool { return !n.NeedsSubindex() })
-		all = lists.Filter(all, cost.Note.NeedsSubindex)
-		// A record that does something for each row that it reads is an intended fan-out. It only has to yield.
-		rows := float64(manyCopies - fewCopies)
-		fansOut := c.IsAppend() && large.writes-small.writes >= rows/2 && large.RowsRead-small.RowsRead >= rows/2
-		blocks := large.LongestEvent-small.LongestEvent >= rows*3/4
-		if len(others) > 0 {
-			scan := slices.MinFunc(others, func(a, b cost.Note) int { return cmp.Compare(r.rank(a.At), r.rank(b.At)) })
-			fansOut = fansOut && r.scansUnderKey(scan.At)
-			if !fansOut || blocks && !r.yields(scan.At) {
-				all = append(all, scan)
-			}
-		}
+		all, shape := r.causes(c, all, small, large)
 		for _, n := range all {
 			cause := cmp.Or(n.At, c.At, c.Name)
 			if n.NeedsSubindex() {
@@ -228,26 +216,53 @@ func (r growthCheck) checkWorkload(w workload, reported map[string]bool) {
 					continue
 				}
 			}
-			f := Finding{Code: report.GrowsWithData, Level: Advice, At: cmp.Or(n.At, c.At), Lesson: "no-scans"}
-			f.Text, f.Remedy = n.Parts()
-			switch {
-			case n.NeedsSubindex() || !blocks || r.selectAt(n.At) == nil || r.yields(n.At):
-			case fansOut:
-				f.Remedy = "The task can serve nobody else during this fan-out. Let the select yield with AllowYield."
-			default:
-				f.Remedy += " If it must read them all, let it yield with AllowYield."
-			}
-			if def := r.PStates[replay.Object{Module: c.Module, Name: n.PState()}]; def != nil &&
-				(n.NeedsSubindex() || f.At == "") {
-				f.At, f.Lesson = cmp.Or(f.At, string(def.At)), "subindexing"
-				f.Suspects = []history.Suspect{{At: string(def.At)}}
-				f.Text += fmt.Sprintf(" Its schema is at %s.", report.LineOf(string(def.At)))
-			}
+			f := r.finding(c, n, shape)
 			f.Replay = r.replayOf(fmt.Sprintf("with %d %s", fewCopies, items),
 				r.grown(w, fewCopies, probes[:slices.Index(probes, c)+1], map[*replay.Call]probe{}), "", replay.Scenario{})
 			reported[cause] = !r.add(f)
 		}
 	}
+}
+
+// scanShape says whether a call writes for each row that it reads, and whether it reads them all in one event.
+type scanShape struct{ fansOut, blocks bool }
+
+// causes returns the notes about a call that are not consequences of others.
+func (r growthCheck) causes(c *replay.Call, all []cost.Note, small, large probe) ([]cost.Note, scanShape) {
+	// A scan explains the other costs of the call, such as a hop and a write for each row.
+	others := lists.Filter(all, func(n cost.Note) bool { return !n.NeedsSubindex() })
+	all = lists.Filter(all, cost.Note.NeedsSubindex)
+	// A record that does something for each row that it reads is an intended fan-out. It only has to yield.
+	rows := float64(manyCopies - fewCopies)
+	fansOut := c.IsAppend() && large.writes-small.writes >= rows/2 && large.RowsRead-small.RowsRead >= rows/2
+	blocks := large.LongestEvent-small.LongestEvent >= rows*3/4
+	if len(others) > 0 {
+		scan := slices.MinFunc(others, func(a, b cost.Note) int { return cmp.Compare(r.rank(a.At), r.rank(b.At)) })
+		fansOut = fansOut && r.scansUnderKey(scan.At)
+		if !fansOut || blocks && !r.yields(scan.At) {
+			all = append(all, scan)
+		}
+	}
+	return all, scanShape{fansOut, blocks}
+}
+
+func (r growthCheck) finding(c *replay.Call, n cost.Note, shape scanShape) Finding {
+	f := Finding{Code: report.GrowsWithData, Level: Advice, At: cmp.Or(n.At, c.At), Lesson: "no-scans"}
+	f.Text, f.Remedy = n.Parts()
+	switch {
+	case n.NeedsSubindex() || !shape.blocks || r.selectAt(n.At) == nil || r.yields(n.At):
+	case shape.fansOut:
+		f.Remedy = "The task can serve nobody else during this fan-out. Let the select yield with AllowYield."
+	default:
+		f.Remedy += " If it must read them all, let it yield with AllowYield."
+	}
+	if def := r.PStates[replay.Object{Module: c.Module, Name: n.PState()}]; def != nil &&
+		(n.NeedsSubindex() || f.At == "") {
+		f.At, f.Lesson = cmp.Or(f.At, string(def.At)), "subindexing"
+		f.Suspects = []history.Suspect{{At: string(def.At)}}
+		f.Text += fmt.Sprintf(" Its schema is at %s.", report.LineOf(string(def.At)))
+	}
+	return f
 }
 
 // selectAt returns the select at a position, or nil.

@@ -61,7 +61,8 @@ func (r raceCheck) pairs() (out []*pair) {
 				before = append(before, b.AtTime(a.Millis)) // a later partner may depend on it
 			case all < partners || alike < partners && a.Shape() == b.Shape() || !combined[[2]string{r.Route(a), r.Route(b)}]:
 				combined[[2]string{r.Route(a), r.Route(b)}] = true
-				if all++; a.Shape() == b.Shape() {
+				all++
+				if a.Shape() == b.Shape() {
 					alike++
 				}
 				add(b, o)

@@ -131,17 +131,7 @@ func (g *Generator) changesOf(s Step, f fields.Field) (out []change) {
 	add("seen", false, own[:min(len(own), 6)]...)
 	// In another type of record, a field with the same name may have another meaning.
 	add("seen", selector || !g.Keys[f.Name] && value.KindOf(f.V) != value.KindLong, seen[:min(len(seen), 6)]...)
-	for _, o := range fields.Of(record) {
-		if o.V != nil && f.V != nil && alike(o.V) && o.Name != f.Name {
-			related := slices.ContainsFunc(g.Seen[o.Name], func(v any) bool { return fields.Has(seen, v) })
-			if _, isString := o.V.(string); related || !isString || g.Keys[o.Name] && g.Keys[f.Name] {
-				add("other field", !related, o.V)
-			}
-			if related {
-				add("other field", false, g.Seen[o.Name][:min(len(g.Seen[o.Name]), 3)]...)
-			}
-		}
-	}
+	g.changesFromSiblings(record, f, seen, add)
 	if !g.invents {
 		return lists.Filter(out, func(c change) bool { return !c.unusual && fields.Has(seen, c.v) })
 	}
@@ -215,6 +205,21 @@ func (g *Generator) changesByType(s Step, f fields.Field, add func(kind string, 
 		add("empty", true, value.EmptySet)
 	case *value.Map:
 		add("empty", true, value.EmptyMap)
+	}
+}
+
+// changesFromSiblings offers the values of the record's other fields. seen are the values that f has had.
+func (g *Generator) changesFromSiblings(record any, f fields.Field, seen []any, add func(string, bool, ...any)) {
+	for _, o := range fields.Of(record) {
+		if f.V != nil && value.KindOf(o.V) == value.KindOf(f.V) && o.Name != f.Name {
+			related := slices.ContainsFunc(g.Seen[o.Name], func(v any) bool { return fields.Has(seen, v) })
+			if _, isString := o.V.(string); related || !isString || g.Keys[o.Name] && g.Keys[f.Name] {
+				add("other field", !related, o.V)
+			}
+			if related {
+				add("other field", false, g.Seen[o.Name][:min(len(g.Seen[o.Name]), 3)]...)
+			}
+		}
 	}
 }
 

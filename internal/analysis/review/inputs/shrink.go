@@ -42,22 +42,7 @@ func (g *Generator) Shrink(in Input, fails func(in Input) Input) Input {
 			}
 		}
 		for i := 0; i < len(in); i++ {
-			s := in[i]
-			plain := s
-			plain.Join, plain.Schedule, plain.Faults = Serially, 0, nil
-			whole := s
-			whole.FailedEvent = 0
-			switch {
-			case s.FailedEvent > 0 && improves(in.with(i, whole)):
-			case (s.Join != Serially || s.Faults != nil) && improves(in.with(i, plain)):
-			case s.IsWait() && i > 0 && in[i-1].IsWait() && in[i-1].Faults == nil &&
-				improves(in.with(i, Step{Wait: s.Wait + in[i-1].Wait, Faults: s.Faults}).without(i-1)):
-			case s.IsWait() && s.Wait > 2000:
-				plain.Wait, plain.Faults = s.Wait/2000*1000, s.Faults
-				improves(in.with(i, plain))
-			case s.IsRecord() && s.Original != nil:
-				g.revert(s, func(s Step) bool { return improves(in.with(i, s)) })
-			}
+			g.simplifyStep(in, i, improves)
 		}
 	}
 	// Simple values come last, because the steps above would replace them with those of Main. One value may have to
@@ -76,6 +61,26 @@ func (g *Generator) Shrink(in Input, fails func(in Input) Input) Input {
 		}
 	}
 	return in
+}
+
+// simplifyStep offers variants of step i, up to the first that improves the input.
+func (g *Generator) simplifyStep(in Input, i int, improves func(Input) bool) {
+	s := in[i]
+	plain := s
+	plain.Join, plain.Schedule, plain.Faults = Serially, 0, nil
+	whole := s
+	whole.FailedEvent = 0
+	switch {
+	case s.FailedEvent > 0 && improves(in.with(i, whole)):
+	case (s.Join != Serially || s.Faults != nil) && improves(in.with(i, plain)):
+	case s.IsWait() && i > 0 && in[i-1].IsWait() && in[i-1].Faults == nil &&
+		improves(in.with(i, Step{Wait: s.Wait + in[i-1].Wait, Faults: s.Faults}).without(i-1)):
+	case s.IsWait() && s.Wait > 2000:
+		plain.Wait, plain.Faults = s.Wait/2000*1000, s.Faults
+		improves(in.with(i, plain))
+	case s.IsRecord() && s.Original != nil:
+		g.revert(s, func(s Step) bool { return improves(in.with(i, s)) })
+	}
 }
 
 // simpler returns values that are simpler than that of a field, simplest first. Main's keys and times stay as they

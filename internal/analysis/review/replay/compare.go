@@ -242,8 +242,10 @@ func ShowLeaves(leaves []Leaf) string {
 	var texts []string
 	counts := map[string]int{}
 	for _, l := range leaves {
-		if counts[fields.Show(l.V)]++; counts[fields.Show(l.V)] == 1 {
-			texts = append(texts, fields.Show(l.V))
+		text := fields.Show(l.V)
+		counts[text]++
+		if counts[text] == 1 {
+			texts = append(texts, text)
 		}
 	}
 	for i, text := range texts {
