@@ -1,7 +1,9 @@
 package review
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -59,16 +61,32 @@ func (r balanceCheck) commonKeys(w workload, c *replay.Call) (keys []string) {
 	return keys[:min(len(keys), 3)]
 }
 
-// checkBalance sends copies of each record with new keys, and reports a task that does much of their work.
-func (r balanceCheck) checkBalance() {
-	w := workload{records: r.typical(nil)}
+// keepingCategories returns a workload whose copies keep the values of categories. It reports the role of each field.
+func (r balanceCheck) keepingCategories() workload {
+	w, roles := workload{records: r.typical(nil)}, map[string]string{}
 	for _, c := range w.records {
 		c.Scalars(func(field string, v any) {
-			if fields.IsCategory(field, v) {
-				w.fixed = append(w.fixed, v)
+			switch evidence := r.Category(field, v); {
+			case evidence != "":
+				w.fixed, roles[field] = append(w.fixed, v), "category, judging by "+evidence
+			case roles[field] != "":
+			case r.IsRecordID(c, field):
+				roles[field] = "record ID"
+			case r.IsKey(field, v):
+				roles[field] = "key"
+			default:
+				roles[field] = "data"
 			}
 		})
 	}
+	maps.Copy(roles, r.report.Roles) // those of an earlier cluster
+	r.report.Roles = roles
+	return w
+}
+
+// checkBalance sends copies of each record with new keys, and reports a task that does much of their work.
+func (r balanceCheck) checkBalance() {
+	w := r.keepingCategories()
 	var sharing *snapshot.Sharing
 	work := r.Budget(maxWorkPerCheck)
 	spread := func(copies int, after func(p *replay.Replay, c *replay.Call)) replay.Scenario {
@@ -107,12 +125,17 @@ func (r balanceCheck) checkBalance() {
 					spread(fewCopies, func(*replay.Replay, *replay.Call) {}), "",
 					replay.Scenario{}),
 			}
-			if keys := r.commonKeys(w, c); len(keys) > 0 {
+			keys := r.commonKeys(w, c)
+			if len(keys) > 0 {
 				f.Text += fmt.Sprintf(" The copies still share these keys: %s.", strings.Join(keys, ", "))
-			} else if len(w.fixed) > 0 {
-				f.Text += fmt.Sprintf(" The copies keep values such as %s, of which there are usually few.",
-					fields.Show(w.fixed[0]))
 			}
+			kept := ""
+			c.Scalars(func(field string, v any) {
+				if evidence := r.Category(field, v); evidence != "" && (len(keys) == 0 || slices.Contains(keys, fields.Show(v))) {
+					kept = fmt.Sprintf(" They keep %s, which is a category, judging by %s.", cmp.Or(field, "the record"), evidence)
+				}
+			})
+			f.Text += kept
 			_, f.Remedy = (&cost.Report{Balance: b}).HotTaskNote("").Parts()
 			if r.onePartition(w, c) {
 				f.Text += fmt.Sprintf(" The depot puts all of them in one partition, for the code at %s.", report.LineOf(f.At))

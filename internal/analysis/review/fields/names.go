@@ -12,8 +12,9 @@ var (
 	selectorField = matcher(`^(?i:type|kind|op|action|cmd|command|status|state|field)$`)
 	categoryField = matcher(`(?i)^(country|region|currency|level|severity|priority|plan|tier|day|date|month|year|` +
 		`platform|os|browser|language|locale|role|method)[_-]?(code|name)?$`)
-	// categoryValue matches the codes of countries, currencies and locales, and dates.
-	categoryValue = regexp.MustCompile(`^([A-Z]{2,3}|[a-z]{2}[_-][A-Z]{2}|\d{4}-\d\d(-\d\d)?)$`)
+	// categoryValue matches the codes of countries, currencies, locales and cloud regions, dates, and common enumerations.
+	categoryValue = regexp.MustCompile(`^([A-Z]{2,3}|[a-z]{2}[_-][A-Z]{2}|(us|eu|ap)-[a-z]+(-?\d)?|\d{4}-\d\d(-\d\d)?|` +
+		`(?i:debug|info|warn|warning|error|free|pro|premium|enterprise|low|medium|high|ios|android|chrome|firefox))$`)
 )
 
 // namesID reports whether the name of a field suggests an identifier, as "orderID" does.
@@ -25,11 +26,18 @@ func NamesTime(field string) bool { return timeField(field) }
 // NamesSelector reports whether the name of a field suggests that its value selects a branch, as "kind" does.
 func NamesSelector(field string) bool { return selectorField(field) }
 
-// IsCategory reports whether a field probably has only a few values at a time. Either the value suggests that, as "US"
-// does and "ann" does not, or the name does, as "planName" does and "planet" does not.
-func IsCategory(field string, v any) bool {
-	text, _ := v.(string)
-	return categoryValue.MatchString(text) || categoryField(field)
+// Category returns the evidence that a field has only a few values at a time, or "". That is either its repetition in
+// Main, a value such as "US" but not "ann", or a name such as "planName" but not "planet".
+func (r *Roles) Category(field string, v any) string {
+	switch text, _ := v.(string); {
+	case r.fewValues[field]:
+		return "its few values in Main"
+	case categoryValue.MatchString(text):
+		return "its value " + Show(v)
+	case categoryField(field):
+		return "its name"
+	}
+	return ""
 }
 
 // matcher returns a test for a regular expression. It remembers its results, because a program has few field names.

@@ -32,6 +32,8 @@ type Roles struct {
 	RecordIDs map[any]bool
 	// keyFields are the numeric fields that hold keys.
 	keyFields map[string]bool
+	// fewValues are the fields whose values Main repeats while it varies another key.
+	fewValues map[string]bool
 }
 
 // IsKey reports whether an argument identifies something, as opposed to being an amount or selecting a branch.
@@ -50,8 +52,14 @@ func (r *Roles) Infer(samples []Sample) {
 	used, unused := map[string]int{}, map[string]int{}
 	var columns []column
 	values, repeats := map[column][]any{}, map[column]bool{}
+	distinct := map[column]map[any]bool{}
 	for _, s := range samples {
 		MapScalars("", s.Record, func(field string, v any) any {
+			col := column{s.Shape, field}
+			if distinct[col] == nil {
+				distinct[col] = map[any]bool{}
+			}
+			distinct[col][v] = true
 			if slices.Contains(s.Keys, v) {
 				used[field]++
 			} else {
@@ -59,7 +67,6 @@ func (r *Roles) Infer(samples []Sample) {
 			}
 			looksLikeID := value.KindOf(v) == value.KindUUID || namesID(field)
 			if looksLikeID && !r.Generated[v] {
-				col := column{s.Shape, field}
 				// Equal numbers in different fields are usually a coincidence.
 				refers := value.KindOf(v) != value.KindLong && slices.Contains(s.Reused, v)
 				repeats[col] = repeats[col] || refers || slices.Contains(values[col], v)
@@ -80,6 +87,25 @@ func (r *Roles) Infer(samples []Sample) {
 	for shape, field := range r.IDFields {
 		for _, v := range values[column{shape, field}] {
 			r.RecordIDs[v] = true
+		}
+	}
+	r.inferCategories(distinct)
+}
+
+// inferCategories accepts 3 shops with 24 customers. It rejects 3 shops with 24 order IDs, and a single shop, because a
+// Main often sends all its records for a few examples.
+func (r *Roles) inferCategories(distinct map[column]map[any]bool) {
+	const maxValues, keysPerValue = 4, 8
+	mostKeys := map[string]int{}
+	for col, values := range distinct {
+		if r.keyFields[col.field] && r.IDFields[col.shape] != col.field {
+			mostKeys[col.shape] = max(mostKeys[col.shape], len(values))
+		}
+	}
+	r.fewValues = map[string]bool{}
+	for col, values := range distinct {
+		if n := len(values); n > 1 && n <= min(maxValues, mostKeys[col.shape]/keysPerValue) {
+			r.fewValues[col.field] = true
 		}
 	}
 }

@@ -55,13 +55,28 @@ func TestIsKey(t *testing.T) {
 	}
 }
 
-func TestIsCategory(t *testing.T) {
+func TestCategory(t *testing.T) {
 	for pair, want := range map[[2]string]bool{
 		{"country", "norway"}: true, {"country_code", "no"}: true, {"x", "US"}: true, {"x", "2025-04-15"}: true,
-		{"planet", "mars"}: false, {"user", "ann"}: false, {"sku", "A1"}: false,
+		{"planet", "mars"}: false, {"user", "ann"}: false, {"sku", "A1"}: false, {"x", "eu-west-1"}: true,
 	} {
-		if IsCategory(pair[0], pair[1]) != want {
+		if (new(Roles).Category(pair[0], pair[1]) != "") != want {
 			t.Errorf("%q: want %v", pair, want)
+		}
+	}
+	for _, test := range []struct {
+		other         string
+		shops, others int64
+		want          bool
+	}{{"customer", 3, 24, true}, {"customer", 3, 12, false}, {"customer", 1, 24, false}, {"orderID", 3, 24, false}} {
+		var samples []Sample
+		for i := range test.others {
+			samples = append(samples, sample("a", []any{i}, nil, "shop", i%test.shops, test.other, i))
+		}
+		var r Roles
+		r.Infer(samples)
+		if got := r.Category("shop", int64(0)); (got != "") != test.want {
+			t.Errorf("%+v: got %q", test, got)
 		}
 	}
 }

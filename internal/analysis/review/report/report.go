@@ -64,6 +64,8 @@ type Report struct {
 	Invariants int `json:"invariants"`
 	Inputs     int `json:"inputs"`
 	Refused    int `json:"refused"`
+	// Roles says how the check of balance has treated each field of Main's records.
+	Roles map[string]string `json:"roles,omitempty"`
 	// Incomplete is set if a budget ran out, or an assumption left little to try. NotChecked has the details.
 	Incomplete bool `json:"incomplete"`
 
