@@ -66,6 +66,9 @@ func (t *T) search(faults string, s sched.Search, scenario func(t *T)) (runs int
 	r := s.Run(ctx, x.run)
 	switch r.Verdict {
 	case sched.Covered:
+		if s.Depth == 0 && x.offered > 0 && t.seed%10 == 0 {
+			x.trySubset()
+		}
 		return r.Runs()
 	case sched.Incomplete:
 		if errors.Is(r.Err, context.DeadlineExceeded) {
@@ -80,6 +83,9 @@ func (t *T) search(faults string, s sched.Search, scenario func(t *T)) (runs int
 				"its value between runs.", r.Err),
 		})
 	case sched.Counterexample:
+		if s.Depth == 0 && !t.options.FailFast && statusOf(x.failed.checks) == NotYet {
+			x.shorten()
+		}
 		t.adoptFailedRun(x.failed, r)
 	}
 	t.stop("")
@@ -90,7 +96,7 @@ const notDeterministic = "not-deterministic"
 
 // Separately runs a scenario once, without faults. The scenario gets its own clusters. To keep large scenarios cheap, a
 // journal is recorded only if the scenario fails or reads the journal. Separately returns true if all checks pass.
-// Otherwise, it stops the grader and does not return.
+// Otherwise, it stops the grader and does not return. See Omits for how a failure is shortened.
 func (t *T) Separately(scenario func(t *T)) bool {
 	t.Explore("stop", 0, scenario)
 	return true
@@ -153,6 +159,9 @@ type trial struct {
 	wantedJournal bool
 	// abortReason is set if the scenario stopped without a verdict. It explains why.
 	abortReason string
+	// offered has the arguments of Omits. kept has the sorted indexes of those to send, or is nil for all.
+	offered []any
+	kept    []int
 }
 
 // recorded returns the journal's entries so far. During Explore, it also marks the run as needing a journal, so that an
@@ -173,6 +182,10 @@ type exploration struct {
 	// runs do not have to be repeated just to record one.
 	alwaysRecord bool
 	failed       *T // the last run that failed
+
+	last    *sched.Trial
+	offered int   // the number of calls of Omits in the last trial
+	kept    []int // see trial
 }
 
 var errCheckFailed = errors.New("a check failed")
@@ -187,6 +200,7 @@ func (x *exploration) run(tr *sched.Trial) error {
 	if t.journal == nil && t.trial.wantedJournal {
 		t = x.runOnce(tr, true)
 	}
+	x.last, x.offered = tr, len(t.trial.offered)
 	if t.trial.abortReason != "" || statusOf(t.checks) != Passed || t.trial.plan.Abandoned() {
 		if x.ctx.Err() == nil {
 			x.failed = t
@@ -204,14 +218,14 @@ func (x *exploration) runOnce(tr *sched.Trial, record bool) *T {
 	p := x.parent
 	t := &T{ctx: x.ctx, seed: p.seed, folder: p.folder, explain: p.explain, options: p.options, slips: p.slips}
 	t.memory = p.memory
-	t.trial = &trial{plan: tr.NewPlan(), faults: tr.Faults}
+	t.trial = &trial{plan: tr.NewPlan(), faults: tr.Faults, kept: x.kept}
 	if record {
 		t.journal = journal.NewRecorder(0, nil)
-		t.journal.Steps = tr.Repeat && p.journal.TellsSteps()
+		t.journal.Steps = tr.Repeat && (p.journal.TellsSteps() || x.kept != nil)
 	}
 	env := runenv.Get()
 	env.Journal, env.Scheduler, env.Fail = t.journal, t.simulate, t.failing
-	if !tr.Repeat {
+	if !tr.Repeat || x.kept != nil {
 		env.Stdout = io.Discard
 	}
 	defer runenv.Set(runenv.Set(env))

@@ -107,8 +107,10 @@ type outcome struct {
 }
 
 // failure returns the first failed check, or the zero Check if none failed.
-func (o outcome) failure() Check {
-	for _, c := range o.Checks {
+func (o outcome) failure() Check { return firstFailure(o.Checks) }
+
+func firstFailure(checks []Check) Check {
+	for _, c := range checks {
 		if c.Status == NotYet {
 			return c
 		}
