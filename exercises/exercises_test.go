@@ -220,7 +220,7 @@ func notYet(code string) grade.Result {
 }
 
 var undefined = grade.Result{Status: grade.NotYet, Checks: []grade.Check{
-	{Name: "it compiles", Status: grade.NotYet, Finding: "your file must define Add", Code: "compile"},
+	{Name: "it compiles", Status: grade.NotYet, At: "main.go:1:1", Finding: "your file must define Add", Code: "compile"},
 }}
 
 // A proof fails for each thing that it is there to find.
