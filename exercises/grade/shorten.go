@@ -68,7 +68,7 @@ func (x *exploration) shorten() {
 	if t == nil {
 		return
 	}
-	note := fmt.Sprintf("\nThis run was shortened to %d of the scenario's %d records", len(kept), len(offered))
+	note := fmt.Sprintf("\nThe run shown has only %d of the %d generated records", len(kept), len(offered))
 	if len(kept) > listedRecords {
 		note += "."
 	} else {

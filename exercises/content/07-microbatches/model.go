@@ -32,14 +32,14 @@ func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed(
 type comparison struct {
 	t     *grade.T
 	check string
-	after string // describes the scenario; each failure message starts with this text
+	after string // describes the scenario, at the end of each failure message
 }
 
 func (c comparison) equal(got, want any, what string, args ...any) bool {
 	ok := Equal(got, want)
 	c.t.Check(c.check, func(k *grade.C) {
 		if !ok {
-			k.Fail("differs-from-model", c.after+" "+what, args...)
+			k.Fail("differs-from-model", what+" "+c.after, args...)
 			k.Equal(got, want, "")
 		}
 	})
@@ -51,6 +51,15 @@ func (c comparison) stored(p *PState, name string, key, want any) bool {
 	got, err := p.SelectOne(c.t.Context(), Key(key))
 	c.t.NoError(name+" can be read", err)
 	return c.equal(got, want, "%s has the wrong value for %#v.", name, key)
+}
+
+// offer appends a record unless a shortened run omits it, and reports whether it did.
+func offer(t *grade.T, d *Depot, record any) bool {
+	if t.Omits(record) {
+		return false
+	}
+	feed(t, d, record)
+	return true
 }
 
 // feed appends records, one after the other.

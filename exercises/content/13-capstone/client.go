@@ -182,19 +182,26 @@ func everyFault(t *grade.T, m *ModuleDef, before, records []record, rules ...rul
 	})
 }
 
+// offer sends a record, unless a shortened run omits it or the post that it deletes.
+func (c client) offer(r record) {
+	if !c.t.Omits(r) && (depotOf(r) != "*deletes" || c.m.acks[r["id"]] != nil) {
+		c.send(r)
+	}
+}
+
 // sweep sends records that next generates from random numbers. It resends some, also much later.
 func (c client) sweep(n int, next func(id string, pick func(n int) int) record, rules ...rule) {
 	pick := rand.New(rand.NewSource(c.t.Seed())).Intn
 	var sent []record
 	for i := range n {
 		sent = append(sent, next(fmt.Sprint("s", i), pick))
-		c.send(sent[i])
+		c.offer(sent[i])
 		if pick(4) == 0 {
-			c.send(sent[pick(len(sent))])
+			c.offer(sent[pick(len(sent))])
 		}
 	}
 	c.t.Settle()
-	c.check(fmt.Sprintf("after %d random requests, some of them resent", n), rules...)
+	c.check("after random requests", rules...)
 }
 
 // state states the rules as invariants of a cluster.

@@ -348,16 +348,19 @@ func manyPlays(t *grade.T) {
 				if i < len(names) {
 					p = Play{names[i], names[(i+round*pick(3))%len(names)]}
 				}
-				feed(t, c.Depot("Plays", "*plays"), p)
-				songs[p.Song]++
-				listeners[p.Listener]++
+				if offer(t, c.Depot("Plays", "*plays"), p) {
+					songs[p.Song]++
+					listeners[p.Listener]++
+				}
 			}
 		})
 		t.Settle()
 	}
 	m := comparison{t, "many plays are counted", "Over 100 plays were appended, with similar and empty names."}
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(songs)) {
 		m.stored(c.PState("Plays", "$$songs"), "$$songs", name, songs[name])
+	}
+	for _, name := range slices.Sorted(maps.Keys(listeners)) {
 		m.stored(c.PState("Plays", "$$listeners"), "$$listeners", name, listeners[name])
 	}
 }

@@ -376,10 +376,13 @@ func manyOrders(t *grade.T) {
 	for range plenty {
 		orders = append(orders, Order{"ann", "ann", pick(3)})
 	}
+	var sent []Order
 	for _, batch := range [][]Order{orders[:15], orders[15:]} {
 		t.Together(c, Shop, func() {
 			for _, o := range batch {
-				feed(t, c.Depot("Shop", "*orders"), o)
+				if offer(t, c.Depot("Shop", "*orders"), o) {
+					sent = append(sent, o)
+				}
 			}
 		})
 		t.Settle()
@@ -389,7 +392,7 @@ func manyOrders(t *grade.T) {
 	total := 0
 	for _, name := range append([]string{"free"}, names...) {
 		count, cents, of := 0, 0, customer{}
-		for _, o := range orders {
+		for _, o := range sent {
 			if o.Country == name {
 				count, cents = count+1, cents+o.Cents
 			}
@@ -398,9 +401,13 @@ func manyOrders(t *grade.T) {
 			}
 		}
 		total += cents
-		m.stored(c.PState("Shop", "$$countries"), "$$countries", name, L{count, cents})
-		m.stored(c.PState("Shop", "$$customers"), "$$customers", name,
-			M{"orders": of.orders, "largest": of.largest, "countries": of.countries})
+		if count > 0 {
+			m.stored(c.PState("Shop", "$$countries"), "$$countries", name, L{count, cents})
+		}
+		if of.orders > 0 {
+			m.stored(c.PState("Shop", "$$customers"), "$$customers", name,
+				M{"orders": of.orders, "largest": of.largest, "countries": of.countries})
+		}
 	}
 	got, err := c.PState("Shop", "$$cents").SelectOne(t.Context(), Stay)
 	t.NoError("$$cents can be read", err)

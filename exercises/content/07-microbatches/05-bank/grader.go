@@ -182,10 +182,11 @@ func manyTransfers(t *grade.T) {
 	c, pick := openBank(t).c, picker(t)
 	balances, moved := map[string]int{}, 0
 	transfer := func(from, to string, cents int) {
-		feed(t, c.Depot("Bank", "*transfers"), M{"from": from, "to": to, "cents": cents})
-		balances[from] -= cents
-		balances[to] += cents
-		moved += cents
+		if offer(t, c.Depot("Bank", "*transfers"), M{"from": from, "to": to, "cents": cents}) {
+			balances[from] -= cents
+			balances[to] += cents
+			moved += cents
+		}
 	}
 	transfer("ann", "Ann", huge)
 	t.Settle()

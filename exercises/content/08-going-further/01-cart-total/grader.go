@@ -254,8 +254,9 @@ func largeCarts(t *grade.T) {
 	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: 2, Threads: 1}))
 	totals := map[string]int{}
 	add := func(i Item) {
-		feed(t, c.Depot("Shop", "*items"), i)
-		totals[i.Customer] += i.Cents * i.Amount
+		if offer(t, c.Depot("Shop", "*items"), i) {
+			totals[i.Customer] += i.Cents * i.Amount
+		}
 	}
 	for i := range plenty {
 		add(Item{"ann", fmt.Sprint("item ", i), 1 + pick(3), 1 + i})

@@ -290,27 +290,33 @@ func refused(t *grade.T, err error) {
 func manyProducts(t *grade.T) {
 	c, pick := t.Cluster(), picker(t)
 	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: 1, Threads: 1}))
-	want, ordered := M{}, 0
-	order := func(o Order) { feed(t, c.Depot("Shop", "*orders"), o) }
-	deliver := func(d Delivery) { feed(t, c.Depot("Shop", "*deliveries"), d) }
+	want := M{}
+	send := func(depot string, record any, product, column string, amount int) {
+		if offer(t, c.Depot("Shop", depot), record) {
+			row, ok := want[product].(M)
+			if !ok {
+				row = M{"ordered": 0, "inStock": 0}
+			}
+			row[column] = row[column].(int) + amount
+			want[product] = row
+		}
+	}
+	order := func(o Order) { send("*orders", o, o.Product, "ordered", o.Amount) }
+	deliver := func(d Delivery) { send("*deliveries", d, d.Product, "inStock", d.Amount) }
 	for i := range plenty {
 		product, amount := fmt.Sprint("product ", i), i%3
 		deliver(Delivery{product, amount})
 		order(Order{fmt.Sprint("customer ", i), "tea", amount})
-		want[product], ordered = M{"ordered": 0, "inStock": amount}, ordered+amount
 	}
 	for _, product := range append([]string{""}, lookalikes...) {
 		amount, stock := pick(3), pick(3)
 		order(Order{"ann", product, amount})
 		order(Order{product + "!", product, amount})
 		deliver(Delivery{product, stock})
-		want[product] = M{"ordered": 2 * amount, "inStock": stock}
 	}
 	order(Order{"ann", "cancelled", 0})
 	order(Order{"ann", "sand", huge})
 	deliver(Delivery{"sand", huge})
-	want["tea"], want["cancelled"] = M{"ordered": ordered, "inStock": 0}, M{"ordered": 0, "inStock": 0}
-	want["sand"] = M{"ordered": huge, "inStock": huge}
 	t.Settle()
 	got, err := c.Query("Shop", "report").Invoke(t.Context())
 	t.NoError("the query report returns a result", err)

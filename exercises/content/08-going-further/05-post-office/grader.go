@@ -162,6 +162,7 @@ func manyItems(t *grade.T) {
 	for kilos := range 22 {
 		items = append(items, Item{fmt.Sprint(kilos, " kg"), 1000 * kilos})
 	}
+	items = slices.DeleteFunc(items, t.Omits)
 	feed(t, c.Depot("Post", "*items"), slices.Concat(items, items)...)
 	m := comparison{t, "all items keep their price or reason", "Items of many weights were each appended twice."}
 	for _, item := range items {

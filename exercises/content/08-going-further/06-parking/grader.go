@@ -5,6 +5,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -389,6 +390,7 @@ func manyCars(t *grade.T) {
 	for i := range plenty {
 		tickets = append(tickets, newTicket(fmt.Sprint("car ", i), 0))
 	}
+	tickets = slices.DeleteFunc(tickets, func(ticket Ticket) bool { return t.Omits(ticket) })
 	for _, ticket := range tickets {
 		feed(t, c.Depot("Parking", "*tickets"), ticket)
 	}
@@ -405,6 +407,9 @@ func manyCars(t *grade.T) {
 			want = M{"fines": 0, "in $$until": true}
 		}
 		m.equal(M{"fines": fines, "in $$until": until != nil}, want, "The result for the car %q is wrong.", ticket.Car)
+	}
+	if !slices.ContainsFunc(tickets, func(ticket Ticket) bool { return ticket.Car == "ann" }) {
+		return
 	}
 	for range 11 {
 		feed(t, c.Depot("Parking", "*tickets"), newTicket("ann", 0))

@@ -221,17 +221,19 @@ func manyOrders(t *grade.T) {
 	t.NoError("the module Shop launches", c.Launch(t.Context(), Shop, Launch{Tasks: 1, Threads: 1}))
 	homes, sales := map[string]string{}, map[string]int{}
 	order := func(customer string, cents int) {
-		feed(t, c.Depot("Shop", "*orders"), Order{customer, cents})
+		sent := offer(t, c.Depot("Shop", "*orders"), Order{customer, cents})
 		t.Settle()
-		if country, known := homes[customer]; known {
+		if country, known := homes[customer]; known && sent {
 			sales[country] += cents
 		}
 	}
 	for round := range 3 {
 		for i, name := range append([]string{""}, lookalikes...) {
 			order(name, 1+pick(3)) // in the first round, the customer has not registered yet
-			homes[name] = countries[(i+round)%len(countries)]
-			feed(t, c.Depot("Users", "*users"), User{name, homes[name]})
+			home := countries[(i+round)%len(countries)]
+			if offer(t, c.Depot("Users", "*users"), User{name, home}) {
+				homes[name] = home
+			}
 			t.Pass(2 * time.Second)
 			order(name, pick(3))
 		}
@@ -240,6 +242,8 @@ func manyOrders(t *grade.T) {
 	m := comparison{t, "sales are correct while customers register and move",
 		"Customers with similar names ordered, registered, moved and ordered again. One amount was very large."}
 	for _, country := range countries {
-		m.stored(c.PState("Shop", "$$sales"), "$$sales", country, sales[country])
+		if sales[country] > 0 {
+			m.stored(c.PState("Shop", "$$sales"), "$$sales", country, sales[country])
+		}
 	}
 }

@@ -437,8 +437,7 @@ func manyAuctions(t *grade.T) {
 	}
 	want, highest := M{}, map[string]int{}
 	place := func(item, by string, cents int) {
-		feed(t, bids, M{"item": item, "by": by, "cents": cents})
-		if cents > highest[item] {
+		if offer(t, bids, M{"item": item, "by": by, "cents": cents}) && cents > highest[item] {
 			want[item], highest[item] = by, cents
 		}
 	}

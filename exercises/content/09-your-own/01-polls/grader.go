@@ -274,7 +274,9 @@ func manyVotes(t *grade.T) {
 	cast := func(votes []vote) {
 		t.Together(p.c, Polls, func() {
 			for _, v := range votes {
-				feed(t, p.c.Depot("Polls", "*votes"), p.expect(v))
+				if !t.Omits(M{"poll": v.poll, "by": v.by, "choice": v.choice}) {
+					feed(t, p.c.Depot("Polls", "*votes"), p.expect(v))
+				}
 			}
 		})
 		t.Settle()

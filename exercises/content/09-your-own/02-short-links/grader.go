@@ -204,18 +204,24 @@ func manyLinks(t *grade.T) {
 	m := comparison{t, "many links with similar codes and URLs are kept apart",
 		"Over 100 codes were claimed. Some were clicked, and requested again 40 days later."}
 	claim := func(code, url string) {
+		record := M{"code": code, "url": url}
+		if t.Omits(record) {
+			return
+		}
 		if _, claimed := urls[code]; !claimed {
 			urls[code] = url
 		}
-		acks := request(t, c.Depot("Links", "*links"), M{"code": code, "url": url})
+		acks := request(t, c.Depot("Links", "*links"), record)
 		m.equal(M{"taken": responds(acks, "taken")}, M{"taken": urls[code] != url},
 			"The code %q belongs to %q, and a request for %q got the wrong response.", code, urls[code], url)
 	}
 	click := func(code string, times int) {
 		for range times {
-			feed(t, c.Depot("Links", "*clicks"), code)
+			if _, claimed := urls[code]; !t.Omits(code) && claimed {
+				feed(t, c.Depot("Links", "*clicks"), code)
+				clicks[code]++
+			}
 		}
-		clicks[code] += times
 	}
 	similar := []string{
 		url, "https://go.dev/Doc", url + "/", url + "?a", url + "#a", "http://go.dev/doc", "https://go.dev/dod", "", url,
@@ -245,7 +251,7 @@ func manyLinks(t *grade.T) {
 	for _, code := range slices.Sorted(maps.Keys(urls)) {
 		m.stored(c.PState("Links", "$$links"), "$$links", code, urls[code])
 	}
-	for _, code := range lookalikes {
+	for _, code := range slices.Sorted(maps.Keys(clicks)) {
 		m.stored(c.PState("Links", "$$clicks"), "$$clicks", code, clicks[code])
 	}
 }

@@ -277,14 +277,15 @@ func manyMessages(t *grade.T) {
 	c := &chat{t: t, c: singleTask(t, Chat), said: map[string][]string{}, ids: map[string]bool{}}
 	pick, texts, joined := picker(t), []string{"", "Tea?", "tea?", " Tea? "}, map[string][]string{}
 	say := func(room, id, text string) {
-		feed(t, c.c.Depot("Chat", "*messages"), M{"room": room, "id": id, "text": text})
-		if !c.ids[id] {
+		if offer(t, c.c.Depot("Chat", "*messages"), M{"room": room, "id": id, "text": text}) && !c.ids[id] {
 			c.said[room], c.ids[id] = append(c.said[room], text), true
 		}
 	}
 	join := func(who, room string) {
-		feed(t, c.c.Depot("Chat", "*joins"), M{"who": who, "room": room})
-		joined[who] = append(joined[who], room)
+		if record := (M{"who": who, "room": room}); !t.Omits(record) && len(c.said[room]) > 0 {
+			feed(t, c.c.Depot("Chat", "*joins"), record)
+			joined[who] = append(joined[who], room)
+		}
 	}
 	t.Together(c.c, Chat, func() {
 		for _, pair := range ambiguous() {
@@ -311,7 +312,7 @@ func manyMessages(t *grade.T) {
 	t.Check("many messages are stored once", func(k *grade.C) {
 		list, _ := c.ask("room", "ann").([]any)
 		if i := slices.Index(list, any("Tea 0")); i >= 0 && slices.Contains(list[i+1:], any("Tea 0")) {
-			k.Fail("old-duplicate", "Message m0 was resent after 40 days and over 100 other messages, and the room now has "+
+			k.Fail("old-duplicate", "Message m0 was resent after 40 days, and the room now has "+
 				"it twice. A duplicate can arrive at any time, so keep the IDs of all messages.")
 		}
 	})

@@ -331,18 +331,21 @@ func manyOrders(t *grade.T) {
 	m := comparison{t, "many orders are filled once",
 		"Over 100 orders and arrivals were appended, with similar IDs and names. Some were resent after 40 days."}
 	arrive := func(id, product string, amount int) {
-		feed(t, s.depot("*arrivals"), M{"id": id, "product": product, "amount": amount})
-		if !arrived[id] {
+		if offer(t, s.depot("*arrivals"), M{"id": id, "product": product, "amount": amount}) && !arrived[id] {
 			s.stock[product], arrived[id] = s.stock[product]+amount, true
 		}
 	}
 	order := func(id, by, product string, amount int) {
+		record := M{"id": id, "product": product, "amount": amount, "by": by}
+		if t.Omits(record) {
+			return
+		}
 		if _, again := s.filled[id]; !again {
 			if s.filled[id] = amount <= s.stock[product]; s.filled[id] {
 				s.stock[product], orders[by] = s.stock[product]-amount, append(orders[by], id)
 			}
 		}
-		acks := request(t, s.depot("*orders"), M{"id": id, "product": product, "amount": amount, "by": by})
+		acks := request(t, s.depot("*orders"), record)
 		m.equal(M{"sold out": responds(acks, "sold out")}, M{"sold out": !s.filled[id]},
 			"The order %q for %q got the wrong response.", id, product)
 	}

@@ -76,6 +76,7 @@ func manyRanges(t *grade.T) {
 	for i, minute := range edges {
 		records = append(records, reading("m1", minute, 1+i), reading("m11", minute, 1000))
 	}
+	records = slices.DeleteFunc(records, t.Omits)
 	c.send("*readings", records...)
 	bounds := append(slices.Clone(edges), minutes)
 	for i := range 3 * len(bounds) {
@@ -85,12 +86,12 @@ func manyRanges(t *grade.T) {
 			to = minutes
 		}
 		want := 0
-		for j, minute := range edges {
-			if from <= minute && minute < to {
-				want += 1 + j
+		for _, record := range records {
+			r := record.(M)
+			if minute := r["minute"].(int); r["meter"] == "m1" && from <= minute && minute < to {
+				want += r["wh"].(int)
 			}
 		}
-		c.expect(sums, c.query("usage", "m1", from, to), want, "range-differs", "usage(m1, %d, %d) is wrong after %d "+
-			"readings.", from, to, len(edges))
+		c.expect(sums, c.query("usage", "m1", from, to), want, "range-differs", "usage(m1, %d, %d) is wrong.", from, to)
 	}
 }

@@ -91,7 +91,11 @@ func manyPeople(t *grade.T) {
 		for _, p := range slices.Compact(parents[i]) {
 			record = append(record, name(p))
 		}
-		records = append(records, person(name(i), record...))
+		if p := person(name(i), record...); t.Omits(p) {
+			parents[i] = nil
+		} else {
+			records = append(records, p)
+		}
 	}
 	c.send("*people", records...)
 	for _, child := range []int{0, 1, 15, 30} {
@@ -108,6 +112,6 @@ func manyPeople(t *grade.T) {
 			}
 		}
 		c.expect(finds, c.ancestors(name(child)), want, "ancestors-differ",
-			"The ancestors of %q are wrong, in a family of %d people and up to 20 generations.", name(child), n)
+			"The ancestors of %q are wrong in a random family.", name(child))
 	}
 }

@@ -59,7 +59,7 @@ func Grade(t *grade.T) {
 			}, feedsAreCurrent)
 		})
 		t.Settle()
-		c.check("after 100 random requests, some of them resent", rules...)
+		c.check("after random requests", rules...)
 	})
 	everyFault(t, Blog, []record{early, account, post("p2", alice, "go")}, []record{first, remove("p2", alice)}, rules...)
 	for event, more := 1, true; more; event++ {

@@ -100,13 +100,16 @@ func underLoad(t *grade.T, rules []rule) {
 		}
 	}
 	for i := range 4 { // the fifth user has no account
-		c.send(rename(fmt.Sprint("r", i), fmt.Sprint("user ", i), fmt.Sprint("name ", i)))
+		c.offer(rename(fmt.Sprint("r", i), fmt.Sprint("user ", i), fmt.Sprint("name ", i)))
 	}
 	c.sweep(30, next("a", 1))
 	t.Together(c.c, Blog, func() {
 		c.sweep(30, next("b", 1))
 		for i := range 8 {
 			r := post(fmt.Sprint("c", i), fmt.Sprint("user ", i%5), "tag 0")
+			if t.Omits(r) {
+				continue
+			}
 			_, err := c.c.Depot("Blog", "*posts").Append(t.Context(), r, NoAck)
 			t.NoError("records can be appended", err)
 			c.m.apply(r)
