@@ -49,7 +49,7 @@ func (e *Exercise) findingMessages() map[string]string {
 		if err != nil {
 			continue // grading reports the syntax error
 		}
-		for n := range ast.Preorder(f) {
+		ast.Inspect(f, func(n ast.Node) bool {
 			var list []ast.Expr
 			switch n := n.(type) {
 			case *ast.CallExpr:
@@ -59,6 +59,9 @@ func (e *Exercise) findingMessages() map[string]string {
 			case *ast.AssignStmt:
 				list = n.Rhs
 			case *ast.CompositeLit:
+				if n.Type != nil && strings.HasSuffix(types.ExprString(n.Type), "grade.Advice") {
+					return false // a remedy does not describe its finding
+				}
 				list = n.Elts
 			}
 			for i := 1; i < len(list); i++ {
@@ -70,7 +73,8 @@ func (e *Exercise) findingMessages() map[string]string {
 					messages[code] = text
 				}
 			}
-		}
+			return true
+		})
 	}
 	return messages
 }

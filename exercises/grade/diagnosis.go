@@ -13,14 +13,16 @@ import (
 )
 
 // Advice is a remedy for a finding. A wrong state can have several causes, so a remedy is shown only if it fits the
-// statements that produced that state.
+// statements that produced that state. It is omitted after a probable slip, such as a variable without its *.
 type Advice struct {
 	// Code is that of the finding, and Text the sentences to add to it.
 	Code, Text string
 	// Unless names a statement or a navigator, such as "Filter". The advice is omitted if a suspected line has it already.
 	Unless string
-	// Guess omits the advice if there are suspected lines. Use it for "Check that ...".
+	// Guess omits the advice if there are suspected lines, or if the run has shown a cause. Use it for "Check that ...".
 	Guess bool
+	// InMemory marks a finding about state in a Go variable, which "state-in-memory" must not replace.
+	InMemory bool
 }
 
 // Advise registers the remedies for some findings, before or after they occur.
@@ -35,17 +37,20 @@ func (t *T) Advise(advice ...Advice) {
 
 // addAdvice completes the findings. why explains the first of them.
 func (o outcome) addAdvice(why history.Explanation) {
-	explained := o.failure().Code
+	first := o.failure()
 	for i, c := range o.Checks {
-		a, ok := answer.advice[c.Code]
-		superseded := a.Guess && len(why.Suspects) > 0
+		a := answer.advice[c.Code]
+		superseded := first.hasSlip || a.Guess && (first.hasCause || len(why.Suspects) > 0)
 		followed := a.Unless != "" && why.Uses(a.Unless)
-		if c.Code == explained && (superseded || followed) {
-			continue
-		}
-		if ok && c.Status == NotYet {
+		switch {
+		case a.Text == "" || c.Status != NotYet:
+		case c.Code == first.Code && (superseded || followed):
+		case strings.Contains(c.Finding, "\n") || !strings.HasSuffix(c.Finding, "."):
+			o.Checks[i].Finding += "\n" + a.Text
+		default:
 			o.Checks[i].Finding += " " + a.Text
 		}
+		o.Checks[i].hasCause, o.Checks[i].hasSlip = false, false // so that a Check equals its copy from JSON
 	}
 }
 
@@ -71,7 +76,7 @@ func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome)
 				at, w.Text = why.Suspects[0].At, w.String()
 			}
 			graded.Checks[slices.Index(graded.Checks, failed)].setSuspects(why.Top(at))
-			return graded.withFinding(at, w.Text+"\n"+withoutChecklist(failed.Finding)), why
+			return graded.withFinding(at, w.Text+"\n"+failed.Finding), why
 		}
 	}
 	return graded, why

@@ -16,8 +16,7 @@ import (
 // Only the repetition is observed, so a correct answer pays nothing.
 func emptyReads(ctx context.Context, grader func(t *T), o Options, graded *outcome) (reasons []dataflow.Mistake) {
 	failed := graded.failure()
-	if o.FailFast || graded.memory.requests == 0 || failed.Faults != "" || failed.History != "" ||
-		strings.Contains(failed.Finding, "id you mean") {
+	if o.FailFast || graded.memory.requests == 0 || failed.Faults != "" || failed.History != "" {
 		return nil
 	}
 	// The verdict must arrive in time even if the repetition does not finish.
@@ -35,6 +34,9 @@ func emptyReads(ctx context.Context, grader func(t *T), o Options, graded *outco
 		return nil
 	}
 	graded.evidence = cmp.Or(graded.evidence, again.evidence) // the graded run may not have recorded decisions
+	if failed.hasSlip {                                       // the slip already explains the empty reads
+		return nil
+	}
 	for i, m := range slices.Concat(missing, misplaced) {
 		// A client's path has no position, but may be the learner's. Graders explain their own misrouted selects.
 		if own(m.At) || m.At == "" && i < len(missing) {

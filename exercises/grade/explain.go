@@ -50,8 +50,8 @@ func mayExplain(w dataflow.Mistake) bool { return own(w.At) && runenv.IsUsed(w.A
 
 // before puts the slips before a finding. The place is that of the first, unless failedAt is set: the code is then
 // known to have failed at the given place, whereas a slip is only a suspicion.
-func (s *slips) before(finding, at string, failedAt bool) (string, string) {
-	place := at
+func (s *slips) before(c *Check, failedAt bool) {
+	finding, at := c.Finding, c.At
 	if all := runenv.ProbableMistakes(); finding != s.finding {
 		s.with, s.finding, s.seen = all[min(s.seen, len(all)):], finding, len(all)
 	}
@@ -67,14 +67,15 @@ func (s *slips) before(finding, at string, failedAt bool) (string, string) {
 			told = append(told, w.String())
 		}
 	}
-	if strings.Contains(finding, "id you mean") { // the grader has seen it, too, and may not know the place
-		return finding, cmp.Or(place, at)
+	if slices.Contains(slipCodes, c.Code) { // the grader has seen it, too, and may not know the place
+		c.At, c.hasSlip = cmp.Or(c.At, at), true
+		return
 	}
-	if told != nil && strings.Contains(told[0], "id you mean") { // other warnings may be unrelated to the failure
-		finding = withoutChecklist(finding)
-	}
-	return strings.Join(append(told, finding), "\n"), at
+	c.Finding, c.At, c.hasSlip = strings.Join(append(told, finding), "\n"), at, told != nil
 }
+
+// slipCodes are the findings of this package that describe a slip themselves.
+var slipCodes = []string{"no-sign", "sign-in-key", "hashes-nothing"}
 
 // failedAt reports whether the journal has an error at a place in the learner's files.
 func (t *T) failedAt(at string) bool {
@@ -98,12 +99,6 @@ func withOtherWarnings(o outcome) outcome {
 	}
 	return o.withFinding(failed.At, text)
 }
-
-var checklist = regexp.MustCompile(`(?m)\. (?:Check|Also check|Make sure) .*?( Error: .*)?$`)
-
-// withoutChecklist removes a finding's general advice ("Check that ..."), which distracts from a cause that precedes
-// the finding. It keeps what the grader observed.
-func withoutChecklist(finding string) string { return checklist.ReplaceAllString(finding, ".$1") }
 
 // show prints a Go value as the engine prints it.
 func show(v any) string {

@@ -80,19 +80,6 @@ func TestSlips(t *testing.T) {
 	}
 }
 
-func TestWithoutChecklist(t *testing.T) {
-	for finding, want := range map[string]string{
-		"It is 0. Check the key. It is a name.": "It is 0.",
-		"It is 0. Check the key. Error: x":      "It is 0. Error: x",
-		"It is 0. Make sure of it.\nAlso: x":    "It is 0.\nAlso: x",
-		"It is 0. Add a filter.":                "It is 0. Add a filter.",
-	} {
-		if got := withoutChecklist(finding); got != want {
-			t.Errorf("%q: got %q, want %q", finding, got, want)
-		}
-	}
-}
-
 func TestRejectedBindingIsReportedOnce(t *testing.T) {
 	text, _ := explain(rama.Run(rama.Let(1).Out(rama.Key("*a")), rama.Filter("*a")))
 	if !strings.HasPrefix(text, "a binding must be") || strings.Contains(text, "not bound") {

@@ -21,7 +21,7 @@ func (t *T) withReason(finding, at string) (string, string) {
 	if !strings.HasSuffix(why, ".") {
 		why += "."
 	}
-	return why + "\n" + withoutChecklist(finding), at
+	return why + "\n" + finding, at
 }
 
 // unresolvedFailure finds and describes the latest topology failure that no retry has fixed. It looks for errors in the

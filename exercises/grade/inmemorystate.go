@@ -164,7 +164,7 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 		return graded, false
 	}
 	if c := graded.failure(); len(variables) > 0 && c.Code != notDeterministic &&
-		strings.Contains(c.Finding, "Go variable") {
+		(answer.advice[c.Code].InMemory || strings.Contains(c.Finding, "Go variable")) {
 		return graded, true // the grader has already given an explanation that is specific to the exercise
 	}
 	env := runenv.Get()

@@ -42,6 +42,9 @@ type Check struct {
 	Event int64 `json:"event,omitempty"`
 	// Faults are the faults with which the check failed in Explore. Event is then the entry of the first of them.
 	Faults string `json:"faults,omitempty"`
+
+	// hasCause is set if the finding starts with a cause that the run has shown, and hasSlip if that is a slip.
+	hasCause, hasSlip bool
 }
 
 // Suspect is a line that has contributed to a wrong value.

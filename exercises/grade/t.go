@@ -143,8 +143,10 @@ func (t *T) record(c Check) {
 	}
 	if c.Status == NotYet {
 		t.labelFailure(c.Name)
+		observed := c.Finding
 		c.Finding, c.At = t.withReason(c.Finding, c.At)
-		c.Finding, c.At = t.slips.before(c.Finding, c.At, t.failedAt(c.At))
+		t.slips.before(&c, t.failedAt(c.At))
+		c.hasCause = c.hasCause || c.Finding != observed
 	}
 	c.Finding, c.At = placed(c.Finding, c.At)
 	for i := range t.checks {
@@ -350,7 +352,8 @@ func (t *T) panicked(r any, o Options) (reason string) {
 	if inGrader {
 		return "the grader failed: " + text
 	}
-	text, at = t.slips.before("Your code panicked: "+text, at, own(at))
-	t.checks = append(t.checks, Check{Name: "it runs", Status: NotYet, Code: "panic", At: at, Finding: text})
+	c := Check{Name: "it runs", Status: NotYet, Code: "panic", At: at, Finding: "Your code panicked: " + text}
+	t.slips.before(&c, own(at))
+	t.checks = append(t.checks, c)
 	return ""
 }

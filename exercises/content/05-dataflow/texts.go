@@ -27,6 +27,6 @@ func signMissing(err error) string {
 	if m == nil {
 		return ""
 	}
-	return `An operation expected a number but got the string "` + m[1] + `". Did you mean "*` + m[1] + `"? A ` +
+	return `An operation expected a number but got the string "` + m[1] + `". A ` +
 		"variable name needs its * prefix. Error: " + err.Error()
 }

@@ -293,7 +293,7 @@ func timesDiffer(runs []*run) bool {
 		w := t.Writes(p)[0]
 		t.DiagnoseAt(w.At, w.Event, "time-of-definition", `Every entry in %s has the same "createdAtMillis", no matter `+
 			"when it was created. A plain Go call, such as time.Now() or NowMillis(), runs only once, when the module is "+
-			"defined. Use ops.NowMillis() to get the time of the event.", p)
+			"defined.", p)
 		t.Check("each entry has its own creation time", func(k *grade.C) { k.True(false, "all creation times are the same") })
 		return false
 	}

@@ -37,7 +37,7 @@ func (r *run) cameAgain() bool {
 
 func registeredOver() (code, text string) {
 	return "registered-over", "has changed. The user's registration was retried, and the retry wrote the profile again. " +
-		"That write would undo any edits to the profile. If the profile already exists, write nothing."
+		"That write would undo any edits to the profile."
 }
 
 // wrongAck explains the answer to a CreateUser; known says that there was such a user.
@@ -46,11 +46,9 @@ func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 	case want == nil && known:
 		return "registration-refused", fmt.Sprintf("%s was a retry of the registration that created this user. The client "+
 			"resent the registration because the first response was lost. Your module wrongly replied that the username is "+
-			"taken. Store the registrationID in the profile. Return the error only if the command's registrationID differs "+
-			"from the stored one.", r.what)
+			"taken.", r.what)
 	case want == nil:
-		return "ack-for-new", fmt.Sprintf("%s created a new user, but the append returned a value. Return a value only if "+
-			"the user already exists.", r.what)
+		return "ack-for-new", fmt.Sprintf("%s created a new user, but the append returned a value.", r.what)
 	case got == nil && Equal(r.want.users[r.command.(CreateUser).Username].fields["name"], r.command.(CreateUser).Name):
 		return "another-of-that-name", fmt.Sprintf("After %s, the client should have received an error, but got none. This "+
 			"registration comes from a different person with the same name as the existing user. A registration is a retry "+
@@ -91,7 +89,7 @@ func (r *run) symptom(f fault) (code, text string) {
 	case f.kind == missing:
 		return "entry-missing", "is missing."
 	case f.field == "createdAtMillis" && f.kind == differs:
-		return "other-time", "is not the time of the command. Store ops.NowMillis() unchanged."
+		return "other-time", "is not the time of the command."
 	case f.unchanged && value == "":
 		return "empty-string-ignored", "did not change. The empty string is a valid value."
 	case f.unchanged && value == false:
@@ -111,8 +109,7 @@ func (r *run) explain(f fault) (code, text string) {
 		return "race", "is incorrect, although the same handlers work when commands arrive one at a time. " + atomicity
 	}
 	if faults := r.t.Faults(); (strings.HasPrefix(faults, "lose") || strings.HasPrefix(faults, "stop")) && !r.t.Retried() {
-		return "not-retried", "is incorrect after a fault, and the command was never retried. Check the source's Retry " +
-			"option. By default, a source retries a record whose processing was interrupted."
+		return "not-retried", "is incorrect after a fault, and the command was never retried."
 	}
 	if r.meanwhile != nil && f.pstate == "$$profiles" && f.key == "bob" && !r.want.users["alice"].lists["home"] {
 		return "sharer-has-left", sharerHasLeft
@@ -126,14 +123,14 @@ func (r *run) explain(f fault) (code, text string) {
 		return r.explainMissing(f)
 	case noTime:
 		if f.got == nil {
-			return "no-time", "is not set. Set it to the creation time, ops.NowMillis()."
+			return "no-time", "is not set."
 		}
-		return "time-not-millis", "is not a time in milliseconds since 1970. Use ops.NowMillis()."
+		return "time-not-millis", "is not a time in milliseconds since 1970."
 	case otherTime:
 		if r.cameAgain() {
 			return registeredOver()
 		} else if r.handler == "CreateUser" {
-			return "time-changed", "has changed. If the user already exists, write nothing."
+			return "time-changed", "has changed."
 		}
 		return listReset()
 	}
@@ -153,8 +150,7 @@ func (r *run) explain(f fault) (code, text string) {
 
 func listReset() (code, text string) {
 	return "list-reset", "has changed. The list was created a second time, which overwrote its contents. A command can " +
-		"be delivered twice, so write the list only if it does not exist yet. To check that, add Pred(ops.IsNil) to the " +
-		"path."
+		"be delivered twice, so write the list only if it does not exist yet."
 }
 
 // explainNoOwner is for a CreateList of a list that is there, and does not have the user as an owner.
@@ -164,14 +160,13 @@ func explainNoOwner(f fault) (code, text string) {
 	}
 	return "not-an-owner", "contains a list that this user does not own. The list already existed when CreateList was " +
 		"processed. Either someone else created the list, or this CreateList is a duplicate that arrived after the user " +
-		"stopped being an owner. Before you hop to the profile's task, check that the user is an owner."
+		"stopped being an owner."
 }
 
 func (r *run) explainElsewhere(f fault) (code, text string) {
 	if f.pstate == "$$lists" {
 		return "list-elsewhere", fmt.Sprintf("is in the wrong partition. The list's ID hashes to task %d, so clients and "+
-			"other commands look for the list there. Check which task your code is running on when it writes the "+
-			"list.", r.home(f.pstate, f.key))
+			"other commands look for the list there.", r.home(f.pstate, f.key))
 	}
 	text = fmt.Sprintf("is in the wrong partition. The username hashes to task %d, so clients and other commands look "+
 		"for the profile there. ", r.home(f.pstate, f.key))
@@ -189,8 +184,7 @@ func (r *run) explainSurplus(f fault) (code, text string) {
 		return "ghost-user", "exists, but that user was never created. A write through the Key navigator creates the " +
 			"key if it is missing."
 	case r.handler == "RemoveList":
-		return "empty-list-stays", "still exists but has no owners, so no one will ever remove it. Delete the list when " +
-			"its last owner leaves."
+		return "empty-list-stays", "still exists but has no owners, so no one will ever remove it."
 	}
 	return "ghost-list", "exists, but that list was never created. A write through the Key navigator creates the " +
 		"key if it is missing."
@@ -201,10 +195,9 @@ func (r *run) explainMissing(f fault) (code, text string) {
 	case r.handler == "CreateUser" || r.handler == "CreateList":
 		return "nothing-written", "is missing."
 	case f.pstate == "$$profiles":
-		return "profile-removed", `has been deleted entirely. Remove only this one list from the profile's "lists".`
+		return "profile-removed", `has been deleted entirely.`
 	case r.handler == "RemoveList":
-		return "deleted-for-others", "has been deleted, but other users still own it. Delete a list only when its last " +
-			"owner leaves."
+		return "deleted-for-others", "has been deleted, but other users still own it."
 	}
 	return "list-removed", "has been deleted, with all of its items. None removes the value at the end of the path, so " +
 		"the path must not end at the list."
@@ -223,7 +216,7 @@ func (r *run) explainUser(f fault) (code, text string) {
 		}
 		if f.field == "registrationID" {
 			return "registration-id-changed", "has changed. It must remain the ID of the registration that created the " +
-				"profile. If the profile already exists, write nothing."
+				"profile."
 		}
 		return "user-overwritten", "has changed. The user already existed, and a different registration overwrote the " +
 			"profile."
@@ -239,8 +232,7 @@ func (r *run) explainUser(f fault) (code, text string) {
 	case f.got != nil:
 		return unexpected(f)
 	}
-	return "profile-replaced", "is missing, because the whole profile was replaced by one with a single field. Navigate " +
-		"to the field, and replace only its value."
+	return "profile-replaced", "is missing, because the whole profile was replaced by one with a single field."
 }
 
 func (r *run) explainList(f fault) (code, text string) {
@@ -254,16 +246,14 @@ func (r *run) explainList(f fault) (code, text string) {
 	case r.handler == "RemoveList" && f.field == "owners" && len(got) > len(want):
 		return "owner-stays", "still contains the user who removed the list."
 	case r.handler == "RemoveList" && f.field == "owners":
-		return "others-removed", "has lost other owners too. Remove only the user who sent the command."
+		return "others-removed", "has lost other owners too."
 	case r.handler == "RemoveList" && len(got) < len(want):
 		return "lists-removed", "has lost other lists too."
 	case (r.way == interrupted2 || r.way == interrupted3 || r.way == searched) && f.field == "lists" && r.t.Retried():
 		return "retry-stops-early", "is inconsistent with the list. The first attempt was interrupted before it updated " +
-			"the profile, and the retry did not update the profile either. Check whether your handler stops when the list " +
-			"has already changed. A retry must skip the completed steps and run the remaining steps."
+			"the profile, and the retry did not update the profile either."
 	case r.handler == "RemoveList":
-		return "still-in-profile", "still contains the list, although the user is no longer an owner. Update the profile " +
-			"too. The profile is on a different task from the list."
+		return "still-in-profile", "still contains the list, although the user is no longer an owner."
 	case f.field == "owners" && len(got) > len(want):
 		return "stranger-shares", "has a new owner, added by a user who does not own the list. On the list's task, add an " +
 			`owner only if *username is in the list's "owners".`
@@ -276,8 +266,7 @@ func (r *run) explainList(f fault) (code, text string) {
 	case len(got) == 1 && len(want) > 1 && got[0] == r.named(grade.Field(r.command, "listID")):
 		return "lists-replaced", "contains only the newest list."
 	}
-	return "not-in-profile", "does not contain the list, although the user is one of its owners. Update both the list " +
-		"and the profile, each on its own task."
+	return "not-in-profile", "does not contain the list, although the user is one of its owners."
 }
 
 func (r *run) explainShared() (code, text string) {

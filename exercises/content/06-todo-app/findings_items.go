@@ -28,7 +28,7 @@ func (r *run) explainItems(f fault) (code, text string) {
 		return "all-removed", "have all been deleted."
 	case count(got, "<nil>") > 0:
 		return "nil-for-item", "contain nil in place of the item. Writing nil does not delete anything, because nil is " +
-			"stored like any other value. Use None to remove the element."
+			"stored like any other value."
 	case count(got, id) > count(want, id) && len(got) > len(want):
 		return "not-removed", "still include the item."
 	case !slices.ContainsFunc(want, func(id string) bool { return count(got, id) == 0 }):
@@ -44,20 +44,17 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 	case count(got, id) > 1:
 		return "todo-twice", fmt.Sprintf("include <%s> twice, so the handler is not idempotent. A client resends a "+
 			"command if it gets no response, and the topology retries a failed record. The item's ID is the same in every "+
-			"attempt. Use NotSelected to add the item only if no existing item has that ID.", id)
+			"attempt.", id)
 	case count(got, id) == 0 && len(got) == len(want):
 		return "another-id", "include an item whose ID is not the one in the record. If the handler generates the ID, the " +
-			"client does not know that ID. Each retry also generates a new ID and adds another item. Use the ID that the " +
-			"client generated."
+			"client does not know that ID. Each retry also generates a new ID and adds another item."
 	case count(got, id) == 0 && len(got) == len(want)-1 && r.hasContent(f.got, c.Content):
 		return "same-content", "do not include the new item, which has the same content as an existing one. Duplicate " +
 			"content is allowed: two items are the same only if their IDs are equal."
 	case count(got, id) == 0 && len(got) == 1 && len(want) == 2:
 		return "only-first", fmt.Sprintf("do not include <%s>, although the first item was added. NotSelected continues "+
 			"only if the path inside it matches nothing. Your inner path matches every item, so nothing is added once the "+
-			`list has an item. Make the inner path match only an item with the new item's ID. Use Key("todoID") to `+
-			"navigate to "+
-			`each item's ID, and then PredEq("*todoID") to compare that ID with the one in the record.`, id)
+			`list has an item.`, id)
 	case len(got) == 1 && len(want) > 1:
 		return "items-replaced", "have been replaced by the newest item."
 	case count(got, id) == 0:
@@ -121,22 +118,20 @@ func (r *run) explainMove(c MoveTodo, got, want []string) (code, text string) {
 	id := r.idOf()
 	switch {
 	case count(got, id) > 1:
-		return "item-twice", "include the item twice. To move the item instead of copying it, use IndexedVals, which " +
-			"visits each item as an [index item] pair. Find the item's pair, and set its index to the new position."
+		return "item-twice", "include the item twice."
 	case len(got) < len(want):
 		return "item-lost", "are missing an item."
 	case len(got) > len(want):
 		return "item-made", "include an extra item."
 	case c.Index < 0:
-		return "below-the-first", "have changed, but the index is negative, so the handler should ignore this command. " +
-			"Check the index against the lower bound as well as the upper bound."
+		return "below-the-first", "have changed, but the index is negative, so the handler should ignore this command."
 	case c.Index == len(want):
 		return "index-at-size", fmt.Sprintf("have changed, but the index is out of range. The list has length %d, so the "+
 			"last valid index is %d.", len(want), len(want)-1)
 	case c.Index > len(want):
 		return "out-of-bounds", fmt.Sprintf("have changed, but the list has length %d, so index %d is out of range. The "+
 			"handler should ignore this command. IndexedVals replaces an out-of-range index with the nearest valid one, so "+
-			"check the index first. Use Filter, which continues only if its argument is true.", len(want), c.Index)
+			"check the index first.", len(want), c.Index)
 	case count(want, id) == 0:
 		return "another-item", "have changed, but the item to move is not in the list, so the handler should ignore this " +
 			"command."

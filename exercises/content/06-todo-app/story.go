@@ -430,42 +430,48 @@ func describe(command any, names map[any]string) (handler, what string) {
 	return "", ""
 }
 
-// remedies complete the findings of this chapter.
 var remedies = []grade.Advice{
-	{
-		Code: "ghost-user", Unless: "Must",
-		Text: "Use the Must navigator instead, which continues only if the key exists.",
-	},
-	{
-		Code: "ghost-list", Unless: "Must",
-		Text: "Use the Must navigator instead, which continues only if the key exists.",
-	},
-	{
-		Code: "lists-removed", Unless: "SetElem",
-		Text: "Use SetElem to navigate to the list that you want to remove.",
-	},
-	{
-		Code: "owners-replaced", Unless: "NoneElem",
-		Text: "Use NoneElem to add an element to the existing set.",
-	},
-	{
-		Code: "lists-replaced", Unless: "NoneElem",
-		Text: "Use NoneElem to add an element to the existing set.",
-	},
-	{
-		Code: "missing-list-shared", Unless: "Must",
-		Text: "Use Must in the LocalSelect that reads the list, because Must does not emit for a missing key.",
-	},
-	{
-		Code: "all-removed", Unless: "Selected",
-		Text: "Use Selected to delete only the item with the command's todoID.",
-	},
-	{
-		Code: "items-replaced", Unless: "AfterElem",
-		Text: "Use AfterElem to navigate to the position after the last element.",
-	},
-	{
-		Code: "all-edited", Unless: "Selected",
-		Text: "Use Selected, which tests the ID while the path stays at the item.",
-	},
+	{Code: "ghost-user", Unless: "Must", Text: "Use the Must navigator instead, which continues only if the key exists."},
+	{Code: "ghost-list", Unless: "Must", Text: "Use the Must navigator instead, which continues only if the key exists."},
+	{Code: "lists-removed", Unless: "SetElem", Text: "Use SetElem to navigate to the list that you want to remove."},
+	{Code: "owners-replaced", Unless: "NoneElem", Text: "Use NoneElem to add an element to the existing set."},
+	{Code: "lists-replaced", Unless: "NoneElem", Text: "Use NoneElem to add an element to the existing set."},
+	{Code: "missing-list-shared", Unless: "Must", Text: "Use Must in the LocalSelect that reads the list, because " +
+		"Must does not emit for a missing key."},
+	{Code: "all-removed", Unless: "Selected", Text: "Use Selected to delete only the item with the command's todoID."},
+	{Code: "items-replaced", Unless: "AfterElem", Text: "Use AfterElem to navigate to the position after the last " +
+		"element."},
+	{Code: "all-edited", Unless: "Selected", Text: "Use Selected, which tests the ID while the path stays at the item."},
+	{Code: "nil-for-item", Text: "Use None to remove the element."},
+	{Code: "todo-twice", Unless: "NotSelected", Text: "Use NotSelected to add the item only if no existing item has " +
+		"that ID."},
+	{Code: "another-id", Text: "Use the ID that the client generated."},
+	{Code: "only-first", Text: `Make the inner path match only an item with the new item's ID. Use Key("todoID") to ` +
+		`navigate to each item's ID, and then PredEq("*todoID") to compare that ID with the one in the record.`},
+	{Code: "item-twice", Text: "To move the item instead of copying it, use IndexedVals, which visits each item as an " +
+		"[index item] pair. Find the item's pair, and set its index to the new position."},
+	{Code: "below-the-first", Text: "Check the index against the lower bound as well as the upper bound."},
+	{Code: "out-of-bounds", Unless: "Filter", Text: "Use Filter, which continues only if its argument is true."},
+	{Code: "registered-over", Text: "If the profile already exists, write nothing."},
+	{Code: "registration-refused", Text: "Store the registrationID in the profile. Return the error only if the " +
+		"command's registrationID differs from the stored one."},
+	{Code: "ack-for-new", Text: "Return a value only if the user already exists."},
+	{Code: "other-time", Text: "Store ops.NowMillis() unchanged."},
+	{Code: "not-retried", Text: "Check the source's Retry option. By default, a source retries a record whose " +
+		"processing was interrupted."},
+	{Code: "no-time", Text: "Set it to the creation time, ops.NowMillis()."},
+	{Code: "time-not-millis", Text: "Use ops.NowMillis()."},
+	{Code: "time-changed", Text: "If the user already exists, write nothing."},
+	{Code: "list-reset", Text: "To check that, add Pred(ops.IsNil) to the path."},
+	{Code: "not-an-owner", Text: "Before you hop to the profile's task, check that the user is an owner."},
+	{Code: "empty-list-stays", Text: "Delete the list when its last owner leaves."},
+	{Code: "profile-removed", Text: `Remove only this one list from the profile's "lists".`},
+	{Code: "deleted-for-others", Text: "Delete a list only when its last owner leaves."},
+	{Code: "registration-id-changed", Text: "If the profile already exists, write nothing."},
+	{Code: "profile-replaced", Text: "Navigate to the field, and replace only its value."},
+	{Code: "others-removed", Text: "Remove only the user who sent the command."},
+	{Code: "retry-stops-early", Text: "A retry must skip the completed steps and run the remaining steps."},
+	{Code: "still-in-profile", Text: "Update the profile too. The profile is on a different task from the list."},
+	{Code: "not-in-profile", Text: "Update both the list and the profile, each on its own task."},
+	{Code: "time-of-definition", Text: "Use ops.NowMillis() to get the time of the event."},
 }

@@ -12,6 +12,7 @@ import (
 const tasks = 4
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	ctx := t.Context()
 	c := t.Cluster()
 	err := c.Launch(ctx, Guestbook, Launch{Tasks: tasks, Threads: 2})
@@ -32,8 +33,7 @@ func Grade(t *grade.T) {
 	for _, w := range t.Writes("$$visits") {
 		if len(w.Path) > 0 && w.Task != grade.TaskOf(w.Path[0], tasks) {
 			t.DiagnoseAt(w.At, w.Event, "no-hop", "Your topology counts each visit on the task where the visit was appended. "+
-				"However, clients use the hash of the visitor's name to choose which task to read from. Restore "+
-				`HashPartition("*name") in the topology.`)
+				"However, clients use the hash of the visitor's name to choose which task to read from.")
 		}
 	}
 	for _, n := range []string{"alice", "bob", "carol"} {
@@ -48,8 +48,7 @@ func Grade(t *grade.T) {
 		info, err := visits.Info(ctx)
 		k.NoError(err)
 		if info.Partitions == 1 {
-			k.Fail("global-depot", "*visits is declared Global, so it has a single partition, on task 0. Remove the Global "+
-				"option, because a guestbook can grow too large for one partition.")
+			k.Fail("global-depot", "*visits is declared Global, so it has a single partition, on task 0.")
 		}
 		if len(records) > 0 && records[0].Why != "Random" {
 			k.Fail("hashed-depot", "Your depot *visits uses %s, but this exercise requires Random. The next chapter covers "+
@@ -83,7 +82,7 @@ func explainVisit(t *grade.T, err error) {
 			"%s. The keys are names and the values are counts, so use MapSchema(String, Long).", se.Want, se.Got)
 	case grade.HasCode(err, "global-partition", "$$visits"):
 		t.Diagnose("global-pstate", "$$visits is declared Global, so its only partition is on task 0, but visits are "+
-			"counted on every task. Remove the Global option.")
+			"counted on every task.")
 	case grade.HasCode(err, "no-partitioning-key"):
 		t.Diagnose("hashed-by-a-key", "Your partitioner for *visits looks up a key in each record, but a visit is a plain "+
 			"string and has no keys. This exercise requires the partitioner Random.")
@@ -96,12 +95,18 @@ func diagnose(t *grade.T, err error) {
 		return
 	}
 	if e := grade.Inspect(err, "unknown-object"); e.Name == "*visits" && e.Want == "" {
-		t.Diagnose("no-depot", "The topology reads from *visits, but the module does not declare that depot. Declare it "+
-			"with setup.DeclareDepot at the comment marked 1.")
+		t.Diagnose("no-depot", "The topology reads from *visits, but the module does not declare that depot.")
 		return
 	}
 	if grade.HasCode(err, "unbound", "$$visits") {
-		t.Diagnose("no-pstate", "The topology writes to $$visits, but no topology declares that PState. Declare it with "+
-			"s.DeclarePState at the comment marked 2.")
+		t.Diagnose("no-pstate", "The topology writes to $$visits, but no topology declares that PState.")
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "no-hop", Text: `Restore HashPartition("*name") in the topology.`},
+	{Code: "global-depot", Text: "Remove the Global option, because a guestbook can grow too large for one partition."},
+	{Code: "global-pstate", Text: "Remove the Global option."},
+	{Code: "no-depot", Text: "Declare it with setup.DeclareDepot at the comment marked 1."},
+	{Code: "no-pstate", Text: "Declare it with s.DeclarePState at the comment marked 2."},
 }

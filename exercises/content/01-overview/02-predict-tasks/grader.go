@@ -9,6 +9,7 @@ import (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	ctx := t.Context()
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(ctx, Clicks, Size))
@@ -36,8 +37,7 @@ func Grade(t *grade.T) {
 
 	t.Check("the module is unchanged", func(k *grade.C) {
 		if Size != (Launch{Tasks: 8, Threads: 4, Workers: 2}) || info.Partitions != 8 || settingsInfo.Partitions != 1 {
-			k.Fail("program-changed", "The module or its launch options were changed. Restore them so that your predictions "+
-				"can be checked. Once you have passed the exercise, it stays passed and you can change anything you like.")
+			k.Fail("program-changed", "The module or its launch options were changed.")
 		}
 	})
 	if Size.Tasks != 8 || Size.Threads != 4 {
@@ -66,10 +66,16 @@ func Grade(t *grade.T) {
 
 func predicted(k *grade.C, prediction, actual int, code, why string) {
 	if prediction == -1 {
-		k.Fail("unanswered", "You have not made a prediction yet. Replace the -1.")
+		k.Fail("unanswered", "You have not made a prediction yet.")
 		return
 	}
 	if prediction != actual {
 		k.Fail(code, "You predicted %d, but the answer is %d. %s", prediction, actual, why)
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "program-changed", Text: "Restore them so that your predictions can be checked. Once you have passed the " +
+		"exercise, it stays passed and you can change anything you like."},
+	{Code: "unanswered", Text: "Replace the -1."},
 }

@@ -11,6 +11,7 @@ import (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	for _, r := range []run{
 		{t: t, tasks: 4, what: ""},
 		{t: t, tasks: 8, what: ", after a crash", stops: 2},
@@ -222,8 +223,7 @@ func (r *run) miscounted(what, server string, got any, e change) {
 			`own count, so the key must be the variable that Source binds: Key("*server").`, what, Value(counted))
 	case event != 0:
 		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, your topology wrote the count on task %d, where the record was "+
-			"appended. However, clients use the hash of the server's name to choose which task to read from. Use "+
-			"HashPartition to move to the server's task before you write, as the Guestbook module does.", what, task)
+			"appended. However, clients use the hash of the server's name to choose which task to read from.", what, task)
 	case e.depot == "*opened" && int(n) == want-1 && counted == nil:
 		r.t.Diagnose("not-counted", "%s, the count did not change. A Source for *opened must write to $$open, also for a "+
 			"server that has no count yet.", what)
@@ -231,9 +231,9 @@ func (r *run) miscounted(what, server string, got any, e change) {
 		r.t.Diagnose("stays-open", "%s, the connection is still counted as open. A Source for *closed must decrement the "+
 			"count.", what)
 	case e.depot == "*closed" && int(n) == want+2:
-		r.t.Diagnose("closing-opens", "%s, the count went up by one instead of down. Use ops.Dec to subtract one.", what)
+		r.t.Diagnose("closing-opens", "%s, the count went up by one instead of down.", what)
 	case e.depot == "*opened" && int(n) == want-2:
-		r.t.Diagnose("opening-closes", "%s, the count went down by one instead of up. Use ops.Inc to add one.", what)
+		r.t.Diagnose("opening-closes", "%s, the count went down by one instead of up.", what)
 	}
 	r.t.Check("open connections are counted"+r.what, func(k *grade.C) {
 		k.Equal(got, want, "%s, the number of open connections for %s is incorrect.", what, server)
@@ -257,21 +257,31 @@ func (r *run) explain(err error) {
 		{"no-module", "", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Connections".`},
 		{"read-only", "", "two-owners", "Only the topology that declares $$open can write to it, but this write is in a " +
-			"different topology. A topology can have several sources. In the topology that declares $$open, call s.Source " +
-			"once for each of the two depots."},
+			"different topology. A topology can have several sources."},
 		{"no-depot", "", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
 		{"no-pstate", "", "no-pstate", "The module has no PState named $$open. In the topology, declare a PState with " +
 			"exactly that name."},
 		{"no-partitioning-key", "", "text-without-keys", "HashBy looks up a key in each record, but these records are " +
-			"strings, which have no keys. Use Random, which accepts any record, and let the topology move to the right " +
-			"task."},
+			"strings, which have no keys."},
 		{"wrong-type", "Long", "one-number", "Your module declares $$open as a single number, but clients read a " +
-			"separate count for each server. Use a map: MapSchema(String, Long)."},
+			"separate count for each server."},
 		{"wrong-type", "nil", "counts-from-nil", "A server's count is nil before its first record, and arithmetic on " +
-			"nil fails. Use NilToVal(0) to start from 0, as the Guestbook does."},
+			"nil fails."},
 	} {
 		if e := grade.Inspect(err, m.cause); e.Code != "" && (m.got == "" || e.Got == m.got) {
 			r.t.Diagnose(m.code, "%s\nError: %v", m.text, err)
 		}
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "counted-elsewhere", Text: "Use HashPartition to move to the server's task before you write, as the " +
+		"Guestbook module does."},
+	{Code: "closing-opens", Text: "Use ops.Dec to subtract one."},
+	{Code: "opening-closes", Text: "Use ops.Inc to add one."},
+	{Code: "two-owners", Text: "In the topology that declares $$open, call s.Source once for each of the two depots."},
+	{Code: "text-without-keys", Text: "Use Random, which accepts any record, and let the topology move to the right " +
+		"task."},
+	{Code: "one-number", Text: "Use a map: MapSchema(String, Long)."},
+	{Code: "counts-from-nil", Text: "Use NilToVal(0) to start from 0, as the Guestbook does."},
 }

@@ -18,6 +18,7 @@ const appends = 20
 const tasks = 16
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	ctx := t.Context()
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(ctx, StreamModule, Launch{Tasks: tasks, Threads: 2}))
@@ -29,13 +30,12 @@ func Grade(t *grade.T) {
 	t.Check("the module is unchanged", func(k *grade.C) {
 		if len(t.Hops()) > 0 {
 			k.Fail("module-changed", "The module was changed: its events now hop to other tasks. You will add hops in the "+
-				"next exercise. In this exercise, leave the module unchanged and investigate the wrong counts.")
+				"next exercise.")
 		}
 		for _, r := range t.Records("*depot") {
 			if r.Why != "Random" {
 				k.Fail("depot-changed", "The module was changed: *depot now uses the partitioner %s instead of Random. A later "+
-					"exercise covers how the depot's partitioner affects the counts. In this exercise, leave the module unchanged "+
-					"and investigate the wrong counts.", r.Why)
+					"exercise covers how the depot's partitioner affects the counts.", r.Why)
 				return
 			}
 		}
@@ -73,7 +73,7 @@ func Grade(t *grade.T) {
 		k.NoError(err)
 		if !Equal(got, map[int]any{0: 1}) {
 			k.Fail("always-16-tasks", "With a single task, the function Everywhere returned %v, but there is exactly one "+
-				"count, on task 0. Take the number of tasks from the parameter named tasks.", got)
+				"count, on task 0.", got)
 		}
 	})
 	sum := strconv.Itoa(appends)
@@ -118,26 +118,20 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 	switch {
 	case errors.Is(err, ErrNotOne):
 		t.Diagnose("one-value-wanted", "The function Everywhere fails when it reads from a task that has no count for the "+
-			"key. On such a task, the navigator Must visits nothing, but SelectOne requires exactly one value. Use Select, "+
-			"which returns a list that may be empty.")
+			"key. On such a task, the navigator Must visits nothing, but SelectOne requires exactly one value.")
 	case err != nil:
 	case len(reads) == 0:
-		t.Diagnose("not-looked", "The function Everywhere does not read from any task yet. To see where the increments "+
-			"went, read the count from every task, as the exercise describes.")
+		t.Diagnose("not-looked", "The function Everywhere does not read from any task yet.")
 	case !strings.Contains(reads[0].Path, strconv.Quote(key)):
 		t.Diagnose("another-key", "The function Everywhere was called with the key %q, but the path %s does not contain "+
-			"that key. Use the Go parameter named key, without quotes.", key, reads[0].Path)
+			"that key.", key, reads[0].Path)
 	case len(asked) == 1 && len(reads) > 1:
 		t.Diagnose("routes-by-key", "The function Everywhere returns the same count for every task, because every select "+
-			"was sent to the same task. By default, the hash of the key determines the task. Use PKey to choose a different "+
-			"task.")
+			"was sent to the same task. By default, the hash of the key determines the task.")
 	case len(asked) < tasks:
-		t.Diagnose("not-every-task", "The function Everywhere queried only %d of the %d tasks. To reach every task, use "+
-			`the keys from HashingKeys("probe-", tasks). It returns one key per task, in task order, so PKey(keys[i]) sends `+
-			"a select to task i.", len(asked), tasks)
+		t.Diagnose("not-every-task", "The function Everywhere queried only %d of the %d tasks.", len(asked), tasks)
 	case lists > 0:
-		t.Diagnose("lists-not-counts", "The function Everywhere returns lists instead of counts. Select always returns a "+
-			"list. Here, the list either contains one count or is empty. Take the count out of the list.")
+		t.Diagnose("lists-not-counts", "The function Everywhere returns lists instead of counts.")
 	case nils > 0:
 		t.Diagnose("nil-is-no-count", "The function Everywhere returns nil for %d tasks that have no count. The navigator "+
 			"Key visits nil if the key is missing, whereas the navigator Must visits only keys that exist.", nils)
@@ -145,4 +139,19 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 		t.Diagnose("zero-is-no-count", "The function Everywhere returns 0 for %d tasks that have no count, but it must "+
 			"omit those tasks. The navigator Must visits only keys that exist.", zeros)
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "module-changed", Text: "In this exercise, leave the module unchanged and investigate the wrong counts."},
+	{Code: "depot-changed", Text: "In this exercise, leave the module unchanged and investigate the wrong counts."},
+	{Code: "always-16-tasks", Text: "Take the number of tasks from the parameter named tasks."},
+	{Code: "one-value-wanted", Text: "Use Select, which returns a list that may be empty."},
+	{Code: "not-looked", Text: "To see where the increments went, read the count from every task, as the exercise " +
+		"describes."},
+	{Code: "another-key", Text: "Use the Go parameter named key, without quotes."},
+	{Code: "routes-by-key", Text: "Use PKey to choose a different task."},
+	{Code: "not-every-task", Text: `To reach every task, use the keys from HashingKeys("probe-", tasks). It returns ` +
+		"one key per task, in task order, so PKey(keys[i]) sends a select to task i."},
+	{Code: "lists-not-counts", Text: "Select always returns a list. Here, the list either contains one count or is " +
+		"empty. Take the count out of the list."},
 }

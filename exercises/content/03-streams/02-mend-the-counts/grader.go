@@ -14,6 +14,7 @@ import (
 const tasks = 16
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	ctx := t.Context()
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(ctx, StreamModule, Launch{Tasks: tasks, Threads: 2}))
@@ -76,7 +77,7 @@ func concurrently(t *grade.T) {
 	t.Check("concurrent appends are counted correctly", func(k *grade.C) {
 		if !Equal(responses, want) || !Equal(count, n) {
 			k.Fail("race", `Item{"a", "b"} was appended %d times concurrently. Other events can run at every partitioner, `+
-				"even one that leads to the same task. Read and update a count in one event.", n)
+				"even one that leads to the same task.", n)
 			k.Equal(M{"responses": responses, "count of b": count}, M{"responses": want, "count of b": n}, "")
 		}
 	})
@@ -101,8 +102,7 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 		return
 	case everyOnZero && isGlobal(t, counts):
 		t.DiagnoseAt(ws[0].At, ws[0].Event, "global-pstate", "$$counts is Global, so every count is on task 0. Clients "+
-			"find the counts, but task 0 does all the work. Remove the Global option. Before each transform, hop to the task "+
-			"that the key hashes to.")
+			"find the counts, but task 0 does all the work.")
 		return
 	case everyOnZero:
 		t.DiagnoseAt(ws[0].At, ws[0].Event, "all-on-task-0", "Your topology counts all keys on task 0. The counts are "+
@@ -120,7 +120,7 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 		}
 	}
 	if _, ok := ps[0].counted(grade.Field(ps[0].record.Value, "k2")); !ok {
-		t.Diagnose("k2-not-counted", "Your topology no longer counts *k2. Keep both transforms, one for each key.")
+		t.Diagnose("k2-not-counted", "Your topology no longer counts *k2.")
 		return
 	}
 	all, early, missing := true, true, false
@@ -131,20 +131,19 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 	}
 	switch {
 	case all:
-		t.Diagnose("no-ack", "Every count is on the correct task, but appends no longer return a count. Keep the "+
-			"AckReturn, and pass the count to it.")
+		t.Diagnose("no-ack", "Every count is on the correct task, but appends no longer return a count.")
 	case early:
 		t.Diagnose("ack-before-counting", "Every count is on the correct task, but each append returns the previous count, "+
 			"because the count is read before the transform that increments it.")
 	case missing:
 		t.Diagnose("ack-of-k2", "Some appends do not return a count. LocalSelect runs after the hop to the task of *k2, so "+
-			"it looks for the count of *k1 on the wrong task. Read the count of *k1 before that hop.")
+			"it looks for the count of *k1 on the wrong task.")
 	}
 	last := ps[3] // its k1 is its k2
 	if len(last.writes) == 2 && Equal(acks[3], last.writes[1].New) {
 		t.DiagnoseAt(last.writes[1].At, last.writes[1].Event, "k2-counted-first", "Every count is on the correct task, but "+
 			"your code increments the count of *k2 before it reads the count of *k1. If a record's k1 and k2 are equal, the "+
-			"returned count includes both increments. Restore the original order of the transforms.")
+			"returned count includes both increments.")
 	}
 }
 
@@ -188,7 +187,7 @@ func firstMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 			"of *k2. The first transform counts *k1, so it must run on the task of *k1.")
 	default:
 		t.DiagnoseAt(w.At, w.Event, "k1-anywhere", "Your partitioner before the first transform hops to the wrong task. "+
-			"Clients read the count from the task that *k1 hashes to. Pass only *k1 to that HashPartition.")
+			"Clients read the count from the task that *k1 hashes to.")
 	}
 	return true
 }
@@ -222,8 +221,7 @@ func secondMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 
 func bothBefore(t *grade.T, w grade.Write, where string) {
 	t.DiagnoseAt(w.At, w.Event, "both-at-once", "In your code, both partitioners come before the first transform. Only "+
-		"the last partitioner determines where the transforms run. The result is wrong: %s. Put each partitioner directly "+
-		"before the transform that needs it.", where)
+		"the last partitioner determines where the transforms run. The result is wrong: %s.", where)
 }
 
 // hopsBy reports whether a trip goes on to the task of a key.
@@ -243,4 +241,16 @@ func contains(vs L, v any) bool {
 		}
 	}
 	return false
+}
+
+var remedies = []grade.Advice{
+	{Code: "race", Text: "Read and update a count in one event."},
+	{Code: "global-pstate", Text: "Remove the Global option. Before each transform, hop to the task that the key " +
+		"hashes to."},
+	{Code: "k2-not-counted", Text: "Keep both transforms, one for each key."},
+	{Code: "no-ack", Text: "Keep the AckReturn, and pass the count to it."},
+	{Code: "ack-of-k2", Text: "Read the count of *k1 before that hop."},
+	{Code: "k2-counted-first", Text: "Restore the original order of the transforms."},
+	{Code: "k1-anywhere", Text: "Pass only *k1 to that HashPartition."},
+	{Code: "both-at-once", Text: "Put each partitioner directly before the transform that needs it."},
 }

@@ -17,6 +17,7 @@ const tasks = 4
 var names = []string{"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"}
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	ctx := t.Context()
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(ctx, StreamModule, Launch{Tasks: tasks, Threads: 2}))
@@ -33,15 +34,14 @@ func Grade(t *grade.T) {
 	t.Check("CountOf", func(k *grade.C) {
 		v, reads, err := countOf(t, counts, "alice")
 		if len(reads) > 0 && !strings.Contains(reads[0].Path, "\"alice\"") {
-			k.Fail("another-key", `CountOf was called with "alice", but its path %s does not contain that key. Use the Go `+
-				"parameter named key, without quotes.", reads[0].Path)
+			k.Fail("another-key", `CountOf was called with "alice", but its path %s does not contain that key.`, reads[0].Path)
 		}
 		k.NoError(err)
 		k.Equal(v, want["alice"], `The count must equal the number of times that the key "alice" was seen.`)
 		v, _, err = countOf(t, counts, "nobody")
 		if errors.Is(err, ErrNotOne) {
 			k.Fail("must-visits-nothing", "For a key that was never seen, the path visits nothing, but SelectOne requires "+
-				"exactly one value. Use the navigator Key, which always visits exactly one value.")
+				"exactly one value.")
 		}
 		k.NoError(err)
 		if v == nil {
@@ -49,8 +49,7 @@ func Grade(t *grade.T) {
 				"with a default value.")
 		}
 		if Equal(v, "0") {
-			k.Fail("zero-in-quotes", `CountOf returns the string "0" for a key that was never seen. Return the number 0, `+
-				"without quotes.")
+			k.Fail("zero-in-quotes", `CountOf returns the string "0" for a key that was never seen.`)
 		}
 		k.Equal(v, 0, `Expected 0, because the key "nobody" was never seen.`)
 	})
@@ -71,8 +70,8 @@ func Grade(t *grade.T) {
 		total, err := Total(ctx, counts, tasks)
 		k.NoError(err)
 		if total == before {
-			k.Fail("always-the-same", "The function Total returned %d both before and after another record was appended. "+
-				"Compute the total from the stored counts.", total)
+			k.Fail("always-the-same", "The function Total returned %d both before and after another record was appended.",
+				total)
 		}
 		k.Equal(total, before+2, "Appending one more record must increase the total by 2.")
 		k.Equal(elsewhere(t, k), 16, "Expected two increments for each of 8 records, on a cluster with 16 tasks.")
@@ -119,8 +118,8 @@ func elsewhere(t *grade.T, k *grade.C) int64 {
 	total, err := Total(t.Context(), c.PState("StreamModule", "$$counts"), more)
 	k.NoError(err)
 	if total != 2*int64(len(names)) {
-		k.Fail("always-4-tasks", "With %d tasks, the function Total returned %d, but there were %d increments. Take the "+
-			"number of tasks from the parameter named tasks.", more, total, 2*len(names))
+		k.Fail("always-4-tasks", "With %d tasks, the function Total returned %d, but there were %d increments.",
+			more, total, 2*len(names))
 	}
 	return total
 }
@@ -171,11 +170,10 @@ func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int
 		k.Fail("only-the-key", "Neighbours selects only the given key's own entry, but it must return all %d keys in that "+
 			"key's partition.", len(beside))
 	case len(keys) == len(all) && len(reads) > 1:
-		k.Fail("all-partitions", "Neighbours returns the keys from all partitions. Return only those in the given key's "+
-			"partition. One select, sent to the task that stores that partition, is enough.")
+		k.Fail("all-partitions", "Neighbours returns the keys from all partitions.")
 	case len(reads) > 0 && reads[0].Task != grade.TaskOf(name, tasks):
-		k.Fail("another-partition", "For %q, Neighbours reads from task %d, but that key is stored on task %d. Pass the Go "+
-			"parameter named key to PKey, without quotes.", name, reads[0].Task, grade.TaskOf(name, tasks))
+		k.Fail("another-partition", "For %q, Neighbours reads from task %d, but that key is stored on task %d.",
+			name, reads[0].Task, grade.TaskOf(name, tasks))
 	}
 	k.Equal(keys, beside, "Expected the keys that hash to the same task as %s, in sorted order.", name)
 }
@@ -210,8 +208,7 @@ func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 		k.Fail("total-unanswered", "The function Total does not read any counts yet.")
 	case len(asked) == 1 && len(reads) > 1:
 		k.Fail("one-task-again", "The function Total sent all %d selects to task %d. With PKey(k), the hash of k "+
-			"determines the task. To reach every task, pass a different key to PKey for each select. HashingKeys returns one "+
-			"key per task.", len(reads), reads[0].Task)
+			"determines the task.", len(reads), reads[0].Task)
 	case int(total) == inFirst && len(asked) == 1:
 		k.Fail("one-partition-total", "The function Total returned %d, which is the total for the first partition only. "+
 			"There are %d partitions.", total, tasks)
@@ -219,11 +216,24 @@ func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 		k.Fail("not-every-task", "The function Total queried only %d of the %d partitions, some of them more than once. "+
 			`HashingKeys("probe-", tasks) returns one key for each partition.`, len(asked), tasks)
 	case int(total) == keys:
-		k.Fail("keys-not-increments", "The function Total returned %d, which is the number of keys. Add up the counts of "+
-			"those keys instead.", total)
+		k.Fail("keys-not-increments", "The function Total returned %d, which is the number of keys.", total)
 	case total == 0:
 		k.Fail("long-is-int64", "The function Total reads the counts but returns 0. A count is a Long, which is an int64 "+
 			"in Go, so the type assertion v.(int) fails and yields 0.")
 	}
 	k.Equal(total, sum, "Expected two increments for each of the 20 records.")
+}
+
+var remedies = []grade.Advice{
+	{Code: "another-key", Text: "Use the Go parameter named key, without quotes."},
+	{Code: "must-visits-nothing", Text: "Use the navigator Key, which always visits exactly one value."},
+	{Code: "zero-in-quotes", Text: "Return the number 0, without quotes."},
+	{Code: "always-the-same", Text: "Compute the total from the stored counts."},
+	{Code: "always-4-tasks", Text: "Take the number of tasks from the parameter named tasks."},
+	{Code: "all-partitions", Text: "Return only those in the given key's partition. One select, sent to the task that " +
+		"stores that partition, is enough."},
+	{Code: "another-partition", Text: "Pass the Go parameter named key to PKey, without quotes."},
+	{Code: "one-task-again", Text: "To reach every task, pass a different key to PKey for each select. HashingKeys " +
+		"returns one key per task."},
+	{Code: "keys-not-increments", Text: "Add up the counts of those keys instead."},
 }

@@ -15,6 +15,7 @@ const tasks = 16
 var items = []Item{{"a", "b"}, {"carol", "dave"}, {"b", "carol"}, {"dave", "dave"}}
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	ctx := t.Context()
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(ctx, StreamModule, Launch{Tasks: tasks, Threads: 2}))
@@ -67,23 +68,20 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 	case t.DiagnoseSign():
 	case err == nil && info.Partitions == 1:
 		t.DiagnoseAt("", rs[0].Event, "global-depot", "The depot is declared Global, so it has a single partition, on task "+
-			"0, and its partitioner has no effect. Remove the Global option.")
+			"0, and its partitioner has no effect.")
 	case missing && strings.HasPrefix(by, "HashBy"):
 		t.DiagnoseAt("", rs[0].Event, "key-spelled-wrong", "Your depot puts every record on task %d. The partitioner %s "+
-			"uses a key that the records do not have, so it always hashes nil. To partition by the field K1, use the key "+
-			`"k1", in lower case and without a * prefix.`, rs[0].Task, by)
+			"uses a key that the records do not have, so it always hashes nil.", rs[0].Task, by)
 	case byK2:
 		t.DiagnoseAt("", rs[0].Event, "depot-by-k2", "Your depot puts records on the task of their k2. It must put them on "+
 			"the task of their k1, because the topology counts k1 first.")
 	case !byK1 && len(hops) == len(rs) && Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "other-hop-removed", "The depot's partitioner is still %s, and you removed "+
-			`HashPartition("*k2"). Restore HashPartition("*k2"), because the topology still needs it. Partition the depot by `+
-			`the hash of k1, and then remove HashPartition("*k1").`, by)
+			`HashPartition("*k2").`, by)
 	case !byK1 && len(hops) <= len(rs):
 		at, event := misplaced(t, "k1")
 		t.DiagnoseAt(at, event, "record-lands-anywhere", "You removed the first hop, but the depot's partitioner is %s. "+
-			"Records therefore do not start on the task of their k1, and *k1 is counted on the wrong task. Partition the "+
-			"depot by the hash of k1.", by)
+			"Records therefore do not start on the task of their k1, and *k1 is counted on the wrong task.", by)
 	case !byK1:
 	case len(hops) == 0:
 		at, event := misplaced(t, "k2")
@@ -92,18 +90,16 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")) && len(hops) == 2*len(rs):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "hop-to-itself", "Records are now appended on the task of k1, so "+
 			`HashPartition("*k1") hops from that task to the same task. That hop has no benefit, but it still costs a `+
-			`message and a commit. Remove HashPartition("*k1").`)
+			`message and a commit.`)
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "wrong-hop-kept", "Records are now appended on the task of k1, so "+
-			`HashPartition("*k1") hops from that task to the same task. Replace it with HashPartition("*k2"), so that *k2 is `+
-			"counted on the task that *k2 hashes to.")
+			`HashPartition("*k1") hops from that task to the same task.`)
 	case !Equal(hops[0].Key, grade.Field(rs[0].Value, "k2")):
 		at, event := misplaced(t, "k2")
 		t.DiagnoseAt(at, event, "hop-elsewhere", "Records are now appended on the task of k1, but the partitioner before "+
 			"the second transform hops to the wrong task. Clients read the count of *k2 from the task that *k2 hashes to.")
 	case acks[0] == nil:
-		t.Diagnose("no-ack", "The counts are on the correct tasks, but appends no longer return a count. Keep the "+
-			"AckReturn, and run it on the task of *k1.")
+		t.Diagnose("no-ack", "The counts are on the correct tasks, but appends no longer return a count.")
 	}
 }
 
@@ -116,4 +112,17 @@ func misplaced(t *grade.T, field string) (at string, event int64) {
 		}
 	}
 	return "", 0
+}
+
+var remedies = []grade.Advice{
+	{Code: "global-depot", Text: "Remove the Global option."},
+	{Code: "key-spelled-wrong", Text: `To partition by the field K1, use the key "k1", in lower case and without a * ` +
+		"prefix."},
+	{Code: "other-hop-removed", Text: `Restore HashPartition("*k2"), because the topology still needs it. Partition ` +
+		`the depot by the hash of k1, and then remove HashPartition("*k1").`},
+	{Code: "record-lands-anywhere", Text: "Partition the depot by the hash of k1."},
+	{Code: "hop-to-itself", Text: `Remove HashPartition("*k1").`},
+	{Code: "wrong-hop-kept", Text: `Replace it with HashPartition("*k2"), so that *k2 is counted on the task that *k2 ` +
+		"hashes to."},
+	{Code: "no-ack", Text: "Keep the AckReturn, and run it on the task of *k1."},
 }

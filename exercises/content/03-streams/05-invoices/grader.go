@@ -14,10 +14,7 @@ import (
 )
 
 func Grade(t *grade.T) {
-	t.Advise(grade.Advice{
-		Code: "counted-twice", Guess: true,
-		Text: "Check whether the increment runs more than once per order.",
-	})
+	t.Advise(remedies...)
 	for _, m := range []market{
 		{t: t, tasks: 4}, {t: t, tasks: 8, what: ", under concurrent load", rush: true},
 		{t: t, tasks: 4, what: ", after a crash", stops: 1}, {t: t, tasks: 8, what: ", after a crash", stops: 2},
@@ -182,8 +179,7 @@ func (m *market) spread() bool {
 	m.t.Check("the load is spread across the tasks", func(k *grade.C) {
 		if info.Partitions == 1 {
 			k.Fail("global-depot", "The invoice numbers are correct, but *orders is Global, so the orders of all shops queue "+
-				"up on task 0. Only orders for the same shop need to be on the same task. Give the depot a partitioning key "+
-				"that keeps each shop's orders together.")
+				"up on task 0. Only orders for the same shop need to be on the same task.")
 		}
 	})
 	return info.Partitions > 1
@@ -209,12 +205,11 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 	}
 	switch {
 	case got == nil && m.readNil() == "":
-		m.t.Diagnose("nothing-returned", "%s, the append did not return a value. Use AckReturn to send a value to the "+
-			"client that appended the record.", what)
+		m.t.Diagnose("nothing-returned", "%s, the append did not return a value.", what)
 	case m.t.DiagnoseSign():
 	case got == nil && !m.wroteFor(o.shop):
-		m.t.Diagnose("counter-not-written", "%s, the append returned nil, and nothing was written under the shop's name. "+
-			"Increment the shop's counter, also if the shop has no counter yet.", what)
+		m.t.Diagnose("counter-not-written", "%s, the append returned nil, and nothing was written under the shop's name.",
+			what)
 	case got == nil:
 		m.t.DiagnoseAt(m.readNil(), 0, "read-too-early", "%s, the append returned nil. Either your code reads the shop's "+
 			"counter before incrementing it, or it reads the counter on the wrong task.", what)
@@ -222,8 +217,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 	case whole && m.written > 0 && int(n) > 2*all:
 		m.t.Diagnose("number-outside", "%s, the order got number %v, but the number of orders since the module was "+
 			"launched is only %d. The numbering continues from an earlier run, so your code probably keeps the counter in a "+
-			"Go variable. A Go variable is not shared with other machines, and it is lost when the process exits. Store the "+
-			"counter in a PState.", what, got, all)
+			"Go variable. A Go variable is not shared with other machines, and it is lost when the process exits.",
+			what, got, all)
 	case contains(before, got):
 		m.t.Diagnose("counted-apart", "%s, the order got number %v, the same as an earlier order from that shop. Each task "+
 			"has its own partition of a PState and counts separately, so a shop's orders must always be counted on the same "+
@@ -238,8 +233,7 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 		m.t.Diagnose("customer-for-shop", "%s, the order got number %v, which is the number of orders that customer %s has "+
 			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
 	case whole && all == 1 && !m.failed:
-		m.t.Diagnose("wrong-first-number", "%s, the shop's first order got number %v instead of 1. Start the counter with "+
-			"NilToVal(0), increment it once, and return its new value.", what, got)
+		m.t.Diagnose("wrong-first-number", "%s, the shop's first order got number %v instead of 1.", what, got)
 	}
 	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
 		// Do not name an expected number if several numbers would be valid. That is the case after a crash or with
@@ -261,7 +255,7 @@ func (m *market) together() bool {
 	for _, w := range m.t.Writes("$$orders")[m.written:] {
 		if len(w.Path) == 1 && Equal(w.Path[0], "north") {
 			m.t.DiagnoseAt(w.At, w.Event, "counted-together", "Your code counts both shops and customers in $$orders, so a "+
-				`shop and a customer with the same name (here, "carol") share one counter. Count shops in a separate PState.`)
+				`shop and a customer with the same name (here, "carol") share one counter.`)
 			return true
 		}
 	}
@@ -433,4 +427,14 @@ func manyShops(t *grade.T) {
 	}
 	t.Settle()
 	t.Balanced(8, "*orders")
+}
+
+var remedies = []grade.Advice{
+	{Code: "global-depot", Text: "Give the depot a partitioning key that keeps each shop's orders together."},
+	{Code: "nothing-returned", Text: "Use AckReturn to send a value to the client that appended the record."},
+	{Code: "counter-not-written", Text: "Increment the shop's counter, also if the shop has no counter yet."},
+	{Code: "number-outside", InMemory: true, Text: "Store the counter in a PState."},
+	{Code: "wrong-first-number", Text: "Start the counter with NilToVal(0), increment it once, and return its new " +
+		"value."},
+	{Code: "counted-together", Text: "Count shops in a separate PState."},
 }

@@ -17,6 +17,7 @@ import (
 const tasks = 4
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	ctx := t.Context()
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(ctx, Social, Launch{Tasks: tasks, Threads: 2}))
@@ -94,7 +95,7 @@ func readsLittle(t *grade.T) {
 	t.Check("PostsBefore reads only n posts", func(k *grade.C) {
 		if n := rowsRead(PostsBefore("ada", many, 3)); n >= many {
 			k.Fail("every-post-read", "The result is correct, but the path reads %d rows to select 3 of %d posts, and there "+
-				"may be millions. Use RangeOptions{Max: n} to limit the range itself to n entries.", n, many)
+				"may be millions.", n, many)
 		}
 	})
 }
@@ -241,14 +242,13 @@ func explainEvent(t *grade.T, event any, err error) {
 	_, follow := event.(Follow)
 	switch e := grade.Inspect(err); {
 	case e.Name == "AfterElem" || follow && e.Got == "List":
-		t.Diagnose("set-is-no-list", "The followers are a set, but AfterElem works only on lists. Use NoneElem to add an "+
-			"element to a set. Error: %s", text)
+		t.Diagnose("set-is-no-list", "The followers are a set, but AfterElem works only on lists. Error: %s", text)
 	case e.Code == "wrong-type" && e.Got == "Set", follow && (e.Name == "Key" || e.Got == "Map"):
-		t.Diagnose("set-has-no-keys", "Your path looks up a key in the followers, but a set has elements, not keys. Use "+
-			"NoneElem for a new element and SetElem for an existing one. Error: %s", text)
+		t.Diagnose("set-has-no-keys", "Your path looks up a key in the followers, but a set has elements, not keys. Error: %s",
+			text)
 	case !follow && e.Got == "nil":
 		t.Diagnose("nil-in-a-set", "Your path reaches the correct element, but TermVal replaces it with nil, which a set "+
-			"cannot contain. Use None to remove the element. Error: %s", text)
+			"cannot contain. Error: %s", text)
 	}
 }
 
@@ -275,7 +275,7 @@ func (r *report) wholeWrite() mistake {
 		switch {
 		case len(w.Path) == 2 && w.Path[1] == "followers" && w.New == nil:
 			return mistake{"everyone-removed", "Your Unfollow handler removes all followers, because None is applied to the " +
-				"whole set. Before None, use SetElem to navigate to the follower that you want to remove.", w.At, w.Event}
+				"whole set.", w.At, w.Event}
 		case len(w.Path) == 2 && w.Path[1] == "followers":
 			large, followers = w, true
 			plain = plain || keeps(w.Old, w.New)
@@ -283,8 +283,7 @@ func (r *report) wholeWrite() mistake {
 			large, posts = w, true
 		case len(w.Path) == 1 && w.New == nil:
 			return mistake{"user-removed", "Your Unfollow handler removes the user and all of their data, because None is " +
-				"applied to the user. Navigate to the set of followers, and then to the follower that you want to " +
-				"remove.", w.At, w.Event}
+				"applied to the user.", w.At, w.Event}
 		case len(w.Path) == 1:
 			large = w
 			followers = followers || grade.Field(w.New, "followers") != nil
@@ -296,7 +295,7 @@ func (r *report) wholeWrite() mistake {
 	switch {
 	case followers && !plain:
 		return mistake{"followers-replaced", "In your code, each write replaces the whole set, so the set contains only " +
-			"the most recent follower. Use NoneElem to add one element to the existing set.", large.At, large.Event}
+			"the most recent follower.", large.At, large.Event}
 	case followers && posts:
 		return mistake{"nothing-subindexed", "Nothing is subindexed, so each event reads and rewrites all of the user's " +
 			"data as a single value. " + whole, large.At, large.Event}
@@ -343,7 +342,7 @@ func (r *report) followers(user string, got []any, want Set) mistake {
 			if w.Path[0] != "ada" && w.Path[0] != "bob" {
 				return mistake{"other-way-round", fmt.Sprintf("%v is stored as the user being followed, but is actually the "+
 					"follower. As a result, the data is also on the wrong task. In a Follow record, *by is the follower and *user "+
-					"is the user being followed. Add *by to the followers of *user.", w.Path[0]), w.At, w.Event}
+					"is the user being followed.", w.Path[0]), w.At, w.Event}
 			}
 			return mistake{"on-another-task", fmt.Sprintf("The followers of %v are written on task %d, but clients read them "+
 				"from task %d. The depot is partitioned by user, so every event already starts on the correct task and needs no "+
@@ -527,4 +526,16 @@ func (r *report) postsMistake(e expected) mistake {
 			"in the returned path " + path + ". Use the Go parameter named time."}
 	}
 	return mistake{}
+}
+
+var remedies = []grade.Advice{
+	{Code: "every-post-read", Text: "Use RangeOptions{Max: n} to limit the range itself to n entries."},
+	{Code: "set-is-no-list", Unless: "NoneElem", Text: "Use NoneElem to add an element to a set."},
+	{Code: "set-has-no-keys", Unless: "NoneElem", Text: "Use NoneElem for a new element and SetElem for an existing " +
+		"one."},
+	{Code: "nil-in-a-set", Text: "Use None to remove the element."},
+	{Code: "everyone-removed", Text: "Before None, use SetElem to navigate to the follower that you want to remove."},
+	{Code: "user-removed", Text: "Navigate to the set of followers, and then to the follower that you want to remove."},
+	{Code: "followers-replaced", Unless: "NoneElem", Text: "Use NoneElem to add one element to the existing set."},
+	{Code: "other-way-round", Text: "Add *by to the followers of *user."},
 }

@@ -14,6 +14,7 @@ import (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	for _, s := range []site{{t: t, tasks: 4}, {t: t, tasks: 8, stops: 1}, {t: t, tasks: 4, stops: 2}} {
 		s.c = t.Cluster()
 		err := s.c.Launch(t.Context(), Prices, Launch{Tasks: s.tasks, Threads: 2})
@@ -182,7 +183,7 @@ func (s *site) many() bool {
 		if large.Event != 0 {
 			k.FailAt(large.At, large.Event, "rewrites-all", "The results are correct, but to store one price, the topology "+
 				"read and rewrote the shop's entire price history (%d numbers). Which level of the schema can grow without "+
-				"bound? Subindex that level.",
+				"bound?",
 				numbers(large.New))
 		}
 	})
@@ -196,8 +197,7 @@ func (s *site) spread() bool {
 	s.t.Check("the load is spread across the tasks", func(k *grade.C) {
 		if info.Partitions == 1 {
 			k.Fail("global-depot", "The results are correct, but *prices is Global, so the records for all products queue up "+
-				"on task 0. Only records for the same product and shop need to stay in order. Give the depot a partitioning key "+
-				"that keeps those records in one partition.")
+				"on task 0. Only records for the same product and shop need to stay in order.")
 		}
 	})
 	return info.Partitions > 1
@@ -330,23 +330,22 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case s.stops > 0 && !on:
 		d("old-price-again", "the old price is back. The record with the old price was retried after the correction had "+
 			"been processed. To keep the corrected price, the source must retry the failed record and all the records after "+
-			"it. Set the source's Retry option.")
+			"it.")
 	case len(got) > 0 && numbers(got[0]) > 0 && !Equal(got[0], want) && !isNumber(got[0]):
-		d("map-for-price", "the path selects a collection instead of the price inside it. Add one more navigator.")
+		d("map-for-price", "the path selects a collection instead of the price inside it.")
 	case before && on && after:
 		d("no-history", "clients get this price for earlier days too. Old prices must be kept, so store a separate price "+
 			"for each day on which the shop set a price.")
 	case before:
 		d("later-prices", "clients get this price for day %d, before the price takes effect. The path must visit the "+
-			"entries up to the given day. Check whether it starts at that day instead.", p.day-1)
+			"entries up to the given day.", p.day-1)
 	case !on && after:
 		d("day-itself", "clients get this price only from day %d onward, but they should already get it for day %d. By "+
-			"default, a range excludes its upper bound. Set the range option that makes the upper bound "+
-			"inclusive.", p.day+1, p.day)
+			"default, a range excludes its upper bound.", p.day+1, p.day)
 	case on && !after && p.day == 9 &&
 		slices.ContainsFunc(writes, func(w grade.Write) bool { return contains(w.Path, "9") }):
 		d("days-as-strings", `clients do not get this price for day 10. The day is stored as the string "9", and strings `+
-			`are sorted character by character, so "10" precedes "9". Store days as integers.`)
+			`are sorted character by character, so "10" precedes "9".`)
 	case on && !after:
 		d("only-that-day", "clients get this price only for day %d. A price applies until the next one takes effect, so "+
 			"select the last entry up to the given day.", p.day)
@@ -355,8 +354,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 			"those prices for each shop. A range has an option that limits the number of entries.", day)
 	case len(got) < len(want) && s.shopBelowDay(p):
 		d("day-before-shop", "a query for day %d is missing a shop's price. Your schema nests shops inside days, so the "+
-			"path picks the same day for all shops. A shop that did not set a price on that day is left out. Nest days "+
-			"inside shops, so that the path can pick the latest day for each shop.", day)
+			"path picks the same day for all shops. A shop that did not set a price on that day is left out.", day)
 	case len(got) < len(want) && !slices.ContainsFunc(writes, func(w grade.Write) bool {
 		return strings.Contains(fmt.Sprint(w.Path, w.New), p.shop)
 	}):
@@ -405,7 +403,7 @@ func (s *site) explain(err error) {
 		{"schema-key", "schema-refuses", mismatch},
 		{"schema-field", "schema-refuses", mismatch},
 		{"subindexed-value", "whole-range", "Your path stops at a subindexed collection, which may be huge and " +
-			"cannot be selected as a whole. Navigate to the last entry up to the given day, and then to its price."},
+			"cannot be selected as a whole."},
 		{"unroutable", "no-task", "A client's path must start with Key, so that the client knows which " +
 			"task to read from."},
 	} {
@@ -427,4 +425,16 @@ func manyProducts(t *grade.T) {
 	}
 	t.Settle()
 	t.Balanced(8, "*prices", "$$prices")
+}
+
+var remedies = []grade.Advice{
+	{Code: "rewrites-all", Text: "Subindex that level."},
+	{Code: "global-depot", Text: "Give the depot a partitioning key that keeps those records in one partition."},
+	{Code: "old-price-again", Text: "Set the source's Retry option."},
+	{Code: "map-for-price", Text: "Add one more navigator."},
+	{Code: "later-prices", Guess: true, Text: "Check whether it starts at that day instead."},
+	{Code: "day-itself", Text: "Set the range option that makes the upper bound inclusive."},
+	{Code: "days-as-strings", Text: "Store days as integers."},
+	{Code: "day-before-shop", Text: "Nest days inside shops, so that the path can pick the latest day for each shop."},
+	{Code: "whole-range", Text: "Navigate to the last entry up to the given day, and then to its price."},
 }

@@ -153,8 +153,8 @@ func diagnose(t *grade.T, inputs [][]int, got []any, failed error) {
 		}
 	}
 	if text, ok := got[0].(string); ok {
-		t.Diagnose("emits-a-text", `Your function emits the string %q, regardless of x and y. Did you mean "*%s"? A `+
-			"variable name needs its * prefix.", text, text)
+		t.Diagnose("emits-a-text", `Your function emits the string %q, regardless of x and y. A `+
+			"variable name needs its * prefix.", text)
 		return
 	}
 	first := func(x, y int) any { return 10*x + 3*y }

@@ -199,8 +199,7 @@ func areaMistake(f function) mistake {
 	case f.emits(func(c call) any { return sum(c.args) }):
 		return mistake{code: "area-added", why: "Area emits the sum of the width and height instead of their product."}
 	case f.emits(func(call) any { return "area" }):
-		return mistake{code: "emits-a-text", why: `Area emits the string "area". Did you mean "*area"? A variable name ` +
-			"needs its * prefix."}
+		return mistake{code: "emits-a-text", why: `Area emits the string "area". A variable name needs its * prefix.`}
 	}
 	return mistake{}
 }
@@ -241,8 +240,8 @@ func greetingMistake(f function) mistake {
 		return mistake{code: "prints-nothing", why: "Greeting emits the correct string but prints nothing. Keep the print " +
 			"statement; its only problem was that it came after the Emit."}
 	case f.emits(func(call) any { return "text" }):
-		return mistake{code: "text-for-variable", why: `Greeting emits the string "text" for every name. Did you mean ` +
-			`"*text"? A variable name needs its * prefix.`}
+		return mistake{code: "text-for-variable", why: `Greeting emits the string "text" for every name. ` +
+			`A variable name needs its * prefix.`}
 	case f.emits(func(c call) any { return c.args[0] }):
 		return mistake{code: "emits-the-name", why: "Greeting emits only the name. The full greeting is in *text."}
 	case f.right() && strings.Contains(f.calls[0].printed, "name"):

@@ -161,7 +161,7 @@ func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 			return
 		}
 		if grade.HasCode(err, "wrong-type", "ops.Le") || signMissing(err) != "" {
-			t.Diagnose("text-is-no-variable", `An operation expected a number but got a string. Did you mean "*n"? Without `+
+			t.Diagnose("text-is-no-variable", `An operation expected a number but got a string. Without `+
 				`the * prefix, "n" is a one-letter string, not a variable. Error: %v`, err)
 			return
 		}

@@ -151,8 +151,8 @@ func diagnose(t *grade.T, answers []answer) {
 		t.Diagnose("nothing-comes-out", "ExplodeMap emits nothing to its caller. An Emit inside a Loop passes its values "+
 			"only to the statements after the loop. To pass them on to the caller, add a second Emit after the loop.")
 	case all(answers, names):
-		t.Diagnose("names-for-values", `ExplodeMap emits the strings "key" and "value" for every entry. Did you mean `+
-			`"*key" and "*value"? A variable name needs its * prefix.`)
+		t.Diagnose("names-for-values", `ExplodeMap emits the strings "key" and "value" for every entry. `+
+			`A variable name needs its * prefix.`)
 	case all(answers, func(want L) L { return want[:min(1, len(want))] }):
 		t.Diagnose("one-turn", "ExplodeMap emits only the first entry, because the loop runs only once. After the Emit, "+
 			"call Continue with the remaining entries.")

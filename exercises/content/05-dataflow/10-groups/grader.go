@@ -13,11 +13,7 @@ import (
 )
 
 func Grade(t *grade.T) {
-	t.Advise(grade.Advice{
-		Code: "left-out", Guess: true,
-		Text: "Check that your code stores every member that is appended to *members. Also check that it forwards " +
-			"the message to each member of the group.",
-	})
+	t.Advise(remedies...)
 	for _, o := range []office{
 		{t: t, tasks: 4}, {t: t, tasks: 16, what: ", under concurrent load", rush: true},
 	} {
@@ -237,8 +233,7 @@ func (o *office) spreads() bool {
 	o.t.Check("the groups are spread across the tasks", func(k *grade.C) {
 		if len(tasks) == 1 {
 			k.FailAt(last.At, last.Event, "groups-on-one-task", "Messages are delivered correctly, but all groups are stored "+
-				"on task %d, and there are too many groups for one task. Store each group on the task that its name "+
-				"hashes to. A Global PState or GlobalPartition() puts everything on task 0.", last.Task)
+				"on task %d, and there are too many groups for one task.", last.Task)
 		}
 	})
 	return len(tasks) != 1 && o.t.Spread(o.tasks, "$$inbox") && o.t.Shares(o.tasks, names...)
@@ -373,8 +368,7 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	// depth must be the cause of the failure.
 	if o.nested {
 		o.t.Diagnose("fixed-depth", "%s, erin did not receive the message, because the topology expands nested groups only "+
-			"to a fixed depth. Groups can be nested to any depth, so treat each member as a possible group. Use a Loop "+
-			"that continues with each member.", what)
+			"to a fixed depth. Groups can be nested to any depth, so treat each member as a possible group.", what)
 		return
 	}
 	writes := o.t.Writes("$$inbox")[o.written:]
@@ -388,13 +382,11 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 		case len(o.members[name]) > 0 && o.landed(name) >= 0:
 			d(w, "members-elsewhere", "the message is in the inbox of %s, which is a group. Your code stored a member of this "+
 				"group on task %d, where the member's record was appended. But the members are looked up on task %d, because "+
-				"the group's name hashes to that task. Store the members on the group's task.", name,
+				"the group's name hashes to that task.", name,
 				o.landed(name), home)
 			return
 		case len(o.members[name]) > 0:
-			d(w, "group-as-person", "the message is in the inbox of %s, which is a group. Before you deliver to a recipient, "+
-				"check whether the recipient has members. Do that check on the task that the recipient's name hashes to. A "+
-				"member can itself be a group, at any depth.", name)
+			d(w, "group-as-person", "the message is in the inbox of %s, which is a group.", name)
 			return
 		case w.Task != home:
 			d(w, "inbox-elsewhere", "the message for %s was written on task %d. Clients read an inbox from the task that the "+
@@ -423,8 +415,7 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	case stranger != "" && o.written > 0:
 		d(last, "members-outside", "%s has the message %q but is not in any group that the message was sent to. This "+
 			"person was a member only in an earlier run on a different cluster, so your code probably keeps the members in a "+
-			"Go variable. A Go variable is lost when the process exits, and other machines cannot read it. Store the members "+
-			"in a PState.", person, stranger)
+			"Go variable. A Go variable is lost when the process exits, and other machines cannot read it.", person, stranger)
 	case stranger != "":
 		d(last, "not-a-member", "%s has the message %q but is not in any group that the message was sent "+
 			"to.", person, stranger)
@@ -434,13 +425,11 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 		d(last, "retry-skips", "%s did not receive the message. The delivery was interrupted, and the retry did not "+
 			"complete it. A retry must deliver to everyone who does not have the message yet.", person)
 	case o.t.Faults() != "" && len(got) < len(want):
-		d(last, "mail-lost", "%s did not receive the message. The delivery was interrupted and never retried. Keep the "+
-			"source's default options, so that a failed record is retried.", person)
+		d(last, "mail-lost", "%s did not receive the message. The delivery was interrupted and never retried.", person)
 	case len(writes) == 0:
 		d(last, "not-delivered", "nothing was written to $$inbox.")
 	case len(got) > len(want):
-		d(last, "mail-twice", "%s has a duplicate message, delivered either through several groups or by a retry. Make the "+
-			"write idempotent: adding a message that is already in the inbox must change nothing.", person)
+		d(last, "mail-twice", "%s has a duplicate message, delivered either through several groups or by a retry.", person)
 	default:
 		d(last, "left-out", "%s did not receive the message.",
 			person)
@@ -477,4 +466,17 @@ func (o *office) explain(err error) {
 			o.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
 		}
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "groups-on-one-task", Text: "Store each group on the task that its name hashes to. A Global PState or " +
+		"GlobalPartition() puts everything on task 0."},
+	{Code: "fixed-depth", Text: "Use a Loop that continues with each member."},
+	{Code: "members-elsewhere", Text: "Store the members on the group's task."},
+	{Code: "group-as-person", Text: "Before you deliver to a recipient, check whether the recipient has members. Do " +
+		"that check on the task that the recipient's name hashes to. A member can itself be a group, at any depth."},
+	{Code: "members-outside", InMemory: true, Text: "Store the members in a PState."},
+	{Code: "mail-lost", Text: "Keep the source's default options, so that a failed record is retried."},
+	{Code: "mail-twice", Text: "Make the write idempotent: adding a message that is already in the inbox must change " +
+		"nothing."},
 }

@@ -18,6 +18,7 @@ const (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(libraryRemedies...)
 	d := openLibrary(t, "")
 	dune := fmt.Sprint("Dune ", t.Seed())
 	for _, s := range []visit{
@@ -161,12 +162,11 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 		case got == nil && borrows && had == "":
 			k.Fail("not-lent", "%s. $$books has no entry for %q.", what, book)
 		case borrows && had != "":
-			k.Fail("lent-to-two", "%s. $$books now has %v as the reader, although %s never returned the book. Write only if "+
-				"no one has the book.", what,
+			k.Fail("lent-to-two", "%s. $$books now has %v as the reader, although %s never returned the book.", what,
 				Value(got), had)
 		case borrows && got == "":
 			k.Fail("empty-reader", `%s. The book was not lent, and its entry in $$books is still "". An empty string is not `+
-				"nil. When a book is returned, remove its entry with None.", what)
+				"nil.", what)
 		case !borrows && had != reader:
 			k.Fail("returned-by-another", "%s. The entry in $$books changed to %v. Only the reader who has a book can return it.",
 				what, Value(got))
@@ -192,11 +192,10 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 			ok = true
 		case told == "":
 			k.Fail("not-told", "%s. The append returned nothing, so the client assumes that the book was borrowed "+
-				`successfully. Use AckReturn("lent") to report that the book is unavailable.`, what)
+				`successfully.`, what)
 		case hadIt:
 			k.Fail("reader-refused", "%s. This borrower already had the book. The client resent the request because the first "+
-				"response was lost, and your module wrongly replied that someone else has the book. Lend the book if it is "+
-				"available, and only then check who has it.", what)
+				"response was lost, and your module wrongly replied that someone else has the book.", what)
 		default:
 			k.Equal(told, v.answer, "%s. The append returned the wrong value.", what)
 		}
@@ -261,12 +260,10 @@ func (d *desk) interrupted(command any) {
 				Value(L(books)))
 		case borrows && who == "carol":
 			k.Fail("borrow-half-done", "%s. $$books says that carol has the book, but the book is missing from her set in "+
-				"$$readers. Check whether your handler stops when the book is already lent. A retry must still update the "+
-				"reader's set.", what)
+				"$$readers.", what)
 		case !borrows && who == nil:
 			k.Fail("return-half-done", "%s. $$books says that no one has the book, but the book is still in carol's set in "+
-				"$$readers. Check whether your handler stops when the book is already returned. A retry must still update "+
-				"the reader's set.", what)
+				"$$readers.", what)
 		default:
 			k.Fail("half-done", "%s. According to $$books, the book is lent to %v. According to $$readers, "+
 				"carol has borrowed %v.", what, Value(who), Value(L(books)))
@@ -294,8 +291,7 @@ func (d *desk) neverLent() (ok bool) {
 	d.t.Check("the response says whether a book is already lent", func(k *grade.C) {
 		if !ok {
 			k.Fail("lent-to-nobody", `alice borrowed and returned a book concurrently. The response was "lent", although no `+
-				"one else ever had the book. Other events can run at every partitioner, even one that leads to the same task. "+
-				"Lend the book and decide on the response in the same event.")
+				"one else ever had the book. Other events can run at every partitioner, even one that leads to the same task.")
 		}
 	})
 	return ok
@@ -337,8 +333,7 @@ func (d *desk) hurried() (ok bool) {
 			if ok = has == (who == v.reader); !ok {
 				k.Fail("overtaken", "%s borrowed %q and returned it immediately. No faults occurred, yet the PStates are "+
 					"permanently inconsistent. For this book, $$books says %s. But in $$readers, the reader %s has the books %v. "+
-					"The two commands raced with each other. Make both commands visit the tasks in the same order: first the "+
-					"book's task, and then the reader's task.", v.reader, v.book, says, v.reader, Value(L(d.booksOf(v.reader))))
+					"The two commands raced with each other.", v.reader, v.book, says, v.reader, Value(L(d.booksOf(v.reader))))
 				return
 			}
 		}
@@ -404,4 +399,16 @@ func (d *desk) strayed(pstate, key string) (at string, event int64, task int) {
 		}
 	}
 	return "", 0, 0
+}
+
+var libraryRemedies = []grade.Advice{
+	{Code: "lent-to-two", Text: "Write only if no one has the book."},
+	{Code: "empty-reader", Text: "When a book is returned, remove its entry with None."},
+	{Code: "not-told", Text: `Use AckReturn("lent") to report that the book is unavailable.`},
+	{Code: "reader-refused", Text: "Lend the book if it is available, and only then check who has it."},
+	{Code: "borrow-half-done", Text: "A retry must still update the reader's set."},
+	{Code: "return-half-done", Text: "A retry must still update the reader's set."},
+	{Code: "lent-to-nobody", Text: "Lend the book and decide on the response in the same event."},
+	{Code: "overtaken", Text: "Make both commands visit the tasks in the same order: first the book's task, and then " +
+		"the reader's task."},
 }

@@ -14,6 +14,7 @@ import (
 const tasks = 4
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	cuts = 0
 	r := launch(t)
 	r.play(plays...)
@@ -36,7 +37,7 @@ func Grade(t *grade.T) {
 		if !batched {
 			k.Fail("still-a-stream", "The counts were exact in these runs, but the topology named count is still a stream "+
 				"topology. A stream topology processes a record at least once or, with NoRetry, at most once. It does not "+
-				"guarantee exactly once. Create a microbatch topology with topologies.Microbatch.")
+				"guarantee exactly once.")
 		}
 	})
 	if batched && t.Spread(tasks, "$$songs", "$$listeners") && t.Shares(tasks, "$$songs", "$$listeners") &&
@@ -140,8 +141,7 @@ func (r *radio) look(stopped bool) {
 			case r.repeated:
 				r.t.Diagnose("stays-in-go", "The song %q was played once on a new cluster, but one of the counts is %v. The "+
 					"grader first ran your module on another cluster, where all counts were correct. A new cluster starts with "+
-					"empty PStates, but Go variables keep their values. Go "+
-					"variables are also not rolled back when a microbatch fails. Keep counts only in PStates.", plays[0].Song, got)
+					"empty PStates, but Go variables keep their values.", plays[0].Song, got)
 			default:
 				r.miscounted(pstate, key, int(n), want)
 			}
@@ -167,8 +167,7 @@ func (r *radio) kind() {
 			"clients use the name to wait for the topology, and a module update uses the name to find the topology's PStates."
 	case r.batched() && !(songs && listeners):
 		code, text = "half-a-stream", "A stream topology still maintains one of the two counts. If a machine crashes after "+
-			"the count is committed but before the record is acknowledged, the play is counted again. Move both counts into "+
-			"the microbatch topology."
+			"the count is committed but before the record is acknowledged, the play is counted again."
 	default:
 		return
 	}
@@ -182,23 +181,21 @@ func (r *radio) afterStop(more bool) {
 	switch {
 	case r.t.Reran() && more && !r.batched():
 		r.t.Diagnose("still-a-stream", "A play was counted twice, because the topology named count is still a stream "+
-			"topology. Create a microbatch topology with topologies.Microbatch.")
+			"topology.")
 	case r.batched() && r.t.Retried():
 		r.t.Diagnose("not-dropped", "%s", notDropped)
 	case r.batched(), more && !r.t.Retried():
 	case more:
 		r.t.Diagnose("counted-again", "A play was counted twice after a fault interrupted it between two of its events. "+
 			"The first event was already committed, and the retry started from the beginning. In a stream topology, no "+
-			"statement order or retry mode keeps both counts exact. Use a microbatch topology instead: a failed microbatch "+
-			"is rolled back completely before it is retried.")
+			"statement order or retry mode keeps both counts exact.")
 	default:
 		retry := "The record was not retried."
 		if r.t.Retried() {
 			retry = "The record was retried, but the retry did not complete the count."
 		}
 		r.t.Diagnose("dropped", "A play is missing from a count after a fault interrupted it between two of its events. %s "+
-			"A stream topology commits each event separately. Use a microbatch topology instead: a failed microbatch is "+
-			"rolled back completely and then retried.", retry)
+			"A stream topology commits each event separately.", retry)
 	}
 }
 
@@ -225,8 +222,8 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 	}
 	if at, event := invokedInside(r.t, 0, r.loads); event > 0 {
 		r.t.DiagnoseAt(at, event, "invoked-inside", "The count for %[2]q in %[3]s should be %[1]d, but it is %[4]d. The "+
-			"statements after Invoke run once per play, so a second Invoke emits all the plays again for each play. Use a "+
-			`single Invoke: Out(Keys("*song", "*listener")) binds both variables.`, want, key, pstate, got)
+			"statements after Invoke run once per play, so a second Invoke emits all the plays again for each play.",
+			want, key, pstate, got)
 		return
 	}
 	for _, w := range ws {
@@ -234,14 +231,13 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 		after, _ := w.New.(int64)
 		if got < want && before > 1 && after <= before {
 			r.t.DiagnoseAt(w.At, w.Event, "replaced", "The count for %q was %d in %s, but your code overwrote that count with "+
-				"%d when more plays arrived. Add new plays to the existing count: NilToVal(0), Term(ops.Plus, "+
-				"...).", key, before, pstate,
+				"%d when more plays arrived.", key, before, pstate,
 				after)
 			return
 		}
 		if got < want && w.Old != nil && after <= before || got == 1 {
 			r.t.DiagnoseAt(w.At, w.Event, "not-added-up", "Expected %d plays of %q, but %s has %d. A write did not increase "+
-				"the count. Read and increment it in one event: NilToVal(0), Term(ops.Inc).", want, key, pstate, got)
+				"the count.", want, key, pstate, got)
 			return
 		}
 	}
@@ -289,16 +285,14 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 		if h.Event < invoke.Event && h.At != invoke.At {
 			r.t.DiagnoseAt(h.At, h.Event, "hop-before-invoke", "Your code counts the key %q on task %d, but clients read the "+
 				"count from another task. The partitioner before Invoke has no effect, because Invoke always emits each record "+
-				"on the task that stores the record. Put the per-play statements, including the partitioner, after "+
-				"Invoke.", key, w.Task)
+				"on the task that stores the record.", key, w.Task)
 			return
 		}
 	}
 	hop, _ := r.t.HopTo(w)
 	if pstate == "$$listeners" && slices.ContainsFunc(plays, func(p Play) bool { return Equal(hop.Key, p.Song) }) {
 		r.t.DiagnoseAt(w.At, w.Event, "listener-elsewhere", "Your code counts the listener %q on task %d, which is the "+
-			"song's task. But clients read this count from the listener's task. Hop to the listener's task with "+
-			`HashPartition("*listener").`, key, w.Task)
+			"song's task. But clients read this count from the listener's task.", key, w.Task)
 		return
 	}
 	if hop.Event > 0 && !strings.HasPrefix(hop.Why, "records of") {
@@ -317,22 +311,18 @@ func (r *radio) refused(err error) {
 	switch {
 	case grade.HasCode(err, "bad-microbatch-binding"):
 		r.t.Diagnose("bound-to-a-record", "A microbatch source runs once per microbatch, so it binds the whole set of "+
-			`records instead of one play. Use a variable whose name starts with a percent sign, such as "%%plays". `+
-			`Invoke("%%plays") then emits each play.`)
+			`records instead of one play.`)
 	case grade.HasCode(err, "too-many-outputs", "%plays"):
-		r.t.Diagnose("two-outs", "Invoke emits one value per play, but Out lists two variables. Destructure the play with "+
-			`Keys: Out(Keys("*song", "*listener")).`)
+		r.t.Diagnose("two-outs", "Invoke emits one value per play, but Out lists two variables.")
 	case grade.HasCode(err, "ack-outside-stream"):
 		r.t.Diagnose("answers-nobody", "A microbatch topology cannot use AckReturn. The append returns as soon as the "+
 			"record is stored, and the microbatch runs later, so no client is waiting for a response.")
 	case grade.HasCode(err, "read-only"):
 		r.t.Diagnose("both-write", "The module has both the old stream topology and the new microbatch topology. Only the "+
-			"topology that declares a PState can write to it. Remove the stream topology, and declare the PStates in the "+
-			"microbatch topology.")
+			"topology that declares a PState can write to it.")
 	case grade.HasCode(err, "unbound", "*song"):
 		r.t.Diagnose("not-invoked", "*song is not bound. A microbatch source runs once per microbatch, and the variable "+
-			`%%plays represents all records in that microbatch. Use Invoke("%%plays").Out(Keys("*song", "*listener")) to `+
-			"emit and destructure each play.")
+			`%%plays represents all records in that microbatch.`)
 	}
 }
 
@@ -363,4 +353,26 @@ func manyPlays(t *grade.T) {
 	for _, name := range slices.Sorted(maps.Keys(listeners)) {
 		m.stored(c.PState("Plays", "$$listeners"), "$$listeners", name, listeners[name])
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "still-a-stream", Text: "Create a microbatch topology with topologies.Microbatch."},
+	{Code: "stays-in-go", InMemory: true, Text: "Go variables are also not rolled back when a microbatch fails. Keep " +
+		"counts only in PStates."},
+	{Code: "half-a-stream", Text: "Move both counts into the microbatch topology."},
+	{Code: "counted-again", Text: "Use a microbatch topology instead: a failed microbatch is rolled back completely " +
+		"before it is retried."},
+	{Code: "dropped", Text: "Use a microbatch topology instead: a failed microbatch is rolled back completely and " +
+		"then retried."},
+	{Code: "invoked-inside", Text: `Use a single Invoke: Out(Keys("*song", "*listener")) binds both variables.`},
+	{Code: "replaced", Text: "Add new plays to the existing count: NilToVal(0), Term(ops.Plus, ...)."},
+	{Code: "not-added-up", Text: "Read and increment it in one event: NilToVal(0), Term(ops.Inc)."},
+	{Code: "hop-before-invoke", Text: "Put the per-play statements, including the partitioner, after Invoke."},
+	{Code: "listener-elsewhere", Text: `Hop to the listener's task with HashPartition("*listener").`},
+	{Code: "bound-to-a-record", Text: `Use a variable whose name starts with a percent sign, such as "%plays". ` +
+		`Invoke("%plays") then emits each play.`},
+	{Code: "two-outs", Text: `Destructure the play with Keys: Out(Keys("*song", "*listener")).`},
+	{Code: "both-write", Text: "Remove the stream topology, and declare the PStates in the microbatch topology."},
+	{Code: "not-invoked", Text: `Use Invoke("%plays").Out(Keys("*song", "*listener")) to emit and destructure each ` +
+		"play."},
 }

@@ -15,6 +15,7 @@ import (
 const tasks = 4
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	d := launch(t)
 	for _, load := range [][]string{{"shoes", "books", "lamp", "hats"}, {"piano"}, {"tea", "cups", "pots"}} {
 		if d.send(0, load); d.failed {
@@ -89,8 +90,7 @@ func launch(t *grade.T) *office {
 	err := o.c.Launch(t.Context(), Parcels, Launch{Tasks: tasks, Threads: 2})
 	if grade.HasCode(err, "unbound", "*id") {
 		t.Diagnose("above-invoke", "*id is not bound before Invoke. The statements before Invoke run once per van and have "+
-			"no access to the parcels. Invoke emits each parcel and binds the parcel's ID, so put the per-parcel statements "+
-			"after Invoke.")
+			"no access to the parcels.")
 	}
 	t.NoError("the module launches", err)
 	return o
@@ -192,13 +192,13 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 		place, event = made[0].At, made[0].Event
 	}
 	if at != o.launched {
-		k.FailAt(place, event, "no-time", `"leftAtMillis" is %d, but the van left at %d (milliseconds since 1970). Use `+
-			"ops.NowMillis().", at, now)
+		k.FailAt(place, event, "no-time", `"leftAtMillis" is %d, but the van left at %d (milliseconds since 1970).`,
+			at, now)
 		return
 	}
 	k.FailAt(place, event, "time-of-definition", `"leftAtMillis" is %d, the time of the launch, but the van left at `+
-		"%d. A plain Go call, such as NowMillis() without the ops. prefix, runs only once, when the module is defined. Use "+
-		"ops.NowMillis(), which returns the current time whenever the statement runs.", at, now)
+		"%d. A plain Go call, such as NowMillis() without the ops. prefix, runs only once, when the module is defined.",
+		at, now)
 }
 
 // laterTime detects a module that changes a van's departure time more than once. It returns the write that made the
@@ -244,22 +244,18 @@ func (o *office) lost(id string, got any, van int64) {
 		hop, _ := o.t.HopTo(w)
 		switch {
 		case w.Task == home:
-			o.t.DiagnoseAt(w.At, w.Event, "own-number", "The van's number is %v, but it must be the microbatch ID, %d. Use "+
-				"ops.CurrentMicrobatchID, which returns the same ID for the same parcels, even after a retry or a "+
-				"restart. A counter in a Go variable does not.", got, van)
+			o.t.DiagnoseAt(w.At, w.Event, "own-number", "The van's number is %v, but it must be the microbatch ID, %d.",
+				got, van)
 		case rs[len(rs)-1].Why == "Random" && strings.HasPrefix(hop.Why, "records of"):
 			o.t.DiagnoseAt(w.At, w.Event, "parcel-where-it-landed", "Your code writes the $$parcels entry for parcel %q on "+
-				"task %d, but clients read it from task %d, the task for that parcel's ID. Invoke emits each parcel on the task "+
-				"that stores the parcel's record. If the depot is partitioned with Random, the record can be stored on any task.",
+				"task %d, but clients read it from task %d, the task for that parcel's ID.",
 				id, w.Task, home)
 		case hop.Why != "GlobalPartition":
 			o.t.DiagnoseAt(w.At, w.Event, "parcel-elsewhere", "Your code writes the $$parcels entry for parcel %q on task %d, "+
 				"but clients read it from task %d, the task for that parcel's ID.", id, w.Task, home)
 		default:
 			o.t.DiagnoseAt(w.At, w.Event, "parcel-on-task-0", "Your code writes the $$parcels entry for parcel %q on task %d, "+
-				"but clients read it from task %d, the task for that parcel's ID. Invoke emits each parcel on the parcel's "+
-				"task, and GlobalPartition then hops to task 0. Put the write to $$parcels before "+
-				"GlobalPartition.", id, w.Task, home)
+				"but clients read it from task %d, the task for that parcel's ID.", id, w.Task, home)
 		}
 		return
 	}
@@ -271,7 +267,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	if left == nil && parcels == nil && len(made) > 0 && len(all) > 0 {
 		o.t.DiagnoseAt(made[0].At, made[0].Event, "not-global", "$$vans is no longer Global. The van's entry is written on "+
 			"task 0, because the statements before Invoke run there. But clients now read the entry from the task for the "+
-			"van's number. Keep $$vans Global, so that its only partition is on task 0.")
+			"van's number.")
 		return
 	}
 	if o.again {
@@ -281,24 +277,22 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	inside, event := invokedInside(o.t, o.begun, 1)
 	switch {
 	case left == nil:
-		o.t.Diagnose("no-van", "The van has no departure time. Put the statement that creates the van's entry before "+
-			"Invoke, so that the statement runs once per van.")
+		o.t.Diagnose("no-van", "The van has no departure time.")
 	case len(made) > 1 && made[1].At == made[0].At:
 		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "The van's entry was created %d times, and its "+
 			"parcel count was reset each time. The statement that creates the entry runs once per parcel, because it comes "+
-			"after Invoke. Move the statement before Invoke, so that it runs once per microbatch, on task 0.", len(made))
+			"after Invoke.", len(made))
 	case int(n) > want && len(counted) == want:
 		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "another-step", `After the van's first parcel, "parcels" is %v `+
 			"instead of 1. Each parcel in this van must add 1: NilToVal(0), Term(ops.Inc).",
 			grade.Field(counted[0].New, "parcels"))
 	case int(n) > want && event > 0:
 		o.t.DiagnoseAt(inside, event, "invoked-inside", "%d parcels were counted a total of %d times. The second Invoke "+
-			"acts as a nested loop: each time the first Invoke emits a parcel, the second one emits all the parcels again. "+
-			"Use a single Invoke, and put both per-parcel statements after it.",
+			"acts as a nested loop: each time the first Invoke emits a parcel, the second one emits all the parcels again.",
 			want, len(counted))
 	case len(counted) == 0:
 		o.t.Diagnose("not-counted", "$$vans has no parcel count for this van; expected %d. The count is maintained by the "+
-			`statement that uses Key("*van", "parcels"). Put that statement after GlobalPartition.`, want)
+			`statement that uses Key("*van", "parcels").`, want)
 	case o.invoked(counted[0]) && n > 1:
 		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "some-only", `The van has %d parcels, but "parcels" is %d. The `+
 			"count must increase by 1 for every parcel that Invoke emits.", want, n)
@@ -339,7 +333,7 @@ func (o *office) fails(err error) {
 			return
 		case h.Why == "HashPartition" && Equal(h.Key, o.van):
 			o.t.DiagnoseAt(h.At, h.Event, "hashed-to-a-van", "$$vans is Global, so its only partition is on task 0, "+
-				"regardless of the van's number. Use GlobalPartition instead of HashPartition.")
+				"regardless of the van's number.")
 			return
 		}
 	}
@@ -349,8 +343,7 @@ func (o *office) fails(err error) {
 		at = te.At
 	}
 	o.t.DiagnoseAt(at, 0, "not-on-task-0", "$$vans is Global and must be written on task 0, but this statement runs on "+
-		"the parcel's task. If the statement should run once per van, move it before Invoke, where the code runs on task "+
-		"0. If it should run once per parcel, put GlobalPartition before it.")
+		"the parcel's task.")
 }
 
 // manyParcels sends one large batch of parcels and several small batches. It then checks every van and parcel.
@@ -382,4 +375,28 @@ func manyParcels(t *grade.T) {
 			m.stored(c.PState("Parcels", "$$parcels"), "$$parcels", id, vans[i])
 		}
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "above-invoke", Text: "Invoke emits each parcel and binds the parcel's ID, so put the per-parcel " +
+		"statements after Invoke."},
+	{Code: "no-time", Text: "Use ops.NowMillis()."},
+	{Code: "time-of-definition", Text: "Use ops.NowMillis(), which returns the current time whenever the statement " +
+		"runs."},
+	{Code: "own-number", InMemory: true, Text: "Use ops.CurrentMicrobatchID, which returns the same ID for the same " +
+		"parcels, even after a retry or a restart. A counter in a Go variable does not."},
+	{Code: "parcel-where-it-landed", Text: "Invoke emits each parcel on the task that stores the parcel's record. If " +
+		"the depot is partitioned with Random, the record can be stored on any task."},
+	{Code: "parcel-on-task-0", Text: "Invoke emits each parcel on the parcel's task, and GlobalPartition then hops to " +
+		"task 0. Put the write to $$parcels before GlobalPartition."},
+	{Code: "not-global", Text: "Keep $$vans Global, so that its only partition is on task 0."},
+	{Code: "no-van", Text: "Put the statement that creates the van's entry before Invoke, so that the statement runs " +
+		"once per van."},
+	{Code: "van-for-each-parcel", Text: "Move the statement before Invoke, so that it runs once per microbatch, on " +
+		"task 0."},
+	{Code: "invoked-inside", Text: "Use a single Invoke, and put both per-parcel statements after it."},
+	{Code: "not-counted", Text: "Put that statement after GlobalPartition."},
+	{Code: "hashed-to-a-van", Text: "Use GlobalPartition instead of HashPartition."},
+	{Code: "not-on-task-0", Text: "If the statement should run once per van, move it before Invoke, where the code " +
+		"runs on task 0. If it should run once per parcel, put GlobalPartition before it."},
 }

@@ -13,6 +13,7 @@ import (
 const tasks = 4
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	s := &shop{t: t, c: t.Cluster(), countries: map[string][]int{}, customers: map[string]*customer{}}
 	err := s.c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2})
 	if grade.HasCode(err, "bad-template") {
@@ -187,8 +188,7 @@ func (s *shop) read(pstate, key string) any {
 				key, home)
 		} else {
 			s.t.DiagnoseAt(w.At, w.Event, "on-another-task", "Your code writes the entry for %q on task %d, but clients read "+
-				"it from task %d, the task for that key. Put each statement directly below its numbered comment, so that the "+
-				"statement runs after the correct HashPartition.",
+				"it from task %d, the task for that key.",
 				key, w.Task, home)
 		}
 	}
@@ -214,23 +214,21 @@ func (s *shop) ofCountries() bool {
 		s.diagnose()
 		switch {
 		case got == nil && !s.t.DiagnoseSign():
-			s.t.Diagnose("countries-missing", `$$countries has no entry for %q. Use Compound("$$countries", M{...}) to `+
-				"navigate to the country and update its two numbers.", country)
+			s.t.Diagnose("countries-missing", `$$countries has no entry for %q.`, country)
 		case Equal(got, L{want[1], want[0]}):
 			s.t.Diagnose("positions-swapped", "The two numbers are correct but swapped. The order count must come first, then "+
 				"the total in cents.")
 		case Equal(got, L{want[0]}):
-			s.t.Diagnose("one-number", "The list for %q contains only the order count. Add a second aggregator to the same L "+
-				"for the total in cents.", country)
+			s.t.Diagnose("one-number", "The list for %q contains only the order count.", country)
 		case Equal(got, L{want[0] + want[1]}):
 			s.t.Diagnose("both-at-0", "The list has only one number, because the order count and the cents are both added to "+
-				"position 0. Put both aggregators in a single L, one after the other.")
+				"position 0.")
 		case Equal(got, L{want[0], want[0]}):
 			s.t.Diagnose("counted-not-added", "Your second number is also the order count, but it should be the total in "+
-				`cents. aggs.Count counts records and ignores their values. Use aggs.Sum("*cents") for the total.`)
+				`cents. aggs.Count counts records and ignores their values.`)
 		case len(numbers) == 2 && want[0] > 1 && Equal(numbers[0], want[0]) && s.ofOne(numbers[1]):
 			s.t.Diagnose("one-order", "The country %q has %d orders, but the second number in its list is the amount of just "+
-				`one order. Use aggs.Sum("*cents") to add up all the amounts.`, country, want[0])
+				`one order.`, country, want[0])
 		}
 		return s.check("countries", got, want, "The entry for %q should have an order count of %d and a total of %d "+
 			"cents.", country, want[0], want[1])
@@ -253,24 +251,21 @@ func (s *shop) ofCustomers() bool {
 		largest := grade.Field(got, "largest")
 		switch {
 		case got == nil:
-			s.t.Diagnose("customers-missing", "$$customers has no entry for %q. In the template, use the customer as a key "+
-				"and an M as the value. That M needs three keys, each with an aggregator.", name)
+			s.t.Diagnose("customers-missing", "$$customers has no entry for %q.", name)
 		case c.orders > 1 && Equal(grade.Field(got, "orders"), 1):
 			s.t.Diagnose("replaced", `The customer %q has placed %d orders, but "orders" is 1. Each order must add 1 to the `+
-				"existing count. Use aggs.Count.", name, c.orders)
+				"existing count.", name, c.orders)
 		case Equal(largest, c.sum) && c.orders > 1:
-			s.t.Diagnose("sum-not-largest", `Your code sets "largest" to the sum of all orders from customer %q. Use aggs.Max `+
-				"to keep the amount of the largest order.", name)
+			s.t.Diagnose("sum-not-largest", `Your code sets "largest" to the sum of all orders from customer %q.`, name)
 		case largest != nil && !Equal(largest, c.largest) && Equal(largest, c.first):
 			s.t.Diagnose("first-not-largest", `Your code sets "largest" to the amount of the first order from customer %q, `+
-				"but a later order was larger. Use aggs.Max, which keeps the largest value regardless of when it arrives.", name)
+				"but a later order was larger.", name)
 		case largest != nil && !Equal(largest, c.largest) && Equal(largest, c.last):
 			s.t.Diagnose("last-not-largest", `Your code sets "largest" to the amount of the most recent order from customer `+
-				"%q, but an earlier order was larger. Use aggs.Max, which keeps the largest value regardless of when it "+
-				"arrives.", name)
+				"%q, but an earlier order was larger.", name)
 		case largest != nil && !Equal(largest, c.largest):
-			s.t.Diagnose("not-largest", `"largest" is %v for %q, but that customer's largest order is %d cents. Use `+
-				`aggs.Max("*cents"), which keeps the largest value regardless of when it arrives.`, largest, name, c.largest)
+			s.t.Diagnose("not-largest", `"largest" is %v for %q, but that customer's largest order is %d cents.`,
+				largest, name, c.largest)
 		default:
 			s.incomplete(name, got, c)
 		}
@@ -293,8 +288,7 @@ func (s *shop) incomplete(name string, got any, c *customer) {
 		}
 	}
 	if !Equal(grade.Field(got, "countries"), c.countries) {
-		s.t.Diagnose("not-all-countries", `"countries" does not match the countries that %q has ordered from. Use `+
-			`aggs.SetAgg("*country") to add each country to the existing set.`, name)
+		s.t.Diagnose("not-all-countries", `"countries" does not match the countries that %q has ordered from.`, name)
 	}
 }
 
@@ -311,17 +305,13 @@ func (s *shop) ofAll() {
 			"so use Into to write an aggregator's result to it.")
 	case s.returnsToTask0():
 		s.t.Diagnose("total-across-hops", "$$cents is wrong, and each order hops to task 0 more than once. Other orders "+
-			"are processed at every hop, so a total that was read before a hop is out of date after it. Update $$cents in "+
-			`one event, for example with aggs.Sum("*cents").`)
+			"are processed at every hop, so a total that was read before a hop is out of date after it.")
 	case s.latest < s.cents && Equal(got, s.latest):
-		s.t.Diagnose("latest-only", "$$cents contains only the total of the latest microbatch, without the earlier orders. "+
-			"Add each microbatch's total to the existing value.")
+		s.t.Diagnose("latest-only", "$$cents contains only the total of the latest microbatch, without the earlier orders.")
 	case s.ofOne(got):
-		s.t.Diagnose("one-of-all", `$$cents contains the amount of only one of the %d orders. Use aggs.Sum("*cents") to `+
-			"add them up.", s.orders)
+		s.t.Diagnose("one-of-all", `$$cents contains the amount of only one of the %d orders.`, s.orders)
 	case Equal(got, s.orders):
-		s.t.Diagnose("orders-not-cents", "$$cents contains the number of orders instead of their total in cents. Use "+
-			`aggs.Sum("*cents").`)
+		s.t.Diagnose("orders-not-cents", "$$cents contains the number of orders instead of their total in cents.")
 	}
 	s.check("total of all orders", got, s.cents, "$$cents should be the total of all orders in cents.")
 }
@@ -346,16 +336,13 @@ func (s *shop) fails(err error) {
 		code, why string
 	}{
 		{e.Code == "wrong-type" && e.Name == "Nth", "one-too-deep",
-			"Your template starts with L, but $$countries is a map. A template must have the same shape as the schema. Use an " +
-				"M whose key is the country. Its value must be an L that contains the two aggregators."},
+			"Your template starts with L, but $$countries is a map. A template must have the same shape as the schema."},
 		{e.Want == "ListSchema(Long)", "not-a-list",
-			"Each country must map to a list of two numbers, not a single number. Use an L in the template, with one " +
-				"aggregator for each number."},
+			"Each country must map to a list of two numbers, not a single number."},
 		{e.Want == "SetSchema(String)", "list-not-set",
 			`"countries" must be a set, which contains each country once. aggs.VecAgg builds a list; use aggs.SetAgg instead.`},
 		{e.Name == "ops.Plus" && e.Got == "nil", "nothing-to-add-to",
-			"The value is nil before the first order, and you cannot add to nil. In a path, put NilToVal(0) before the " +
-				"addition. Or use an aggregator, which has a built-in initial value."},
+			"The value is nil before the first order, and you cannot add to nil."},
 	} {
 		if m.matches {
 			s.t.Diagnose(m.code, "%s", m.why)
@@ -412,4 +399,32 @@ func manyOrders(t *grade.T) {
 	got, err := c.PState("Shop", "$$cents").SelectOne(t.Context(), Stay)
 	t.NoError("$$cents can be read", err)
 	m.equal(got, total, "$$cents has the wrong total.")
+}
+
+var remedies = []grade.Advice{
+	{Code: "on-another-task", Text: "Put each statement directly below its numbered comment, so that the statement " +
+		"runs after the correct HashPartition."},
+	{Code: "countries-missing", Text: `Use Compound("$$countries", M{...}) to navigate to the country and update its ` +
+		"two numbers."},
+	{Code: "one-number", Text: "Add a second aggregator to the same L for the total in cents."},
+	{Code: "both-at-0", Text: "Put both aggregators in a single L, one after the other."},
+	{Code: "counted-not-added", Text: `Use aggs.Sum("*cents") for the total.`},
+	{Code: "one-order", Text: `Use aggs.Sum("*cents") to add up all the amounts.`},
+	{Code: "customers-missing", Text: "In the template, use the customer as a key and an M as the value. That M needs " +
+		"three keys, each with an aggregator."},
+	{Code: "replaced", Text: "Use aggs.Count."},
+	{Code: "sum-not-largest", Text: "Use aggs.Max to keep the amount of the largest order."},
+	{Code: "first-not-largest", Text: "Use aggs.Max, which keeps the largest value regardless of when it arrives."},
+	{Code: "last-not-largest", Text: "Use aggs.Max, which keeps the largest value regardless of when it arrives."},
+	{Code: "not-largest", Text: `Use aggs.Max("*cents"), which keeps the largest value regardless of when it arrives.`},
+	{Code: "not-all-countries", Text: `Use aggs.SetAgg("*country") to add each country to the existing set.`},
+	{Code: "total-across-hops", Text: `Update $$cents in one event, for example with aggs.Sum("*cents").`},
+	{Code: "latest-only", Text: "Add each microbatch's total to the existing value."},
+	{Code: "one-of-all", Text: `Use aggs.Sum("*cents") to add them up.`},
+	{Code: "orders-not-cents", Text: `Use aggs.Sum("*cents").`},
+	{Code: "one-too-deep", Text: "Use an M whose key is the country. Its value must be an L that contains the two " +
+		"aggregators."},
+	{Code: "not-a-list", Text: "Use an L in the template, with one aggregator for each number."},
+	{Code: "nothing-to-add-to", Text: "In a path, put NilToVal(0) before the addition. Or use an aggregator, which " +
+		"has a built-in initial value."},
 }

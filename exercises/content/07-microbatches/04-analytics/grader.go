@@ -22,6 +22,7 @@ const (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	for _, stop := range []int{0, 8} {
 		a := &app{t: t, c: t.Cluster()}
 		a.launched = NowMillis() / minute
@@ -235,7 +236,7 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	switch key, _ := w.Path[0].(int64); {
 	case key > 1_000_000_000_000:
 		a.t.DiagnoseAt(w.At, w.Event, "each-millisecond", "Your code counts the commands under the key %d, which is a time "+
-			"in milliseconds, so almost every command gets its own count. Divide by 60,000 to get the minute.", key)
+			"in milliseconds, so almost every command gets its own count.", key)
 		return
 	case key < from/2 || key > 2*to:
 		a.t.DiagnoseAt(w.At, w.Event, "another-unit", "Your code counts the commands under the key %d, but the current "+
@@ -243,7 +244,7 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		return
 	case key == to+1 || key == from-1 && key != a.launched:
 		a.t.DiagnoseAt(w.At, w.Event, "next-minute", "Your code counts the commands in minute %d, but they arrived in "+
-			"minute %d. Divide the time by 60,000 and discard the remainder. Do not round up or add an offset.",
+			"minute %d.",
 			key, to)
 		return
 	case (key < from || key > to) && key != a.launched:
@@ -252,8 +253,7 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		return
 	case key < from || key > to:
 		a.t.DiagnoseAt(w.At, w.Event, "time-of-definition", "Your code counts the commands in minute %d, but they arrived "+
-			"in minute %d. A Go function such as NowMillis() is called only once, when the module is defined. Use "+
-			"ops.NowMillis() instead, which reads the clock each time the statement runs.", key, to)
+			"in minute %d. A Go function such as NowMillis() is called only once, when the module is defined.", key, to)
 		return
 	}
 	for _, w := range ws {
@@ -276,7 +276,7 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 			before, _ := grade.Field(w.Old, of).(int64)
 			if after, _ := grade.Field(w.New, of).(int64); before > 1 && after < before {
 				a.t.DiagnoseAt(w.At, w.Event, "replaced", "The count for command type %s in this minute was %d, and later "+
-					"commands overwrote it with %d. Increment the existing count instead of replacing it.", of, before, after)
+					"commands overwrote it with %d.", of, before, after)
 				return
 			}
 		}
@@ -289,17 +289,15 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		switch {
 		case got["nil"] > 0:
 			a.t.Diagnose("taken-apart", "Your code counts the commands under the key nil instead of their type. Keys(...) "+
-				`extracts a field from each command, but no command has the field that you requested. Use Out("*command") to `+
-				"bind the whole command.")
+				`extracts a field from each command, but no command has the field that you requested.`)
 		case got[of] > want[of]:
 			a.t.Diagnose("another-step", "The count for %s should be %d, but it is %d. Each command must add 1 to the "+
-				"existing count. Use aggs.Count.", of, want[of], got[of])
+				"existing count.", of, want[of], got[of])
 		case got[of] == 0:
-			a.t.Diagnose("a-type-missing", "The command type %s was not counted; expected a count of %d. Use ops.TypeName, "+
-				"which returns the type name of any command, even if that type is added to the app later.", of, want[of])
+			a.t.Diagnose("a-type-missing", "The command type %s was not counted; expected a count of %d.", of, want[of])
 		case most == 1:
 			a.t.Diagnose("not-added-up", "Every command type has a count of 1, because your code overwrites the existing "+
-				"count. Use aggs.Count to increment it.")
+				"count.")
 		}
 	}
 }
@@ -334,8 +332,7 @@ func (a *app) strayed(w grade.Write, home int) {
 	switch {
 	case last.Why == "GlobalPartition":
 		a.t.DiagnoseAt(w.At, w.Event, "on-task-0", "Your code writes the count on task 0, but clients read it from task "+
-			"%d, the task for that minute. Either hop to the minute's task with HashPartition, or declare $$telemetry as "+
-			"Global so that task 0 stores all minutes.", home)
+			"%d, the task for that minute.", home)
 	case last.Why == "HashPartition" && isText && strings.Contains("CreateList AddTodo EditTodo MoveTodo DeleteTodo "+
 		"RemoveList", key):
 		a.t.DiagnoseAt(w.At, w.Event, "hashed-by-type", "Your code writes the count on task %d, the task for the command "+
@@ -344,15 +341,14 @@ func (a *app) strayed(w grade.Write, home int) {
 	case last.Why == "HashPartition" && isNumber && a.slow:
 		a.t.DiagnoseAt(last.At, last.Event, "minute-turned", "The minute changed during a hop. The command hopped to the "+
 			"task for minute %d but was counted in minute %v. Clients read this count from task %d. Each call of "+
-			`ops.NowMillis() reads the clock again, so compute the minute only once. Bind the minute with Out("*minute"), `+
-			"and use that variable for both the hop and the key.", hashed, w.Path[0], home)
+			`ops.NowMillis() reads the clock again, so compute the minute only once.`, hashed, w.Path[0], home)
 	case last.Why == "HashPartition":
 		a.t.DiagnoseAt(last.At, last.Event, "hashed-by-another", "This hop goes to task %d, but clients read the count "+
-			"from task %d, the task for that minute. Pass the minute to HashPartition.", w.Task, home)
+			"from task %d, the task for that minute.", w.Task, home)
 	case above.Event > 0:
 		a.t.DiagnoseAt(above.At, above.Event, "hop-before-invoke", "Your code writes the count on task %d, where the "+
 			"command was appended, but clients read it from task %d. The hop before Invoke has no effect, because Invoke "+
-			"always emits each command on the task that stores the command. Put the hop after Invoke instead.", w.Task, home)
+			"always emits each command on the task that stores the command.", w.Task, home)
 	default:
 		a.t.DiagnoseAt(w.At, w.Event, "counted-at-the-list", "Your code writes the count on task %d, where the command was "+
 			"appended. But clients read the count from task %d, the task for that minute.", w.Task, home)
@@ -367,13 +363,12 @@ func (a *app) fails(err error) {
 		code, why string
 	}{
 		{e.Got == "Double", "no-whole-number",
-			"The minute must be an integer (a Long), but ops.Div returns a Double if there is a remainder. Use ops.Quot, " +
-				"which discards the remainder."},
+			"The minute must be an integer (a Long), but ops.Div returns a Double if there is a remainder."},
 		{e.Code == "schema-key" && e.Want == "Long" && e.Got == "String", "keys-swapped",
 			"The keys in your template are swapped. The top-level key of $$telemetry must be the minute, and the types must " +
 				"be nested under it."},
 		{e.Want == "MapSchema(String, Long)", "no-types",
-			"Each minute must have a map from command type to count, not a single number. Nest another M in the template."},
+			"Each minute must have a map from command type to count, not a single number."},
 		{e.Code == "schema-key" && e.Want == "String", "whole-command",
 			"The keys under each minute must be type names, but this key is something else, such as the whole command. " +
 				`ops.TypeName("*command") returns the name of the type.`},
@@ -413,4 +408,25 @@ func manyCommands(t *grade.T) {
 		m.stored(c.PState(module, "$$telemetry"), "$$telemetry", minutes[day],
 			M{"CreateList": 2, "AddTodo": 4, "EditTodo": 2, "MoveTodo": 2, "RemoveList": 2, "DeleteTodo": n})
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "each-millisecond", Text: "Divide by 60,000 to get the minute."},
+	{Code: "next-minute", Text: "Divide the time by 60,000 and discard the remainder. Do not round up or add an offset."},
+	{Code: "time-of-definition", Text: "Use ops.NowMillis() instead, which reads the clock each time the statement " +
+		"runs."},
+	{Code: "replaced", Text: "Increment the existing count instead of replacing it."},
+	{Code: "taken-apart", Text: `Use Out("*command") to bind the whole command.`},
+	{Code: "another-step", Text: "Use aggs.Count."},
+	{Code: "a-type-missing", Text: "Use ops.TypeName, which returns the type name of any command, even if that type " +
+		"is added to the app later."},
+	{Code: "not-added-up", Text: "Use aggs.Count to increment it."},
+	{Code: "on-task-0", Text: "Either hop to the minute's task with HashPartition, or declare $$telemetry as Global " +
+		"so that task 0 stores all minutes."},
+	{Code: "minute-turned", Text: `Bind the minute with Out("*minute"), and use that variable for both the hop and ` +
+		"the key."},
+	{Code: "hashed-by-another", Text: "Pass the minute to HashPartition."},
+	{Code: "hop-before-invoke", Text: "Put the hop after Invoke instead."},
+	{Code: "no-whole-number", Text: "Use ops.Quot, which discards the remainder."},
+	{Code: "no-types", Text: "Nest another M in the template."},
 }

@@ -14,6 +14,7 @@ import (
 const tasks = 8
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	b := openBank(t)
 	for _, m := range []money{
 		{"alice", "bob", 250}, {"bob", "carol", 100}, {"alice", "bob", 250}, {"carol", "carol", 30}, {"carol", "dave", 100},
@@ -57,7 +58,7 @@ func openBank(t *grade.T) *bank {
 	err := b.c.Launch(t.Context(), Bank, Launch{Tasks: tasks, Threads: 4})
 	if grade.HasCode(err, "no-partitioner") || grade.HasCode(err, "after-aggregation") {
 		t.Diagnose("one-batch", "A Batch can aggregate only once, after its last partitioner, but a transfer updates up to "+
-			"three tasks. This exercise does not need a Batch. Remove it, or write a separate Batch for each update.")
+			"three tasks. This exercise does not need a Batch.")
 	}
 	t.NoError("the module launches", err)
 	return b
@@ -120,7 +121,7 @@ func (b *bank) right(what string) (ok bool) {
 				"events that the first attempt committed. A microbatch topology rolls back a failed attempt on all tasks.", what)
 		case event != 0:
 			k.FailAt(at, event, "account-elsewhere", "%s. The balance for %s was written on task %d, but clients read it from "+
-				"the account's task. Hop to that task by passing the account name to HashPartition.", what, who, task)
+				"the account's task.", what, who, task)
 		case b.times > 1 && sum != 0:
 			k.Fail("money-made-or-lost", "%s. The balances now add up to %d cents. All accounts started at 0, and a transfer "+
 				"must not change the sum.", what, sum)
@@ -146,8 +147,7 @@ func (b *bank) right(what string) (ok bool) {
 			return
 		case suffix != "":
 		case Equal(moved, 0):
-			k.Fail("sum-missing", "%s, but $$moved is still 0. Add each transfer's cents to it on task 0, which stores "+
-				"its only partition.", what)
+			k.Fail("sum-missing", "%s, but $$moved is still 0.", what)
 		case Equal(moved, m.cents):
 			k.Fail("sum-replaced", "%s. $$moved is the amount of the last transfer alone, but it must be the total of all "+
 				"transfers.", what)
@@ -204,4 +204,10 @@ func manyTransfers(t *grade.T) {
 		m.equal(b.reads("$$balances", Key(name)), balances[name], "$$balances has the wrong value for %q.", name)
 	}
 	m.equal(b.reads("$$moved", Stay), moved, "$$moved has the wrong total.")
+}
+
+var remedies = []grade.Advice{
+	{Code: "one-batch", Text: "Remove it, or write a separate Batch for each update."},
+	{Code: "account-elsewhere", Text: "Hop to that task by passing the account name to HashPartition."},
+	{Code: "sum-missing", Text: "Add each transfer's cents to it on task 0, which stores its only partition."},
 }

@@ -20,6 +20,7 @@ var things = []Item{
 var customers = []string{"alice", "dave", "bob", "carol"}
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	if !(&shop{t: t, tasks: 1}).right() {
 		// The totals are wrong even with one task, so there is no point in testing the partitioning yet.
 		return
@@ -81,13 +82,12 @@ func (s *shop) right() bool {
 		case err == nil:
 		case grade.HasCode(err, "wrong-type", "Keys"):
 			s.t.Diagnose("pairs", `The All navigator emits each cart entry as a [name item] pair, and a pair has no "cents" `+
-				"key. Use MapVals to emit only the item.")
+				"key.")
 		case grade.Inspect(err).Got == "nil":
 			s.t.Diagnose("whole-cart", `A value in your calculation is nil. The keys "cents" and "amount" exist only in an `+
 				`item, not in the whole cart. Key("*customer"), MapVals visits each item of a cart.`)
 		case severalResults(err):
-			s.t.Diagnose("result-for-each", "Your query emits one result per item, but it must return a single result. Use an "+
-				"aggregator to combine all rows into one value.")
+			s.t.Diagnose("result-for-each", "Your query emits one result per item, but it must return a single result.")
 		}
 		s.t.NoError("the query named total returns a result", err)
 		for _, h := range s.t.Hops()[before:] {
@@ -120,8 +120,7 @@ func (s *shop) right() bool {
 	s.t.Check("the query reads only the cart's task", func(k *grade.C) {
 		if everywhere {
 			k.Fail("asks-everybody", "The totals are correct, but AllPartition reads every task even though only one task "+
-				`stores the cart. With 1,000 tasks, each query would make 999 useless reads. Use HashPartition("*customer") to `+
-				"go directly to the cart's task.")
+				`stores the cart. With 1,000 tasks, each query would make 999 useless reads.`)
 		}
 	})
 	return !everywhere
@@ -182,22 +181,17 @@ func mistakes(customer string) []mistake {
 		}
 	}
 	return []mistake{
-		{0, "nothing-added", "Your query returns 0 for a cart that is not empty. Emit each item with LocalSelect, and add " +
-			"up the costs with an aggregator after OriginPartition."},
-		{all, "all-carts", "Your query returns the total of all carts on the task, because the path visits every customer. " +
-			`Use Key("*customer") to select only the requested cart.`},
-		{count, "counts-things", "Your query returns the number of distinct items in the cart instead of their cost. Use " +
-			"aggs.Sum to add up the costs."},
+		{0, "nothing-added", "Your query returns 0 for a cart that is not empty."},
+		{all, "all-carts", "Your query returns the total of all carts on the task, because the path visits every customer."},
+		{count, "counts-things", "Your query returns the number of distinct items in the cart instead of their cost."},
 		{cents, "one-of-each", "Your query returns the sum of the prices and ignores the quantities. The cost of an item " +
 			`is ops.Times("*cents", "*amount"), which you can pass to aggs.Sum.`},
 		{amounts, "adds-amounts", "Your query returns the sum of the quantities instead of the cost of the items."},
 		{cents * amounts, "sum-times-sum", "Your query returns the sum of all prices multiplied by the sum of all " +
-			`quantities. Multiply each item's price by its own quantity with ops.Times("*cents", "*amount"), and pass that ` +
-			"to aggs.Sum."},
+			`quantities.`},
 		{once, "equal-prices", "Two items in this cart have the same cost, and the total includes only one of them. " +
-			"Collecting the costs in a set or as map keys removes duplicates. Use aggs.Sum, which adds up all rows."},
-		{largest, "one-thing", "Your query returns the cost of only one item. Use aggs.Sum to add up the costs of all " +
-			"items."},
+			"Collecting the costs in a set or as map keys removes duplicates."},
+		{largest, "one-thing", "Your query returns the cost of only one item."},
 	}
 }
 
@@ -219,12 +213,12 @@ func (s *shop) elsewhere(customer string) {
 		s.t.Diagnose("no-sign", "Your query reads task %d for every customer, because it hashes the literal string "+
 			`"customer". A variable name starts with *: write "*customer".`, begun[customer])
 	case same:
-		s.t.Diagnose("one-task-for-all", "Your query reads task %d for every customer, but the cart for %q is on task %d. "+
-			`Use HashPartition("*customer") to hop to the requested customer's task.`, begun[customer], customer, home)
+		s.t.Diagnose("one-task-for-all", "Your query reads task %d for every customer, but the cart for %q is on task %d.",
+			begun[customer], customer, home)
 	default:
 		s.t.Diagnose("begins-anywhere", "The query read task %d, but the cart for %q is on task %d. LocalSelect reads only "+
-			"the current task. Unless a query begins with a partitioner, it starts on an arbitrary task. Hop to the cart's "+
-			"task first.", begun[customer], customer, home)
+			"the current task. Unless a query begins with a partitioner, it starts on an arbitrary task.",
+			begun[customer], customer, home)
 	}
 }
 
@@ -232,14 +226,12 @@ func (s *shop) elsewhere(customer string) {
 func (s *shop) refused(err error) {
 	switch {
 	case grade.HasCode(err, "already-bound", "*total"):
-		s.t.Diagnose("line-left", `*total is bound twice. Remove Let(0).Out("*total"), which was only a placeholder for `+
-			"the aggregator.")
+		s.t.Diagnose("line-left", `*total is bound twice.`)
 	case grade.HasCode(err, "no-origin"):
 		s.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(), which returns to the "+
-			"task where the query started. Put the aggregator after OriginPartition().")
+			"task where the query started.")
 	case grade.HasCode(err, "after-aggregation"), grade.HasCode(err, "no-partitioner"):
-		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows to be on the task where the query started. "+
-			"Put the aggregator after OriginPartition().")
+		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows to be on the task where the query started.")
 	case grade.HasCode(err, "aggregator-as-value"):
 		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in an expression that "+
 			"is evaluated per item. Reverse the nesting: multiply each item's price by its quantity, and wrap that "+
@@ -273,4 +265,23 @@ func largeCarts(t *grade.T) {
 		t.NoError("the query named total returns a result", err)
 		m.equal(got, totals[name], "The total for customer %q is wrong.", name)
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "pairs", Text: "Use MapVals to emit only the item."},
+	{Code: "result-for-each", Text: "Use an aggregator to combine all rows into one value."},
+	{Code: "asks-everybody", Text: `Use HashPartition("*customer") to go directly to the cart's task.`},
+	{Code: "nothing-added", Text: "Emit each item with LocalSelect, and add up the costs with an aggregator after " +
+		"OriginPartition."},
+	{Code: "all-carts", Text: `Use Key("*customer") to select only the requested cart.`},
+	{Code: "counts-things", Text: "Use aggs.Sum to add up the costs."},
+	{Code: "sum-times-sum", Text: `Multiply each item's price by its own quantity with ops.Times("*cents", ` +
+		`"*amount"), and pass that to aggs.Sum.`},
+	{Code: "equal-prices", Text: "Use aggs.Sum, which adds up all rows."},
+	{Code: "one-thing", Text: "Use aggs.Sum to add up the costs of all items."},
+	{Code: "one-task-for-all", Text: `Use HashPartition("*customer") to hop to the requested customer's task.`},
+	{Code: "begins-anywhere", Text: "Hop to the cart's task first."},
+	{Code: "line-left", Text: `Remove Let(0).Out("*total"), which was only a placeholder for the aggregator.`},
+	{Code: "no-way-back", Text: "Put the aggregator after OriginPartition()."},
+	{Code: "adds-before-the-way-back", Text: "Put the aggregator after OriginPartition()."},
 }

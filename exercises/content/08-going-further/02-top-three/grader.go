@@ -18,15 +18,14 @@ const tasks = 4
 var songs = []string{"Jolene", "Imagine", "Waterloo", "Lola", "Dancing Queen", "Hurt", "Fernando"}
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Radio, Launch{Tasks: tasks, Threads: 1})
 	if grade.HasCode(err, "already-bound", "*top") {
-		t.Diagnose("line-left", `*top is bound twice. Remove Let(L{}).Out("*top"), which was only a placeholder for the `+
-			"aggregator.")
+		t.Diagnose("line-left", `*top is bound twice.`)
 	} else if grade.HasCode(err, "no-origin") || grade.HasCode(err, "after-aggregation") {
 		t.Diagnose("takes-rows-too-early", "An aggregator collects all rows on one task, and the query cannot hop after "+
-			"that. Put all partitioners before the aggregator: the query must end with OriginPartition() and then the "+
-			"aggregator.")
+			"that.")
 	}
 	t.NoError("the module launches", err)
 	r := &radio{t: t, c: c, plays: map[string]int{}}
@@ -179,14 +178,11 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	list, isList := got.([]any)
 	if !isList || len(list) == 0 {
 		if _, isMap := got.(map[any]any); isMap {
-			t.Diagnose("map-without-order", "Your query returns a map, which cannot represent a ranking. Use "+
-				"aggs.TopMonotonic to build a sorted list.")
+			t.Diagnose("map-without-order", "Your query returns a map, which cannot represent a ranking.")
 		} else if _, isNumber := got.(int64); isNumber {
-			t.Diagnose("one-number", "Your query returns a single number instead of three songs. Use aggs.TopMonotonic to "+
-				"build a list of the top songs.")
+			t.Diagnose("one-number", "Your query returns a single number instead of three songs.")
 		} else {
-			t.Diagnose("nothing-ranked", "Your result contains no songs. Emit the songs on every task, and then keep the top "+
-				"three with an aggregator.")
+			t.Diagnose("nothing-ranked", "Your result contains no songs.")
 		}
 		return
 	}
@@ -226,10 +222,10 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	switch {
 	case !everywhere && len(home) == 1 && home[0] && on0:
 		t.Diagnose("task-0-only", "Your result contains only songs from task 0. $$songs is not Global, so the songs are "+
-			"spread over all tasks. Use AllPartition to read every task.")
+			"spread over all tasks.")
 	case !everywhere && len(home) == 1:
 		t.Diagnose("one-task", "Your result contains only songs from one task, and that task can differ between "+
-			"invocations. LocalSelect reads only the current task. Use AllPartition to run the LocalSelect on every task.")
+			"invocations. LocalSelect reads only the current task.")
 	case Equal(list, ranking[:min(len(list), len(ranking))]):
 		code := "too-many"
 		if len(list) < 3 {
@@ -238,17 +234,13 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		t.Diagnose(code, "The songs are sorted correctly, but the list has length %d instead of 3. The first argument of "+
 			"aggs.TopMonotonic sets the length.", len(list))
 	case Equal(list, least[:min(len(list), len(least))]):
-		t.Diagnose("least-played", "Your result contains the least played songs instead of the most played. Leave out the "+
-			"option Ascending, so that the highest counts come first.")
+		t.Diagnose("least-played", "Your result contains the least played songs instead of the most played.")
 	case len(list) == 3 && Equal(Set(list), Set(ranking[:3])):
 		t.Diagnose("another-order", "The songs are correct but in the wrong order. The most played song must come first.")
 	case len(list) > 3:
-		t.Diagnose("all-songs", "Your result contains %d songs, and they are not sorted by play count. Use "+
-			"aggs.TopMonotonic to sort them and keep only the top three.", len(list))
+		t.Diagnose("all-songs", "Your result contains %d songs, and they are not sorted by play count.", len(list))
 	case Equal(names, L{"Waterloo", "Lola", "Jolene"}): // the three songs that come last alphabetically
-		t.Diagnose("no-sort", "Your query sorts the songs by name instead of by play count. Set the Sort option of "+
-			`aggs.TopMonotonic to a function that returns an element's sort key. For L{"*song", "*plays"}, ops.Last returns `+
-			"the play count.")
+		t.Diagnose("no-sort", "Your query sorts the songs by name instead of by play count.")
 	case Equal(list, ranking[1:4]):
 		t.Diagnose("top-song-missing", "Your result omits the most played song, %v.", Value(ranking[0]))
 	default:
@@ -275,4 +267,19 @@ func manySongs(t *grade.T) {
 	m := comparison{t, "the top three of many songs are correct",
 		"Over 100 songs were played, some with similar or empty titles."}
 	m.equal(got, L{L{"zoo", plenty}, L{"Zoo", 4}, L{"", 3}}, "The ranking is wrong.")
+}
+
+var remedies = []grade.Advice{
+	{Code: "line-left", Text: `Remove Let(L{}).Out("*top"), which was only a placeholder for the aggregator.`},
+	{Code: "takes-rows-too-early", Text: "Put all partitioners before the aggregator: the query must end with " +
+		"OriginPartition() and then the aggregator."},
+	{Code: "map-without-order", Text: "Use aggs.TopMonotonic to build a sorted list."},
+	{Code: "one-number", Text: "Use aggs.TopMonotonic to build a list of the top songs."},
+	{Code: "nothing-ranked", Text: "Emit the songs on every task, and then keep the top three with an aggregator."},
+	{Code: "task-0-only", Text: "Use AllPartition to read every task."},
+	{Code: "one-task", Text: "Use AllPartition to run the LocalSelect on every task."},
+	{Code: "least-played", Text: "Leave out the option Ascending, so that the highest counts come first."},
+	{Code: "all-songs", Text: "Use aggs.TopMonotonic to sort them and keep only the top three."},
+	{Code: "no-sort", Text: "Set the Sort option of aggs.TopMonotonic to a function that returns an element's sort " +
+		`key. For L{"*song", "*plays"}, ops.Last returns the play count.`},
 }

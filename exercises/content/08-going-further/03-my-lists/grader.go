@@ -16,10 +16,7 @@ import (
 const module = "TodoAppModule"
 
 func Grade(t *grade.T) {
-	t.Advise(grade.Advice{
-		Code: "list-that-is-gone", Unless: "Must",
-		Text: "To skip such a list, use the Must navigator instead of Key.",
-	})
+	t.Advise(remedies...)
 	// Start with a single task, to test the query's result independently of partitioning.
 	for _, tasks := range []int{1, 16} {
 		if !(&app{t: t, tasks: tasks}).right() {
@@ -61,15 +58,13 @@ func (a *app) right() bool {
 	a.c, a.ids = a.t.Cluster(), map[string]UUIDValue{}
 	err := a.c.Launch(a.t.Context(), TodoAppModule, Launch{Tasks: a.tasks, Threads: 1})
 	if grade.HasCode(err, "already-bound", "*lists") {
-		a.t.Diagnose("line-left", `*lists is bound twice. Remove Let(M{}).Out("*lists"), which was only a placeholder for `+
-			"the aggregator.")
+		a.t.Diagnose("line-left", `*lists is bound twice.`)
 	} else if grade.HasCode(err, "no-origin") || grade.HasCode(err, "after-aggregation") {
-		a.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(). Put the aggregator "+
-			"after it.")
+		a.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition().")
 	}
 	if grade.HasCode(err, "aggregator-as-value") {
 		a.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a value that is "+
-			"computed per list. Count each list's open items on the list's task, with Subselect and View(ops.Count).")
+			"computed per list.")
 	}
 	a.t.NoError("the module launches", err)
 	home, work, done, gone := a.id("home"), a.id("work"), a.id("done"), a.id("gone")
@@ -151,8 +146,7 @@ func (a *app) page(user string, want any) bool {
 	before, binds := len(a.t.Hops()), len(a.t.Binds())
 	got, err := a.c.Query(module, "myLists").Invoke(a.t.Context(), user)
 	if severalResults(err) {
-		a.t.Diagnose("result-for-each-list", "Your query emits one result per list, but it must return a single result. "+
-			"Use an aggregator to combine all rows into one value: aggs.MapAgg builds a map.")
+		a.t.Diagnose("result-for-each-list", "Your query emits one result per list, but it must return a single result.")
 	}
 	a.t.NoError("the query myLists returns a result", err)
 	if Equal(got, want) || want == nil && Equal(got, M{}) {
@@ -176,8 +170,7 @@ func (a *app) page(user string, want any) bool {
 func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 	page, isMap := got.(map[any]any)
 	if !isMap && got != nil {
-		a.t.Diagnose("no-map", "The result must be a map from each list ID to that list's details. Build it with "+
-			"aggs.MapAgg, which takes a key and a value.")
+		a.t.Diagnose("no-map", "The result must be a map from each list ID to that list's details.")
 		return
 	}
 	if len(page) == 0 {
@@ -194,8 +187,7 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 				"a deleted list, the Key navigator selects nil.")
 			return
 		case want[id] == nil && a.isList(id):
-			a.t.Diagnose("of-somebody-else", "Your result contains a list that is not in the user's profile. To emit only "+
-				`this user's list IDs, select from $$profiles with this path: Key("*username", "lists"), All.`)
+			a.t.Diagnose("of-somebody-else", "Your result contains a list that is not in the user's profile.")
 			return
 		case want[id] == nil:
 			a.t.Diagnose("not-by-id", "The map must be keyed by list ID. Two lists can have the same name, so a map keyed by "+
@@ -212,7 +204,7 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 			}
 		}
 		a.t.Diagnose("not-both", "Each value in the result must be a map with two keys: the list's name and its number of "+
-			`open items. Pass M{"name": "*name", "open": "*open"} as the second argument of aggs.MapAgg.`)
+			`open items.`)
 		return
 	}
 	for _, name := range []string{"trip", "home"} {
@@ -226,15 +218,12 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 			a.t.Diagnose("list-dropped", "Your query read the ID of the list %q from the profile, but the result does not "+
 				"contain that list.", grade.Field(want[id], "name"))
 		} else {
-			a.t.Diagnose("not-all-lists", "Your result contains only %d of the %d lists in the profile. To emit every list "+
-				`ID, add the All navigator after the key "lists".`, len(page), len(want))
+			a.t.Diagnose("not-all-lists", "Your result contains only %d of the %d lists in the profile.", len(page), len(want))
 		}
 		return
 	}
 	if len(page) < len(want) {
-		a.t.Diagnose("nothing-open-not-there", "Your result omits a list that has no open items. Include it, with the "+
-			"count 0. Check for a Filter that drops it, or a select that emits nothing. Subselect collects the matching "+
-			"items and emits once even if there are none. Note that a new list has no key \"items\" yet.")
+		a.t.Diagnose("nothing-open-not-there", "Your result omits a list that has no open items.")
 		return
 	}
 	open := func(list string) any { return grade.Field(page[a.id(list)], "open") }
@@ -247,8 +236,7 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 	switch {
 	case Equal(open("home"), 2) && Equal(open("trip"), 2) && Equal(open("work"), 0):
 	case Equal(open("home"), 3) && Equal(open("trip"), 2):
-		a.t.Diagnose("counts-all-items", `In your result, "open" counts all items, including completed ones. Add `+
-			`PredEq(false) after Key("completed") to keep only the open items.`)
+		a.t.Diagnose("counts-all-items", `In your result, "open" counts all items, including completed ones.`)
 	case Equal(open("home"), 1) && Equal(open("trip"), 0):
 		a.t.Diagnose("counts-done-items", `In your result, "open" counts the completed items instead of the open items. An `+
 			`item is open if "completed" is false.`)
@@ -270,7 +258,7 @@ func (a *app) elsewhere(user string, hops []grade.Hop) {
 	home := grade.TaskOf(user, a.tasks)
 	if hops[0].To != home {
 		a.t.Diagnose("not-at-the-profile", "The query looked for the profile of %q on task %d, but the profile is on task "+
-			`%d. Start the query with HashPartition("*username").`, user,
+			`%d.`, user,
 			hops[0].To, home)
 		return
 	}
@@ -309,4 +297,24 @@ func manyLists(t *grade.T) {
 		t.NoError("the query myLists returns a result", err)
 		m.entries(got, []M{want, {id(3, 0): M{"name": "Work", "open": 0}}}[i], fmt.Sprintf("The page of %q", user))
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "list-that-is-gone", Unless: "Must", Text: "To skip such a list, use the Must navigator instead of Key."},
+	{Code: "line-left", Text: `Remove Let(M{}).Out("*lists"), which was only a placeholder for the aggregator.`},
+	{Code: "no-way-back", Text: "Put the aggregator after it."},
+	{Code: "aggregator-in-a-value", Text: "Count each list's open items on the list's task, with Subselect and " +
+		"View(ops.Count)."},
+	{Code: "result-for-each-list", Text: "Use an aggregator to combine all rows into one value: aggs.MapAgg builds a " +
+		"map."},
+	{Code: "no-map", Text: "Build it with aggs.MapAgg, which takes a key and a value."},
+	{Code: "of-somebody-else", Text: "To emit only this user's list IDs, select from $$profiles with this path: " +
+		`Key("*username", "lists"), All.`},
+	{Code: "not-both", Text: `Pass M{"name": "*name", "open": "*open"} as the second argument of aggs.MapAgg.`},
+	{Code: "not-all-lists", Text: `To emit every list ID, add the All navigator after the key "lists".`},
+	{Code: "nothing-open-not-there", Text: "Include it, with the count 0. Check for a Filter that drops it, or a " +
+		"select that emits nothing. Subselect collects the matching items and emits once even if there are none. Note " +
+		`that a new list has no key "items" yet.`},
+	{Code: "counts-all-items", Text: `Add PredEq(false) after Key("completed") to keep only the open items.`},
+	{Code: "not-at-the-profile", Text: `Start the query with HashPartition("*username").`},
 }

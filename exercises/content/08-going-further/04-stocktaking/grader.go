@@ -29,6 +29,7 @@ var (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	// Start with one task, which tests the join independently of partitioning.
 	for _, tasks := range []int{1, 8} {
 		if !right(t, tasks) {
@@ -154,11 +155,10 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 				"GroupBy emits once per group; CompoundOf aggregates all rows into one value.")
 		case grade.Inspect(err).Got == "Map":
 			t.Diagnose("customers-not-products", "Your path is one step too short: All emits one pair per customer, which "+
-				"holds the name and the map of orders. Use two steps: MapVals and then All. MapVals visits each customer's "+
-				"map, and the All navigator then emits each product with its quantity.")
+				"holds the name and the map of orders.")
 		case grade.Inspect(err).Got == "nil":
 			t.Diagnose("adds-nil", "If one input of the join has no matching row, that input's variable is nil, and you "+
-				"cannot add nil to a number. Use Or(variable, 0) to replace nil with 0.")
+				"cannot add nil to a number.")
 		}
 		t.NoError("the query report returns a result", err)
 		if Equal(got, now) {
@@ -192,21 +192,16 @@ func incomplete(t *grade.T, got any) {
 	_, hasStock := entry["inStock"]
 	switch {
 	case soup == nil:
-		t.Diagnose("nothing-there", "The report does not even contain soup, which is both ordered and in stock. Select "+
-			"from both PStates, and put Gen() between the two selects so that each PState is a separate input of the join.")
+		t.Diagnose("nothing-there", "The report does not even contain soup, which is both ordered and in stock.")
 	case hats == nil && lamp == nil:
 		t.Diagnose("in-both-only", "Your report contains only products that are both ordered and in stock. Hats (only "+
-			"ordered) and lamps (only in stock) have no match in the other input of the join, so an inner join drops them. "+
-			"To keep them, start the names of both quantity variables with **. Such a variable is nil when its input has no "+
-			"matching row.")
+			"ordered) and lamps (only in stock) have no match in the other input of the join, so an inner join drops them.")
 	case lamp == nil:
 		t.Diagnose("not-ordered-missing", "Lamps are in stock but not ordered, and they are missing from the report. Your "+
-			"join drops a stock row that has no matching order. To keep such rows, add the ** prefix to the variable that "+
-			"holds the ordered quantity.")
+			"join drops a stock row that has no matching order.")
 	case hats == nil:
 		t.Diagnose("not-in-stock-missing", "Hats are ordered but not in stock, and they are missing from the report. Your "+
-			"join drops an order that has no matching stock row. To keep such orders, add the ** prefix to the variable that "+
-			"holds the stock quantity.")
+			"join drops an order that has no matching stock row.")
 	case !hasOrdered || !hasStock:
 		t.Diagnose("other-keys", `Each product must have the keys "ordered" and "inStock", but the entry for hats is %v.`,
 			Value(hats))
@@ -214,13 +209,12 @@ func incomplete(t *grade.T, got any) {
 		t.Diagnose("swapped", "The two numbers are swapped. Soup should have 6 ordered and 10 in stock.")
 	case Equal(grade.Field(lamp, "ordered"), 1) && Equal(ordered, 2):
 		t.Diagnose("counts-orders", `In your report, "ordered" counts rows instead of adding up quantities, so it is 1 `+
-			"even for lamps, which nobody ordered. Use aggs.Sum to add up the quantities.")
+			"even for lamps, which nobody ordered.")
 	case Equal(inStock, 20):
 		t.Diagnose("stock-for-each-order", "The stock of soup is 10, but the report has 20. Two customers ordered soup, so "+
-			"the join has two rows that each contain the same stock of 10. Use aggs.Last to keep just one of those values.")
+			"the join has two rows that each contain the same stock of 10.")
 	case Equal(ordered, 2) || Equal(ordered, 4):
-		t.Diagnose("one-order-only", "Two customers ordered soup, but the report has only one customer's quantity. Use "+
-			"aggs.Sum to add up the quantities.")
+		t.Diagnose("one-order-only", "Two customers ordered soup, but the report has only one customer's quantity.")
 	case grade.Field(hats, "inStock") == nil:
 		t.Diagnose("nil-in-stock", "Hats are not in stock, and the report shows their stock as nil instead of 0. Or(x, 0) "+
 			"returns 0 if the variable x is nil.")
@@ -254,25 +248,21 @@ func ofOneTask(t *grade.T, got any) {
 func refused(t *grade.T, err error) {
 	switch unbound := grade.Inspect(err, "unbound"); {
 	case grade.HasCode(err, "already-bound", "*report"):
-		t.Diagnose("line-left", `*report is bound twice. Remove Let(M{}).Out("*report"), which was only a placeholder.`)
+		t.Diagnose("line-left", `*report is bound twice.`)
 	case grade.HasCode(err, "already-bound", "*product"), grade.HasCode(err, "nothing-to-join"):
-		t.Diagnose("no-gen", "A join needs two inputs. Put Gen() between the two selects to make the second PState a "+
-			"separate input. The two inputs are then joined on *product.")
+		t.Diagnose("no-gen", "A join needs two inputs.")
 	case grade.HasCode(err, "needs-nullable"):
 		name := grade.Inspect(err, "needs-nullable").Name
 		t.Diagnose("in-one-source-only", "The variable %s is bound in only one input of the join, so it would be nil for "+
 			`rows that have no match in that input. If this variable is the join key, name it "*product" in both inputs. `+
 			"Otherwise, make the variable optional by starting its name with two stars: *%s.", name, name)
 	case grade.HasCode(err, "no-join-key"):
-		t.Diagnose("nothing-in-common", "The two inputs of the join have no variable in common. Give the join key the same "+
-			`name in both: "*product".`)
+		t.Diagnose("nothing-in-common", "The two inputs of the join have no variable in common.")
 	case grade.HasCode(err, "aggregator-as-value"):
 		t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a per-row value or "+
-			`inside another aggregator. To nest aggregators in a map, use a template: CompoundOf(M{"*product": `+
-			`M{...}}).Out("*report").`)
+			`inside another aggregator.`)
 	case grade.HasCode(err, "unbound", "*report"), grade.HasCode(err, "compound-without-pstate"):
-		t.Diagnose("no-report", "*report is never bound. Compound writes to a PState and does not return a value. Use "+
-			`CompoundOf(M{...}).Out("*report") to aggregate all rows into one value.`)
+		t.Diagnose("no-report", "*report is never bound. Compound writes to a PState and does not return a value.")
 	case unbound.Want != "" && strings.TrimLeft(unbound.Want, "*") == strings.TrimLeft(unbound.Name, "*"):
 		name := strings.TrimLeft(unbound.Name, "*")
 		t.Diagnose("one-star", "One line uses *%s and another uses **%[1]s. The stars are part of the name, so these are "+
@@ -281,7 +271,7 @@ func refused(t *grade.T, err error) {
 	case unbound.Code != "":
 		t.Diagnose("aggregates-once", "The variable %s is not in scope here. A batch has only one aggregation phase, in "+
 			"which every aggregator reads the joined rows. An aggregator therefore cannot use a result that GroupBy or "+
-			"another aggregator produces. Use CompoundOf to build the whole report in one step.", unbound.Name)
+			"another aggregator produces.", unbound.Name)
 	}
 }
 
@@ -323,4 +313,29 @@ func manyProducts(t *grade.T) {
 	m := comparison{t, "a large report is correct",
 		"The shop has over 100 products and customers, with similar names and with quantities from 0 to very large."}
 	m.entries(got, want, "The report")
+}
+
+var remedies = []grade.Advice{
+	{Code: "customers-not-products", Text: "Use two steps: MapVals and then All. MapVals visits each customer's map, " +
+		"and the All navigator then emits each product with its quantity."},
+	{Code: "adds-nil", Text: "Use Or(variable, 0) to replace nil with 0."},
+	{Code: "nothing-there", Text: "Select from both PStates, and put Gen() between the two selects so that each " +
+		"PState is a separate input of the join."},
+	{Code: "in-both-only", Text: "To keep them, start the names of both quantity variables with **. Such a variable " +
+		"is nil when its input has no matching row."},
+	{Code: "not-ordered-missing", Text: "To keep such rows, add the ** prefix to the variable that holds the ordered " +
+		"quantity."},
+	{Code: "not-in-stock-missing", Text: "To keep such orders, add the ** prefix to the variable that holds the stock " +
+		"quantity."},
+	{Code: "counts-orders", Text: "Use aggs.Sum to add up the quantities."},
+	{Code: "stock-for-each-order", Text: "Use aggs.Last to keep just one of those values."},
+	{Code: "one-order-only", Text: "Use aggs.Sum to add up the quantities."},
+	{Code: "line-left", Text: `Remove Let(M{}).Out("*report"), which was only a placeholder.`},
+	{Code: "no-gen", Text: "Put Gen() between the two selects to make the second PState a separate input. The two " +
+		"inputs are then joined on *product."},
+	{Code: "nothing-in-common", Text: `Give the join key the same name in both: "*product".`},
+	{Code: "aggregator-in-a-value", Text: `To nest aggregators in a map, use a template: CompoundOf(M{"*product": ` +
+		`M{...}}).Out("*report").`},
+	{Code: "no-report", Text: `Use CompoundOf(M{...}).Out("*report") to aggregate all rows into one value.`},
+	{Code: "aggregates-once", Text: "Use CompoundOf to build the whole report in one step."},
 }

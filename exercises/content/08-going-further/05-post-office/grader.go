@@ -13,6 +13,7 @@ import (
 const tasks = 4
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Post, Launch{Tasks: tasks, Threads: 1})
 	if err != nil {
@@ -112,9 +113,7 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 	}
 	switch {
 	case cents == nil && grams <= 500:
-		t.Diagnose("letters-do-not-arrive", "A letter has no price in $$prices. Check that letters reach the write: the "+
-			"statements after a Hook run only for that Hook's anchor. To write the price for both letters and parcels, merge "+
-			"the two branches with Unify, and write the price after the Unify.")
+		t.Diagnose("letters-do-not-arrive", "A letter has no price in $$prices.")
 	case cents == nil:
 		t.Diagnose("parcels-do-not-arrive", "Your code writes a price for letters, but not for parcels. The write runs "+
 			"only for the anchors that you pass to Unify, so pass the anchors of both branches.")
@@ -125,7 +124,7 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 			"emits the weight in kilograms, which is bound to *kilos.")
 	case grams > 1000 && Equal(cents, 300):
 		t.Diagnose("weight-does-not-count", "This parcel weighs more than one kilogram, but your code charges only 300 "+
-			`cents. Multiply by the weight: ops.Times("*kilos", 300).`)
+			`cents.`)
 	}
 }
 
@@ -135,11 +134,10 @@ func refused(t *grade.T, err error) {
 	switch name := e.Name; {
 	case e.Code == "":
 	case name == "*kilos":
-		t.Diagnose("kilos-of-a-letter", "This statement is in the branch for letters, where *kilos is not bound. To move "+
-			`the statement to the branch for parcels, put Hook("<parcel>") before it.`)
+		t.Diagnose("kilos-of-a-letter", "This statement is in the branch for letters, where *kilos is not bound.")
 	case name == "*why":
 		t.Diagnose("refused-below-the-prices", "This statement is in the branch that handles prices, where *why is not "+
-			`bound. To move the statement to the branch for refused items, put Hook("<refused>") before it.`)
+			`bound.`)
 	case e.Code == "unbound-after-unify":
 		t.Diagnose("refused-has-no-price", "The variable %s is bound in only some of the branches that Unify merges. A "+
 			"variable is in scope after Unify only if all branches bind it under the same name. Refused items have no price, "+
@@ -147,7 +145,7 @@ func refused(t *grade.T, err error) {
 	default:
 		t.Diagnose("meet-too-early", "The variable %s is not bound at this point. After Unify or Hook, you can use only "+
 			"variables that were bound before the anchors. The anchors <letter> and <parcel> come before the statements that "+
-			"bind the price. Add a new Anchor after each of those statements, and pass the new anchors to Unify.", name)
+			"bind the price.", name)
 	}
 }
 
@@ -181,4 +179,15 @@ func manyItems(t *grade.T) {
 		m.stored(c.PState("Post", "$$prices"), "$$prices", i.ID, cents)
 		m.stored(c.PState("Post", "$$refused"), "$$refused", i.ID, why)
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "letters-do-not-arrive", Text: "Check that letters reach the write: the statements after a Hook run only " +
+		"for that Hook's anchor. To write the price for both letters and parcels, merge the two branches with Unify, and " +
+		"write the price after the Unify."},
+	{Code: "weight-does-not-count", Text: `Multiply by the weight: ops.Times("*kilos", 300).`},
+	{Code: "kilos-of-a-letter", Text: `To move the statement to the branch for parcels, put Hook("<parcel>") before it.`},
+	{Code: "refused-below-the-prices", Text: "To move the statement to the branch for refused items, put " +
+		`Hook("<refused>") before it.`},
+	{Code: "meet-too-early", Text: "Add a new Anchor after each of those statements, and pass the new anchors to Unify."},
 }

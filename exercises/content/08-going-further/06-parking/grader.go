@@ -19,10 +19,7 @@ const tasks = 4
 var cars = append(HashingKeys("car ", tasks), HashingKeys("van ", tasks)...)
 
 func Grade(t *grade.T) {
-	t.Advise(grade.Advice{
-		Code: "fined-too-early", Unless: "Filter",
-		Text: "Use Filter to keep only the cars whose expiration time is earlier than ops.NowMillis().",
-	})
+	t.Advise(remedies...)
 	p := launch(t)
 	p.park(5, 5, 30, 30, 30, 60, 5, 30)
 	if !p.right(3*time.Minute, "after 3 minutes, when no ticket has expired", 0, 0, 0, 0, 0, 0, 0, 0) {
@@ -134,9 +131,8 @@ func (p *parking) later() (ok bool) {
 			return
 		}
 		k.Fail("time-of-launch", "A 5-minute ticket was bought for %q ten minutes after launch. The car had %s after 3 "+
-			"minutes and %s after 7 minutes. It should have no fines after 3 minutes and 1 fine after 7 minutes. Check "+
-			"how the expiration time in $$until is computed. To get the current time, use ops.NowMillis(). Without the ops "+
-			"prefix, the function is called only once, at launch.", cars[0], many(early), many(late))
+			"minutes and %s after 7 minutes. It should have no fines after 3 minutes and 1 fine after 7 minutes.",
+			cars[0], many(early), many(late))
 	})
 	return ok
 }
@@ -199,7 +195,7 @@ func (p *parking) survives() {
 					"after its fine. Ignore a ticket whose serial number has been processed before.", cars[0], many(got))
 			} else if got != 1 {
 				k.Fail("fine-not-atomic", "The ticket for %q expired, and the car has %s. A fault can drop or repeat the "+
-					"statements after a hop. Read the ticket, remove it and add the fine in one event.", cars[0], many(got))
+					"statements after a hop.", cars[0], many(got))
 			}
 		})
 	})
@@ -229,14 +225,14 @@ func (p *parking) left(fines []int) bool {
 			switch {
 			case !in:
 				k.Fail("all-taken-out", "The car %q still has a valid ticket but is no longer in $$until, so it will never be "+
-					`fined. Remove only the car that was fined: start the path with Key("*car").`, car)
+					`fined.`, car)
 			case end == nil:
 				k.Fail("nil-is-there", "The car %q was fined but is still in $$until, with the value nil. Later ticks will fail "+
 					"when they compare that nil with the current time, so no other car on that task will be fined. TermVal(nil) "+
 					"stores nil; use None to remove the entry.", car)
 			default:
 				k.Fail("still-there", "The car %q was fined but is still in $$until with a new expiration time, so it will be "+
-					"fined again. Use None to remove the entry.", car)
+					"fined again.", car)
 			}
 			return
 		}
@@ -290,17 +286,15 @@ func (p *parking) diagnose(got, want []int) {
 		p.t.DiagnoseAt(given[0].At, given[0].Event, "another-step", "The car %q was fined once, but its count in $$fines "+
 			"is %d. Each fine must add 1: NilToVal(0), Term(ops.Inc).", car, got[first])
 	case got[first] > want[first]:
-		p.t.Diagnose("fined-every-minute", "Your code fines a car with an expired ticket every minute instead of once. "+
-			"When you fine a car, remove its entry from $$until.")
+		p.t.Diagnose("fined-every-minute", "Your code fines a car with an expired ticket every minute instead of once.")
 	case got[0] > 0 && got[1] == 0 && p.everywhere(0) == 0:
 		p.t.Diagnose("cars-on-task-0", "A car on task 0 was fined, but cars on other tasks were not. A tick starts on task "+
-			"0, and LocalSelect reads only the current task. Use AllPartition() to send the tick to all tasks.")
+			"0, and LocalSelect reads only the current task.")
 	case first == 0 && got[0] == 1 && want[0] == 2:
 		p.t.Diagnose("second-fine", "A second ticket for %q expired, but the car's count in $$fines is still 1. Each fine "+
 			"must add 1 to the existing count: NilToVal(0), Term(ops.Inc).", cars[0])
 	case removed && len(given) == 0:
-		p.t.Diagnose("removed-without-a-fine", "The car was removed from $$until but was not fined. Increment its count in "+
-			"$$fines.")
+		p.t.Diagnose("removed-without-a-fine", "The car was removed from $$until but was not fined.")
 	case !Equal(got, make([]int, len(cars))):
 		p.t.Diagnose("some-cars-only", "The ticket for %q has expired, but the car was not fined, although other cars "+
 			"were. Each tick must check every car on every task.", car)
@@ -314,8 +308,7 @@ func (p *parking) nobody() {
 	before := len(p.t.Hops())
 	if p.fines(2 * time.Hour)[0] > 0 {
 		if p.everywhere(before) < 60*tasks {
-			p.t.Diagnose("ticks-too-seldom", "Your code fines cars long after their tickets expire. Keep the interval of "+
-				"*tick at one minute.")
+			p.t.Diagnose("ticks-too-seldom", "Your code fines cars long after their tickets expire.")
 		} else {
 			p.t.Diagnose("fined-late", "Your code fines cars too late. $$until stores the exact expiration time, so compare "+
 				"it with ops.NowMillis() without subtracting an offset.")
@@ -328,9 +321,7 @@ func (p *parking) nobody() {
 	late.park(-5, -5, -5, -5, -5, -5, -5, -5)
 	binds := len(p.t.Binds())
 	if late.fines(2 * time.Minute)[0] > 0 {
-		p.t.Diagnose("time-stands-still", "Ticks reach all tasks, but no car is ever fined. Check what you compare the "+
-			"expiration time with. To get the current time, use ops.NowMillis(). Without the ops prefix, the function is "+
-			"called only once, at launch.")
+		p.t.Diagnose("time-stands-still", "Ticks reach all tasks, but no car is ever fined.")
 		return
 	}
 	seen := map[any]bool{}
@@ -352,9 +343,7 @@ func (p *parking) nobody() {
 			"$$fines and $$until are rolled back. Ticks are not retried, and the next tick fails at the same car.")
 	case len(p.t.Writes("$$fines")) > 0: // the history shows what was written
 	case len(seen) > 0:
-		p.t.Diagnose("none-goes-on", "Each tick selects the cars, but no car is ever fined. Use Filter to keep the cars "+
-			"whose expiration time, in milliseconds, is earlier than ops.NowMillis(). Increment the count in $$fines after "+
-			"the filter.")
+		p.t.Diagnose("none-goes-on", "Each tick selects the cars, but no car is ever fined.")
 	case p.everywhere(0) > 0:
 		p.t.Diagnose("no-cars-taken", `Ticks reach all tasks but do not select any cars. LocalSelect("$$until", All) emits `+
 			`each car with its expiration time, and Elems("*car", "*until") destructures that pair.`)
@@ -428,7 +417,7 @@ func betweenTicks(t *grade.T) {
 	t.Check("cars are checked once a minute", func(k *grade.C) {
 		if got != 0 {
 			k.Fail("ticks-too-often", "The car %q was fined less than a minute after the launch, before the first tick was "+
-				"due. Keep the interval of *tick at one minute, and fine cars only in its Source.", cars[0])
+				"due.", cars[0])
 		}
 	})
 }
@@ -460,4 +449,23 @@ func renewedDuringTick(t *grade.T) {
 			return
 		}
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "fined-too-early", Unless: "Filter", Text: "Use Filter to keep only the cars whose expiration time is " +
+		"earlier than ops.NowMillis()."},
+	{Code: "time-of-launch", Text: "To get the current time, use ops.NowMillis(). Without the ops prefix, the " +
+		"function is called only once, at launch."},
+	{Code: "fine-not-atomic", Text: "Read the ticket, remove it and add the fine in one event."},
+	{Code: "all-taken-out", Text: `Remove only the car that was fined: start the path with Key("*car").`},
+	{Code: "still-there", Text: "Use None to remove the entry."},
+	{Code: "fined-every-minute", Text: "When you fine a car, remove its entry from $$until."},
+	{Code: "cars-on-task-0", Text: "Use AllPartition() to send the tick to all tasks."},
+	{Code: "removed-without-a-fine", Text: "Increment its count in $$fines."},
+	{Code: "ticks-too-seldom", Text: "Keep the interval of *tick at one minute."},
+	{Code: "time-stands-still", Text: "To get the current time, use ops.NowMillis(). Without the ops prefix, the " +
+		"function is called only once, at launch."},
+	{Code: "none-goes-on", Unless: "Filter", Text: "Use Filter to keep the cars whose expiration time, in " +
+		"milliseconds, is earlier than ops.NowMillis(). Increment the count in $$fines after the filter."},
+	{Code: "ticks-too-often", Text: "Keep the interval of *tick at one minute, and fine cars only in its Source."},
 }

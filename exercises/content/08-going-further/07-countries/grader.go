@@ -18,6 +18,7 @@ var orders = []Order{{"alice", 500}, {"bob", 300}, {"carol", 200}, {"alice", 50}
 var homes = map[string]string{"alice": "NO", "bob": "DE", "carol": "NO", "dave": "SE"}
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	c := t.Cluster()
 	t.NoError("the module Users launches", c.Launch(t.Context(), Users, Launch{Tasks: 8, Threads: 1}))
 	register := func(names ...string) {
@@ -54,7 +55,7 @@ func Grade(t *grade.T) {
 	t.Check("sales by country", func(k *grade.C) {
 		if !Equal(got, want["DE"]) {
 			k.Fail("old-country", "Alice moved to DE and then placed an order, but the order was not added to the sales for "+
-				"DE. Read the customer's current country from the mirror for every order.")
+				"DE.")
 		}
 		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
@@ -78,7 +79,7 @@ func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 	t.Check("an order from an unknown customer is ignored", func(k *grade.C) {
 		if err != nil || t.Failing() {
 			k.Fail("unknown-customer-fails", `An order from "mallory", who is not in $$countries, could not be processed. `+
-				"For a missing customer, the select emits nil. Use Filter to ignore such an order.")
+				"For a missing customer, the select emits nil.")
 		} else if ok = Equal(got, want); !ok {
 			k.Equal(got, want, `These are the contents of $$sales after an order from "mallory", who is not in $$countries.`)
 		}
@@ -145,7 +146,7 @@ func diagnose(t *grade.T, country string, got any) {
 		}
 		t.DiagnoseAt(w.At, w.Event, "where-the-mirror-stands", "Your code writes the sales for %s on task %d, but clients "+
 			"read them from task %d, the country's task. After your code reads the mirror, it may be running on any task of "+
-			`the module Shop. Hop to the country's task with HashPartition("*country").`, country, w.Task, home)
+			`the module Shop.`, country, w.Task, home)
 		return
 	}
 	mirrored := false
@@ -163,11 +164,10 @@ func diagnose(t *grade.T, country string, got any) {
 		t.Diagnose("no-sales", "Nothing was written to $$sales.")
 	case !mirrored && len(t.Writes("$$sales")) == len(orders):
 		t.Diagnose("own-and-empty", "Your module Shop never reads a country from the module Users. If Shop declares a "+
-			"PState with the same name as one in Users, Shop gets a separate, empty PState. Use setup.MirrorPState to refer "+
-			"to another module's PState.")
+			"PState with the same name as one in Users, Shop gets a separate, empty PState.")
 	case Equal(got, count):
-		t.Diagnose("counts-orders", "$$sales contains the number of orders from %s instead of their total in cents. Use "+
-			`Term(ops.Plus, "*cents").`, country)
+		t.Diagnose("counts-orders", "$$sales contains the number of orders from %s instead of their total in cents.",
+			country)
 	case Equal(got, last):
 		t.Diagnose("last-order", "$$sales contains only the amount of the last order from %s. The total must include the "+
 			"earlier orders too.", country)
@@ -187,8 +187,7 @@ func refused(t *grade.T, err error) {
 			`so start the path with Key("*customer"). No other navigator works for this purpose, not even the Must navigator.`)
 	case grade.HasCode(err, "no-mirror-partition"):
 		t.Diagnose("whose-tasks", "A mirror's partitions are in the other module. The module Users has 8 tasks and the "+
-			"module Shop has 4, so the current task does not identify a partition of the mirror. Use Select, which uses the "+
-			"key to find the partition.")
+			"module Shop has 4, so the current task does not identify a partition of the mirror.")
 	case grade.HasCode(err, "no-module"):
 		t.Diagnose("another-module", "No module with that name exists. The second argument of MirrorPState is the module "+
 			`name, "Users", and the third is the name of the PState in that module.`)
@@ -246,4 +245,13 @@ func manyOrders(t *grade.T) {
 			m.stored(c.PState("Shop", "$$sales"), "$$sales", country, sales[country])
 		}
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "old-country", Text: "Read the customer's current country from the mirror for every order."},
+	{Code: "unknown-customer-fails", Unless: "Filter", Text: "Use Filter to ignore such an order."},
+	{Code: "where-the-mirror-stands", Text: `Hop to the country's task with HashPartition("*country").`},
+	{Code: "own-and-empty", Text: "Use setup.MirrorPState to refer to another module's PState."},
+	{Code: "counts-orders", Text: `Use Term(ops.Plus, "*cents").`},
+	{Code: "whose-tasks", Text: "Use Select, which uses the key to find the partition."},
 }

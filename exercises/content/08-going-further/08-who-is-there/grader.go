@@ -13,6 +13,7 @@ import (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Chat, Launch{Tasks: 4, Threads: 1}))
 	for _, room := range []string{"kitchen", "garden"} {
@@ -55,7 +56,7 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	t.NoError("Follow returns without an error", err)
 	if p != nil && !p.Active() {
 		t.Diagnose("closed-at-once", "The proxy is already closed when the function Follow returns, so no changes are "+
-			"reported. Leave the proxy open: the caller of Follow will close it.")
+			"reported.")
 	}
 	do(Change{Room: room, Comes: "bob"}, Change{Room: "the hall", Comes: "dave"},
 		Change{Room: room, Comes: "carol", Leaves: "alice"},
@@ -106,7 +107,7 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 		if Equal(got, want[1:]) {
 			k.Fail("first-member-missed", "Follow was called for a room that had no entry in $$members, and the first member "+
 				"who joined was not reported. For that change, the callback's old value is nil, and d.Leaves() contains "+
-				`a "setAdd" diff. Check whether your callback skips the change because the old value is nil.`)
+				`a "setAdd" diff.`)
 		}
 		k.Equal(got, want, "The room was empty when Follow was called. alice joined and left, and then two others joined.")
 	})
@@ -187,21 +188,17 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	letters := func(texts []string) string { return strings.Join(strings.Fields(strings.Join(texts, "")), "") }
 	switch {
 	case !proxy && len(got) > 0:
-		t.Diagnose("looked-once", "The function Follow reads the members once and never sees later changes. Use Proxy, "+
-			"which calls a callback whenever the value changes.")
+		t.Diagnose("looked-once", "The function Follow reads the members once and never sees later changes.")
 	case !proxy:
-		t.Diagnose("not-followed", "The function Follow does not return a proxy yet, so no changes are reported. Create a "+
-			`proxy with c.PState("Chat", "$$members").Proxy.`)
+		t.Diagnose("not-followed", "The function Follow does not return a proxy yet, so no changes are reported.")
 	case len(got) == 0 && followed:
 		t.Diagnose("tell-is-not-called", "The proxy received the changes, but the function named tell was never called. "+
-			"That function is a parameter of Follow. In the callback that you pass to Proxy, call tell(message) once for "+
-			"each message.")
+			"That function is a parameter of Follow.")
 	case len(got) == 0:
-		t.Diagnose("another-room", "Members joined and left, but nothing was reported. Check which room the proxy watches: "+
-			"the room's name is in the Go parameter named room.")
+		t.Diagnose("another-room", "Members joined and left, but nothing was reported.")
 	case letters(got) == letters(want) && len(got) < len(want):
 		t.Diagnose("two-in-one-text", "Alice left and Carol joined in the same commit, and your code reported both changes "+
-			"in one message. Call the function named tell once for each change.")
+			"in one message.")
 	case letters(got) == letters(want) && len(got) == len(want):
 		i := 0
 		for i < len(got)-1 && got[i] == want[i] {
@@ -210,15 +207,13 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 		t.Diagnose("other-spaces", "The messages have the wrong spacing or an extra newline: got %q, expected %q. "+
 			"fmt.Sprint adds no space between strings, and fmt.Sprintln adds a newline.", got[i], want[i])
 	case strings.Contains(all, "[bob]"):
-		t.Diagnose("path-is-a-list", "The diff's Path is a list, so it is printed with brackets. Use its first element, "+
-			"Path[0], which is the name of the member who joined or left.")
+		t.Diagnose("path-is-a-list", "The diff's Path is a list, so it is printed with brackets.")
 	case has("the last one leaves"):
 		t.Diagnose("the-wrong-way-round", "The messages are swapped: your code reports that a member left when the member "+
 			`joined, or the reverse. "setAdd" means that a member joined, and "setRemove" means that a member left.`)
 	case has("alice comes"):
 		t.Diagnose("tells-who-was-there", "Alice was reported as joining, but she was already in the room when Follow was "+
-			`called. The first call of the callback delivers the current members, in a diff whose Kind is "resync". Do not `+
-			"report that diff as a change.")
+			`called. The first call of the callback delivers the current members, in a diff whose Kind is "resync".`)
 	case has("<nil> leaves"):
 		t.Diagnose("nil-leaves", "The diff's Value is the new value, which is nil after a removal. The name of the member "+
 			"who left is in the diff's Path.")
@@ -227,8 +222,7 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	// The messages omit "bob comes" but mention erin, who was in the room all along. So the learner's code reports the
 	// whole member list instead of the changes.
 	case !has("bob comes"):
-		t.Diagnose("tells-everybody", "Your messages report the whole value instead of what changed. Use the callback's "+
-			`Diff argument: its Kind is "setAdd" or "setRemove", and its Path contains the member.`)
+		t.Diagnose("tells-everybody", "Your messages report the whole value instead of what changed.")
 	case !has("bob leaves") && len(got) >= len(want):
 		for _, text := range got {
 			if strings.Contains(text, "bob") && text != "bob comes" {
@@ -240,8 +234,7 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 		t.Diagnose("nobody-leaves", `Bob left the room, but that was not reported. The Kind of that change is "setRemove".`)
 	case !has("carol comes") || !has("alice leaves"):
 		t.Diagnose("two-changes-at-once", "Carol replaced Alice, but at least one of those two changes was not reported. "+
-			`Changes in the same commit arrive as one diff whose Kind is "multi". Use d.Leaves(), which flattens any diff `+
-			"into a list of single changes.")
+			`Changes in the same commit arrive as one diff whose Kind is "multi".`)
 	default:
 		for _, text := range want {
 			if told, happened := times(got, text), times(want, text); told != happened {
@@ -299,4 +292,22 @@ func followsTwo(t *grade.T, c *Cluster) bool {
 		}
 	}
 	return ok
+}
+
+var remedies = []grade.Advice{
+	{Code: "closed-at-once", Text: "Leave the proxy open: the caller of Follow will close it."},
+	{Code: "first-member-missed", Guess: true, Text: "Check whether your callback skips the change because the old " +
+		"value is nil."},
+	{Code: "looked-once", Text: "Use Proxy, which calls a callback whenever the value changes."},
+	{Code: "not-followed", Text: `Create a proxy with c.PState("Chat", "$$members").Proxy.`},
+	{Code: "tell-is-not-called", Text: "In the callback that you pass to Proxy, call tell(message) once for each " +
+		"message."},
+	{Code: "another-room", Text: "Check which room the proxy watches: the room's name is in the Go parameter named " +
+		"room."},
+	{Code: "two-in-one-text", Text: "Call the function named tell once for each change."},
+	{Code: "path-is-a-list", Text: "Use its first element, Path[0], which is the name of the member who joined or left."},
+	{Code: "tells-who-was-there", Text: "Do not report that diff as a change."},
+	{Code: "tells-everybody", Text: `Use the callback's Diff argument: its Kind is "setAdd" or "setRemove", and its ` +
+		"Path contains the member."},
+	{Code: "two-changes-at-once", Text: "Use d.Leaves(), which flattens any diff into a list of single changes."},
 }

@@ -28,6 +28,7 @@ var (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	s := &shop{t: t, c: t.Cluster()}
 	t.NoError("the module launches", s.c.Launch(t.Context(), Before, Launch{Tasks: 1}))
 	for _, p := range old {
@@ -142,8 +143,7 @@ func (s *shop) idempotent() (ok bool) {
 func (s *shop) noLong(err error) {
 	e := grade.Inspect(err, "schema-value")
 	if e.Got == "String" {
-		s.t.Diagnose("a-text", "toCents returns a string, but the new type is Long. Return an integer (an int64), so that "+
-			"the price can be used in calculations.")
+		s.t.Diagnose("a-text", "toCents returns a string, but the new type is Long.")
 		return
 	}
 	if e.Value == fmt.Sprint(later.Euros) {
@@ -152,7 +152,7 @@ func (s *shop) noLong(err error) {
 			`new price: Call(toCents, "*euros").Out("*cents").`)
 		return
 	}
-	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long. Convert the result with int64(...).")
+	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long.")
 }
 
 // The fails method explains to the learner why a price could not be read or migrated.
@@ -166,7 +166,7 @@ func (s *shop) fails(err error) {
 	}
 	s.t.Diagnose("fails-on-cents", "toCents fails on a price that is already in cents. Until the migration finishes, "+
 		"toCents is called for every price that is read, including prices set after the update. toCents must check the "+
-		"type of its argument. If the price is already in cents, return it unchanged.")
+		"type of its argument.")
 }
 
 // wrong() explains why a price has the wrong value.
@@ -178,24 +178,22 @@ func (s *shop) wrong(p Price, got any, want int) {
 		s.t.Diagnose("gives-nil", "The price is now nil. The result of toCents replaces the stored price, so toCents must "+
 			"return the price in cents.")
 	case euros && p == later:
-		s.t.Diagnose("still-euros", "The prices are still in euros. In the module named After, change the value type of "+
-			"$$prices to Long. Use Migrated to specify how to convert old prices.")
+		s.t.Diagnose("still-euros", "The prices are still in euros.")
 	case euros:
 		s.t.Diagnose("new-ones-only", "Your module stores new prices in cents, but has not converted the existing prices "+
-			"from euros. A schema that accepts both types does not convert any values. Use Migrated(Long, ...).")
+			"from euros. A schema that accepts both types does not convert any values.")
 	case want > 0 && int(n) > want && int(n)%(want*100) == 0:
 		s.t.Diagnose("made-new-twice", "toCents converted a price that was already in cents. Until the migration finishes, "+
 			"toCents is called for every price that is read, including prices set after the update. toCents must be "+
 			"idempotent: if the price is already in cents, return it unchanged.")
 	case Equal(got, want-1) && p.Euros == 19.99:
 		s.t.Diagnose("cents-cut-off", "The price is one cent too low. For example, the float64 for 19.99 is slightly "+
-			"less than 19.99, and int64(...) truncates the fraction. Apply math.Round before you convert to int64.")
+			"less than 19.99, and int64(...) truncates the fraction.")
 	case Equal(got, want+1) && p.Euros == 1.1:
 		s.t.Diagnose("a-cent-more", "The price is one cent too high. In floating point, 1.1 times 100 is slightly more "+
-			"than 110, and math.Ceil rounds that up. Use math.Round, which rounds to the nearest integer.")
+			"than 110, and math.Ceil rounds that up.")
 	case want > 100 && Equal(got, (want+50)/100*100):
-		s.t.Diagnose("whole-euros", "Your code rounded the price to whole euros. Multiply by 100 first, and then apply "+
-			"math.Round.")
+		s.t.Diagnose("whole-euros", "Your code rounded the price to whole euros.")
 	default:
 		s.t.Diagnose("wrong-price", "The price of %s is %v euros, which is %d cents, but clients get %v.", p.Product,
 			strconv.FormatFloat(p.Euros, 'f', -1, 64), want, Value(got))
@@ -207,11 +205,9 @@ func refused(t *grade.T, err error) {
 	switch {
 	case grade.HasCode(err, "object-removed"):
 		t.Diagnose("another-pstate", "The module named After no longer declares $$prices. A PState is identified by its "+
-			"name, so a new name creates a new, empty PState. Keep the name $$prices, and use Migrated to convert the "+
-			"contents.")
+			"name, so a new name creates a new, empty PState.")
 	case grade.HasCode(err, "schema-narrowed"):
-		t.Diagnose("does-not-fit", "The stored prices are Doubles, which do not match the new schema. Replace Long with "+
-			`Migrated(Long, "cents", toCents) to specify how to convert them.`)
+		t.Diagnose("does-not-fit", "The stored prices are Doubles, which do not match the new schema.")
 	}
 }
 
@@ -239,4 +235,18 @@ func manyPrices(t *grade.T) {
 			m.equal(got, price, "The %sprice of %.2f euros was converted wrongly.", when, float64(price)/100)
 		}
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "a-text", Text: "Return an integer (an int64), so that the price can be used in calculations."},
+	{Code: "not-a-long", Text: "Convert the result with int64(...)."},
+	{Code: "fails-on-cents", Text: "If the price is already in cents, return it unchanged."},
+	{Code: "still-euros", Text: "In the module named After, change the value type of $$prices to Long. Use Migrated " +
+		"to specify how to convert old prices."},
+	{Code: "new-ones-only", Text: "Use Migrated(Long, ...)."},
+	{Code: "cents-cut-off", Text: "Apply math.Round before you convert to int64."},
+	{Code: "a-cent-more", Text: "Use math.Round, which rounds to the nearest integer."},
+	{Code: "whole-euros", Text: "Multiply by 100 first, and then apply math.Round."},
+	{Code: "another-pstate", Text: "Keep the name $$prices, and use Migrated to convert the contents."},
+	{Code: "does-not-fit", Text: `Replace Long with Migrated(Long, "cents", toCents) to specify how to convert them.`},
 }

@@ -23,11 +23,7 @@ var (
 )
 
 func Grade(t *grade.T) {
-	t.Advise(grade.Advice{
-		Code: "sold-early", Guess: true,
-		Text: "Check that the stored end time is exact to the millisecond, and that the query includes an item only " +
-			"if ops.NowMillis() has reached that time.",
-	})
+	t.Advise(remedies...)
 	// Discard the module's output, because a module with a tick depot may print on every tick.
 	t.Quiet()
 	if !open(t).winners() || !t.Separately(func(t *grade.T) { open(t).later() }) || !open(t).deadline() ||
@@ -145,8 +141,7 @@ func (h *hall) later() (ok bool) {
 	h.t.Check("an auction's duration is measured from its start time", func(k *grade.C) {
 		if ok = Equal(got, M{bike: "alice"}); !ok {
 			k.Fail("time-of-launch", "A 3-minute auction for %q started 15 minutes after launch, and alice bid immediately. "+
-				"She did not win, although auctions that start at launch work. Check how you get the current time: "+
-				"ops.NowMillis() reads the clock for each record, but NowMillis() is called only once, at launch.", bike)
+				"She did not win, although auctions that start at launch work.", bike)
 			k.Equal(got, M{bike: "alice"}, "")
 		}
 	})
@@ -251,8 +246,7 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 		}
 		answer, isMap := got.(map[any]any)
 		if !isMap && !Equal(got, M{}) {
-			k.Fail("no-map", `The "sold" query must return a map from item to winner. Use CompoundOf to aggregate the rows `+
-				"into one map.")
+			k.Fail("no-map", `The "sold" query must return a map from item to winner.`)
 		}
 		if h.t.Faults() == "" {
 			h.elsewhere(k, when, answer, want)
@@ -297,8 +291,7 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 		k.Fail("sold-early", "%s, whose auction has %d ms left.",
 			what, end-NowMillis())
 	case winner == nil && NowMillis() <= end:
-		k.Fail("still-running", "%s, whose auction has not ended yet. Include an item only if ops.NowMillis() has "+
-			"reached the item's end time.", what)
+		k.Fail("still-running", "%s, whose auction has not ended yet.", what)
 	case !hasBid:
 	case b.at < h.starts[item]:
 		k.Fail("early-bid", "%s. That bid arrived before the auction started, so it must be ignored.", what)
@@ -334,8 +327,7 @@ func (h *hall) elsewhere(k *grade.C, when string, answer map[any]any, want M) {
 		if home := grade.TaskOf(item, tasks); r.Task != home && want[item] != nil && !Equal(answer[item], want[item]) &&
 			!slices.ContainsFunc(hops, func(hop grade.Hop) bool { return Equal(hop.Key, item) }) {
 			k.FailAt("", r.Event, "bids-elsewhere", `%s, the "sold" query has the wrong result for %q. A bid for that item `+
-				`was appended on task %d and never hopped to the item's task, %d. Use HashBy("item") to partition the bids by `+
-				"item too.", when, item, r.Task, home)
+				`was appended on task %d and never hopped to the item's task, %d.`, when, item, r.Task, home)
 		}
 	}
 }
@@ -356,13 +348,11 @@ func (h *hall) missing(k *grade.C, when string, answer map[any]any, want M) {
 	what := fmt.Sprintf(`%s, the result of the "sold" query does not include %q.`, when, item)
 	switch {
 	case len(answer) == 0:
-		k.Fail("nothing-sold", "%s Check that the data is written and that the query reads it.", what)
+		k.Fail("nothing-sold", "%s", what)
 	case restarted:
-		k.Fail("extended", "%s Only items whose record was appended twice are missing. If an auction already exists, keep "+
-			"its original end time.", what)
+		k.Fail("extended", "%s Only items whose record was appended twice are missing.", what)
 	case !h.readsAllTasks():
-		k.Fail("some-tasks-only", "%s The items are on different tasks, but the query does not visit all tasks. Use "+
-			"AllPartition to read every task.", what)
+		k.Fail("some-tasks-only", "%s The items are on different tasks, but the query does not visit all tasks.", what)
 	}
 }
 
@@ -399,8 +389,7 @@ func ties(t *grade.T) {
 					"for one item went to different partitions of *bids, and a depot preserves order only within a partition.")
 			case t.Retried():
 				k.Fail("first-bid-retried", "Each auction received two equal bids. A fault interrupted one bid, and after its "+
-					"retry the first bid did not win. Later records can overtake a record that is retried. Compare and store a bid "+
-					"in its first event, before any hop.")
+					"retry the first bid did not win. Later records can overtake a record that is retried.")
 			}
 			k.Equal(got, want, "Each auction received two equal bids. The bid that was appended first must win.")
 		})
@@ -493,4 +482,15 @@ func longAuction(t *grade.T) {
 			k.Equal(got, want, "")
 		}
 	})
+}
+
+var remedies = []grade.Advice{
+	{Code: "time-of-launch", Text: "Check how you get the current time: ops.NowMillis() reads the clock for each " +
+		"record, but NowMillis() is called only once, at launch."},
+	{Code: "no-map", Text: "Use CompoundOf to aggregate the rows into one map."},
+	{Code: "still-running", Text: "Include an item only if ops.NowMillis() has reached the item's end time."},
+	{Code: "bids-elsewhere", Text: `Use HashBy("item") to partition the bids by item too.`},
+	{Code: "extended", Text: "If an auction already exists, keep its original end time."},
+	{Code: "some-tasks-only", Text: "Use AllPartition to read every task."},
+	{Code: "first-bid-retried", Text: "Compare and store a bid in its first event, before any hop."},
 }

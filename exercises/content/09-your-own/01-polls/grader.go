@@ -24,10 +24,7 @@ var lunch, dinner, trip = nameOn("lunch", "alice", 1), nameOn("dinner", "alice",
 var options = []string{"soup", "pizza", "rice", "sea"}
 
 func Grade(t *grade.T) {
-	t.Advise(grade.Advice{
-		Code: "polls-replaced", Unless: "NoneElem",
-		Text: "Use NoneElem to add an element to the existing set.",
-	})
+	t.Advise(remedies...)
 	p := open(t)
 	for _, v := range []vote{
 		{lunch, "alice", "soup"}, {lunch, "bob", "soup"}, {lunch, "bob", "soup"}, {lunch, "dave", "pizza"},
@@ -132,8 +129,7 @@ func (p *polls) reordered(voters []string, firstWon bool) {
 	for _, by := range voters {
 		if scattered(p.t, "*votes", "by", by) {
 			p.t.Diagnose("votes-reordered", "%s, the counts do not match the latest votes. The votes of %s went to different "+
-				"partitions of *votes, and a depot preserves order only within a partition. Partition the depot so that one "+
-				"person's votes in a poll stay together.", p.what, by)
+				"partitions of *votes, and a depot preserves order only within a partition.", p.what, by)
 			return
 		}
 	}
@@ -151,8 +147,7 @@ func (p *polls) count(poll, choice string) (got any) {
 	})
 	if err != nil && !errors.Is(err, ErrObjectNotFound) {
 		p.t.Diagnose("flat-counts", `Clients read $$counts with two keys, as in Key("lunch", "soup"), but that read `+
-			"failed: %v. Use a map of maps, so that each poll has a map of choices: MapSchema(String, MapSchema(String, "+
-			"Long)).", err)
+			"failed: %v.", err)
 	}
 	p.t.NoError("$$counts can be read", err)
 	if got == nil {
@@ -189,13 +184,12 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 	switch w, stray := strayed(p.t, "$$counts", poll); {
 	case stray:
 		p.t.DiagnoseAt(w.At, w.Event, "counted-elsewhere", "%s, the count was written on task %d, but clients look for a "+
-			"poll on the task for the poll's name. Check the depot's partitioning and every hop before the write.",
+			"poll on the task for the poll's name.",
 			p.what, w.Task)
 	case p.t.Reran():
 	case p.t.Faults() != "" && p.t.Retried():
 		code, text = "counted-halfway", "The vote was retried, and it is counted correctly when there is no fault. A retry "+
-			"sees the writes of every event that the first attempt committed. Update both counts and the voter's choice in "+
-			"one event, with no hop between them."
+			"sees the writes of every event that the first attempt committed."
 	case p.t.Faults() != "", poll != p.last.poll:
 	case n == 0 && choice == p.last.choice && poll != lunch && p.choices[lunch][p.last.by] == choice:
 		code, text = "polls-mixed-up", fmt.Sprintf("The vote was not counted, and the voter had made the same choice in %q. "+
@@ -205,8 +199,7 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 	case choice == p.last.choice && int(n) > want && p.before == choice:
 		code, text = "counted-again", "The voter had already made this choice, and it was counted again."
 	case choice == p.before && int(n) > want:
-		code, text = "old-choice-stays", "The voter's previous choice is still counted. Store each person's choice. When "+
-			"they vote again, subtract 1 from the count for their previous choice."
+		code, text = "old-choice-stays", "The voter's previous choice is still counted."
 	}
 	p.t.Diagnose(code, "%s, the choice %q has the wrong count in %q. %s", p.what, choice, poll, text)
 }
@@ -238,13 +231,13 @@ func (p *polls) unlisted(by string, got []any, want Set) {
 	switch w, stray := strayed(p.t, "$$voters", by); {
 	case stray:
 		p.t.DiagnoseAt(w.At, w.Event, "voter-elsewhere", "%s, the entry for %s was written on task %d, but clients look for "+
-			"a voter on the task for the voter's name. Use HashPartition to hop to the voter's task.", p.what, by, w.Task)
+			"a voter on the task for the voter's name.", p.what, by, w.Task)
 	case len(got) < len(want) && p.t.Faults() != "" && p.t.Retried():
 		code, text = "retry-stops-early", "The vote was counted and then retried, but neither attempt updated $$voters. A "+
 			"retry must skip the completed steps and still run the remaining steps."
 	case len(got) < len(want) && p.t.Faults() != "":
 		code, text = "not-retried", "A fault interrupted the vote before it reached $$voters, and the vote was never "+
-			"retried. Check the source's retry mode: with NoRetry, an interrupted record stays incomplete."
+			"retried."
 	case len(got) > len(want) && Equal(Set(got), want):
 		code, text = "poll-twice", "A poll is listed more than once. A set has no duplicates: use SetSchema, and add "+
 			"elements with NoneElem."
@@ -308,4 +301,16 @@ func manyVotes(t *grade.T) {
 		slices.SortFunc(got, Compare)
 		m.equal(L(got), L(voted[by]), "$$voters has the wrong polls for %q.", by)
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "polls-replaced", Unless: "NoneElem", Text: "Use NoneElem to add an element to the existing set."},
+	{Code: "votes-reordered", Text: "Partition the depot so that one person's votes in a poll stay together."},
+	{Code: "flat-counts", Text: "Use a map of maps, so that each poll has a map of choices: MapSchema(String, " +
+		"MapSchema(String, Long))."},
+	{Code: "counted-halfway", Text: "Update both counts and the voter's choice in one event, with no hop between them."},
+	{Code: "old-choice-stays", Text: "Store each person's choice. When they vote again, subtract 1 from the count for " +
+		"their previous choice."},
+	{Code: "voter-elsewhere", Text: "Use HashPartition to hop to the voter's task."},
+	{Code: "not-retried", Text: "Check the source's retry mode: with NoRetry, an interrupted record stays incomplete."},
 }

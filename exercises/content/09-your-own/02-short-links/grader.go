@@ -18,6 +18,7 @@ import (
 var docs, home = nameOn("docs", "go", 0), nameOn("home", "go", 1)
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	l := open(t)
 	for _, c := range []struct{ code, url string }{
 		{home, "https://a.example"}, {"go", "https://go.dev"}, {"go", "https://go.com"}, {home, "https://a.example"},
@@ -69,8 +70,7 @@ func (l *links) claim(code, url string) (ok bool) {
 			k.Fail("no-link", "%s, but $$links has no entry for %q.", what, code)
 		case Equal(got, url):
 			k.Fail("link-taken-over", "%s, and the request overwrote the existing link, which pointed to %s. Anyone who "+
-				"published that link now sends people to the wrong site. Check for an existing link before you "+
-				"write.", what, before)
+				"published that link now sends people to the wrong site.", what, before)
 		}
 		k.Equal(got, l.urls[code], "%s. $$links has the wrong value for %q.", what, code)
 	})
@@ -83,8 +83,7 @@ func (l *links) claim(code, url string) (ok bool) {
 		case ok:
 		case taken:
 			k.Fail("not-told", "%s. That short code already points to %s, and your module correctly left the link unchanged. "+
-				`But the append returned %v, so the client assumes that its request succeeded. Use AckReturn("taken") in a `+
-				"stream topology to report the conflict.", what, before, Value(acks))
+				`But the append returned %v, so the client assumes that its request succeeded.`, what, before, Value(acks))
 		case before == url:
 			k.Fail("owner-refused", "%s. The client was retrying after a lost response, so that short code already pointed to "+
 				`the same URL. Your module wrongly responded with "taken". Reject a request only if the existing URL is `+
@@ -180,7 +179,7 @@ func (l *links) miscounted(k *grade.C, code string, got any, want int) {
 			"for the count on the task for that short code.", code, w.Task)
 	case l.t.Reran() && int(n) > want:
 		k.Fail("clicks-rerun", "%s A click has no ID, so a stream topology cannot recognize one that it has already "+
-			"counted. Count the clicks in a microbatch topology, which applies each record exactly once.", what)
+			"counted.", what)
 	case l.t.Faults() != "" && int(n) > want:
 		k.Fail("clicks-twice", "%s", what)
 	case l.t.Faults() != "":
@@ -254,4 +253,10 @@ func manyLinks(t *grade.T) {
 	for _, code := range slices.Sorted(maps.Keys(clicks)) {
 		m.stored(c.PState("Links", "$$clicks"), "$$clicks", code, clicks[code])
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "link-taken-over", Text: "Check for an existing link before you write."},
+	{Code: "not-told", Text: `Use AckReturn("taken") in a stream topology to report the conflict.`},
+	{Code: "clicks-rerun", Text: "Count the clicks in a microbatch topology, which applies each record exactly once."},
 }

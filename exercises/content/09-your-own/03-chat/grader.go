@@ -24,11 +24,6 @@ var (
 )
 
 func Grade(t *grade.T) {
-	t.Advise(grade.Advice{
-		Code: "room-is-silent", Guess: true,
-		Text: "Check that the message is written, and that the query reads from the task where the message was " +
-			"written.",
-	})
 	c := open(t)
 	_ = c.joins("alice", kitchen) && c.says(kitchen, "m1", "Tea?") && c.says(kitchen, "m2", "Yes") &&
 		c.says(kitchen, "m2", "Yes") && c.says(garden, "m3", "Sun!") && c.says(kitchen, "m4", "Yes") &&

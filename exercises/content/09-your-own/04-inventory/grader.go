@@ -21,6 +21,7 @@ import (
 var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	s := open(t)
 	_ = s.arrive("a1", tea, 10) && s.order("o1", "alice", tea, 4) && s.order("o1", "alice", tea, 4) &&
 		s.order("o2", "bob", tea, 7) && s.order("o3", "bob", tea, 6) && s.order("o4", "alice", tea, 1) &&
@@ -110,8 +111,7 @@ func (s *shop) arrive(id, product string, amount int) (ok bool) {
 		case len(s.t.Writes("$$stock")) == 0:
 			k.Fail("no-stock", "%s, but nothing was written to $$stock.", what)
 		case adjacent && Equal(got, want+amount):
-			k.Fail("arrived-twice", "%s. This record was a duplicate, but it was added to the stock again. Store the ID of "+
-				"each arrival so that you can skip duplicates.", what)
+			k.Fail("arrived-twice", "%s. This record was a duplicate, but it was added to the stock again.", what)
 		case again && Equal(got, want+amount):
 			k.Fail("late-duplicate", "%s. This record was a duplicate that came after another arrival, and it was added to "+
 				"the stock again. A duplicate can come at any time, so keep the IDs of all arrivals.", what)
@@ -152,7 +152,7 @@ func (s *shop) order(id, by, product string, amount int) (ok bool) {
 			k.Fail("sold-too-much", "%s. $$stock is now %d, so the shop has sold more than it had.", what, n)
 		case again && fill && int(n) < want:
 			k.Fail("taken-twice", "%s. This was a retry of an order that had already been filled, but your module reduced the "+
-				"stock again. For each order ID, store whether the order was filled or rejected.", what)
+				"stock again.", what)
 		case again && !fill && int(n) < want:
 			k.Fail("changed-its-mind", "%s. This was a retry of an order that had been rejected. More goods have arrived "+
 				"since then, and your module filled the order this time. A retry must get the same response as the first "+
@@ -165,8 +165,8 @@ func (s *shop) order(id, by, product string, amount int) (ok bool) {
 		case !fill && int(n) < before:
 			k.Fail("partly-filled", "%s. The order must be rejected, but it reduced the stock.", what)
 		case !fill && !refused:
-			k.Fail("not-told", "%s. The order was not filled, but the append returned %v, so %s expects a delivery. Use "+
-				`AckReturn("sold out") in a stream topology to report the rejection.`, what, Value(acks), by)
+			k.Fail("not-told", "%s. The order was not filled, but the append returned %v, so %s expects a delivery.",
+				what, Value(acks), by)
 		case fill && int(n) == before:
 			k.Fail("not-taken", "%s. $$stock is still %d. A filled order must reduce the stock.", what, n)
 		}
@@ -207,7 +207,7 @@ func (s *shop) listed(by, what string) (ok bool) {
 		}
 		if w, stray := strayed(s.t, "$$orders", by); stray {
 			k.FailAt(w.At, w.Event, "order-elsewhere", "%s. The order was written on task %d, but clients look for a customer "+
-				"on the task for the customer's name. Use HashPartition to hop to the customer's task.", what, w.Task)
+				"on the task for the customer's name.", what, w.Task)
 		}
 		k.Fail(code, "%s. $$orders must list each filled order of %s once, and no other orders.", what, by)
 		k.Equal(got, L(want), "")
@@ -424,4 +424,11 @@ func resentDuringArrival(t *grade.T) {
 			return
 		}
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "arrived-twice", Text: "Store the ID of each arrival so that you can skip duplicates."},
+	{Code: "taken-twice", Text: "For each order ID, store whether the order was filled or rejected."},
+	{Code: "not-told", Text: `Use AckReturn("sold out") in a stream topology to report the rejection.`},
+	{Code: "order-elsewhere", Text: "Use HashPartition to hop to the customer's task."},
 }

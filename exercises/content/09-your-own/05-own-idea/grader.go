@@ -50,6 +50,7 @@ func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 var numbers = regexp.MustCompile(`-?\d+`)
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	seed := uint64(t.Seed())
 	err := t.In(grade.History{Seed: seed}, Main)
 	ok, small := false, len(t.Hops())+len(t.Writes("")) <= mostSites
@@ -75,8 +76,7 @@ func Grade(t *grade.T) {
 	t.Check("Main detects missing data", func(k *grade.C) {
 		if ok = err != nil; !ok {
 			k.Fail("checks-nothing", "In this run, the grader deliberately discarded all writes to %v, but Main still "+
-				"returned no error. This means that Main does not check what your module writes. Read a value that should have "+
-				"been written, and return an error if the value is wrong.", t.Written())
+				"returned no error. This means that Main does not check what your module writes.", t.Written())
 		}
 	})
 	if !ok {
@@ -95,7 +95,7 @@ func Grade(t *grade.T) {
 	t.Check("your module passes the simulated runs with faults", func(k *grade.C) {
 		if err == nil && happened == 0 {
 			k.Fail("nothing-goes-wrong", "No faults occurred in 40 simulated runs, because there was too little activity to "+
-				"disrupt. In Main, append more records or launch the module with more tasks.")
+				"disrupt.")
 		}
 		explain(k, err, fmt.Sprint("In the simulated run with seed ", h.Seed), h.Faults, " To replay the run:"+again(h))
 	})
@@ -120,4 +120,10 @@ func explain(k *grade.C, err error, run, injected, replay string) {
 	default:
 		k.Fail("breaks", "%s, Main returned an error: %v. %s The panes show what happened.%s", run, err, what, replay)
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "checks-nothing", Text: "Read a value that should have been written, and return an error if the value is " +
+		"wrong."},
+	{Code: "nothing-goes-wrong", Text: "In Main, append more records or launch the module with more tasks."},
 }

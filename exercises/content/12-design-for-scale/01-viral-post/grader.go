@@ -11,6 +11,7 @@ import (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	c := launch(t, Likes)
 	// Query the title before the post exists, so that a module that caches the nil result fails a later check. Repeat
 	// the query to reach as many tasks as possible.
@@ -22,12 +23,11 @@ func Grade(t *grade.T) {
 	c.send("*posts", M{"post": "p3", "title": "Dogs"})
 	for range 4 * tasks {
 		c.expect("title returns a post's title", c.query("title", "p3"), "Dogs", "title-missing",
-			`The post "p3" was appended. Check that the query reads its title from a task that stores it.`)
+			`The post "p3" was appended.`)
 		c.expect("title returns a post's title", c.query("title", "p2"), "", "another-title",
 			`The post "p2" has an empty title.`)
 		c.expect("title returns a post's title", c.query("title", "p1"), "Cats", "missing-post-cached",
-			`The title of "p1" was requested before the post was appended, and again afterwards. If you cache titles, do `+
-				"not cache the fact that a post is missing.")
+			`The title of "p1" was requested before the post was appended, and again afterwards.`)
 	}
 	c.expect("likes returns the number of likes", c.query("likes", "p1"), 0, "nil-for-zero",
 		`Nobody has liked "p1" yet, so the query must return 0.`)
@@ -70,3 +70,7 @@ func Grade(t *grade.T) {
 
 const boundedShards = "The query's cost must not grow with the cluster or with the data. Store each count in one row, " +
 	"or in a small fixed number of them."
+
+var remedies = []grade.Advice{
+	{Code: "missing-post-cached", Text: "If you cache titles, do not cache the fact that a post is missing."},
+}

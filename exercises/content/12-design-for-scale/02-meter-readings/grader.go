@@ -19,10 +19,6 @@ const (
 func reading(meter string, minute, wh int) M { return M{"meter": meter, "minute": minute, "wh": wh} }
 
 func Grade(t *grade.T) {
-	t.Advise(grade.Advice{
-		Code: "range-differs", Guess: true,
-		Text: "Check that the pieces of a range cover each of its minutes exactly once.",
-	})
 	c := launch(t, Meters)
 	usage := func(want, from, to int, code, why string) {
 		c.expect(sums, c.query("usage", "m1", from, to), want, code, "usage(m1, %d, %d) is wrong. %s", from, to, why)

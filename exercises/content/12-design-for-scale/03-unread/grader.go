@@ -32,6 +32,7 @@ func snooze(who, room string, after time.Duration) M {
 }
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	c := launch(t, Unread)
 	unread := func(who, room string, want int, code, why string) {
 		c.expect(counts, c.query("unread", who, room), want, code, "unread(%s, %q) is wrong. %s", who, room, why)
@@ -71,8 +72,7 @@ func Grade(t *grade.T) {
 	hops := len(t.Hops())
 	t.Pass(time.Minute)
 	c.expect("ticks are at least 30 seconds apart", len(t.Hops())-hops <= 20*tasks, true, "ticks-too-often",
-		"The module made %d hops in a minute without records. Use longer ticks. For a scheduler, set Every in its "+
-			"SchedulerOptions: the default is one second.", len(t.Hops())-hops)
+		"The module made %d hops in a minute without records.", len(t.Hops())-hops)
 
 	c.send("*snoozes", snooze("alice", kitchen, 5*time.Minute), snooze("bob", kitchen, 5*time.Minute),
 		snooze("alice", garden, 5*time.Minute), snooze("carol", kitchen, 20*time.Minute))
@@ -84,7 +84,7 @@ func Grade(t *grade.T) {
 	c.expect(reminds, c.elements("$$reminders", "alice"), Set{kitchen, garden}, "reminder-missing", "Two snoozes of "+
 		"alice ended two minutes ago, and she has unread messages in both rooms. Clients read $$reminders on her task.")
 	c.expect(reminds, c.elements("$$reminders", "bob"), Set{}, "reminder-needless",
-		"bob read all messages before his snooze ended. Count the unread messages when a snooze is due.")
+		"bob read all messages before his snooze ended.")
 	c.expect(reminds, c.elements("$$reminders", "carol"), Set{}, "reminder-early", "carol's snooze has not ended yet.")
 
 	// Use many rooms, because an incorrectly partitioned record can reach the right task by chance.
@@ -223,4 +223,10 @@ func longRoom(t *grade.T) {
 		c.expect(counts, c.query("unread", "alice", kitchen), n-position, "long-room", "alice has read %d of %d "+
 			"messages. Then a record for an earlier message arrived.", position, n)
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "ticks-too-often", Text: "Use longer ticks. For a scheduler, set Every in its SchedulerOptions: the " +
+		"default is one second."},
+	{Code: "reminder-needless", Text: "Count the unread messages when a snooze is due."},
 }

@@ -24,6 +24,7 @@ func (c client) timeline(who string, n int) (ids Set) {
 }
 
 func Grade(t *grade.T) {
+	t.Advise(remedies...)
 	c := launch(t, Feed)
 	fans := HashingKeys("fan ", tasks)
 	timeline := func(who string, want Set, code, why string) {
@@ -46,8 +47,7 @@ func Grade(t *grade.T) {
 		c.send("*posts", post("bob", id))
 		want = append(want, id)
 	}
-	timeline("alice", want, "posts-missing", "She follows the author of 17 posts. Read the followers on the task that "+
-		"stores them, wherever a post is appended.")
+	timeline("alice", want, "posts-missing", "She follows the author of 17 posts.")
 	everyFault(t, func(t *grade.T) {
 		c := launch(t, Feed)
 		c.send("*follows", follow(fans[0], "star"), follow(fans[1], "star"))
@@ -101,4 +101,8 @@ func manyFollowers(t *grade.T, n int, code string) {
 		c.expect(manyRecords, c.timeline(who, 1), Set{1}, code,
 			"The post did not reach %q, one of %d followers, within 20 minutes.", who, len(fans))
 	}
+}
+
+var remedies = []grade.Advice{
+	{Code: "posts-missing", Text: "Read the followers on the task that stores them, wherever a post is appended."},
 }
