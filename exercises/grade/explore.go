@@ -67,7 +67,7 @@ func (t *T) search(faults string, s sched.Search, scenario func(t *T)) (runs int
 	switch r.Verdict {
 	case sched.Covered:
 		if s.Depth == 0 && x.offered > 0 && t.seed%10 == 0 {
-			x.trySubset()
+			x.trySubsets()
 		}
 		return r.Runs()
 	case sched.Incomplete:

@@ -14,7 +14,7 @@ import (
 // failure, Separately omits as many records as it can, and reports the shortest run that fails the same check.
 //
 // The scenario must offer the same records in each run, and its expectations must hold for any subset of them. Every
-// tenth seed tests that with a random subset.
+// tenth seed tests that with random subsets.
 func (t *T) Omits(record any) bool {
 	if t.trial == nil {
 		return false
@@ -68,6 +68,7 @@ func (x *exploration) shorten() {
 	if t == nil {
 		return
 	}
+	copy(offered, t.trial.offered) // generated IDs may differ between runs
 	note := fmt.Sprintf("\nThe run shown has only %d of the %d generated records", len(kept), len(offered))
 	if len(kept) > listedRecords {
 		note += "."
@@ -81,13 +82,14 @@ func (x *exploration) shorten() {
 	x.failed = t
 }
 
-// trySubset stops the grader if a scenario that has passed fails with a random subset of its records.
-func (x *exploration) trySubset() {
+// trySubsets stops the grader if a scenario that has passed fails with a random subset of its records.
+func (x *exploration) trySubsets() {
 	random := rand.New(rand.NewPCG(x.parent.seed, 0))
-	size := max(1, x.offered>>(1+random.IntN(6)))
-	x.kept = slices.Sorted(slices.Values(random.Perm(x.offered)[:size]))
-	t := x.runOnce(x.last, x.alwaysRecord)
-	if c := firstFailure(t.checks); c.Status == NotYet || t.trial.abortReason != "" {
-		x.parent.stop("a scenario fails only when Omits leaves out records: " + c.Finding + t.trial.abortReason)
+	for size := x.offered / 2; size > 0; size /= 2 {
+		x.kept = slices.Sorted(slices.Values(random.Perm(x.offered)[:size]))
+		t := x.runOnce(x.last, x.alwaysRecord)
+		if c := firstFailure(t.checks); c.Status == NotYet || t.trial.abortReason != "" {
+			x.parent.stop("a scenario fails only when Omits leaves out records: " + c.Finding + t.trial.abortReason)
+		}
 	}
 }
