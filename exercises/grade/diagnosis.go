@@ -35,12 +35,16 @@ func (t *T) Advise(advice ...Advice) {
 	}
 }
 
+func (c Check) isDueToSlip(why history.Explanation) bool {
+	return c.slipAt != "" && !why.Excludes(c.slipAt)
+}
+
 // addAdvice completes the findings. why explains the first of them.
 func (o outcome) addAdvice(why history.Explanation) {
 	first := o.failure()
 	for i, c := range o.Checks {
 		a := answer.advice[c.Code]
-		superseded := first.hasSlip || a.Guess && (first.hasCause || len(why.Suspects) > 0)
+		superseded := first.isDueToSlip(why) || a.Guess && (first.hasCause || len(why.Suspects) > 0)
 		followed := a.Unless != "" && why.Uses(a.Unless)
 		switch {
 		case a.Text == "" || c.Status != NotYet:
@@ -50,7 +54,7 @@ func (o outcome) addAdvice(why history.Explanation) {
 		default:
 			o.Checks[i].Finding += " " + a.Text
 		}
-		o.Checks[i].hasCause, o.Checks[i].hasSlip = false, false // so that a Check equals its copy from JSON
+		o.Checks[i].hasCause, o.Checks[i].slipAt = false, "" // so that a Check equals its copy from JSON
 	}
 }
 
@@ -69,6 +73,9 @@ func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome)
 	warnings := emptyReads(ctx, grader, o, &graded)
 	graded, why := graded.withHistory()
 	failed := graded.failure()
+	if failed.isDueToSlip(why) { // which also explains the empty reads
+		return graded, why
+	}
 	for _, w := range warnings {
 		if !why.Excludes(w.At) {
 			at := cmp.Or(w.At, failed.At)

@@ -34,9 +34,6 @@ func emptyReads(ctx context.Context, grader func(t *T), o Options, graded *outco
 		return nil
 	}
 	graded.evidence = cmp.Or(graded.evidence, again.evidence) // the graded run may not have recorded decisions
-	if failed.hasSlip {                                       // the slip already explains the empty reads
-		return nil
-	}
 	for i, m := range slices.Concat(missing, misplaced) {
 		// A client's path has no position, but may be the learner's. Graders explain their own misrouted selects.
 		if own(m.At) || m.At == "" && i < len(missing) {

@@ -66,12 +66,13 @@ func (s *slips) before(c *Check, failedAt bool) {
 		default:
 			told = append(told, w.String())
 		}
+		c.slipAt = cmp.Or(c.slipAt, w.At)
 	}
 	if slices.Contains(slipCodes, c.Code) { // the grader has seen it, too, and may not know the place
-		c.At, c.hasSlip = cmp.Or(c.At, at), true
+		c.At, c.slipAt = cmp.Or(c.At, at), cmp.Or(c.At, at)
 		return
 	}
-	c.Finding, c.At, c.hasSlip = strings.Join(append(told, finding), "\n"), at, told != nil
+	c.Finding, c.At = strings.Join(append(told, finding), "\n"), at
 }
 
 // slipCodes are the findings of this package that describe a slip themselves.

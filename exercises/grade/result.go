@@ -43,8 +43,10 @@ type Check struct {
 	// Faults are the faults with which the check failed in Explore. Event is then the entry of the first of them.
 	Faults string `json:"faults,omitempty"`
 
-	// hasCause is set if the finding starts with a cause that the run has shown, and hasSlip if that is a slip.
-	hasCause, hasSlip bool
+	// hasCause is set if the finding starts with a cause that the run has shown. slipAt is the position of the
+	// first slip in it, or "".
+	hasCause bool
+	slipAt   string
 }
 
 // Suspect is a line that has contributed to a wrong value.
