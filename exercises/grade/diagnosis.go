@@ -49,7 +49,7 @@ func (o outcome) addAdvice(why history.Explanation) {
 		switch {
 		case a.Text == "" || c.Status != NotYet:
 		case c.Code == first.Code && (superseded || followed):
-		case strings.Contains(c.Finding, "\n") || !strings.HasSuffix(c.Finding, "."):
+		case !strings.HasSuffix(c.Finding, "."): // after an error or a list of records
 			o.Checks[i].Finding += "\n" + a.Text
 		default:
 			o.Checks[i].Finding += " " + a.Text

@@ -109,7 +109,8 @@ func (r *Run) stateAtDeadline(o Outcome) (state, lookFor string) {
 	case waits && r.stuck != nil && r.stuck.GoesOn: // such as a loop of calls that others answer
 		return "was still making progress" + at(o.Pos), "an infinite loop, or for work that needs more time"
 	case o.Waits != "" && !strings.HasPrefix(o.Waits, "sync.") && !r.stuck.Sleeps:
-		return "was blocked" + at(o.Pos) + ", waiting for " + o.Waits[strings.LastIndexByte(o.Waits, '.')+1:] + " to return", ""
+		return "was blocked" + at(o.Pos) + ", waiting for " +
+			o.Waits[strings.LastIndexByte(o.Waits, '.')+1:] + " to return", ""
 	case waits && r.stuck != nil && r.stuck.Sleeps:
 		return "was sleeping" + at(o.Pos), "an infinite loop or a sleep that is too long"
 	case waits && r.stuck == nil && o.CPU > o.Elapsed/5+startCPU:

@@ -274,8 +274,7 @@ func (p *parking) diagnose(got, want []int) {
 			p.t.Diagnose("fines-who-has-paid", "The comparison is reversed: your code fines cars with valid tickets instead "+
 				"of cars with expired tickets. ops.Lt(a, b) is true if a is less than b.")
 		case fines[1] == 0:
-			p.t.Diagnose("fined-before-the-end", "Your code fines cars shortly before their tickets expire. $$until stores "+
-				"the exact expiration time, so compare it with ops.NowMillis() without adding an offset.")
+			p.t.Diagnose("fined-before-the-end", "Your code fines cars before their tickets expire.")
 		default:
 			p.t.Diagnose("fined-too-early", "Your code fines every car, including those with valid tickets.")
 		}

@@ -309,8 +309,7 @@ var remedies = []grade.Advice{
 	{Code: "flat-counts", Text: "Use a map of maps, so that each poll has a map of choices: MapSchema(String, " +
 		"MapSchema(String, Long))."},
 	{Code: "counted-halfway", Text: "Update both counts and the voter's choice in one event, with no hop between them."},
-	{Code: "old-choice-stays", Text: "Store each person's choice. When they vote again, subtract 1 from the count for " +
-		"their previous choice."},
+	{Code: "old-choice-stays", Text: "When someone votes again, subtract 1 from the count for their previous choice."},
 	{Code: "voter-elsewhere", Text: "Use HashPartition to hop to the voter's task."},
 	{Code: "not-retried", Text: "Check the source's retry mode: with NoRetry, an interrupted record stays incomplete."},
 }
