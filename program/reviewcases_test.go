@@ -162,6 +162,8 @@ var reviewCases = []reviewCase{
 			for _, r := range invariant.Sent[R](s) { want[r.K]++ }
 			return invariant.Diff(invariant.PState[counts](s, "$$m"), want)
 		})` + "\n" + sendOne, []string{"is 200 instead of 201", "func(200) returned 200"}, false},
+	{"threshold in a Go function", batch + `LocalTransform("$$m", Key("*k"), TermVal(Call(func(n int) int { if n == 7300 { return 0 }; return n }, "*n")))) // !invariant`,
+		latest("$$m") + sendOne, []string{"instead of 7300"}, false},
 	{"rule about one record", batch + setM + ") // !invariant", `c.c.Invariant("grows", invariant.After(func(r R, before, after S) error {
 		return invariant.Diff(invariant.PState[counts](after, "$$m")[r.K], max(r.N, invariant.PState[counts](before, "$$m")[r.K]))
 	}))` + "\n" + sendOne, []string{"is 1 instead of 2"}, true},

@@ -61,7 +61,7 @@ func (r *reviewer) stopped(p *replay.Replay, format string, args ...any) {
 
 // listOf names the first of some calls, with examples of each shape.
 func listOf(calls []*replay.Call) string {
-	const maxNamed = 8
+	const maxNamed = 3
 	var names []string
 	calls = lists.FirstOfEach(calls, 1, (*replay.Call).Identity)
 	for _, c := range lists.InTurns(calls, (*replay.Call).Shape)[:min(len(calls), maxNamed)] {

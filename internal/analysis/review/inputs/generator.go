@@ -36,6 +36,8 @@ type Generator struct {
 	stringKeys map[int][]string
 	// limits are the sizes to exceed, in ascending order.
 	limits []int
+	// thresholds are the numbers that AddLimits has found, of any size.
+	thresholds []int64
 	// numbers are the literals of the modules. stored has, for each record, some numbers in the data that it accessed.
 	numbers []int64
 	stored  map[int][]int64

@@ -1,9 +1,11 @@
 package inputs
 
 import (
+	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,10 +28,22 @@ func (g *Generator) AddLimits(sources map[string][]byte) {
 				if literal, ok := x.(*ast.BasicLit); ok {
 					n, _ := strconv.ParseInt(literal.Value, 0, 64) // 0 is not a limit
 					g.addLimit(n)
+					if n > 1 && !slices.Contains(g.thresholds, n) {
+						g.thresholds = append(g.thresholds, n)
+					}
 				}
 			}
 		}
 	}
+}
+
+// thresholdsNear returns the few thresholds that are closest to an amount, and so most likely apply to it.
+func (g *Generator) thresholdsNear(amount int64) []int64 {
+	const most = 5
+	distance := func(n int64) float64 { return math.Abs(math.Log(float64(n) / float64(max(1, amount)))) }
+	return slices.SortedFunc(slices.Values(g.thresholds), func(a, b int64) int {
+		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a, b))
+	})[:min(most, len(g.thresholds))]
 }
 
 func boundsIn(node ast.Node) []ast.Expr {

@@ -177,6 +177,11 @@ func (g *Generator) changesByType(s Step, f fields.Field, add func(kind string, 
 				add([]string{"near", "literal"}[min(i/5, 1)], false, n)
 			}
 		}
+		for _, n := range g.thresholdsNear(v) {
+			if !g.Keys[f.Name] && v >= 0 {
+				add("threshold", false, n, n+1)
+			}
+		}
 		for _, n := range g.stored[s.ID] {
 			if !g.Keys[f.Name] && n > 1 && v >= 0 {
 				add("stored", false, n, n+1, n-1)
