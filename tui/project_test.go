@@ -174,7 +174,7 @@ func TestWorkbenchOpensFindingAtItsLine(t *testing.T) {
 	entries[50].At = "a.go:7:1"
 	entries[60].At, entries[60].Path = "a.go:7:1", []any{"bob"}
 	f := FindingRuns{
-		Finding: review.Finding{At: "a.go:7:1", Text: `$$p["ana"] is missing.`, Replay: &review.Replay{}},
+		Finding: review.Finding{At: "a.go:7:1", Place: `$$p["ana"]`, Replay: &review.Replay{}},
 		Got:     tuitest.Journal(4, entries...), Want: tuitest.Journal(1, entries...),
 	}
 	for _, width := range []int{80, 120} {
