@@ -16,8 +16,7 @@ import (
 // Only the repetition is observed, so a correct answer pays nothing.
 func emptyReads(ctx context.Context, grader func(t *T), o Options, graded *outcome) (reasons []dataflow.Mistake) {
 	failed := graded.failure()
-	if o.FailFast || graded.memory.requests == 0 || failed.Faults != "" || failed.History != "" ||
-		strings.Contains(failed.Finding, "id you mean") {
+	if o.FailFast || graded.memory.requests == 0 || failed.Faults != "" || failed.History != "" {
 		return nil
 	}
 	// The verdict must arrive in time even if the repetition does not finish.

@@ -64,6 +64,8 @@ type Report struct {
 	Invariants int `json:"invariants"`
 	Inputs     int `json:"inputs"`
 	Refused    int `json:"refused"`
+	// Roles says how the check of balance has treated each field of Main's records.
+	Roles map[string]string `json:"roles,omitempty"`
 	// Incomplete is set if a budget ran out, or an assumption left little to try. NotChecked has the details.
 	Incomplete bool `json:"incomplete"`
 
@@ -79,6 +81,8 @@ type Finding struct {
 	Text   string `json:"text"`
 	Remedy string `json:"remedy"`
 	Lesson string `json:"lesson"`
+	// Place is the stored value that a wrong task or a race affects, such as $$balances["ana"].
+	Place string `json:"place,omitempty"`
 	// Accepted is the reason given by the comment that accepts the finding.
 	Accepted string  `json:"accepted,omitempty"`
 	Replay   *Replay `json:"replay,omitempty"`
