@@ -3,6 +3,8 @@ package exercises
 import (
 	"context"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
 // Options of grading a file.
@@ -11,6 +13,8 @@ type Options struct {
 	Seeds []uint64
 	// Folder is the learner's folder, for exercises that are done on its cluster.
 	Folder string
+	// Chapters has the lessons that findings link to.
+	Chapters []*lessons.Chapter
 	// Beside are the other files of the learner's package.
 	Beside []File
 	// Native grades with the Go compiler instead of the interpreter.

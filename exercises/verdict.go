@@ -1,9 +1,13 @@
 package exercises
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
 // Verdict is what grading a file of an exercise came to.
@@ -21,6 +25,36 @@ type Verdict struct {
 	Journal []*journal.Entry `json:"-"`
 	// Labels is moved here from the Result: like the journal that it describes, it is not printed.
 	Labels grade.Labels `json:"-"`
+}
+
+// LinkLessons gives each finding a lesson: the one about its cause if the course teaches that before the exercise, and
+// otherwise the exercise's own. Go's compile errors get none.
+func (v *Verdict) LinkLessons(chapters []*lessons.Chapter) {
+	own, taught := "", map[string]bool{}
+	for _, chapter := range chapters {
+		for _, l := range chapter.Lessons {
+			taught[l.ID] = own == ""
+			if slices.Contains(l.Exercises, v.ID) {
+				own = l.ID
+			}
+		}
+	}
+	for i := range v.Checks {
+		c := &v.Checks[i]
+		c.Lesson = cmp.Or(generalLessons[c.Code], c.Lesson)
+		if c.Status == grade.NotYet && c.Code != "compile" && !taught[c.Lesson] {
+			c.Lesson = own
+		}
+	}
+}
+
+// generalLessons has the lessons for finding codes that any exercise can report.
+var generalLessons = map[string]string{
+	"state-in-memory":           "ways-out",
+	"unbalanced":                "hot-keys",
+	"over-budget-balance":       "hot-keys",
+	"over-budget-bytes-written": "subindexing",
+	"over-budget-rows-read":     "no-scans",
 }
 
 // NotRun is the result of a file that did not get as far as the checks of its exercise: one check,

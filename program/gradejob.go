@@ -100,6 +100,10 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	}
 	report := time.Now().Add(progressEvery / 2) // loading the files has taken time too
 	reported := false
+	sources := map[string][]byte{}
+	for _, f := range r.Own {
+		sources[f.Name] = f.Text
+	}
 	result := grade.Run(ctx, grader, grade.Options{
 		Progress: func(covered sched.Coverage) {
 			if !reported && len(covered.Placements) > 1 || time.Now().After(report) {
@@ -108,7 +112,7 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 			}
 		},
 		Measuring: func(step string) { _ = sendAs(l, frameSearch, Search{Step: step}) },
-		Seeds:     r.Seeds, Folder: r.Folder, Where: where(l, checked), NameOf: nameIn(checked),
+		Seeds:     r.Seeds, Folder: r.Folder, Where: where(l, checked), NameOf: nameIn(checked), Sources: sources,
 		Journal: func(es []*journal.Entry) {
 			err = sendEntries(l, es)
 		},

@@ -58,6 +58,7 @@ func (g *Grader) Grade(
 		return nil, err
 	}
 	v.DurationMS, v.Omitted = time.Since(start).Milliseconds(), files.Notes
+	v.LinkLessons(o.Chapters)
 	return v, nil
 }
 

@@ -137,7 +137,9 @@ func (m *model) grade(e *exercises.Exercise, text []byte) tea.Cmd {
 		beside, err := m.shop.f.Beside(e)
 		var v *exercises.Verdict
 		if err == nil {
-			v, err = runGrader(ctx, m.grader, e, text, exercises.Options{Beside: beside, Folder: m.shop.f.Dir, Progress: report})
+			v, err = runGrader(ctx, m.grader, e, text, exercises.Options{
+				Beside: beside, Folder: m.shop.f.Dir, Chapters: m.shop.f.Chapters, Progress: report,
+			})
 		}
 		if ctx.Err() != nil {
 			return nil

@@ -37,14 +37,19 @@ func positionLines(s *stepper.SourceFile, at string, w int) []string {
 
 // sayPosition is positionLines for plain mode.
 func (p *plain) sayPosition(s *stepper.SourceFile, at string) {
-	switch rows := pointedExcerpt(s, at, excerptWidth); {
-	case rows != nil:
-		p.say("  At %s:", at)
-		p.say("    %s", rows[0])
-		p.say("    %s", rows[1])
-	case s.TextAt(at) != "":
-		p.say("  At %s: %s", at, s.TextAt(at))
-	case at != "":
-		p.say("  At %s.", at)
+	for _, line := range spokenPosition(s, at, excerptWidth) {
+		p.say("  %s", line)
 	}
+}
+
+func spokenPosition(s *stepper.SourceFile, at string, w int) []string {
+	switch rows := pointedExcerpt(s, at, w); {
+	case rows != nil:
+		return []string{"At " + at + ":", "  " + rows[0], "  " + rows[1]}
+	case s.TextAt(at) != "":
+		return []string{"At " + at + ": " + s.TextAt(at)}
+	case at != "":
+		return []string{"At " + at + "."}
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -42,7 +43,8 @@ func benchKeys() []*action {
 			},
 			do: func(m *model) tea.Cmd {
 				from := m.bench.item
-				cmd := m.openItem(m.course.find(item{lesson: m.course.lessonOf(from)}.id()))
+				id := cmp.Or(m.focusedCheck().Lesson, m.course.lessonOf(from).ID)
+				cmd := m.openItem(m.course.find("lesson:" + id))
 				m.lesson.from = &from
 				return cmd
 			},

@@ -23,6 +23,10 @@ func historyAction() *action {
 // exist in the PState.
 func (m *model) showHistory() {
 	b := m.bench
+	if text := m.focusedCheck().History; text != "" {
+		m.lay(&overlay{kind: onNotes, title: "History", text: func(w int) []string { return HistoryLines(text, w) }})
+		return
+	}
 	mod, pstate := b.Travel.Module(""), ""
 	if mod != nil {
 		if names := stepper.PStateNames(mod); len(names) > 0 {

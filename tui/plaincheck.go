@@ -3,7 +3,6 @@ package tui
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -41,7 +40,9 @@ func (p *plain) gradeAfter(ctx context.Context, e *exercises.Exercise, text []by
 	beside, err := p.shop.f.Beside(e)
 	var v *exercises.Verdict
 	if err == nil {
-		v, err = runGrader(ctx, p.grader, e, text, exercises.Options{Beside: beside, Folder: p.shop.f.Dir})
+		v, err = runGrader(ctx, p.grader, e, text, exercises.Options{
+			Beside: beside, Folder: p.shop.f.Dir, Chapters: p.shop.f.Chapters,
+		})
 	}
 	if ctx.Err() != nil {
 		return
@@ -112,29 +113,47 @@ func (p *plain) checkWords(c checks, a *attempt) {
 		p.say("Check passed: %s.", c.Name)
 		return
 	}
-	p.say("Check failed: %s.", c.Name)
-	if c.Want != "" || c.Got != "" {
-		for _, l := range valueview.DescribeComparison(c.Want, c.Got) {
-			p.say("  %s", l)
-		}
+	for _, line := range spokenCheck(c, a, printWidth(p.out)) {
+		p.say("%s", line)
 	}
-	switch {
-	case c.again:
-		p.say("  Same cause as above.")
+	if c.again {
 		return
-	case c.Finding != "":
-		p.say("  %s", draw.OneLine(strings.ReplaceAll(c.Finding, "\\\n", ""))) // a command that goes on
-	}
-	p.sayPosition(a.source, c.At)
-	for _, line := range c.LookAt() {
-		p.say("  %s", line)
 	}
 	if e := a.story().ByID(a.event(c)); e != nil && a == p.attempt {
 		p.say(`  %s. Type "at %d" to jump to it.`, draw.Capitalize(wroteBy(e)), e.ID)
 	}
-	for line := range strings.Lines(c.History) {
-		p.say("  %s", strings.TrimSuffix(line, "\n"))
+	if c.History != "" && a == p.attempt {
+		p.say(`  Type "why" for the records behind this value.`)
 	}
+	if c.Lesson != "" {
+		p.say(`  Type "lesson %s" to read about this.`, c.Lesson)
+	}
+}
+
+// spokenCheck describes a failed check for a terminal of w columns.
+func spokenCheck(c checks, a *attempt, w int) []string {
+	const indent = "  "
+	name := "Check failed: " + c.Name + "."
+	text := checkText{Check: c.Check, width: w - len(indent), used: len(draw.Wrap(name, w)), unwrapped: true}
+	text.position = spokenPosition(a.source, c.At, min(excerptWidth, text.width-len(indent)))
+	if c.Want != "" || c.Got != "" {
+		text.comparison = valueview.DescribeComparison(c.Want, c.Got)
+	}
+	body := text.lines()
+	if c.again {
+		body = append(text.comparison, "Same cause as above.")
+	}
+	return append([]string{name}, draw.Indent(body, indent)...)
+}
+
+// why prints the history of the verdict's wrong value.
+func (p *plain) why([]string) error {
+	if failed := p.attempt.failed(); len(failed) > 0 && failed[0].History != "" {
+		p.sayLines(failed[0].History)
+	} else {
+		p.say(`There is no verdict with a history. Type "check" to grade the file.`)
+	}
+	return nil
 }
 
 // watch grades saves until a line is typed. The newest save wins.

@@ -111,7 +111,7 @@ func (p *plain) sayReview() {
 			continue
 		}
 		p.say("%s.", draw.Capitalize(it.heading))
-		p.sayPosition(p.project.source, it.At)
+		p.sayPosition(p.project.source, it.marked())
 		for _, line := range draw.SplitLines(it.body()) {
 			p.say("  %s", line)
 		}

@@ -48,6 +48,7 @@ func courseWords() []word {
 			do: (*plain).sample},
 		{name: "task", course: true, does: "show the exercise's instructions and file path", do: (*plain).task},
 		{name: "check", course: true, does: "grade the file", do: (*plain).check},
+		{name: "why", course: true, does: "list the records behind the verdict's wrong value", do: (*plain).why},
 		{name: "cost", args: "[NOTE]", course: true, does: "show the cost report, or a note's event", do: (*plain).cost},
 		{name: "run", course: true, does: "run the file's Main and show its output", do: (*plain).runMain},
 		{name: "watch", course: true, does: "grade the file on every save, until you press enter", do: (*plain).watch},

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/colorprofile"
-	"github.com/charmbracelet/x/ansi"
 	"github.com/charmbracelet/x/term"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
@@ -56,25 +55,17 @@ func PrintDiff(w io.Writer, from, to string) error {
 	return nil
 }
 
-// Comparer returns what makes lines of what was wanted and what came, as a command prints them to
-// w: nested values as trees beside each other, where w is wide enough, else two lines. plainly says
-// in words where they differ.
-func Comparer(w io.Writer, indented int, plainly bool) func(want, got string) []string {
-	cells := printWidth(w) - indented
-	return func(want, got string) []string {
-		if plainly {
-			return valueview.DescribeComparison(want, got)
-		}
-		a, b, ok := valueview.AsTrees(want, got, cells)
-		if !ok || cells < valueview.MinSideBySide {
-			return []string{"want " + valueview.Flatten(want), "got  " + valueview.Flatten(got)}
-		}
-		lines := valueview.SideBySide(a, b, cells)
-		for i, l := range lines {
-			lines[i] = ansi.Strip(l)
-		}
-		return lines
+// printedComparison shows nested values as two trees if they fit in some cells, and other values on two lines. plainly
+// says in words where they differ.
+func printedComparison(want, got string, cells int, plainly bool) []string {
+	if plainly {
+		return valueview.DescribeComparison(want, got)
 	}
+	a, b, ok := valueview.AsTrees(want, got, cells)
+	if !ok || cells < valueview.MinSideBySide {
+		return []string{"want " + valueview.Flatten(want), "got  " + valueview.Flatten(got)}
+	}
+	return valueview.SideBySide(a, b, cells)
 }
 
 func printer(w io.Writer) *inkWriter {

@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -197,12 +198,26 @@ type reviewItem struct {
 	isWarning bool
 }
 
+// marked returns the position to show with its source, or "" if the item's suspects take its place.
+func (it reviewItem) marked() string {
+	if it.SuspectsText("") != "" && !it.IsSingledOut() {
+		return ""
+	}
+	return it.At
+}
+
 func (it reviewItem) body() string {
 	if it.Remedy == "" {
 		return strings.TrimSpace(it.Text)
 	}
-	return it.Text + "\n" + it.InputText("") + it.HistoryText("") + "Remedy: " + it.Remedy +
-		"\nTo accept this finding, add above its line:\n" + it.AcceptComment()
+	text := it.Text + "\n"
+	for _, s := range it.Suspects {
+		if s.Text != "" {
+			text += "Look at " + s.String() + "\n"
+		}
+	}
+	return text + it.InputText("") + it.HistoryText("") + "Remedy: " + it.Remedy +
+		"\nTo accept this finding, add above " + report.LineOf(it.At) + ":\n" + it.AcceptComment()
 }
 
 // items lists the review's problems, findings, accepted findings and gaps. Until the review ends, it lists the

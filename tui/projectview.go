@@ -63,7 +63,7 @@ func (it reviewItem) lines(w int, p *project, selected bool) []string {
 		style = draw.Warning
 	}
 	lines := []string{mark + style.Render(it.heading)}
-	if it.At != "" {
+	if it.marked() != "" {
 		lines = append(lines, draw.Indent(positionLines(p.source, it.At, w-2), "  ")...)
 	}
 	text := draw.Sanitize(it.body())

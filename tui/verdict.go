@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io/fs"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -37,16 +38,12 @@ type compared struct {
 }
 
 // compare is the function, done once.
-func (v *verdictView) compare(want, got string, w int, ids []grade.NamedID) compared {
+func (v *verdictView) compare(want, got string, w int, names []string) compared {
 	key := comparison{want, got, w}
 	c, ok := v.compared[key]
 	if !ok {
 		if len(v.compared) == 0 || len(v.compared) > 1000 {
 			v.compared = map[comparison]compared{}
-		}
-		var names []string
-		for _, id := range ids {
-			names = append(names, id.Name)
 		}
 		c.lines = valueview.Compare(want, got, w, names...)
 		if w < valueview.MinSideBySide {
@@ -189,30 +186,28 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 	}
 	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
 	const lead = "    "
-	shown := v.compare(c.Want, c.Got, w-len(lead), a.verdict.Labels.IDs)
-	for _, l := range shown.lines {
-		lines = append(lines, lead+l)
+	text := checkText{Check: c.Check, width: w - len(lead), used: len(lines)}
+	for _, id := range a.verdict.Labels.IDs {
+		text.ids = append(text.ids, id.Name)
 	}
+	shown := v.compare(c.Want, c.Got, text.width, text.ids)
+	text.comparison = shown.lines
+	var keys []string
 	if shown.cramped && !*hinted {
 		*hinted = true
-		say := draw.Muted.Render("Press ") + draw.Key.Render("z") + draw.Muted.Render(" to compare them as trees.")
-		lines = append(lines, draw.Indent(draw.Wrap(say, w-len(lead)), lead)...)
+		keys = append(keys, draw.Muted.Render("Press ")+draw.Key.Render("z")+draw.Muted.Render(" to compare them as trees."))
 	}
-	switch {
-	case c.again:
-		lines = append(lines, lead+draw.Muted.Render("Same cause as above."))
-	case c.Finding != "":
-		lines = append(lines, draw.Indent(draw.Wrap(draw.Sanitize(c.Finding), w-len(lead)), lead)...)
+	if c.At != "" {
+		text.position = positionLines(a.source, c.At, text.width)
 	}
+	body := append(slices.Clone(shown.lines), draw.Muted.Render("Same cause as above."))
 	if !c.again {
-		for _, l := range whereFrom(c, a, w-len(lead)) {
-			lines = append(lines, lead+l)
-		}
+		body, keys = text.lines(), append(keys, checkKeys(c, a)...)
 	}
-	for _, l := range HistoryLines(c.History, w-len(lead)) {
-		lines = append(lines, lead+l)
+	for _, key := range keys {
+		body = append(body, draw.Wrap(key, text.width)...)
 	}
-	return append(lines, "")
+	return slices.Concat(lines, draw.Indent(body, lead), []string{""})
 }
 
 // HistoryLines wraps the history of a check to w cells. It returns nil for "".
@@ -223,18 +218,30 @@ func HistoryLines(history string, w int) []string {
 	return stepper.WrapHistory(draw.Sanitize(history), w)
 }
 
-// whereFrom says where a check's state comes from: the statement, and the entry.
-func whereFrom(c checks, a *attempt, w int) []string {
-	var out []string
-	if c.At != "" {
-		out = positionLines(a.source, c.At, w)
-	}
-	out = append(out, HistoryLines(strings.Join(c.LookAt(), "\n"), w)...)
+// checkKeys lists the keys that show more about a check.
+func checkKeys(c checks, a *attempt) (out []string) {
 	if e := a.story().ByID(a.event(c)); e != nil {
-		at := draw.Muted.Render(wroteBy(e)) + "  " + draw.Key.Render("enter") + draw.Muted.Render(" to jump")
-		out = append(out, draw.Wrap(at, w)...)
+		out = append(out, draw.Muted.Render(wroteBy(e))+"  "+draw.Key.Render("enter")+draw.Muted.Render(" to jump"))
+	}
+	var more []string
+	if c.History != "" {
+		more = append(more, draw.Key.Render("v")+draw.Muted.Render(" history"))
+	}
+	if c.Lesson != "" {
+		more = append(more, draw.Key.Render("l")+draw.Muted.Render(" lesson "+draw.OneLine(c.Lesson)))
+	}
+	if len(more) > 0 {
+		out = append(out, strings.Join(more, "  "))
 	}
 	return out
+}
+
+// focusedCheck returns the selected check if the Verdict pane has the focus, and otherwise the zero value.
+func (m *model) focusedCheck() grade.Check {
+	if c := m.bench.verdict.selected(m.try()); c != nil && m.bench.focus == verdictPane {
+		return c.Check
+	}
+	return grade.Check{}
 }
 
 func wroteBy(e *journal.Entry) string {

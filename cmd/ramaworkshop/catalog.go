@@ -67,7 +67,7 @@ func checkCatalog(
 					fmt.Fprintf(w, "    The grader could not grade this file:\n      %s\n", wrapped(v.Reason))
 					v.Reason = ""
 				}
-				fmt.Fprint(w, verdictText(file, "", &v, comparer(w, false)))
+				fmt.Fprint(w, verdictText(w, file, "", &v, false))
 			}
 		},
 	}

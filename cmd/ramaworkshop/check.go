@@ -127,7 +127,7 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 			if !c.history {
 				shown = withoutHistories(v)
 			}
-			fmt.Fprint(w, verdictText(folder.Shown(e), folder.File(e), shown, comparer(w, f.plain)))
+			fmt.Fprint(w, verdictText(w, folder.Shown(e), folder.File(e), shown, f.plain))
 		}
 		if err != nil && unrecorded == nil {
 			unrecorded = err
@@ -212,7 +212,7 @@ func gradeFile(
 	if o.Beside, err = folder.Beside(e); err != nil {
 		return nil, err
 	}
-	o.Folder = folder.Dir
+	o.Folder, o.Chapters = folder.Dir, folder.Chapters
 	v, err := g.Grade(ctx, e, file, o)
 	if err != nil {
 		return nil, err

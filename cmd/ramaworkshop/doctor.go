@@ -94,7 +94,7 @@ func doctorSandbox(ctx context.Context) finding {
 	case err != nil:
 		d.err = err
 	case v.Status != grade.Passed:
-		said := verdictText(e.ID, "", v, comparer(io.Discard, true))
+		said := verdictText(io.Discard, e.ID, "", v, true)
 		d.err = fmt.Errorf("the reference solution of %s did not pass: %s", e.ID, said)
 	default:
 		d.said = fmt.Sprintf("graded a reference solution in %d ms", v.DurationMS)

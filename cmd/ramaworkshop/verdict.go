@@ -20,9 +20,9 @@ import (
 // historyWidth is the width of a history below a check. Its lines are longer than prose, as they contain code.
 const historyWidth = 114
 
-// verdictText is a verdict for people. compare makes lines of what was wanted and what came.
+// verdictText is a verdict for people. It is laid out for w, with the failed checks first.
 // file is the name to show, and path is where to read the source, or "".
-func verdictText(file, path string, v *exercises.Verdict, compare func(want, got string) []string) string {
+func verdictText(w io.Writer, file, path string, v *exercises.Verdict, plainly bool) string {
 	var b strings.Builder
 	word := map[grade.Status]string{
 		grade.Passed: "passed", grade.NotYet: "not yet", grade.CouldNotJudge: "could not be graded",
@@ -35,47 +35,42 @@ func verdictText(file, path string, v *exercises.Verdict, compare func(want, got
 		fmt.Fprintf(&b, "  %s\n", note)
 	}
 	said := map[string]bool{} // one mistake can fail many checks, and is explained once
+	var passed string
 	for _, c := range v.Checks {
-		fmt.Fprintf(&b, "  %s %s\n", map[bool]string{true: "✓", false: "✗"}[c.Status == grade.Passed], c.Name)
 		if c.Status == grade.Passed {
+			passed += "  ✓ " + c.Name + "\n"
 			continue
 		}
+		fmt.Fprintf(&b, "  ✗ %s\n", c.Name)
 		why := c.Finding + c.At
-		switch {
-		case c.Finding != "" && said[why]:
-			fmt.Fprintln(&b, "      Same cause as above.")
-		case c.Finding != "":
-			fmt.Fprintf(&b, "      %s\n", wrapped(c.Finding))
+		if c.Finding != "" && said[why] {
+			c.Finding, c.At, c.Lesson = "Same cause as above.", "", ""
 		}
-		if c.Want != "" || c.Got != "" {
-			for _, l := range compare(c.Want, c.Got) {
-				fmt.Fprintf(&b, "      %s\n", l)
-			}
-		}
-		if c.At != "" && !said[why] {
-			fmt.Fprintf(&b, "      at %s\n%s", at(file, c.At), excerpt(path, c.At, "      "))
-		}
-		for _, l := range c.LookAt() {
-			fmt.Fprintf(&b, "      %s\n", indent(strings.ReplaceAll(ansi.Wordwrap(l, 72, ""), "\n", "\n  ")))
+		said[why] = true
+		for _, l := range tui.CheckLines(w, c, at(file, c.At), sourceAt(path, c.At), plainly) {
+			fmt.Fprintln(&b, l)
 		}
 		for _, l := range tui.HistoryLines(c.History, historyWidth) {
 			fmt.Fprintf(&b, "      %s\n", l)
 		}
-		said[why] = true
+		if c.Lesson != "" {
+			fmt.Fprintf(&b, "      Lesson: ramaworkshop lesson %s\n", c.Lesson)
+		}
 	}
+	b.WriteString(passed)
 	if v.Output != "" && v.Status != grade.Passed {
 		fmt.Fprintf(&b, "  Program output:\n      %s\n", indent(printedText(v.Output)))
 	}
 	return b.String()
 }
 
-// withoutHistories returns a copy of v in which a pointer to --history replaces each history that suspects summarize.
+// withoutHistories returns a copy of v in which a pointer to --history replaces each history.
 func withoutHistories(v *exercises.Verdict) *exercises.Verdict {
 	brief := *v
 	brief.Checks = slices.Clone(v.Checks)
 	for i, c := range v.Checks {
-		if c.History != "" && len(c.LookAt()) > 0 {
-			brief.Checks[i].History = "Add --history for the records behind this value."
+		if c.History != "" {
+			brief.Checks[i].History = "History: ramaworkshop check " + v.ID + " --history"
 		}
 	}
 	return &brief
@@ -90,8 +85,8 @@ func at(file, place string) string {
 	return filepath.Join(bundle.Dir(file), place)
 }
 
-// excerpt returns two lines that show a position in file, or in a file beside it. It returns "" if it cannot.
-func excerpt(file, position, indent string) string {
+// sourceAt returns the text of the file that a position names, which is file or beside it. It returns "" if it cannot.
+func sourceAt(file, position string) string {
 	name, _, ok := strings.Cut(position, ":")
 	if file == "" || !ok {
 		return ""
@@ -101,16 +96,16 @@ func excerpt(file, position, indent string) string {
 		return ""
 	}
 	text, _ := textfile.ReadFile(path) // an unreadable file has no positions
-	rows := tui.Excerpt(string(text), position)
+	return string(text)
+}
+
+// excerpt returns two lines that show a position in file, or in a file beside it. It returns "" if it cannot.
+func excerpt(file, position, indent string) string {
+	rows := tui.Excerpt(sourceAt(file, position), position)
 	if rows == nil {
 		return ""
 	}
 	return indent + rows[0] + "\n" + indent + rows[1] + "\n"
-}
-
-// comparer is for values that are printed below a check.
-func comparer(w io.Writer, plainly bool) func(want, got string) []string {
-	return tui.Comparer(w, len("      "), plainly)
 }
 
 func indent(s string) string { return strings.ReplaceAll(s, "\n", "\n      ") }

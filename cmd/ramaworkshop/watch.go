@@ -77,6 +77,7 @@ func watch(
 				default: // the loop is busy, and another report follows
 				}
 			}}
+			o.Chapters = folder.Chapters
 			v, err := g.Grade(run, s.Exercise, s.Text, o)
 			results <- graded{s, v, err}
 		}()
@@ -132,7 +133,7 @@ func watch(
 				told = r.verdict.Checks
 				fmt.Fprintln(w)
 				e := r.saved.Exercise
-				fmt.Fprint(w, verdictText(folder.Shown(e), folder.File(e), r.verdict, comparer(w, plainly)))
+				fmt.Fprint(w, verdictText(w, folder.Shown(e), folder.File(e), withoutHistories(r.verdict), plainly))
 				if err := folder.SaveResult(r.saved.Exercise, r.saved.Text, r.verdict.Result, r.saved.Beside...); err != nil {
 					fmt.Fprintf(w, "Could not save the result: %v\n", err)
 				}

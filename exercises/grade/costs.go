@@ -154,6 +154,7 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 	failBudget := func(n cost.Note, event int64) {
 		c := Check{Name: check, Status: NotYet, Code: n.Code, Event: event}
 		c.Finding, c.At = placed(n.Text, n.At)
+		t.suspectSchema(&c)
 		t.checks = append(t.checks, c)
 		t.stop("")
 	}
@@ -166,6 +167,11 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 			failBudget(w.tooExpensiveNote(), 0)
 		case w.mismatch != nil:
 			t.checks = append(t.checks, *w.mismatch)
+			if t.journal.TellsSteps() {
+				j := journal.NewRecorder(0, nil)
+				j.Steps = true
+				t.evidence = t.measure(scenario, run, j).t.evidence
+			}
 			t.stop("")
 		case w.err != nil:
 			t.NoError(workloadRuns, w.err)

@@ -6,10 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // Advice is a remedy for a finding. A wrong state can have several causes, so a remedy is shown only if it fits the
@@ -62,10 +64,13 @@ func (t *T) observeCode() (stop func()) {
 // wrong value.
 func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, history.Explanation) {
 	warnings := emptyReads(ctx, grader, o, &graded)
-	graded, why := graded.withHistory()
+	graded, why := graded.withHistory(o.Sources)
 	failed := graded.failure()
 	for _, w := range warnings {
-		if !why.Excludes(w.At) {
+		if !why.Excludes(w.At) && !why.IsCutShort() {
+			if why.IsOnWrongTask() { // the read, the write or one of their partitioners can be wrong
+				return graded.withFinding(failed.At, failed.Finding+"\n"+w.String()), why
+			}
 			at := cmp.Or(w.At, failed.At)
 			if len(why.Suspects) > 0 && strings.Contains(w.Text, why.Suspects[0].At) { // the read is only the victim
 				at, w.Text = why.Suspects[0].At, w.String()
@@ -77,10 +82,44 @@ func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome)
 	return graded, why
 }
 
-// isOnlyLastWrite reports whether the statement at a position wrote the value, and a likelier suspect ran later.
-func isOnlyLastWrite(x *history.Index, why history.Explanation, at string) bool {
+// isOnlySymptom reports whether the statement at a position wrote the wrong value without failing, and other lines can
+// be the cause. A grader sees only the wrong state, so it often points at such a write.
+func isOnlySymptom(x *history.Index, why history.Explanation, at string) bool {
 	i := slices.IndexFunc(why.Suspects, func(s history.Suspect) bool { return s.At == at })
-	return i > 0 && x.Entry(why.Suspects[i].Entry).Kind == journal.Write && why.Suspects[i].Entry < why.Suspects[0].Entry
+	isSlip := slices.ContainsFunc(runenv.ProbableMistakes(), func(w dataflow.Mistake) bool { return w.At == at })
+	return i >= 0 && len(why.Suspects) > 1 && !isSlip && x.Entry(why.Suspects[i].Entry).Kind == journal.Write
+}
+
+// withoutUnrelatedSlips removes the slips that are not on the chain from a finding and its position.
+func withoutUnrelatedSlips(finding, at string, why history.Explanation) (string, string) {
+	for _, w := range runenv.ProbableMistakes() {
+		if !why.Excludes(w.At) {
+			continue
+		}
+		finding = strings.Replace(finding, w.String()+"\n", "", 1)
+		if rest, ok := strings.CutPrefix(finding, w.Text+"\n"); ok && at == w.At {
+			finding, at = rest, ""
+		}
+	}
+	return finding, at
+}
+
+// suspectSchema adds the declaration of a PState to a statement that has read or written too many of its bytes.
+func (t *T) suspectSchema(c *Check) {
+	if c.At == "" || c.Code != budgetCode(cost.BytesRead.Name) && c.Code != budgetCode(cost.BytesWritten.Name) {
+		return
+	}
+	entries := t.recorded()
+	i := slices.IndexFunc(entries, func(e *journal.Entry) bool { return e.At == c.At && e.Object != "" })
+	if i < 0 {
+		return
+	}
+	if d := history.Declaration(t.options.Sources, entries[i].Object); d.At != "" {
+		c.setSuspects([]history.Suspect{
+			{At: c.At, Text: "this line has the highest cost"}, {At: d.At, Text: "the schema of " + entries[i].Object},
+		})
+		c.At = ""
+	}
 }
 
 // singledOut returns the position that gets a caret, or "".
@@ -100,6 +139,6 @@ func (c *Check) setSuspects(all []history.Suspect) {
 		out = append(out, Suspect{s.At, value.Cut(s.Text, maxSuspectText)})
 	}
 	if len(out) > 0 {
-		c.Suspects = &out
+		c.Suspects, c.Lesson = &out, history.LessonOf(all)
 	}
 }

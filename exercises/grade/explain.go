@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -85,14 +86,14 @@ func (t *T) failedAt(at string) bool {
 
 // withOtherWarnings appends the warnings that no finding has yet to the first failed check, without changing its place.
 // These are mainly the warnings in unused code, those without a place, and the differences from Rama.
-func withOtherWarnings(o outcome) outcome {
+func withOtherWarnings(o outcome, why history.Explanation) outcome {
 	failed := o.failure()
 	text := failed.Finding
 	for _, w := range runenv.Warnings() {
 		// A grader that points at a slip has described it in its own words.
 		told := w.At == failed.At && slices.Contains(runenv.ProbableMistakes(), w) && mayExplain(w) ||
 			slices.ContainsFunc(o.Checks, func(c Check) bool { return strings.Contains(c.Finding, w.Text) })
-		if !told && (w.At == "" || own(w.At)) {
+		if !told && !why.Excludes(w.At) && (w.At == "" || own(w.At)) {
 			text += "\nWarning: " + w.String()
 		}
 	}

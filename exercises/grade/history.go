@@ -43,6 +43,8 @@ type evidence struct {
 	compared  bool
 	got, want any
 	code      *history.Code
+	// continues is set if a check of the same name has just passed, and so may have looked at the same result.
+	continues bool
 }
 
 // noteEvidence keeps what is needed to explain the first failed check.
@@ -52,12 +54,12 @@ func (t *T) noteEvidence(c *C) {
 	case c.check.Status == NotYet:
 		t.evidence = &evidence{
 			journal: t.journal, entries: t.journal.Entries(), passes: t.passes, names: t.names, place: c.place,
-			compared: c.check.Want != "", code: t.code,
+			compared: c.check.Want != "", code: t.code, continues: c.check.Name == t.lastPass,
 		}
 		t.evidence.got, _ = value.From(c.got) // what is not a value matches no entry
 		t.evidence.want, _ = value.From(c.want)
 	case !c.errorOnly && !slices.Contains(t.passes[max(0, len(t.passes)-1):], n):
-		t.passes = append(t.passes, n)
+		t.passes, t.lastPass = append(t.passes, n), c.check.Name
 	}
 }
 
@@ -68,7 +70,7 @@ const (
 )
 
 // withHistory adds the history of the wrong value to the first failed check, and the lines to look at.
-func (o outcome) withHistory() (_ outcome, why history.Explanation) {
+func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.Explanation) {
 	e, failed := o.evidence, o.failure()
 	if e == nil || failed.Status != NotYet || len(e.entries) == 0 || history.IsTestPState(e.entries[len(e.entries)-1]) {
 		return o, why
@@ -76,7 +78,8 @@ func (o outcome) withHistory() (_ outcome, why history.Explanation) {
 	first := slices.Index(o.Checks, failed)
 	if note := e.journal.Note(); len(e.entries) == journal.DefaultLimit && note != "" {
 		o.Checks[first].History = "The history of this value is not available. " + note
-		return o, why
+		why = history.New(e.entries).Explain(e.code, history.Question{})
+		return o.withFinding(failed.At, failed.Finding+"\n"+history.CutShort), why
 	}
 	sameRun := len(o.entries) > 0 && o.entries[0] == e.entries[0]
 	x := history.New(e.entries)
@@ -85,7 +88,10 @@ func (o outcome) withHistory() (_ outcome, why history.Explanation) {
 	if sameRun && failed.Faults == "" {
 		pointedAt = x.Entry(failed.Event)
 	}
-	q := &history.Question{Own: own}
+	q := &history.Question{Own: own, Sources: sources}
+	var parts []any
+	q.Fields, parts = firstDifference(e.got, e.want)
+	q.Got = parts[len(parts)-1]
 	hs, certain := e.histories(x, failed, pointedAt, q)
 	if len(hs) == 0 {
 		return o, why
@@ -95,16 +101,14 @@ func (o outcome) withHistory() (_ outcome, why history.Explanation) {
 		texts = append(texts, h.String())
 	}
 	why = x.Explain(e.code, *q)
-	at, finding := failed.At, failed.Finding
+	finding, at := withoutUnrelatedSlips(failed.Finding, failed.At, why)
 	if !why.Complete {
 		finding += "\n" + history.CutShort
 	}
-	// A grader sees only the wrong state, so it often points at the last write, even if a later record has failed to
-	// write.
-	if certain && isOnlyLastWrite(x, why, at) {
+	suspects := why.Top(at)
+	if isOnlySymptom(x, why, at) {
 		at = ""
 	}
-	suspects := why.Top(at)
 	if certain {
 		at = cmp.Or(at, singledOut(suspects))
 	}
@@ -221,8 +225,11 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 			return all[i], all[i].Kind != journal.Ack || acks
 		}
 	}
+	if r := e.readOfPart(); r != nil {
+		return r, false
+	}
 	if len(unchecked) == 0 {
-		return nil, false
+		return e.lastResult(input), false
 	}
 	// A list may have one element for each of the last reads.
 	got, _ := e.got.(*value.List)
@@ -233,6 +240,54 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 		}
 	}
 	return unchecked[0], false
+}
+
+// firstDifference returns the keys that lead to the first difference in two nested maps, and got's value at each level.
+func firstDifference(got, want any) (keys, parts []any) {
+	for {
+		parts = append(parts, got)
+		g, gotMap := got.(*value.Map)
+		w, wantMap := want.(*value.Map)
+		differing := slices.Concat(history.Differences(got, want))
+		if !gotMap || !wantMap || len(differing) == 0 {
+			return keys, parts
+		}
+		keys = append(keys, differing[0])
+		got, _ = g.Get(differing[0])
+		want, _ = w.Get(differing[0])
+	}
+}
+
+// unchecked returns the entries since the last check that passed.
+func (e *evidence) unchecked() []*journal.Entry {
+	return e.entries[slices.Max(append([]int64{0}, e.passes...)):]
+}
+
+// readOfPart returns the read behind the wrong part of a map in which a grader has collected results, or nil.
+func (e *evidence) readOfPart() *journal.Entry {
+	_, parts := firstDifference(e.got, e.want)
+	for _, r := range slices.Backward(e.unchecked()) {
+		isPart := func(part any) bool { return returned(r, part) }
+		if e.compared && (r.Kind == journal.Select || r.Kind == journal.Answer) && slices.ContainsFunc(parts, isPart) {
+			return r
+		}
+	}
+	return nil
+}
+
+// lastResult returns the last result of any kind, including an empty ack. It returns nil for a check that shows no sign
+// of being about the run, such as that of a quiz question.
+func (e *evidence) lastResult(input int64) *journal.Entry {
+	entries := e.unchecked()
+	if e.compared || e.continues {
+		entries = e.entries[input:]
+	}
+	for _, r := range slices.Backward(entries) {
+		if r.Kind == journal.Select || r.Kind == journal.Answer || r.Kind == journal.Ack {
+			return r
+		}
+	}
+	return nil
 }
 
 func equalTo(v any) func(any) bool { return func(w any) bool { return value.Equal(v, w) } }

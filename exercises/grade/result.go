@@ -38,6 +38,8 @@ type Check struct {
 	History string `json:"history,omitempty"`
 	// At is where in the learner's file, "file:line:col". It is empty if the run singles out none of the Suspects.
 	At string `json:"at,omitempty"`
+	// Lesson is the ID of a lesson that explains the finding, or "".
+	Lesson string `json:"lesson,omitempty"`
 	// Event is the entry of the journal to look at, 0 for none.
 	Event int64 `json:"event,omitempty"`
 	// Faults are the faults with which the check failed in Explore. Event is then the entry of the first of them.

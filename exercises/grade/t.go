@@ -29,6 +29,7 @@ type T struct {
 	slips    slips
 	evidence *evidence         // nil until a check fails
 	passes   []int64           // see evidence
+	lastPass string            // the name of the check that passed last
 	names    map[string]string // see NameID
 	replayed []*journal.Entry  // the run that the verdict shows, if it is that of a Violation
 
@@ -251,6 +252,8 @@ type Options struct {
 	// Where, if not nil, returns the position of the last Go statement that ran. NameOf, if not nil, names a Go function.
 	Where  func() string
 	NameOf func(fn any) string
+	// Sources, if not nil, has the text of the learner's files by name, so that a verdict can point to a declaration.
+	Sources map[string][]byte
 }
 
 // Run runs a grader with every seed, up to the first that does not pass. It then looks for two causes that are the
@@ -283,9 +286,11 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	if !explained && first.Status == NotYet && first.Cost == nil {
 		first, why = diagnose(ctx, grader, o, explainCollision(first))
 	}
-	first.addAdvice(why)
+	if !why.IsCutShort() {
+		first.addAdvice(why)
+	}
 	if first.Status == NotYet && !o.FailFast {
-		first = withOtherWarnings(first)
+		first = withOtherWarnings(first, why)
 	}
 	if o.Journal != nil {
 		o.Journal(first.entries)

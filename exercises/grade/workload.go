@@ -165,6 +165,7 @@ func (w *Workload) Equal(got, want any, what string, args ...any) {
 		Finding: fmt.Sprintf("With %d %s on %s, %s is wrong.", w.Size, w.sizeUnit, plural.Count(w.Tasks, "task"),
 			sprintf(what, args...)),
 	}
+	w.t.noteEvidence(&C{check: *w.mismatch, got: got, want: want})
 	w.check(errors.New(w.mismatch.Finding))
 }
 
@@ -290,6 +291,7 @@ func (t *T) measure(scenario func(w *Workload), run cost.Run, j *journal.Recorde
 		return s
 	}
 	defer runenv.Set(runenv.Set(env))
+	defer w.t.observeCode()()
 	reason := w.t.run(func(*T) {
 		if scenario(w); w.cluster != nil && !w.budgeted && run != oneTask {
 			w.probeIdleTicks()

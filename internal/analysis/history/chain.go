@@ -40,12 +40,17 @@ const maxChain = 20_000
 type chain struct {
 	*Index
 	Question
+	source
 	code      *Code
 	relevance map[*journal.Entry]float64
-	// diverted has the entries that kept a record from writing. misplaced has the writes on the wrong task.
-	diverted, misplaced map[*journal.Entry]bool
-	// splits has the hops between a read and a write of the same value, at which another record can intervene.
-	splits map[*journal.Entry]bool
+	// diverted has the entries that kept a record from writing.
+	diverted map[*journal.Entry]bool
+	remarks  map[*journal.Entry]remark
+	// tasks has the number of tasks of each module, and abandoned the records that failed without a retry.
+	tasks     map[string]int
+	abandoned map[location]bool
+	// queryShare multiplies the score of a query's statements.
+	queryShare float64
 	// attempts has, for each route of a record, all routes of equal records through the same source, in order.
 	attempts map[*route][]*route
 	// appends has the Append entry of each record that dataflow has sent, with the position of its DepotAppend.
@@ -59,8 +64,14 @@ func (c *chain) groupAttempts() {
 	groups := map[identity][]*route{}
 	launches := map[string]int64{}
 	for _, e := range c.entries[:c.Until] {
-		if e.Kind == journal.Launch {
-			launches[e.Module] = e.ID
+		switch e.Kind {
+		case journal.Launch:
+			launches[e.Module], c.tasks[e.Module] = e.ID, e.To
+			clear(c.abandoned)
+		case journal.Fail:
+			c.abandoned[locationOf(e)] = e.Key == nil
+		case journal.Fault: // the queries were correct without it
+			c.queryShare = toBystander
 		}
 	}
 	for _, r := range c.routes {
@@ -89,30 +100,56 @@ func (c *chain) firstAttempt(r *route) *route {
 func (c *chain) followResult(e *journal.Entry) {
 	switch r := c.route(e.ID); {
 	case e.Kind == journal.Select:
-		c.followValue(PlaceOf(e), e.ID, 1)
+		c.followValue(PlaceOf(e), nil, e.ID, 1)
 	case e.Kind == journal.Ack || e.Kind == journal.Append || e.Kind == journal.Fail:
 		for _, r := range c.routesOf(e.Module, c.Until) {
 			if r.source == locationOf(e) {
 				c.follow(cmp.Or(last(r.entries, journal.Error), last(r.entries, journal.AckReturn)), 1)
-				c.followDiversions(r, r.until(c.Until), ack, 1)
+				if !c.followDiversions(r, r.until(c.Until), ack, 1) && last(r.entries, journal.AckReturn) == nil {
+					c.followEnd(r.until(c.Until), "AckReturn", toOlder)
+				}
 			}
 		}
 	case e.Kind == journal.Answer && r != nil:
-		// Any statement of a query can affect its result. Of many executions, one that concerns the focus is best.
-		chosen := map[outcome]*journal.Entry{}
-		for _, s := range r.until(e.ID) {
-			if old := chosen[outcomeOf(s)]; old == nil || involves(s, c.Focus) || !involves(old, c.Focus) {
-				chosen[outcomeOf(s)] = s
-			}
-		}
-		for _, s := range r.until(e.ID) {
-			if chosen[outcomeOf(s)] == s {
-				c.follow(s, 1)
-			}
-		}
+		c.followQuery(r.until(e.ID))
 	default:
 		c.follow(e, 1)
 	}
+}
+
+// followQuery follows every statement of a query, because each can affect its result. Of many executions, one that
+// concerns the focus is best.
+func (c *chain) followQuery(entries []*journal.Entry) {
+	chosen, emitted := map[outcome]*journal.Entry{}, map[string]bool{}
+	for _, e := range entries {
+		if old := chosen[outcomeOf(e)]; old == nil || involves(e, c.Focus) || !involves(old, c.Focus) {
+			chosen[outcomeOf(e)] = e
+		}
+		emitted[e.At] = emitted[e.At] || e.Kind == journal.Bind
+	}
+	for _, e := range entries {
+		isEmptyPartition := e.Kind == journal.Stop && isRead(e) && len(e.Path) == 0 && emitted[e.At]
+		if chosen[outcomeOf(e)] != e || isEmptyPartition {
+			continue
+		}
+		c.follow(e, 1)
+		if isRead(e) && !c.code.at(e.At).computes && c.Got != nil && hasAny(e.Vals, []any{c.Got}) {
+			c.queryShare = toBystander // the wrong value was stored
+		}
+	}
+}
+
+// followEnd follows the last statement and the last choice of a record that may lack a statement.
+func (c *chain) followEnd(entries []*journal.Entry, missing string, relevance float64) {
+	if len(entries) == 0 {
+		return
+	}
+	end := entries[len(entries)-1]
+	if c.relevance[end] == 0 && end.Kind != journal.Stop && end.Kind != journal.Error && end.Kind != journal.Row {
+		c.follow(end, relevance)
+		c.mark(end, relevance, remark{"the record ended here, with no " + missing, "", logic})
+	}
+	c.follow(last(entries, journal.Branch), relevance*toOperand)
 }
 
 // outcome is equal for executions of a statement that went the same way.
@@ -123,8 +160,9 @@ type outcome struct {
 
 func outcomeOf(e *journal.Entry) outcome { return outcome{e.At, e.Why, e.Kind} }
 
-// followValue follows the latest records that wrote to a place before an entry, or that could have.
-func (c *chain) followValue(p Place, until int64, relevance float64) {
+// followValue follows the latest records that wrote to a place before an entry, or that could have. read is the
+// statement that read the place, or nil for the wrong value itself.
+func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance float64) {
 	key, followed := p.Keys[:min(1, len(p.Keys))], 0
 	for _, r := range slices.Backward(c.routesOf(p.Module, until)) {
 		entries := r.until(until)
@@ -140,7 +178,7 @@ func (c *chain) followValue(p Place, until int64, relevance float64) {
 		case isOld:
 			share *= toVerified
 		}
-		wrote := c.followWrites(p, entries, share)
+		wrote := c.followWrites(p, read, entries, share)
 		if len(key) > 0 && !wrote && !mentions(r, entries, key) {
 			continue
 		}
@@ -156,22 +194,31 @@ func (c *chain) followValue(p Place, until int64, relevance float64) {
 			followed++
 		} else if r.start.ID > c.Since {
 			// The record may have used the wrong key, or may lack a statement at its end.
-			c.followWrites(Place{p.Module, p.PState, AnyTask, nil}, entries, share*toOperand)
+			c.followWrites(Place{p.Module, p.PState, AnyTask, nil}, nil, entries, share*toOperand)
 			c.follow(last(entries, journal.Write), share*toBystander)
+			if read == nil && followed == 0 {
+				c.followEnd(entries, "write to "+c.place(p.PState, p.Keys), share*toBystander)
+			}
 		}
+	}
+	if followed == 0 && len(key) > 0 && (read == nil || c.route(read.ID).start.Kind == journal.Ask) {
+		// No record came near the value. The key may have been computed wrongly, or a scan may have missed it.
+		c.followValue(Place{p.Module, p.PState, AnyTask, nil}, read, until, relevance*toBystander)
 	}
 }
 
 // followWrites follows the last write of each statement to a place, and reports whether there is any.
-func (c *chain) followWrites(p Place, entries []*journal.Entry, relevance float64) bool {
+func (c *chain) followWrites(p Place, read *journal.Entry, entries []*journal.Entry, relevance float64) bool {
 	writes := lists.Filter(entries, func(e *journal.Entry) bool { return p.isWrittenBy(e) && !c.isUndone(e) })
 	if slices.ContainsFunc(writes, p.isOn) {
 		writes = lists.Filter(writes, p.isOn)
 	}
 	slices.Reverse(writes)
 	for _, e := range lists.FirstOfEach(writes, 1, func(e *journal.Entry) string { return e.At }) {
-		c.misplaced[e] = c.misplaced[e] || !p.isOn(e) && len(p.Keys) > 0
 		c.follow(e, relevance)
+		if !p.isOn(e) && len(p.Keys) > 0 {
+			c.markMisplaced(e, read, p, relevance)
+		}
 	}
 	if len(writes) > 0 {
 		return true
@@ -267,9 +314,6 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 	inGo := e.Kind == journal.Error && s.after == nil
 	var hop *journal.Entry // the one that chose e's task
 	for _, p := range c.preceding(e) {
-		if hop != nil && e.Kind == journal.Write && isRead(p) {
-			c.splits[hop] = c.splits[hop] || PlaceOf(p).isUsedBy(e) && p.Task == e.Task
-		}
 		binds := func(name string) bool { return slices.Contains(p.Names, name) }
 		switch {
 		case p.Kind == journal.Bind && slices.ContainsFunc(wanted, binds):
@@ -284,7 +328,7 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 			c.follow(p, condition)
 			condition *= toOperand
 		case p.Kind == journal.Hop && hop == nil && e.Object != "":
-			hop, c.misplaced[p] = p, c.misplaced[p] || c.misplaced[e]
+			hop = p
 			c.follow(p, operand)
 		}
 	}
@@ -300,7 +344,8 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 		if slices.ContainsFunc(r.entries, elsewhere) { // the value has a part on each task
 			p.Task = AnyTask
 		}
-		c.followValue(c.focused(p, Options{Until: e.ID, Focus: c.Focus}), e.ID-1, relevance)
+		p.Keys = c.focused(p, Options{Until: e.ID, Focus: c.Focus}).Keys
+		c.followValue(p, e, e.ID-1, relevance)
 	}
 }
 

@@ -22,6 +22,11 @@ type Question struct {
 	// Until, Since and Focus are those of Options.
 	Until, Since int64
 	Focus        []any
+	// Got is the innermost part of the result that is wrong, if that is known. Fields are the keys that lead to it.
+	Got    any
+	Fields []any
+	// Sources, if set, has the text of the reader's files by name.
+	Sources map[string][]byte
 	// Own, if set, selects the positions that the reader can change.
 	Own func(at string) bool
 }
@@ -35,6 +40,8 @@ type Suspect struct {
 	Certain bool `json:"certain,omitempty"`
 	// Entry is the ID of the line's journal entry.
 	Entry int64 `json:"-"`
+	// Lesson is the ID of a lesson about what happened at the line, or "".
+	Lesson string `json:"-"`
 }
 
 // String returns the line and its text.
@@ -59,8 +66,8 @@ type Explanation struct {
 func (x *Index) Explain(code *Code, q Question) Explanation {
 	c := &chain{
 		Index: x, Question: q, code: code, relevance: map[*journal.Entry]float64{}, diverted: map[*journal.Entry]bool{},
-		misplaced: map[*journal.Entry]bool{}, attempts: map[*route][]*route{},
-		splits: map[*journal.Entry]bool{}, appends: map[location]*journal.Entry{},
+		remarks: map[*journal.Entry]remark{}, attempts: map[*route][]*route{}, appends: map[location]*journal.Entry{},
+		tasks: map[string]int{}, abandoned: map[location]bool{}, queryShare: 1, source: code.parse(q.Sources),
 	}
 	if len(x.entries) >= journal.DefaultLimit {
 		return Explanation{chain: c}
@@ -68,7 +75,8 @@ func (x *Index) Explain(code *Code, q Question) Explanation {
 	c.groupAttempts()
 	c.locateAppends()
 	for _, p := range q.Places {
-		c.followValue(p, q.Until, 1)
+		c.Fields = slices.Concat(c.Fields, p.Keys)
+		c.followValue(p, nil, q.Until, 1)
 	}
 	for _, id := range q.Results {
 		c.followResult(x.Entry(id))
@@ -76,6 +84,7 @@ func (x *Index) Explain(code *Code, q Question) Explanation {
 	if c.steps > maxChain {
 		return Explanation{chain: c}
 	}
+	c.markTiming()
 	return Explanation{c.suspects(), true, c}
 }
 
@@ -91,6 +100,20 @@ func (e Explanation) Top(first string) []Suspect {
 		all = append([]Suspect{head}, slices.DeleteFunc(slices.Clone(all), isFirst)...)
 	}
 	return all[:min(len(all), MaxSuspects)]
+}
+
+// IsCutShort reports whether a chain was followed, but not to its end.
+func (e Explanation) IsCutShort() bool { return e.chain != nil && !e.Complete }
+
+// IsOnWrongTask reports whether a read and a write of the most likely lines ran on different tasks.
+func (e Explanation) IsOnWrongTask() bool { return LessonOf(e.Top("")) == lessonOnTasks }
+
+// LessonOf returns the first lesson that one of the suspects has, or "".
+func LessonOf(suspects []Suspect) (id string) {
+	for _, s := range suspects {
+		id = cmp.Or(id, s.Lesson)
+	}
+	return id
 }
 
 // Excludes reports whether the statement at a position is known to have no bearing on the wrong value.
@@ -133,6 +156,8 @@ const (
 	untested = 1.2
 	// delegated multiplies the score of the Go function or the macro in which a statement has its logic.
 	delegated = 1.05
+	// continued multiplies the score of a statement's second line, and of a line that names the wrong field.
+	continued = 0.98
 )
 
 // maxStatementLines is the distance from which a nested expression is taken for the body of a macro.
@@ -148,20 +173,27 @@ func (c *chain) suspects() (out []Suspect) {
 		if !tested[outcomeOf(e)] {
 			relevance *= untested
 		}
+		if c.route(e.ID).start.Kind == journal.Ask && c.remarks[e].text == "" {
+			relevance *= c.queryShare
+		}
+		lesson := c.remarks[e].lesson
+		if c.stopsOnlyRetry(e) || c.changesAgain(e) {
+			lesson = lessonOnRetries
+		}
 		add := func(at, text string, weight float64) {
 			at, _, _ = strings.Cut(at, Via)
 			if at != "" && weight > 0 && (c.Own == nil || c.Own(at)) {
-				s := Suspect{At: at, Text: text, Entry: e.ID}
+				s := Suspect{At: at, Text: text, Entry: e.ID, Lesson: lesson}
 				scores[s] = max(scores[s], relevance*weight)
 			}
 		}
-		text, weight := c.summary(e), c.weight(e)
+		text, weight := cmp.Or(c.remarks[e].text, c.summary(e)), max(c.remarks[e].weight, c.ownWeight(e))
 		for _, call := range c.callsOf(e) {
-			if c.nameOf(call) == "" {
+			if c.nameOf(call) == "" || len(call.results) == 0 && e.Kind != journal.Error {
 				continue
 			}
-			weight = max(weight, logic*toOperand)
-			add(cmp.Or(call.returnedAt, e.At), c.context(e)+c.describeCall(call), max(weight, logic)*delegated)
+			weight = max(weight, logic*toOlder)
+			add(cmp.Or(call.returnedAt, e.At), c.context(e)+c.describeCall(call), max(c.ownWeight(e), logic)*delegated)
 		}
 		at := e.At
 		if statement, caller, ok := strings.Cut(at, Via); ok { // the macro works for its other callers
@@ -169,6 +201,12 @@ func (c *chain) suspects() (out []Suspect) {
 			add(statement, text, weight*toOlder)
 		}
 		add(at, text, weight)
+		for i, l := range c.continuations[e.At] {
+			code := fmt.Sprintf("part of line %d: %s", lineNumber(e.At), l.Text)
+			if l.names(c.Fields) || i == 0 {
+				add(l.At, code, c.ownWeight(e)*continued)
+			}
+		}
 		for _, part := range c.code.at(e.At).parts {
 			if distance := lineNumber(part) - lineNumber(e.At); distance < 0 || distance > maxStatementLines {
 				add(part, "used at "+lineOf(at)+": "+text, weight*delegated)
@@ -180,9 +218,21 @@ func (c *chain) suspects() (out []Suspect) {
 	})
 	out = lists.FirstOfEach(out, 1, func(s Suspect) string { return lineOf(s.At) })
 	if len(out) > 0 {
-		out[0].Certain = len(out) == 1 || c.stopsOnlyRetry(c.Entry(out[0].Entry))
+		out[0].Certain = c.singlesOut(out[0], len(out) == 1)
 	}
 	return out
+}
+
+// singlesOut reports whether no other line explains the run as well as s. A statement that finds nothing is not singled
+// out, because the mistake may be a missing write.
+func (c *chain) singlesOut(s Suspect, alone bool) bool {
+	e := c.Entry(s.Entry)
+	if !c.stopsOnlyRetry(e) {
+		return alone && e.Kind == journal.Write && c.remarks[e].text == "" && c.relevance[e] == 1
+	}
+	// The condition may be right if it is the hop that is unnecessary.
+	hop := lostHop(c.firstAttempt(c.route(e.ID)))
+	return e.Kind == journal.Stop && s.At == e.At && (hop == nil || hop.To != hop.Task)
 }
 
 func lineNumber(at string) int {
@@ -192,20 +242,23 @@ func lineNumber(at string) int {
 	return n
 }
 
-func (c *chain) weight(e *journal.Entry) float64 {
+// ownWeight is the weight of an entry without its remark.
+func (c *chain) ownWeight(e *journal.Entry) float64 {
 	s := c.code.at(e.At)
 	switch {
-	case e.Kind == journal.Error, c.misplaced[e], c.stopsOnlyRetry(e), c.changesAgain(e):
+	case e.Kind == journal.Error, c.stopsOnlyRetry(e), c.changesAgain(e):
 		return anomalous
-	case e.Kind == journal.Hop && c.isRoutine(e):
+	case e.Kind == journal.Hop && c.isRoutine(e), e.Kind == journal.Event, e.Kind == journal.Read:
 		return 0
-	case c.splits[e]:
-		return logic
+	case e.Kind == journal.AckReturn && !s.computes && len(s.uses) > 0:
+		return lookup
 	case s.isLibrary, e.Kind == journal.Hop && !s.computes:
 		return plumbing
 	case e.Kind == journal.Branch && e.Why == "On":
 		return 0
 	case e.Kind != journal.Bind || s.computes:
+		return logic
+	case e.Object != "" && c.Got == nil && slices.Contains(e.Vals, nil) && involves(e, c.Focus):
 		return logic
 	case e.Object != "":
 		return lookup
@@ -281,8 +334,8 @@ func (c *chain) context(e *journal.Entry) string {
 		return "only in the retry: "
 	case first != nil && r.attempt > 1:
 		return "in a retry: "
-	case first != nil:
-		return "for a duplicate: "
+	case first != nil && e.Kind != journal.Hop: // it may be a resend, or a new request with the same content
+		return "same record again: "
 	}
 	return ""
 }
@@ -291,12 +344,8 @@ func (c *chain) context(e *journal.Entry) string {
 func (c *chain) summary(e *journal.Entry) string {
 	text, keys := c.describe(e), PlaceOf(e).Keys
 	switch {
-	case e.Kind == journal.Write && c.misplaced[e]:
-		text = fmt.Sprintf("%s written here, on task %d, but read on another task", c.place(e.Object, keys), e.Task)
 	case e.Kind == journal.Write:
 		text = c.place(e.Object, keys) + " written here: " + strings.TrimPrefix(c.change(e, keys), "wrote ")
-	case c.splits[e]:
-		text += ", between a read and a write of the same value"
 	case e.Kind == journal.Bind && e.Object != "":
 		text = fmt.Sprintf("read %s from %s", c.variables(e), c.place(e.Object, keys))
 	case e.Kind == journal.Bind:

@@ -47,7 +47,7 @@ func (r *reviewer) addSuspects(f *Finding, p *replay.Replay, q *history.Question
 	default:
 		return
 	}
-	q.Until = int64(len(p.Entries))
+	q.Until, q.Sources = int64(len(p.Entries)), r.program.Sources
 	q.Own = func(at string) bool {
 		file, _, _ := strings.Cut(at, ":")
 		return r.program.Sources[file] != nil || len(r.program.Sources) == 0 && runenv.IsOwn(at)
@@ -58,6 +58,9 @@ func (r *reviewer) addSuspects(f *Finding, p *replay.Replay, q *history.Question
 	}
 	if len(x.Suspects) > 0 || !x.Complete {
 		f.Suspects = x.Top(first)
+	}
+	if f.Code == report.Invariant {
+		f.Lesson = cmp.Or(history.LessonOf(f.Suspects), f.Lesson)
 	}
 }
 

@@ -94,7 +94,7 @@ func (g *inputSearch) reportFailure(t *trial, byMain bool) bool {
 	g.covered.add(t.Replay)
 	sent := t.asSent()
 	f := Finding{
-		Level: Error, Lesson: "checks-of-your-own", Input: sent.Lines(),
+		Level: Error, Lesson: "invariants", Input: sent.Lines(),
 		Replay: g.replayOf("with the generated input", t.Scenario, "", replay.Scenario{}),
 	}
 	g.reruns[f.Replay] = func() (*replay.Replay, *history.Question) {
@@ -106,6 +106,7 @@ func (g *inputSearch) reportFailure(t *trial, byMain bool) bool {
 	v := t.violation
 	if v == nil {
 		f.Test, f.TestImports = g.testOf("poison record", sent)
+		f.Lesson = "refusals"
 		g.explainPoison(&f, t)
 		g.add(f)
 		return true

@@ -20,22 +20,28 @@ func Compare(want, got string, w int, ids ...string) []string {
 			return SideBySide(a, b, w, ids...)
 		}
 	}
+	lines := CompareInTwoLines(want, got, w, ids...)
 	want, got = unquoteIDs(Flatten(want), ids), unquoteIDs(Flatten(got), ids)
 	if half := (w - 3) / 2; draw.Width(want)+5 <= half && draw.Width(got)+4 <= half {
 		return []string{draw.Fit(draw.Muted.Render("want ")+draw.Success.Render(want), half) + "   " +
 			draw.Muted.Render("got ") + draw.Warning.Render(got)}
 	}
+	if at := differ(want, got); at > 0 {
+		column := 5 + at - startOf(at, max(1, w-5))
+		lines = append(lines, draw.Spaces(column)+draw.Muted.Render(differLabel(w-column)))
+	}
+	return lines
+}
+
+// CompareInTwoLines shows the part of each value around the first difference.
+func CompareInTwoLines(want, got string, w int, ids ...string) []string {
+	want, got = unquoteIDs(Flatten(want), ids), unquoteIDs(Flatten(got), ids)
 	room := max(1, w-5)
-	at := differ(want, got)
-	from := startOf(at, room)
-	lines := []string{
+	from := startOf(differ(want, got), room)
+	return []string{
 		draw.Muted.Render("want ") + draw.Success.Render(slide(want, from, room)),
 		draw.Muted.Render("got  ") + draw.Warning.Render(slide(got, from, room)),
 	}
-	if at > 0 {
-		lines = append(lines, draw.Spaces(5+at-from)+draw.Muted.Render(differLabel(w-5-(at-from))))
-	}
-	return lines
 }
 
 func unquoteIDs(text string, ids []string) string {

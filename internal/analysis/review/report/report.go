@@ -119,6 +119,11 @@ func (f Finding) InputText(indent string) string {
 	return text
 }
 
+// IsSingledOut reports whether the finding's position gets a caret.
+func (f Finding) IsSingledOut() bool {
+	return len(f.Suspects) > 0 && f.Suspects[0].Certain && f.Suspects[0].At == f.At
+}
+
 // SuspectsText returns the lines to look at, or "" if they add nothing to the finding's position.
 func (f Finding) SuspectsText(indent string) string {
 	if !slices.ContainsFunc(f.Suspects, func(s history.Suspect) bool { return s.Text != "" }) {
@@ -227,7 +232,7 @@ func (r *Report) Write(w io.Writer, place, excerpt func(at string) string) {
 			continue
 		}
 		explained[f.Text+f.Remedy] = i + 1
-		if len(f.Suspects) > 0 && f.Suspects[0].Certain && f.Suspects[0].At == f.At {
+		if f.IsSingledOut() {
 			fmt.Fprint(w, excerpt(f.At))
 		}
 		paragraph(w, "  ", "  ", f.Text)
