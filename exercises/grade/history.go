@@ -45,6 +45,7 @@ type evidence struct {
 	code      *history.Code
 	// continues is set if a check of the same name has just passed, and so may have looked at the same result.
 	continues bool
+	finding   string
 }
 
 // noteEvidence keeps what is needed to explain the first failed check.
@@ -54,7 +55,7 @@ func (t *T) noteEvidence(c *C) {
 	case c.check.Status == NotYet:
 		t.evidence = &evidence{
 			journal: t.journal, entries: t.journal.Entries(), passes: t.passes, names: t.names, place: c.place,
-			compared: c.check.Want != "", code: t.code, continues: c.check.Name == t.lastPass,
+			compared: c.check.Want != "", code: t.code, continues: c.check.Name == t.lastPass, finding: c.check.Finding,
 		}
 		t.evidence.got, _ = value.From(c.got) // what is not a value matches no entry
 		t.evidence.want, _ = value.From(c.want)
@@ -89,9 +90,7 @@ func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.
 		pointedAt = x.Entry(failed.Event)
 	}
 	q := &history.Question{Own: own, Sources: sources}
-	var parts []any
-	q.Fields, parts = firstDifference(e.got, e.want)
-	q.Got = parts[len(parts)-1]
+	q.Fields, q.Got, q.Elements = firstDifference(e.got, e.want)
 	hs, certain := e.histories(x, failed, pointedAt, q)
 	if len(hs) == 0 {
 		return o, why
@@ -222,14 +221,22 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 		},
 	} {
 		if i := slices.IndexFunc(all, matches); i >= 0 && e.compared {
+			if all[i].Kind != journal.Ack { // many keys can have the same value
+				i = max(i, slices.IndexFunc(all, func(r *journal.Entry) bool {
+					return r.Object == all[i].Object && r.Topology == all[i].Topology && matches(r) && e.isNamed(r)
+				}))
+			}
 			return all[i], all[i].Kind != journal.Ack || acks
 		}
 	}
 	if r := e.readOfPart(); r != nil {
 		return r, false
 	}
+	if len(unchecked) == 0 && e.continues {
+		unchecked = all
+	}
 	if len(unchecked) == 0 {
-		return e.lastResult(input), false
+		return nil, false
 	}
 	// A list may have one element for each of the last reads.
 	got, _ := e.got.(*value.List)
@@ -242,15 +249,18 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 	return unchecked[0], false
 }
 
-// firstDifference returns the keys that lead to the first difference in two nested maps, and got's value at each level.
-func firstDifference(got, want any) (keys, parts []any) {
+// firstDifference returns the keys that lead to the first difference in two nested maps, and got's part there. If the
+// parts are collections, it also returns an element that only one of them has.
+func firstDifference(got, want any) (keys []any, part any, elements []any) {
 	for {
-		parts = append(parts, got)
 		g, gotMap := got.(*value.Map)
 		w, wantMap := want.(*value.Map)
-		differing := slices.Concat(history.Differences(got, want))
+		extra, missing := history.Differences(got, want)
+		differing := slices.Concat(extra, missing)
 		if !gotMap || !wantMap || len(differing) == 0 {
-			return keys, parts
+			inGot, inWant := value.NewSet(extra...), value.NewSet(missing...)
+			elements = slices.Concat(history.Differences(inWant, inGot))
+			return keys, got, elements[:min(1, len(elements))]
 		}
 		keys = append(keys, differing[0])
 		got, _ = g.Get(differing[0])
@@ -258,36 +268,28 @@ func firstDifference(got, want any) (keys, parts []any) {
 	}
 }
 
-// unchecked returns the entries since the last check that passed.
-func (e *evidence) unchecked() []*journal.Entry {
-	return e.entries[slices.Max(append([]int64{0}, e.passes...)):]
-}
-
 // readOfPart returns the read behind the wrong part of a map in which a grader has collected results, or nil.
 func (e *evidence) readOfPart() *journal.Entry {
-	_, parts := firstDifference(e.got, e.want)
-	for _, r := range slices.Backward(e.unchecked()) {
-		isPart := func(part any) bool { return returned(r, part) }
-		if e.compared && (r.Kind == journal.Select || r.Kind == journal.Answer) && slices.ContainsFunc(parts, isPart) {
+	_, part, _ := firstDifference(e.got, e.want)
+	checked := slices.Max(append([]int64{0}, e.passes...))
+	for _, r := range slices.Backward(e.entries[checked:]) {
+		if e.compared && (r.Kind == journal.Select || r.Kind == journal.Answer) && returned(r, part) {
 			return r
 		}
 	}
 	return nil
 }
 
-// lastResult returns the last result of any kind, including an empty ack. It returns nil for a check that shows no sign
-// of being about the run, such as that of a quiz question.
-func (e *evidence) lastResult(input int64) *journal.Entry {
-	entries := e.unchecked()
-	if e.compared || e.continues {
-		entries = e.entries[input:]
-	}
-	for _, r := range slices.Backward(entries) {
-		if r.Kind == journal.Select || r.Kind == journal.Answer || r.Kind == journal.Ack {
-			return r
+// isNamed reports whether the finding has the first key of a select, or the first argument of a query.
+func (e *evidence) isNamed(read *journal.Entry) bool {
+	keys := read.Path
+	for i := read.ID - 1; read.Kind == journal.Answer && i >= 0; i-- {
+		if ask := e.entries[i]; ask.Kind == journal.Ask && ask.Task == read.Task && ask.To == read.To {
+			keys = ask.Vals
+			break
 		}
 	}
-	return nil
+	return len(keys) > 0 && strings.Contains(e.finding, value.Text(keys[0]))
 }
 
 func equalTo(v any) func(any) bool { return func(w any) bool { return value.Equal(v, w) } }
@@ -352,16 +354,9 @@ func (e *evidence) narrow(read *journal.Entry, o *history.Options) history.Place
 		}
 		p.Keys = append(p.Keys, keys[0])
 	}
-	for got, want := e.got, e.want; ; {
-		o.Focus = slices.Concat(history.Differences(got, want))
-		g, gotMap := got.(*value.Map)
-		w, wantMap := want.(*value.Map)
-		if !gotMap || !wantMap || len(o.Focus) == 0 {
-			return p
-		}
-		key := o.Focus[0]
-		p.Keys = append(p.Keys, key)
-		got, _ = g.Get(key)
-		want, _ = w.Get(key)
+	keys, _, elements := firstDifference(e.got, e.want)
+	if len(keys) > 0 {
+		p.Keys, o.Focus = append(p.Keys, keys...), elements
 	}
+	return p
 }

@@ -36,10 +36,12 @@ func (c *chain) mark(e *journal.Entry, relevance float64, r remark) {
 func (c *chain) markMisplaced(write, read *journal.Entry, p Place, relevance float64) {
 	home, place := value.TaskOf(p.Keys[0], max(1, c.tasks[p.Module])), c.place(p.PState, p.Keys[:1])
 	if read == nil || write.Task != home {
-		c.markTask(write, relevance, fmt.Sprintf("%s written here on task %d, but read on task %d", place, write.Task, p.Task))
+		text := fmt.Sprintf("%s written here on task %d, but read on task %d", place, write.Task, p.Task)
+		c.markTask(write, relevance, text)
 	}
 	if read != nil && read.Task != home {
-		c.markTask(read, relevance, fmt.Sprintf("looked for %s on task %d, but it is on task %d", place, p.Task, write.Task))
+		text := fmt.Sprintf("looked for %s on task %d, but it is on task %d", place, p.Task, write.Task)
+		c.markTask(read, c.relevance[read], text)
 	}
 }
 
@@ -75,9 +77,39 @@ func (c *chain) markTiming() {
 		if first := c.firstAttempt(r); first != nil && first.source == r.source {
 			c.markRetry(r, first, share)
 		}
-		if c.abandoned[r.source] {
-			c.mark(r.start, 1, remark{"this source did not retry a failed record", lessonOnRetries, anomalous})
+		if c.isAbandoned(r) {
+			c.mark(r.start, 1, remark{"this source has not retried a record that lost a hop", lessonOnRetries, anomalous})
 		}
+	}
+}
+
+// isAbandoned reports whether the only attempt of a record has lost a message.
+func (c *chain) isAbandoned(r *route) bool {
+	hop := lostHop(r)
+	return hop != nil && c.faults[hop.ID] != nil && c.faults[hop.ID].Why == "lose" && len(c.attempts[r]) == 1
+}
+
+// markIdleSources marks the sources that write the PState of a read, but have processed no record.
+func (c *chain) markIdleSources(read *journal.Entry) {
+	idle := map[string]bool{}
+	for at, s := range c.code.statements {
+		if s.target == read.Object {
+			idle[c.sources[at]] = true
+		}
+	}
+	for _, e := range c.entries[:read.ID] {
+		if e.Kind == journal.Write && e.Object == read.Object {
+			return
+		}
+		if r := c.route(e.ID); r != nil && r.isRecord() {
+			delete(idle, c.sources[e.At])
+		}
+	}
+	for at := range idle {
+		source := *c.route(read.ID).start
+		source.At = at
+		text := "this source writes " + read.Object + ", but has processed no record"
+		c.mark(&source, c.relevance[read], remark{text, "", logic})
 	}
 }
 

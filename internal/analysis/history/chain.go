@@ -46,9 +46,8 @@ type chain struct {
 	// diverted has the entries that kept a record from writing.
 	diverted map[*journal.Entry]bool
 	remarks  map[*journal.Entry]remark
-	// tasks has the number of tasks of each module, and abandoned the records that failed without a retry.
-	tasks     map[string]int
-	abandoned map[location]bool
+	// tasks has the number of tasks of each module.
+	tasks map[string]int
 	// queryShare multiplies the score of a query's statements.
 	queryShare float64
 	// attempts has, for each route of a record, all routes of equal records through the same source, in order.
@@ -67,9 +66,6 @@ func (c *chain) groupAttempts() {
 		switch e.Kind {
 		case journal.Launch:
 			launches[e.Module], c.tasks[e.Module] = e.ID, e.To
-			clear(c.abandoned)
-		case journal.Fail:
-			c.abandoned[locationOf(e)] = e.Key == nil
 		case journal.Fault: // the queries were correct without it
 			c.queryShare = toBystander
 		}
@@ -121,18 +117,22 @@ func (c *chain) followResult(e *journal.Entry) {
 // concerns the focus is best.
 func (c *chain) followQuery(entries []*journal.Entry) {
 	chosen, emitted := map[outcome]*journal.Entry{}, map[string]bool{}
-	for _, e := range entries {
+	relevant := c.withoutOtherElements(entries, Place{Keys: c.Focus})
+	for _, e := range relevant {
 		if old := chosen[outcomeOf(e)]; old == nil || involves(e, c.Focus) || !involves(old, c.Focus) {
 			chosen[outcomeOf(e)] = e
 		}
 		emitted[e.At] = emitted[e.At] || e.Kind == journal.Bind
 	}
-	for _, e := range entries {
-		isEmptyPartition := e.Kind == journal.Stop && isRead(e) && len(e.Path) == 0 && emitted[e.At]
-		if chosen[outcomeOf(e)] != e || isEmptyPartition {
+	for _, e := range relevant {
+		isEmptyScan := e.Kind == journal.Stop && isRead(e) && emitted[e.At] && !involves(e, c.Focus)
+		if chosen[outcomeOf(e)] != e || isEmptyScan {
 			continue
 		}
 		c.follow(e, 1)
+		if isRead(e) {
+			c.markIdleSources(e)
+		}
 		if isRead(e) && !c.code.at(e.At).computes && c.Got != nil && hasAny(e.Vals, []any{c.Got}) {
 			c.queryShare = toBystander // the wrong value was stored
 		}
@@ -164,6 +164,7 @@ func outcomeOf(e *journal.Entry) outcome { return outcome{e.At, e.Why, e.Kind} }
 // statement that read the place, or nil for the wrong value itself.
 func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance float64) {
 	key, followed := p.Keys[:min(1, len(p.Keys))], 0
+	isResult := read == nil || c.route(read.ID).start.Kind == journal.Ask
 	for _, r := range slices.Backward(c.routesOf(p.Module, until)) {
 		entries := r.until(until)
 		if r.start.Kind == journal.Ask || len(entries) == 0 {
@@ -172,6 +173,8 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 		share := relevance * math.Pow(toOlder, float64(followed))
 		switch isOld := entries[len(entries)-1].ID <= c.Since; {
 		case r.batch == nil && r.attempt > 1: // a retry stands out, however many records follow it
+			share = relevance
+		case isResult && !isOld && contains(r.record, c.Elements):
 			share = relevance
 		case followed >= maxRecordsPerValue:
 			continue
@@ -196,12 +199,12 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 			// The record may have used the wrong key, or may lack a statement at its end.
 			c.followWrites(Place{p.Module, p.PState, AnyTask, nil}, nil, entries, share*toOperand)
 			c.follow(last(entries, journal.Write), share*toBystander)
-			if read == nil && followed == 0 {
+			if isResult && followed == 0 {
 				c.followEnd(entries, "write to "+c.place(p.PState, p.Keys), share*toBystander)
 			}
 		}
 	}
-	if followed == 0 && len(key) > 0 && (read == nil || c.route(read.ID).start.Kind == journal.Ask) {
+	if followed == 0 && len(key) > 0 && isResult {
 		// No record came near the value. The key may have been computed wrongly, or a scan may have missed it.
 		c.followValue(Place{p.Module, p.PState, AnyTask, nil}, read, until, relevance*toBystander)
 	}
@@ -216,6 +219,9 @@ func (c *chain) followWrites(p Place, read *journal.Entry, entries []*journal.En
 	slices.Reverse(writes)
 	for _, e := range lists.FirstOfEach(writes, 1, func(e *journal.Entry) string { return e.At }) {
 		c.follow(e, relevance)
+		if contains(e.Old, c.Elements) && !contains(e.New, c.Elements) { // the state lost it before any query ran
+			c.queryShare = toBystander
+		}
 		if !p.isOn(e) && len(p.Keys) > 0 {
 			c.markMisplaced(e, read, p, relevance)
 		}

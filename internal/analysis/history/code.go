@@ -200,8 +200,8 @@ func (w walker) call(c *dataflow.Call, before []string) []string {
 // minLibraryRun is more than the usual number of consecutive calls of one macro.
 const minLibraryRun = 4
 
-// lookups are the navigators that only follow keys.
-var lookups = []string{"Key", "Must", "NilToVal", "Stay", "All"}
+// lookups are the navigators that only follow keys or store a value.
+var lookups = []string{"Key", "Must", "NilToVal", "Stay", "All", "TermVal", "NoneElem", "AfterElem"}
 
 // add indexes the statement with some pieces of syntax, and returns its position.
 func (w walker) add(position dataflow.Pos, before []string, syntax ...any) string {
@@ -217,6 +217,7 @@ func (w walker) add(position dataflow.Pos, before []string, syntax ...any) strin
 	if n := len(before) - minLibraryRun; n >= 0 && !slices.ContainsFunc(before[n:], isOther) {
 		s.isLibrary = true
 	}
+	isLogic := func(n path.Nav) bool { return !slices.Contains(lookups, n.Name) }
 	dataflow.Inspect(syntax, func(part any) {
 		switch part := part.(type) {
 		case dataflow.Var, string:
@@ -231,7 +232,8 @@ func (w walker) add(position dataflow.Pos, before []string, syntax ...any) strin
 		case dataflow.Builtin, dataflow.AggOp, dataflow.LimitOp, dataflow.CompoundOp, dataflow.MakeOp:
 			s.computes = true
 		case dataflow.SelectOp:
-			isLogic := func(n path.Nav) bool { return !slices.Contains(lookups, n.Name) }
+			s.computes = s.computes || slices.ContainsFunc(part.Path, isLogic)
+		case dataflow.TransformOp:
 			s.computes = s.computes || slices.ContainsFunc(part.Path, isLogic)
 		}
 	})

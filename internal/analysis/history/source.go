@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -15,38 +16,50 @@ type source struct {
 	declarations map[string]Line
 	// continuations has the further lines of each call, up to the first statement that is nested in it.
 	continuations map[string][]Line
+	// deciders has, for the line of a return statement, the last condition before it, or else the last assignment.
+	deciders map[string]Line
+	// sources has the position of the Source call around each statement.
+	sources map[string]string
 }
 
 func (c *Code) parse(files map[string][]byte) source {
-	s, fset := source{map[string]Line{}, map[string][]Line{}}, token.NewFileSet()
+	s := source{map[string]Line{}, map[string][]Line{}, map[string]Line{}, map[string]string{}}
+	fset := token.NewFileSet()
 	for name, text := range files {
 		file, err := parser.ParseFile(fset, name, text, parser.SkipObjectResolution)
 		if err != nil {
 			continue
 		}
 		lines := strings.Split(string(text), "\n")
-		position := func(p token.Pos) token.Position { return fset.PositionFor(p, false) }
-		line := func(p token.Position) Line { return Line{At: p.String(), Text: strings.TrimSpace(lines[p.Line-1])} }
+		line := func(n ast.Node) Line {
+			p := fset.PositionFor(n.Pos(), false)
+			return Line{At: p.String(), Text: strings.TrimSpace(lines[max(0, p.Line-1)])}
+		}
+		var condition, assignment Line
+		var around *ast.CallExpr
 		for n := range ast.Preorder(file) {
-			call, ok := n.(*ast.CallExpr)
-			if !ok {
-				continue
-			}
-			start := position(call.Pos())
-			if object := declaredBy(call); object != "" {
-				s.declarations[object] = line(start)
-			}
-			at, latest := start.String(), start.Line
-			if c.statements[at] == nil || s.continuations[at] != nil {
-				continue
-			}
-			for part := range ast.Preorder(call) {
-				p := position(part.Pos())
-				if p != start && c.statements[p.String()] != nil {
-					break
-				}
-				if p.Line > latest {
-					s.continuations[at], latest = append(s.continuations[at], line(p)), p.Line
+			here := line(n)
+			switch n := n.(type) {
+			case *ast.FuncDecl:
+				condition, assignment = Line{}, Line{}
+			case *ast.IfStmt, *ast.CaseClause:
+				condition = here
+			case *ast.AssignStmt:
+				assignment = here
+			case *ast.ReturnStmt:
+				s.deciders[lineOf(here.At)] = cmp.Or(condition, assignment)
+			case *ast.CallExpr:
+				switch method, name := methodOf(n); {
+				case strings.HasPrefix(method, "Declare"):
+					s.declarations[name] = here
+				case strings.HasPrefix(method, "Source"):
+					around = n
+				case c.statements[here.At] != nil && s.continuations[here.At] == nil:
+					s.continuations[here.At] = c.furtherLines(n, line)
+					condition, assignment = Line{}, Line{} // for a function literal in the statement
+					if around != nil && n.End() < around.End() {
+						s.sources[here.At] = line(around).At
+					}
 				}
 			}
 		}
@@ -54,16 +67,31 @@ func (c *Code) parse(files map[string][]byte) source {
 	return s
 }
 
-// declaredBy returns the name of the depot or PState that a call declares, or "".
-func declaredBy(call *ast.CallExpr) (name string) {
-	method, ok := call.Fun.(*ast.SelectorExpr)
-	if !ok || !strings.HasPrefix(method.Sel.Name, "Declare") || len(call.Args) == 0 {
-		return ""
+func (c *Code) furtherLines(call ast.Node, line func(ast.Node) Line) (out []Line) {
+	start := line(call).At
+	latest := lineNumber(start)
+	for part := range ast.Preorder(call) {
+		l := line(part)
+		if l.At != start && c.statements[l.At] != nil {
+			break
+		}
+		if lineNumber(l.At) > latest {
+			out, latest = append(out, l), lineNumber(l.At)
+		}
+	}
+	return out
+}
+
+// methodOf returns the method that is called, and its first argument if that is a string literal.
+func methodOf(call *ast.CallExpr) (method, name string) {
+	selector, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok || len(call.Args) == 0 {
+		return "", ""
 	}
 	if literal, ok := call.Args[0].(*ast.BasicLit); ok {
 		name, _ = strconv.Unquote(literal.Value) // "" unless it is a string
 	}
-	return name
+	return selector.Sel.Name, name
 }
 
 // Declaration returns the line that declares a depot or PState. Its At is "" if the name is not a literal.

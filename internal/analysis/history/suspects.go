@@ -25,6 +25,8 @@ type Question struct {
 	// Got is the innermost part of the result that is wrong, if that is known. Fields are the keys that lead to it.
 	Got    any
 	Fields []any
+	// Elements has an element that only Got or only the wanted collection has.
+	Elements []any
 	// Sources, if set, has the text of the reader's files by name.
 	Sources map[string][]byte
 	// Own, if set, selects the positions that the reader can change.
@@ -67,7 +69,7 @@ func (x *Index) Explain(code *Code, q Question) Explanation {
 	c := &chain{
 		Index: x, Question: q, code: code, relevance: map[*journal.Entry]float64{}, diverted: map[*journal.Entry]bool{},
 		remarks: map[*journal.Entry]remark{}, attempts: map[*route][]*route{}, appends: map[location]*journal.Entry{},
-		tasks: map[string]int{}, abandoned: map[location]bool{}, queryShare: 1, source: code.parse(q.Sources),
+		tasks: map[string]int{}, queryShare: 1, source: code.parse(q.Sources),
 	}
 	if len(x.entries) >= journal.DefaultLimit {
 		return Explanation{chain: c}
@@ -150,13 +152,15 @@ const (
 	anomalous = 1.5
 	// logic is a condition, a write, or a computation.
 	logic = 1
+	// storing is a write or an aggregation of values that other statements have computed.
+	storing = 0.9
 	// lookup is a select that only follows keys, and plumbing a partitioner or a helper.
 	lookup, plumbing = 0.6, 0.4
 	// untested multiplies the score of a statement that had never gone this way while the value was correct.
 	untested = 1.2
 	// delegated multiplies the score of the Go function or the macro in which a statement has its logic.
 	delegated = 1.05
-	// continued multiplies the score of a statement's second line, and of a line that names the wrong field.
+	// continued multiplies the score of a statement's second line, and of the condition before a return.
 	continued = 0.98
 )
 
@@ -192,8 +196,10 @@ func (c *chain) suspects() (out []Suspect) {
 			if c.nameOf(call) == "" || len(call.results) == 0 && e.Kind != journal.Error {
 				continue
 			}
-			weight = max(weight, logic*toOlder)
+			weight = max(weight, logic*toOperand)
 			add(cmp.Or(call.returnedAt, e.At), c.context(e)+c.describeCall(call), max(c.ownWeight(e), logic)*delegated)
+			l := c.deciders[lineOf(call.returnedAt)]
+			add(l.At, "in "+c.nameOf(call)+": "+l.Text, logic*continued)
 		}
 		at := e.At
 		if statement, caller, ok := strings.Cut(at, Via); ok { // the macro works for its other callers
@@ -203,7 +209,9 @@ func (c *chain) suspects() (out []Suspect) {
 		add(at, text, weight)
 		for i, l := range c.continuations[e.At] {
 			code := fmt.Sprintf("part of line %d: %s", lineNumber(e.At), l.Text)
-			if l.names(c.Fields) || i == 0 {
+			if l.names(c.Fields[max(0, len(c.Fields)-1):]) {
+				add(l.At, code, max(c.ownWeight(e), logic)*delegated)
+			} else if i == 0 {
 				add(l.At, code, c.ownWeight(e)*continued)
 			}
 		}
@@ -256,6 +264,8 @@ func (c *chain) ownWeight(e *journal.Entry) float64 {
 		return plumbing
 	case e.Kind == journal.Branch && e.Why == "On":
 		return 0
+	case e.Kind == journal.Row, e.Kind == journal.Write && !s.computes:
+		return storing
 	case e.Kind != journal.Bind || s.computes:
 		return logic
 	case e.Object != "" && c.Got == nil && slices.Contains(e.Vals, nil) && involves(e, c.Focus):

@@ -1,0 +1,102 @@
+package tui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/program"
+)
+
+// wantSummary expects the finding, want, got and every position in the first 12 rows of a terminal with 60 columns.
+func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
+	t.Helper()
+	const columns, rows = 60, 12
+	a := &attempt{text: source}
+	a.finish(v, nil)
+	c := a.failed()[0]
+	wanted := []string{c.At, ansi.Truncate(c.Finding, 15, "")}
+	if c.Want != "" {
+		wanted = append(wanted, "want", "got")
+	}
+	for _, line := range c.LookAt() {
+		wanted = append(wanted, strings.Fields(line)[0])
+	}
+	flat := func(s string) string { return strings.ToLower(strings.Join(strings.Fields(s), "")) }
+	for mode, lines := range map[string][]string{
+		"check": slices.Insert(printedCheck(c.Check, c.At, string(source), columns, false), 0, "  ✗ "+c.Name),
+		"plain": spokenCheck(c, a, columns),
+		"pane":  new(verdictView).checkLines(c, "  ", columns, a, new(bool)),
+	} {
+		all := strings.Split(ansi.Hardwrap(ansi.Strip(strings.Join(lines, "\n")), columns, true), "\n")
+		summary := strings.Join(all[:min(rows, len(all))], "\n")
+		for _, text := range wanted {
+			if !strings.Contains(flat(summary), flat(text)) {
+				t.Errorf("%s lacks %q:\n%s", mode, text, summary)
+			}
+		}
+		for _, word := range strings.Fields(c.Finding) {
+			if word != `\` && !strings.Contains(flat(strings.Join(all, "")), flat(word)) {
+				t.Errorf("%s has lost %q of %q", mode, word, c.Finding)
+			}
+		}
+	}
+}
+
+func TestSummariesOfWrongAnswers(t *testing.T) {
+	t.Parallel()
+	g := program.NewGrader()
+	defer g.Close()
+	for _, e := range exercises.All().Exercises {
+		if e.Commands != "" || !suite.Long() && e.ID != "polls" && e.ID != "four-edits" {
+			continue
+		}
+		for _, w := range e.Wrong()[:suite.Size(2, len(e.Wrong()))] {
+			t.Run(e.ID+"/"+w.Name, func(t *testing.T) {
+				v, err := g.Grade(t.Context(), e, w.Text, exercises.Options{Chapters: lessons.All(), Timeout: 5 * time.Minute})
+				if err != nil || v.Status != grade.NotYet {
+					t.Fatal(err, v)
+				}
+				wantSummary(t, w.Text, v)
+				for _, c := range v.Checks {
+					if c.Status == grade.NotYet && c.Code != "compile" && lessons.Find(lessons.All(), c.Lesson) == nil {
+						t.Errorf("%s links to the lesson %q", c.Name, c.Lesson)
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestSummaryOfLongParts(t *testing.T) {
+	for n := range 64 {
+		part := func(bit int, text string) string { return strings.Repeat(text, 1+40*(n>>bit&1)) }
+		did := part(0, "it stopped ")
+		c := grade.Check{
+			Name: "counts", Status: grade.NotYet, Finding: part(1, "The 数 is ") + "wrong. " + part(2, "Fix it. ") + `See "a. b"`,
+			Want: "[" + part(3, `{"a": [1]} `) + "]", Got: "[" + part(4, `{"a": [2]} `) + "]",
+			Suspects: &[]grade.Suspect{{At: "main.go:1:3", Text: did}, {At: "main.go:2:1", Text: did}, {At: "main.go:3:1", Text: did}},
+		}
+		if n >= 32 {
+			c.At = "main.go:1:3"
+		}
+		wantSummary(t, []byte("f(x)\n"), &exercises.Verdict{Result: grade.Result{Checks: []grade.Check{c}}})
+	}
+}
+
+func TestVerdictOpensHistoryAndLesson(t *testing.T) {
+	t.Parallel()
+	g := program.NewGrader()
+	defer g.Close()
+	d := start(t, 80, 24, func(o *Options) { o.Grader = g }).open("polls")
+	d.save("polls", d.wrongAnswer("polls", "random-depot")).sees("lesson hops").misses("History of")
+	d.press("v").sees("History of $$counts").press("esc").misses("History of")
+	d.press("l").sees(lessons.Find(lessons.All(), "hops").Title)
+}
