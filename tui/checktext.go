@@ -39,6 +39,9 @@ func (c checkText) lines() []string {
 	if len(c.position) > 0 && len(suspects) > 0 && (*c.Suspects)[0].At == c.At && (*c.Suspects)[0].Text != "" {
 		suspects[0] = (*c.Suspects)[0].Text // its position is right above it
 	}
+	if len(c.position) == 0 && len(suspects) > 0 {
+		c.position = []string{"Look at:"}
+	}
 	lead, rest := c.splitFinding()
 	free := summaryRows - c.used - c.height(c.position...) - len(suspects)
 	if len(suspects) == 0 && c.height(c.Finding)+c.height(comparison...) <= free {

@@ -115,7 +115,11 @@ func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.
 	c := &o.Checks[first]
 	c.setSuspects(suspects)
 	c.History = strings.Join(texts, "\n")
-	if sameRun && c.Faults == "" && (pointedAt == nil || !own(pointedAt.At)) {
+	switch {
+	case !sameRun || c.Faults != "" || pointedAt != nil && own(pointedAt.At):
+	case len(suspects) > 0 && suspects[0].Entry != 0:
+		c.Event = suspects[0].Entry
+	default:
 		c.Event = cmp.Or(landing(x, hs[0], at), c.Event)
 	}
 	return o, why

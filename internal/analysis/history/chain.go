@@ -198,6 +198,9 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 		} else if r.start.ID > c.Since {
 			// The record may have used the wrong key, or may lack a statement at its end.
 			c.followWrites(Place{p.Module, p.PState, AnyTask, nil}, nil, entries, share*toOperand)
+			if !r.isRecord() {
+				continue
+			}
 			c.follow(last(entries, journal.Write), share*toBystander)
 			if isResult && followed == 0 {
 				c.followEnd(entries, "write to "+c.place(p.PState, p.Keys), share*toBystander)

@@ -153,7 +153,7 @@ const (
 	// logic is a condition, a write, or a computation.
 	logic = 1
 	// storing is a write or an aggregation of values that other statements have computed.
-	storing = 0.9
+	storing = 0.93
 	// lookup is a select that only follows keys, and plumbing a partitioner or a helper.
 	lookup, plumbing = 0.6, 0.4
 	// untested multiplies the score of a statement that had never gone this way while the value was correct.
@@ -264,6 +264,11 @@ func (c *chain) ownWeight(e *journal.Entry) float64 {
 		return plumbing
 	case e.Kind == journal.Branch && e.Why == "On":
 		return 0
+	case e.Kind != journal.Bind && len(e.Names) == 1 && e.Text == e.Names[0]: // it only tests a variable
+		return logic * toOlder
+	case (e.Kind == journal.Branch || e.Kind == journal.Stop) && len(e.Vals) == 2 &&
+		value.KindOf(e.Vals[0]) == value.KindLong && value.Equal(e.Vals[0], e.Vals[1]): // a comparison at its boundary
+		return logic * untested
 	case e.Kind == journal.Row, e.Kind == journal.Write && !s.computes:
 		return storing
 	case e.Kind != journal.Bind || s.computes:
@@ -355,11 +360,31 @@ func (c *chain) summary(e *journal.Entry) string {
 	text, keys := c.describe(e), PlaceOf(e).Keys
 	switch {
 	case e.Kind == journal.Write:
+		// Show only the wrong field of a larger value.
+		if field := c.Fields[max(0, len(c.Fields)-1):]; value.KindOf(e.New) == value.KindMap && dig(e.New, field) != nil {
+			keys = slices.Concat(keys, field)
+		}
 		text = c.place(e.Object, keys) + " written here: " + strings.TrimPrefix(c.change(e, keys), "wrote ")
 	case e.Kind == journal.Bind && e.Object != "":
 		text = fmt.Sprintf("read %s from %s", c.variables(e), c.place(e.Object, keys))
 	case e.Kind == journal.Bind:
-		text = c.variables(e)
+		text = c.variables(e) + c.operands(e)
 	}
 	return c.context(e) + text
+}
+
+// operands returns a suffix with the variables that a statement has read, or "".
+func (c *chain) operands(e *journal.Entry) string {
+	var read journal.Entry
+	for _, p := range c.preceding(e) {
+		for i, name := range p.Names[:min(len(p.Names), len(p.Vals))] {
+			if slices.Contains(c.code.at(e.At).uses, name) && !slices.Contains(read.Names, name) && p.At != e.At {
+				read.Names, read.Vals = append(read.Names, name), append(read.Vals, p.Vals[i])
+			}
+		}
+	}
+	if len(read.Names) == 0 {
+		return ""
+	}
+	return ", from " + c.variables(&read)
 }

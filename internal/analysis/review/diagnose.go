@@ -30,7 +30,7 @@ func (r *reviewer) diagnose() {
 			r.addSuspects(f, p, q)
 		}
 		if f.Level == Error {
-			f.History = historyAt(withoutCallers(p.Entries), f.At, f.Input != nil)
+			f.History = historyOf(withoutCallers(p.Entries), *f)
 		}
 	}
 	r.report.Runs = runs
@@ -82,7 +82,13 @@ func (t *trial) question() *history.Question {
 	}
 	q := &history.Question{Since: entryBefore(t.Outcomes[t.last:])}
 	for _, o := range v.read {
-		q.Places = append(q.Places, history.Place{Module: o.Module, PState: o.Name, Task: history.AnyTask})
+		p := history.Place{Module: o.Module, PState: o.Name, Task: history.AnyTask}
+		for _, e := range t.Entries { // the error of invariant.Diff starts with the key
+			if e.Object == o.Name && len(e.Path) > 0 && strings.HasPrefix(v.err.Error(), "["+value.String(e.Path[0])+"]") {
+				p.Keys = e.Path[:1]
+			}
+		}
+		q.Places = append(q.Places, p)
 	}
 	// An invariant usually returns at its first wrong result. One that compares many results at once names the wrong one.
 	isUnnamed := func(arg any) bool { return !strings.Contains(v.err.Error(), value.Text(arg)) }
@@ -131,14 +137,17 @@ func withoutCallers(entries []*journal.Entry) []*journal.Entry {
 	return entries
 }
 
-// historyAt explains the last write or failure at a position, or else the last entry there. With route, the result
-// includes every statement that the record ran.
-func historyAt(entries []*journal.Entry, at string, route bool) string {
-	last := lastAt(entries, at)
+// historyOf explains what a finding's statement last did or, for an invariant, what its first suspect did. With a
+// generated input, the result includes every statement that the record ran.
+func historyOf(entries []*journal.Entry, f Finding) string {
+	last := lastAt(entries, f.At)
+	if f.Code == report.Invariant && len(f.Suspects) > 0 && f.Suspects[0].Entry > 0 {
+		last = entries[f.Suspects[0].Entry-1]
+	}
 	if last == nil {
 		return ""
 	}
-	o := history.Options{Until: int64(len(entries)), Records: 3, Statements: 10, Expand: route, Brief: true}
+	o := history.Options{Until: int64(len(entries)), Records: 3, Statements: 10, Expand: f.Input != nil, Brief: true}
 	if hs := history.New(entries).Of(last.ID, o); len(hs) > 0 {
 		return hs[0].String()
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
@@ -155,20 +154,17 @@ func (g *inputSearch) explainViolation(f *Finding, t *trial, byMain bool) {
 		f.Text += " It also fails with Main's own input."
 		f.Remedy = "Correct the module or the invariant."
 	}
-	f.Text += t.describeRoutes()
-	if len(v.queries) > 0 {
-		f.Text += " The invariant's queries " + describeRoute(v.queries) + "."
-	}
+	f.Text += t.describeLastWrites()
 	if i := slices.IndexFunc(t.sent, func(s inputs.Step) bool { return s.FailedEvent > 0 }); i >= 0 {
 		fault := fmt.Sprintf(" The failure needs a fault: event %d of a record fails in a stream topology, and other work "+
 			"proceeds before the retry.", t.sent[i].FailedEvent)
-		f.Text, f.Brief = f.Text+fault, f.Brief+fault
+		f.Text, f.Brief, f.Remedy = f.Text+fault, f.Brief+fault, faultRemedy
 	}
 	if !t.Sim.InjectedFault() {
 		return
 	}
 	fault := " The failure needs a fault: " + t.DescribeFault() + "."
-	f.Text, f.Brief = f.Text+fault, f.Brief+fault
+	f.Text, f.Brief, f.Remedy = f.Text+fault, f.Brief+fault, faultRemedy
 	if t.hasRerun() {
 		f.Level, f.Text = Advice, f.Text+" Rama can rerun finished records after a failover; this engine never does."
 	}
@@ -222,48 +218,24 @@ func (t *trial) blame() string {
 	return cmp.Or(at, v.at)
 }
 
-// describeRoutes returns sentences about the statements that the last records ran, and the ticks after them.
-func (t *trial) describeRoutes() (text string) {
-	n := len(t.History)
-	subject, first := "The last record", max(0, n-1)
-	if i := len(t.groups) - 1; i >= 0 && t.groups[i].to == n && t.groups[i].from < first {
-		subject, first = "The overlapping records", t.groups[i].from
-	}
-	var records, ticks []task.Access
-	for _, o := range t.Outcomes {
-		if slices.Contains(t.History[first:], o) {
-			records, ticks = append(records, o.Accesses...), nil
-		} else if o.IsTick() {
-			ticks = append(ticks, o.Accesses...)
+// describeLastWrites returns a sentence that names the PStates which the last record wrote, or "".
+func (t *trial) describeLastWrites() string {
+	var names []string
+	for _, o := range t.History[max(0, len(t.History)-1):] {
+		for _, a := range o.Accesses {
+			if a.Write && !slices.Contains(names, a.PState) {
+				names = append(names, a.PState)
+			}
 		}
 	}
-	if n > 0 {
-		text = fmt.Sprintf(" %s %s.", subject, describeRoute(records))
+	if len(names) == 0 {
+		return ""
 	}
-	if len(ticks) > 0 {
-		text += fmt.Sprintf(" The later ticks %s.", describeRoute(ticks))
-	}
-	return text
+	return " The last record wrote " + strings.Join(names, ", ") + "."
 }
 
-// describeRoute returns a predicate such as "read $$a (main.go:5), wrote $$b (main.go:7)".
-func describeRoute(accesses []task.Access) string {
-	const maxListed = 12
-	var parts []string
-	for _, a := range accesses {
-		part := fmt.Sprintf("read %s (%s)", a.PState, report.LineOf(a.At))
-		if a.Write {
-			part = fmt.Sprintf("wrote %s (%s)", a.PState, report.LineOf(a.At))
-		}
-		if !slices.Contains(parts, part) {
-			parts = append(parts, part)
-		}
-	}
-	if len(parts) > maxListed {
-		parts = append(parts[:maxListed], "and more")
-	}
-	return cmp.Or(strings.Join(parts, ", "), "accessed no PState")
-}
+// faultRemedy replaces the advice to add an assumption, which cannot exclude a fault.
+const faultRemedy = "Correct the module, so that the invariant also holds after this fault."
 
 var typeTests = []string{"IsString", "IsLong", "IsDouble", "IsNumber", "IsMap", "IsList", "IsSet", "IsBool"}
 
