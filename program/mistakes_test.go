@@ -86,6 +86,7 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 		{"invoices", "*customer", "*user", "Keys(", `does not read are ["customer"]`},
 		{"share-list", `HashPartition("*listID"),`, "", `Must("*listID")`, "but the key is stored on task"},
 		{"prices", "Key(product)", `Key("product")`, `Key("product")`, "omit the quotes"},
+		// No caret: the run cannot show whether this Must is wrong, or CreateList should have written "items".
 		{"add-todo", `Must("*listID"), Key("items")`, `Must("*listID", "items")`, "Must(", `"items") found nothing`},
 		{"create-user", "*registrationID", "*registrationId", "On(CreateUser", `did you mean "registrationID"`},
 		{"edit-todo", `Key("todoID"), PredEq("*todoID")), Key`, `Key("content"), PredEq("*todoID")), Key`, `"items"`,

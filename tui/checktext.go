@@ -70,12 +70,12 @@ func (c checkText) lines() []string {
 	return slices.Concat(out, c.wrap(rest, ""), details)
 }
 
-// sentenceEnd also matches quoted strings, so that their periods can be skipped.
-var sentenceEnd = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|\b(?:e\.g|i\.e)\. |\.\.\. |[.?][ \n]|$`)
+// sentenceBreak also matches quoted strings, so that their periods can be skipped.
+var sentenceBreak = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|\b(?:e\.g|i\.e)\. |\.\.\. |[.?][ \n]|$`)
 
 // splitFinding returns the first sentence of the finding with any others that fit in leadRows, and the remainder.
 func (c checkText) splitFinding() (lead, rest string) {
-	for _, m := range sentenceEnd.FindAllStringIndex(c.Finding, -1) {
+	for _, m := range sentenceBreak.FindAllStringIndex(c.Finding, -1) {
 		if token := c.Finding[m[0]:m[1]]; len(token) > 2 || token == `""` {
 			continue
 		}

@@ -69,7 +69,7 @@ func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome)
 	for _, w := range warnings {
 		if !why.Excludes(w.At) && !why.IsCutShort() {
 			if why.IsOnWrongTask() { // the read, the write or one of their partitioners can be wrong
-				return graded.withFinding(failed.At, failed.Finding+"\n"+w.String()), why
+				return graded.withFinding(failed.At, w.String()+"\n"+failed.Finding), why
 			}
 			at := cmp.Or(w.At, failed.At)
 			if len(why.Suspects) > 0 && strings.Contains(w.Text, why.Suspects[0].At) { // the read is only the victim

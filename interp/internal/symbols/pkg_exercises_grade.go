@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "016d4e1195619026",
+		API:        "88fe5370d9e6214a",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Advice":         reflect.ValueOf((*grade.Advice)(nil)),
