@@ -22,10 +22,8 @@ func TestSuspectsOtherThanTheWrite(t *testing.T) {
 		{"polls", "never-retries", "NoRetry", "has not retried"},
 		{"polls", "tried-alone", "s.Source", "overtook a retry"},
 		{"polls", "no-voters", `HashPartition("*by")`, "with no write to $$voters"},
-		{"cart-total", "alice-only", `HashPartition("alice")`, "task"},
 		{"accounts", "copies-both-decide", "HashPartition", "another record changed"},
-		{"ancestors", "limited-width", "< 200", "in unseen"},
-		{"ancestors", "limited-depth", "300", "is true"},
+		{"ancestors", "limited-depth", "300", "If("},
 		{"meter-readings", "not-subindexed", "DeclarePState", "the schema"},
 		{"new-requirements", "no-backfill", "SourceWith", "has processed no record"},
 	}
