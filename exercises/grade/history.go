@@ -43,6 +43,9 @@ type evidence struct {
 	compared  bool
 	got, want any
 	code      *history.Code
+	// continues is set if a check of the same name has just passed, and so may have looked at the same result.
+	continues bool
+	finding   string
 }
 
 // noteEvidence keeps what is needed to explain the first failed check.
@@ -52,12 +55,12 @@ func (t *T) noteEvidence(c *C) {
 	case c.check.Status == NotYet:
 		t.evidence = &evidence{
 			journal: t.journal, entries: t.journal.Entries(), passes: t.passes, names: t.names, place: c.place,
-			compared: c.check.Want != "", code: t.code,
+			compared: c.check.Want != "", code: t.code, continues: c.check.Name == t.lastPass, finding: c.check.Finding,
 		}
 		t.evidence.got, _ = value.From(c.got) // what is not a value matches no entry
 		t.evidence.want, _ = value.From(c.want)
 	case !c.errorOnly && !slices.Contains(t.passes[max(0, len(t.passes)-1):], n):
-		t.passes = append(t.passes, n)
+		t.passes, t.lastPass = append(t.passes, n), c.check.Name
 	}
 }
 
@@ -68,7 +71,7 @@ const (
 )
 
 // withHistory adds the history of the wrong value to the first failed check, and the lines to look at.
-func (o outcome) withHistory() (_ outcome, why history.Explanation) {
+func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.Explanation) {
 	e, failed := o.evidence, o.failure()
 	if e == nil || failed.Status != NotYet || len(e.entries) == 0 || history.IsTestPState(e.entries[len(e.entries)-1]) {
 		return o, why
@@ -76,7 +79,8 @@ func (o outcome) withHistory() (_ outcome, why history.Explanation) {
 	first := slices.Index(o.Checks, failed)
 	if note := e.journal.Note(); len(e.entries) == journal.DefaultLimit && note != "" {
 		o.Checks[first].History = "The history of this value is not available. " + note
-		return o, why
+		why = history.New(e.entries).Explain(e.code, history.Question{})
+		return o.withFinding(failed.At, failed.Finding+"\n"+history.CutShort), why
 	}
 	sameRun := len(o.entries) > 0 && o.entries[0] == e.entries[0]
 	x := history.New(e.entries)
@@ -85,7 +89,8 @@ func (o outcome) withHistory() (_ outcome, why history.Explanation) {
 	if sameRun && failed.Faults == "" {
 		pointedAt = x.Entry(failed.Event)
 	}
-	q := &history.Question{Own: own}
+	q := &history.Question{Own: own, Sources: sources}
+	q.Fields, q.Got, q.Elements = firstDifference(e.got, e.want)
 	hs, certain := e.histories(x, failed, pointedAt, q)
 	if len(hs) == 0 {
 		return o, why
@@ -95,16 +100,14 @@ func (o outcome) withHistory() (_ outcome, why history.Explanation) {
 		texts = append(texts, h.String())
 	}
 	why = x.Explain(e.code, *q)
-	at, finding := failed.At, failed.Finding
+	finding, at := withoutUnrelatedSlips(failed.Finding, failed.At, why)
 	if !why.Complete {
 		finding += "\n" + history.CutShort
 	}
-	// A grader sees only the wrong state, so it often points at the last write, even if a later record has failed to
-	// write.
-	if certain && isOnlyLastWrite(x, why, at) {
+	suspects := why.Top(at)
+	if isOnlySymptom(x, why, at) {
 		at = ""
 	}
-	suspects := why.Top(at)
 	if certain {
 		at = cmp.Or(at, singledOut(suspects))
 	}
@@ -112,7 +115,11 @@ func (o outcome) withHistory() (_ outcome, why history.Explanation) {
 	c := &o.Checks[first]
 	c.setSuspects(suspects)
 	c.History = strings.Join(texts, "\n")
-	if sameRun && c.Faults == "" && (pointedAt == nil || !own(pointedAt.At)) {
+	switch {
+	case !sameRun || c.Faults != "" || pointedAt != nil && own(pointedAt.At):
+	case len(suspects) > 0 && suspects[0].Entry != 0:
+		c.Event = suspects[0].Entry
+	default:
 		c.Event = cmp.Or(landing(x, hs[0], at), c.Event)
 	}
 	return o, why
@@ -218,8 +225,19 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 		},
 	} {
 		if i := slices.IndexFunc(all, matches); i >= 0 && e.compared {
+			if all[i].Kind != journal.Ack { // many keys can have the same value
+				i = max(i, slices.IndexFunc(all, func(r *journal.Entry) bool {
+					return r.Object == all[i].Object && r.Topology == all[i].Topology && matches(r) && e.isNamed(r)
+				}))
+			}
 			return all[i], all[i].Kind != journal.Ack || acks
 		}
+	}
+	if r := e.readOfPart(); r != nil {
+		return r, false
+	}
+	if len(unchecked) == 0 && e.continues {
+		unchecked = all
 	}
 	if len(unchecked) == 0 {
 		return nil, false
@@ -233,6 +251,49 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 		}
 	}
 	return unchecked[0], false
+}
+
+// firstDifference returns the keys that lead to the first difference in two nested maps, and got's part there. If the
+// parts are collections, it also returns an element that only one of them has.
+func firstDifference(got, want any) (keys []any, part any, elements []any) {
+	for {
+		g, gotMap := got.(*value.Map)
+		w, wantMap := want.(*value.Map)
+		extra, missing := history.Differences(got, want)
+		differing := slices.Concat(extra, missing)
+		if !gotMap || !wantMap || len(differing) == 0 {
+			inGot, inWant := value.NewSet(extra...), value.NewSet(missing...)
+			elements = slices.Concat(history.Differences(inWant, inGot))
+			return keys, got, elements[:min(1, len(elements))]
+		}
+		keys = append(keys, differing[0])
+		got, _ = g.Get(differing[0])
+		want, _ = w.Get(differing[0])
+	}
+}
+
+// readOfPart returns the read behind the wrong part of a map in which a grader has collected results, or nil.
+func (e *evidence) readOfPart() *journal.Entry {
+	_, part, _ := firstDifference(e.got, e.want)
+	checked := slices.Max(append([]int64{0}, e.passes...))
+	for _, r := range slices.Backward(e.entries[checked:]) {
+		if e.compared && (r.Kind == journal.Select || r.Kind == journal.Answer) && returned(r, part) {
+			return r
+		}
+	}
+	return nil
+}
+
+// isNamed reports whether the finding has the first key of a select, or the first argument of a query.
+func (e *evidence) isNamed(read *journal.Entry) bool {
+	keys := read.Path
+	for i := read.ID - 1; read.Kind == journal.Answer && i >= 0; i-- {
+		if ask := e.entries[i]; ask.Kind == journal.Ask && ask.Task == read.Task && ask.To == read.To {
+			keys = ask.Vals
+			break
+		}
+	}
+	return len(keys) > 0 && strings.Contains(e.finding, value.Text(keys[0]))
 }
 
 func equalTo(v any) func(any) bool { return func(w any) bool { return value.Equal(v, w) } }
@@ -297,16 +358,9 @@ func (e *evidence) narrow(read *journal.Entry, o *history.Options) history.Place
 		}
 		p.Keys = append(p.Keys, keys[0])
 	}
-	for got, want := e.got, e.want; ; {
-		o.Focus = slices.Concat(history.Differences(got, want))
-		g, gotMap := got.(*value.Map)
-		w, wantMap := want.(*value.Map)
-		if !gotMap || !wantMap || len(o.Focus) == 0 {
-			return p
-		}
-		key := o.Focus[0]
-		p.Keys = append(p.Keys, key)
-		got, _ = g.Get(key)
-		want, _ = w.Get(key)
+	keys, _, elements := firstDifference(e.got, e.want)
+	if len(keys) > 0 {
+		p.Keys, o.Focus = append(p.Keys, keys...), elements
 	}
+	return p
 }
