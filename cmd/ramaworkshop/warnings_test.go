@@ -134,7 +134,7 @@ var twice = RamaFn("twice", In("*n"), Emit(ops.Times(2, "n")))
 	for _, test := range []struct{ name, key, term, more, at, text string }{
 		{"a warning", `"*k1"`, "Term(ops.Plus)", "", `"at": "module.go:16:`, "adds nothing"},
 		{"an error", `"*k1"`, "Term(ops.Div, 0)", "", `"at": "module.go:16:`, "by zero"},
-		{"an error and a warning", `"k1"`, "Term(ops.Div, 0)", "", `"at": "module.go:16:`, "module.go:15:3: "},
+		{"an unrelated warning", `"k1"`, "Term(ops.Div, 0)", "", `"at": "module.go:16:`, `"finding": "The topology core failed`},
 		{"unused code", `"*k1"`, "Term(ops.Div, 0)", unused, `"at": "module.go:16:`, "Warning: module.go:19:"},
 		{"unused code only", `"*k1"`, "Term(ops.Inc)", unused, "", "Warning: module.go:21:"},
 	} {
@@ -145,7 +145,7 @@ var twice = RamaFn("twice", In("*n"), Emit(ops.Times(2, "n")))
 			// A suspect has a position of its own, followed by its text.
 			out := regexp.MustCompile(`"at": "\S+", "text"`).ReplaceAllString(run("", "check", "--json"), "")
 			stray := strings.Contains(out, `"at": "module.go:15:`) || strings.Contains(out, `"at": "module.go:19:`) ||
-				strings.Contains(out, `"at": "module.go:21:`)
+				strings.Contains(out, `"at": "module.go:21:`) || strings.Contains(out, "module.go:15:3: ")
 			if stray || !strings.Contains(out, test.at) || !strings.Contains(out, test.text) {
 				t.Errorf("want %s and %q in %s", test.at, test.text, out)
 			}
