@@ -22,8 +22,9 @@ type Reads struct {
 	mu                sync.Mutex
 	nVisits, nLookups int
 
-	impossible []dataflow.Mistake // paths that contradict their schema
-	fields     map[string]bool    // keys that a schema declares, which are therefore not misspelled
+	impossible []dataflow.Mistake      // paths that contradict their schema
+	fields     map[string]bool         // keys that a schema declares, which are therefore not misspelled
+	schemas    map[*pstate.Schema]bool // of the visited PStates
 	lookups    []*lookup
 	misses     []miss
 	hits       map[search]bool
@@ -64,7 +65,7 @@ type miss struct {
 func ObserveReads() *Reads {
 	r := &Reads{
 		fields: map[string]bool{}, hits: map[search]bool{}, holders: map[storedKey]map[int]string{},
-		untracked: map[pstateID]bool{}, perTask: map[pstateID]bool{},
+		untracked: map[pstateID]bool{}, perTask: map[pstateID]bool{}, schemas: map[*pstate.Schema]bool{},
 	}
 	visit, lookup := r.visit, r.lookup
 	task.OnVisit.Store(&visit)
@@ -119,6 +120,7 @@ func (r *Reads) visit(v task.Visit) {
 	if def.Schema == nil {
 		return
 	}
+	r.schemas[def.Schema] = true
 	if !hasPosition(r.impossible, v.At) {
 		if text := r.explainPath(def.Name, def.Schema, v.Path, v); text != "" {
 			r.impossible = append(r.impossible, dataflow.Mistake{At: v.At, Text: text})

@@ -72,6 +72,11 @@ func (r *Reads) explainLookup(l *lookup, failed bool) string {
 	if m.Len() > maxFields || r.fields[l.key] {
 		return ""
 	}
+	for s := range r.schemas {
+		if isOptionalField(s, m, l.key) {
+			return ""
+		}
+	}
 	var unread []string
 	for k := range m.All() {
 		if k, ok := k.(string); ok && len(k) <= maxFieldLength && r.lookupOf(l.at, k) == nil {

@@ -144,3 +144,21 @@ func (r *Reads) descend(s *pstate.Schema, key any, variable bool) (child *pstate
 	}
 	return nil, ""
 }
+
+// isOptionalField reports whether s contains a FixedKeys schema that declares key, and every key of m.
+func isOptionalField(s *pstate.Schema, m *value.Map, key string) bool {
+	if s == nil {
+		return false
+	}
+	declared, present := false, 0
+	for _, f := range s.Fields {
+		if isOptionalField(f.Schema, m, key) {
+			return true
+		}
+		declared = declared || f.Key == key
+		if _, ok := m.Get(f.Key); ok {
+			present++
+		}
+	}
+	return declared && present == m.Len() || isOptionalField(s.Elem, m, key)
+}
