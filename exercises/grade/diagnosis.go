@@ -49,7 +49,7 @@ func (o outcome) addAdvice(why history.Explanation) {
 		superseded := first.isDueToSlip(why) || a.Guess && (first.hasCause || len(why.Suspects) > 0)
 		followed := a.Unless != "" && why.Uses(a.Unless)
 		switch {
-		case a.Text == "" || c.Status != NotYet:
+		case a.Text == "" || c.Status != NotYet || why.IsCutShort():
 		case c.Code == first.Code && (superseded || followed):
 		case !strings.HasSuffix(c.Finding, "."): // after an error or a list of records
 			o.Checks[i].Finding += "\n" + a.Text

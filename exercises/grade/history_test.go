@@ -153,3 +153,24 @@ func TestRetryThatStopsIsSingledOut(t *testing.T) {
 		t.Errorf("at %q: %q", c.At, c.LookAt())
 	}
 }
+
+func TestCutChainNamesNoCause(t *testing.T) {
+	r := grade.Run(t.Context(), func(g *grade.T) {
+		c := mustLaunch(g, scores(false, ops.Range(0, "*n").Out("*n")))
+		for range journal.DefaultLimit/800 + 1 { // each record has at least 800 entries
+			_, err := c.Depot("M", "*in").Append(g.Context(), M{"k": "a", "n": 400})
+			g.NoError("append", err)
+		}
+		g.Advise(grade.Advice{Code: "score", Text: "Use Filter."})
+		g.Check("score", func(k *grade.C) {
+			got, _ := c.PState("M", "$$p").SelectOne(g.Context(), Key("a", "n"))
+			k.Fail("score", "The score is wrong.")
+			k.Equal(got, 7, "")
+		})
+	}, grade.Options{Journal: func([]*journal.Entry) {}})
+	c := r.Checks[len(r.Checks)-1]
+	text := c.Finding + c.History
+	if c.At != "" || c.Suspects != nil || strings.Contains(text, "Use Filter") || !strings.Contains(text, "too long") {
+		t.Errorf("at %q and %q: %s", c.At, c.LookAt(), text)
+	}
+}

@@ -288,9 +288,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	if !explained && first.Status == NotYet && first.Cost == nil {
 		first, why = diagnose(ctx, grader, o, explainCollision(first))
 	}
-	if !why.IsCutShort() {
-		first.addAdvice(why)
-	}
+	first.addAdvice(why)
 	if first.Status == NotYet && !o.FailFast {
 		first = withOtherWarnings(first, why)
 	}
