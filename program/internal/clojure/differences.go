@@ -17,6 +17,7 @@ const (
 	noteNoRows   = "For no rows, the result may not be nil in Rama."
 	noteNilInput = "If the result is nil, the workshop stores false, but Rama may store nil and start over."
 	noteAddsKey  = "Rama may create a missing value even if nothing inside it changes. Unlike keypath, must creates none."
+	noteNotASet  = "If the value is not a set, Rama may treat it differently."
 
 	noteNewPosition = "Rama may visit NONE at a new position. Only termval is portable here."
 )
@@ -67,6 +68,8 @@ func pathDifferences(n path.Nav, c cursor, endsPath bool) (notes []string) {
 	note(is("None") && c.missing > 1, noteAddsKey)
 	note(writes && is("View Transformed"), "Rama may store the viewed value even if the rest of the path changes nothing.")
 	note(writes && c.at.has(isRecord) && is("MapVals MapKey Submap SubmapOf"), "Rama may not keep the record's type.")
+	mayNotBeSet := c.at.has(isMap|isList) || strings.HasPrefix(c.previous, "Submap")
+	note(is("SetElem NoneElem Subset SubsetOf") && mayNotBeSet, noteNotASet)
 
 	isNew := slices.Contains(strings.Fields(inserters), c.previous)
 	note(isNew && !is("TermVal NoneToVal"), noteNewPosition)

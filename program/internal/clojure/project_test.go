@@ -47,18 +47,20 @@ func TestExpectedKeysMatchStoredKeys(t *testing.T) {
 
 func TestExportedPathsKeepOrFlagResults(t *testing.T) {
 	for names, want := range map[string]string{ // a part of a note, or the code if there is none
-		"Key AfterElem TermVal": `[:a NIL->VECTOR AFTER-ELEM (termval "a")]`,
-		"Key SubsetOf":          `[:a NIL->SET (subset (ws/ToSet "a"))]`,
-		"Must Key None":         `[(must :a) :a NONE>]`,
-		"Key Key None":          noteAddsKey,
-		"Key SetElem None":      noteAddsKey,
-		"Key All":               noteOrder,
-		"Submap First":          noteOrder,
-		"SortedMapRangeFrom":    noteUnsorted,
-		"PredLt":                "only numbers",
-		"IndexNav TermVal":      "clamps",
-		"AfterElem":             noteNewPosition,
-		"NoneElem Key TermVal":  noteNewPosition,
+		"Key AfterElem TermVal":      `[:a NIL->VECTOR AFTER-ELEM (termval "a")]`,
+		"Key SubsetOf":               `[:a NIL->SET (subset (ws/ToSet "a"))]`,
+		"Must Key None":              `[(must :a) :a NONE>]`,
+		"Key Key None":               noteAddsKey,
+		"Key SetElem None":           noteAddsKey,
+		"Key All":                    noteOrder,
+		"Submap First":               noteOrder,
+		"SortedMapRangeFrom":         noteUnsorted,
+		"SortedMapRangeFrom SetElem": noteNotASet,
+		"Submap Subset":              noteNotASet,
+		"PredLt":                     "only numbers",
+		"IndexNav TermVal":           "clamps",
+		"AfterElem":                  noteNewPosition,
+		"NoneElem Key TermVal":       noteNewPosition,
 	} {
 		var navs []path.Nav
 		selecting := true
