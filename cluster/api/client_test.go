@@ -11,7 +11,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -96,10 +95,16 @@ func TestAnswers(t *testing.T) {
 	if _, err := c.Vouch(t.Context(), Founder{}); err == nil || Later(err) || !strings.Contains(err.Error(), "only nodes may") {
 		t.Errorf("what only nodes may: %v", err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	slow := dial(t, serve(t), nil)
-	if _, err := slow.State(ctx, StateQuery{}); !Later(err) || !errors.Is(err, context.DeadlineExceeded) {
+}
+
+func TestRetriesEndAtTheDeadline(t *testing.T) {
+	c := dial(t, serve(t), nil)
+	ctx, cancel := context.WithCancelCause(t.Context())
+	_, err := withRetry(ctx, func(ctx context.Context) (*Seen, error) {
+		defer cancel(context.DeadlineExceeded)
+		return c.StateNow(ctx, StateQuery{})
+	})
+	if !Later(err) || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("a state that comes too late: %v", err)
 	}
 }
