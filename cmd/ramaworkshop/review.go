@@ -76,10 +76,18 @@ func newReview(f *flags) *cobra.Command {
 				printLine(cmd.ErrOrStderr(), "Note: every replay repeats the side effects of the module's Go functions.")
 			}
 			progress := newProgressLine(cmd.ErrOrStderr())
-			o.Progress = func(check string, _ *review.Report) { progress.show("Reviewing: " + check) }
+			var soFar review.Report
+			o.Progress = func(check string, r *review.Report) {
+				soFar = *r
+				progress.show("Reviewing: " + check)
+			}
 			report, err := program.Review(cmd.Context(), file, o)
 			switch progress.clear(); {
 			case err != nil:
+				if len(soFar.Findings) > 0 && step+test == 0 && !asJSON {
+					soFar.Problems = []review.Gap{{Text: "The review stopped early. The remaining checks did not run."}}
+					printReview(cmd.OutOrStdout(), args[0], file, o, &soFar)
+				}
 			case step > 0 && step <= len(report.Findings):
 				got, want, err := program.ReplayFinding(cmd.Context(), file, o, report.Findings[step-1])
 				if progress.clear(); err != nil {
