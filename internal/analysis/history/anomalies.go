@@ -54,7 +54,7 @@ func (c *chain) markTask(e *journal.Entry, relevance float64, text string) {
 			return
 		}
 	}
-	if r := c.route(e.ID); r.record != nil {
+	if r := c.trail(e.ID); r.record != nil {
 		depot := *r.start
 		depot.At = c.declarations[r.source.object].At
 		text = fmt.Sprintf("%s put the record on task %d, and no partitioner follows", r.source.object, depot.Task)
@@ -64,11 +64,11 @@ func (c *chain) markTask(e *journal.Entry, relevance float64, text string) {
 
 // markTiming examines the stream records on the chain for races and interruptions.
 func (c *chain) markTiming() {
-	relevance := map[*route]float64{}
+	relevance := map[*trail]float64{}
 	for e, share := range c.relevance {
-		relevance[c.route(e.ID)] = max(relevance[c.route(e.ID)], share)
+		relevance[c.trail(e.ID)] = max(relevance[c.trail(e.ID)], share)
 	}
-	for _, r := range c.routes {
+	for _, r := range c.trails {
 		share := relevance[r]
 		if share == 0 || r.record == nil || r.batch != nil {
 			continue
@@ -84,7 +84,7 @@ func (c *chain) markTiming() {
 }
 
 // isAbandoned reports whether the only attempt of a record has lost a message.
-func (c *chain) isAbandoned(r *route) bool {
+func (c *chain) isAbandoned(r *trail) bool {
 	hop := lostHop(r)
 	return hop != nil && c.faults[hop.ID] != nil && c.faults[hop.ID].Why == "lose" && len(c.attempts[r]) == 1
 }
@@ -101,12 +101,12 @@ func (c *chain) markIdleSources(read *journal.Entry) {
 		if e.Kind == journal.Write && e.Object == read.Object {
 			return
 		}
-		if r := c.route(e.ID); r != nil && r.isRecord() {
+		if r := c.trail(e.ID); r != nil && r.isRecord() {
 			delete(idle, c.sources[e.At])
 		}
 	}
 	for at := range idle {
-		source := *c.route(read.ID).start
+		source := *c.trail(read.ID).start
 		source.At = at
 		text := "this source writes " + read.Object + ", but has processed no record"
 		c.mark(&source, c.relevance[read], remark{text, "", logic})
@@ -114,7 +114,7 @@ func (c *chain) markIdleSources(read *journal.Entry) {
 }
 
 // markRace marks the hop after a read if another record changed the value before this one did.
-func (c *chain) markRace(r *route, relevance float64) {
+func (c *chain) markRace(r *trail, relevance float64) {
 	seen := map[string]bool{}
 	for _, write := range r.until(c.Until) {
 		if write.Kind != journal.Write || seen[write.At] {
@@ -139,10 +139,10 @@ func (c *chain) markRace(r *route, relevance float64) {
 	}
 }
 
-// otherWriter returns the route of another record that changed a place between two entries of a record, or nil.
-func (c *chain) otherWriter(p Place, from, to *journal.Entry) *route {
+// otherWriter returns the trail of another record that changed a place between two entries of a record, or nil.
+func (c *chain) otherWriter(p Place, from, to *journal.Entry) *trail {
 	for _, e := range c.entries[from.ID:to.ID] {
-		if r := c.route(e.ID); p.isWrittenBy(e) && p.isOn(e) && r.source != c.route(to.ID).source && !c.isUndone(e) {
+		if r := c.trail(e.ID); p.isWrittenBy(e) && p.isOn(e) && r.source != c.trail(to.ID).source && !c.isUndone(e) {
 			return r
 		}
 	}
@@ -150,7 +150,7 @@ func (c *chain) otherWriter(p Place, from, to *journal.Entry) *route {
 }
 
 // markRetry marks the hop at which the first attempt was lost, and the source if a later record overtook the retry.
-func (c *chain) markRetry(retry, first *route, relevance float64) {
+func (c *chain) markRetry(retry, first *trail, relevance float64) {
 	if hop := lostHop(first); hop != nil {
 		weight := lookup
 		if hop.To == hop.Task { // the statements around it could have been one event
@@ -171,6 +171,6 @@ func (c *chain) markRetry(retry, first *route, relevance float64) {
 }
 
 // lostHop returns the hop after which nothing of an attempt ran, or nil.
-func lostHop(attempt *route) *journal.Entry {
+func lostHop(attempt *trail) *journal.Entry {
 	return last(attempt.entries[max(0, len(attempt.entries)-1):], journal.Hop)
 }

@@ -50,8 +50,8 @@ type chain struct {
 	tasks map[string]int
 	// queryShare multiplies the score of a query's statements.
 	queryShare float64
-	// attempts has, for each route of a record, all routes of equal records through the same source, in order.
-	attempts map[*route][]*route
+	// attempts has, for each trail of a record, all trails of equal records through the same source, in order.
+	attempts map[*trail][]*trail
 	// appends has the Append entry of each record that dataflow has sent, with the position of its DepotAppend.
 	appends map[location]*journal.Entry
 	steps   int
@@ -60,7 +60,7 @@ type chain struct {
 // groupAttempts finds the retries and the resends.
 func (c *chain) groupAttempts() {
 	type identity struct{ module, topology, depot, record string }
-	groups := map[identity][]*route{}
+	groups := map[identity][]*trail{}
 	launches := map[string]int64{}
 	for _, e := range c.entries[:c.Until] {
 		switch e.Kind {
@@ -70,7 +70,7 @@ func (c *chain) groupAttempts() {
 			c.queryShare = toBystander
 		}
 	}
-	for _, r := range c.routes {
+	for _, r := range c.trails {
 		discarded := r.start.ID < launches[r.start.Module] || r.batch != nil && r.batch.failed
 		if r.record != nil && !discarded {
 			key := identity{r.start.Module, r.start.Topology, r.source.object, value.String(r.record)}
@@ -84,8 +84,8 @@ func (c *chain) groupAttempts() {
 	}
 }
 
-// firstAttempt returns the route that r repeats, or nil.
-func (c *chain) firstAttempt(r *route) *route {
+// firstAttempt returns the trail that r repeats, or nil.
+func (c *chain) firstAttempt(r *trail) *trail {
 	if all := c.attempts[r]; len(all) > 0 && all[0] != r {
 		return all[0]
 	}
@@ -94,11 +94,11 @@ func (c *chain) firstAttempt(r *route) *route {
 
 // followResult starts at what a client has received, or at a statement.
 func (c *chain) followResult(e *journal.Entry) {
-	switch r := c.route(e.ID); {
+	switch r := c.trail(e.ID); {
 	case e.Kind == journal.Select:
 		c.followValue(PlaceOf(e), nil, e.ID, 1)
 	case e.Kind == journal.Ack || e.Kind == journal.Append || e.Kind == journal.Fail:
-		for _, r := range c.routesOf(e.Module, c.Until) {
+		for _, r := range c.trailsOf(e.Module, c.Until) {
 			if r.source == locationOf(e) {
 				c.follow(cmp.Or(last(r.entries, journal.Error), last(r.entries, journal.AckReturn)), 1)
 				if !c.followDiversions(r, r.until(c.Until), ack, 1) && last(r.entries, journal.AckReturn) == nil {
@@ -164,8 +164,8 @@ func outcomeOf(e *journal.Entry) outcome { return outcome{e.At, e.Why, e.Kind} }
 // statement that read the place, or nil for the wrong value itself.
 func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance float64) {
 	key, followed := p.Keys[:min(1, len(p.Keys))], 0
-	isResult := read == nil || c.route(read.ID).start.Kind == journal.Ask
-	for _, r := range slices.Backward(c.routesOf(p.Module, until)) {
+	isResult := read == nil || c.trail(read.ID).start.Kind == journal.Ask
+	for _, r := range slices.Backward(c.trailsOf(p.Module, until)) {
 		entries := r.until(until)
 		if r.start.Kind == journal.Ask || len(entries) == 0 {
 			continue
@@ -245,9 +245,9 @@ func (c *chain) followWrites(p Place, read *journal.Entry, entries []*journal.En
 
 // followDiversions follows the entries that kept a record from a statement with the given target, and reports whether
 // there are any. A retry that skips what its first attempt has done is not diverted.
-func (c *chain) followDiversions(r *route, entries []*journal.Entry, target string, relevance float64) (found bool) {
+func (c *chain) followDiversions(r *trail, entries []*journal.Entry, target string, relevance float64) (found bool) {
 	done := map[string]bool{}
-	for _, attempt := range append([]*route{{entries: entries}}, c.attempts[r]...) {
+	for _, attempt := range append([]*trail{{entries: entries}}, c.attempts[r]...) {
 		if attempt == r || attempt.start != nil && attempt.source != r.source {
 			continue
 		}
@@ -307,7 +307,7 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 	if e == nil || relevance < minRelevance || c.steps > maxChain {
 		return
 	}
-	r := c.route(e.ID)
+	r := c.trail(e.ID)
 	if r == nil || relevance <= c.relevance[e] {
 		return
 	}
@@ -361,7 +361,7 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 // preceding returns the last entry of each statement that ran on the way to e, newest first.
 func (c *chain) preceding(e *journal.Entry) (out []*journal.Entry) {
 	event, until, seen := e.Event, e.ID-1, map[outcome]bool{}
-	for _, p := range slices.Backward(c.route(e.ID).until(until)) {
+	for _, p := range slices.Backward(c.trail(e.ID).until(until)) {
 		if start := c.Entry(event); start != nil && start.Cause == p.ID {
 			event = p.Event
 		}
@@ -374,7 +374,7 @@ func (c *chain) preceding(e *journal.Entry) (out []*journal.Entry) {
 }
 
 // followRows follows the last rows that a microbatch aggregated before e. It prefers those that have e's key.
-func (c *chain) followRows(e *journal.Entry, batch *route, relevance float64) {
+func (c *chain) followRows(e *journal.Entry, batch *trail, relevance float64) {
 	rows := lists.Filter(c.entries[batch.start.ID:e.ID-1], func(row *journal.Entry) bool {
 		return row.Kind == journal.Row && (row.At == e.At || c.code.at(e.At).after[row.At])
 	})
@@ -392,18 +392,18 @@ func locationOf(e *journal.Entry) location {
 }
 
 // locateAppends fills c.appends. The journal has no position for an append, so its statement is taken to be the
-// DepotAppend that follows the most statements of its route.
+// DepotAppend that follows the most statements of its trail.
 func (c *chain) locateAppends() {
 	positions := slices.Sorted(maps.Keys(c.code.statements))
 	for _, e := range c.entries[:c.Until] {
-		if e.Kind != journal.Append || c.route(e.ID) == nil {
+		if e.Kind != journal.Append || c.trail(e.ID) == nil {
 			continue
 		}
 		located, most := *e, -1
 		located.Event = cmp.Or(c.Entry(e.Cause).Event, e.Cause)
 		for _, at := range lists.Filter(positions, func(at string) bool { return c.code.at(at).target == e.Object }) {
 			precedes := func(p *journal.Entry) bool { return c.code.at(at).after[p.At] }
-			if n := len(lists.Filter(c.route(e.ID).until(e.ID), precedes)); n > most {
+			if n := len(lists.Filter(c.trail(e.ID).until(e.ID), precedes)); n > most {
 				located.At, most = at, n
 			}
 		}

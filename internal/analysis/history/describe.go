@@ -49,8 +49,8 @@ func (x *Index) list(vs []any) string {
 	return strings.Join(out, ", ")
 }
 
-// title names a route.
-func (x *Index) title(r *route) (text string) {
+// title names a trail.
+func (x *Index) title(r *trail) (text string) {
 	switch s := r.start; {
 	case s.Kind == journal.Run:
 		return "Run"
@@ -73,7 +73,7 @@ func (x *Index) title(r *route) (text string) {
 	return text
 }
 
-// isRoutine reports whether an entry adds nothing to the record or query at the head of its route.
+// isRoutine reports whether an entry adds nothing to the record or query at the head of its trail.
 func (x *Index) isRoutine(e *journal.Entry) bool {
 	switch e.Kind {
 	case journal.Bind:
@@ -88,7 +88,7 @@ func (x *Index) isRoutine(e *journal.Entry) bool {
 // newVariables returns the indexes of a Bind's variables that do not just repeat the record, its fields, or a query's
 // arguments.
 func (x *Index) newVariables(e *journal.Entry) (out []int) {
-	r := x.route(e.ID)
+	r := x.trail(e.ID)
 	for i, name := range e.Names[:min(len(e.Names), len(e.Vals))] {
 		v := e.Vals[i]
 		repeats := r != nil && (r.start.Kind == journal.Ask && e == r.entries[0] || v != nil &&

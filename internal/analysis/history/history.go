@@ -62,7 +62,7 @@ type Options struct {
 	Until int64
 	// Records is the number of records to show, and Statements the number of lines for each.
 	Records, Statements int
-	// Expand shows the whole route of the deciding record. Brief omits the records that probably have no bearing on
+	// Expand shows the whole trail of the deciding record. Brief omits the records that probably have no bearing on
 	// the value, such as those that wrote another field.
 	Expand, Brief bool
 	// Since is an entry at which the value was still correct, or 0. Focus has the keys or elements in which the value
@@ -80,7 +80,7 @@ func (x *Index) Of(id int64, o Options) []*History {
 	if e == nil {
 		return nil
 	}
-	switch r := x.route(id); {
+	switch r := x.trail(id); {
 	case e.Kind == journal.Select || e.Kind == journal.Write || e.Kind == journal.Unchanged:
 		return []*History{x.OfValue(PlaceOf(e), o)}
 	case e.Kind == journal.Append || e.Kind == journal.Ack || e.Kind == journal.Fail:
@@ -90,7 +90,7 @@ func (x *Index) Of(id int64, o Options) []*History {
 	case r.isRecord():
 		return append([]*History{x.ofRecord(r.source, e, o)}, x.ofReads([]*journal.Entry{e}, o)...)
 	default:
-		h := &History{Title: "Route of " + x.title(r), Lines: x.statements(r.until(o.Until), o, nil)}
+		h := &History{Title: "Trail of " + x.title(r), Lines: x.statements(r.until(o.Until), o, nil)}
 		for i := range h.Lines {
 			h.Lines[i].Nested = false
 		}
@@ -170,18 +170,18 @@ func isRead(e *journal.Entry) bool {
 
 // ofRecord returns every attempt to process a record, as of the launch that the entry about belongs to.
 func (x *Index) ofRecord(source location, about *journal.Entry, o Options) *History {
-	h := &History{Title: fmt.Sprintf("Route of %s #%d of task %d", source.object, source.offset, source.partition)}
+	h := &History{Title: fmt.Sprintf("Trail of %s #%d of task %d", source.object, source.offset, source.partition)}
 	until := about.ID
 	for until < o.Until && x.Entry(until+1) != nil &&
 		(x.Entry(until+1).Kind != journal.Launch || x.Entry(until+1).Module != about.Module) {
 		until++
 	}
-	routes := slices.DeleteFunc(x.routesOf(about.Module, until), func(r *route) bool { return r.source != source })
-	if n := len(routes) - o.Records; n > 0 {
-		h.Lines, routes = []Line{{Text: "… " + plural.Count(n, "earlier attempt")}}, routes[n:]
+	trails := slices.DeleteFunc(x.trailsOf(about.Module, until), func(r *trail) bool { return r.source != source })
+	if n := len(trails) - o.Records; n > 0 {
+		h.Lines, trails = []Line{{Text: "… " + plural.Count(n, "earlier attempt")}}, trails[n:]
 	}
 	var all []*journal.Entry
-	for _, r := range routes {
+	for _, r := range trails {
 		entries := r.until(until)
 		h.Lines = append(h.Lines, Line{Entry: r.start.ID, Text: x.title(r)})
 		h.Lines = append(h.Lines, x.statements(entries, o, nil)...)
@@ -189,7 +189,7 @@ func (x *Index) ofRecord(source location, about *journal.Entry, o Options) *Hist
 	}
 	h.Deciding = cmp.Or(last(all, journal.Error), last(all, journal.AckReturn), last(all, journal.Stop),
 		last(all, journal.Branch))
-	if len(routes) == 0 {
+	if len(trails) == 0 {
 		h.Lines = []Line{{Text: "No topology has processed this record."}}
 	}
 	return h
@@ -205,7 +205,7 @@ func last(entries []*journal.Entry, kind journal.Kind) *journal.Entry {
 	return nil
 }
 
-// statements describes the entries of a route, in at most o.Statements lines. If there are more, it keeps the first
+// statements describes the entries of a trail, in at most o.Statements lines. If there are more, it keeps the first
 // few, and those that lead to the deciding entry, to the last mention of o.Focus, or else to the end.
 func (x *Index) statements(entries []*journal.Entry, o Options, deciding *journal.Entry) (lines []Line) {
 	entries = slices.DeleteFunc(slices.Clone(entries), x.isRoutine)

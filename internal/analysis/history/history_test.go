@@ -124,7 +124,7 @@ func text(hs []*history.History) (s string) {
 	return s
 }
 
-func TestRouteOfRecord(t *testing.T) {
+func TestTrailOfRecord(t *testing.T) {
 	for _, c := range []struct {
 		record any
 		want   string
@@ -172,7 +172,7 @@ func TestValueAndQuery(t *testing.T) {
 	if strings.Contains(h.String(), "other") || h.Deciding.At != "main.go:22:1" || !h.Diverted {
 		t.Errorf("%s\ndecided by %+v", h, h.Deciding)
 	}
-	matches(t, text(x.Of(lastOf(entries, journal.Answer), all)), `Route of the query owners(…main.go:52  read Key(…*stars = nil`+
+	matches(t, text(x.Of(lastOf(entries, journal.Answer), all)), `Trail of the query owners(…main.go:52  read Key(…*stars = nil`+
 		`…main.go:54  passed a row to…History of $$stars[…main.go:45  wrote 3 on task 0 (not on task 1)`)
 	matches(t, text(x.Of(lastOf(entries, journal.Stop), all)), `owners("missing")…main.go:51  stopped: the select found nothing`)
 	missing := history.Place{Module: "M", PState: "$$owners", Task: history.AnyTask, Keys: []any{"nobody"}}

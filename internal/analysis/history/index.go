@@ -16,21 +16,21 @@ type Index struct {
 	Shorten func(text string) string
 
 	entries []*journal.Entry
-	routes  []*route
-	routeOf []*route // by the index of an entry
+	trails  []*trail
+	trailOf []*trail // by the index of an entry
 	// undone has the writes that were rolled back, and faults the fault that each hop met.
 	undone map[int64]bool
 	faults map[int64]*journal.Entry
 }
 
-// A route is one attempt of one topology to process a record, a query, or the part of a microbatch attempt that belongs
+// A trail is one attempt of one topology to process a record, a query, or the part of a microbatch attempt that belongs
 // to no single record.
-type route struct {
+type trail struct {
 	start   *journal.Entry // an Event or Read for a record; otherwise an Ask, Phase, Run or Write
 	source  location
 	record  any
 	attempt int
-	batch   *route // the microbatch attempt of a record or of itself, or nil
+	batch   *trail // the microbatch attempt of a record or of itself, or nil
 	failed  bool   // of a microbatch attempt
 	entries []*journal.Entry
 }
@@ -50,8 +50,8 @@ type topologyOn struct {
 // indexer holds the state of New.
 type indexer struct {
 	*Index
-	queries     map[location]*route
-	batches     map[topologyOn]*route
+	queries     map[location]*trail
+	batches     map[topologyOn]*trail
 	attempts    map[string]map[attemptKey]int // by module
 	uncommitted map[topologyOn][]int64
 }
@@ -65,15 +65,15 @@ type attemptKey struct {
 func New(entries []*journal.Entry) *Index {
 	x := indexer{
 		Index: &Index{
-			entries: entries, routeOf: make([]*route, len(entries)), undone: map[int64]bool{},
+			entries: entries, trailOf: make([]*trail, len(entries)), undone: map[int64]bool{},
 			faults: map[int64]*journal.Entry{},
 		},
-		queries: map[location]*route{}, batches: map[topologyOn]*route{}, attempts: map[string]map[attemptKey]int{},
+		queries: map[location]*trail{}, batches: map[topologyOn]*trail{}, attempts: map[string]map[attemptKey]int{},
 		uncommitted: map[topologyOn][]int64{},
 	}
 	for i, e := range entries {
 		if e.ID == int64(i+1) {
-			x.routeOf[i] = x.add(e)
+			x.trailOf[i] = x.add(e)
 		}
 	}
 	return x.Index
@@ -87,25 +87,25 @@ func (x *Index) Entry(id int64) *journal.Entry {
 	return x.entries[id-1]
 }
 
-func (x *Index) route(id int64) *route {
+func (x *Index) trail(id int64) *trail {
 	if x.Entry(id) == nil {
 		return nil
 	}
-	return x.routeOf[id-1]
+	return x.trailOf[id-1]
 }
 
-// add returns the route of an entry, or nil.
-func (x *indexer) add(e *journal.Entry) *route {
+// add returns the trail of an entry, or nil.
+func (x *indexer) add(e *journal.Entry) *trail {
 	on := topologyOn{e.Module, e.Topology, e.Task}
 	switch e.Kind {
 	case journal.Launch:
 		delete(x.attempts, e.Module)
 	case journal.Run:
-		return x.begin(&route{start: e})
+		return x.begin(&trail{start: e})
 	case journal.Ask:
-		r := x.route(e.Cause) // a query that dataflow invokes continues the caller's route
+		r := x.trail(e.Cause) // a query that dataflow invokes continues the caller's trail
 		if r == nil {
-			r = x.begin(&route{start: e})
+			r = x.begin(&trail{start: e})
 		}
 		x.queries[location{e.Module, e.Topology, e.Task, int64(e.To)}] = r
 		return r
@@ -117,12 +117,12 @@ func (x *indexer) add(e *journal.Entry) *route {
 		return x.event(e)
 	case journal.Read:
 		r := x.beginRecord(e, e)
-		if outer := x.route(e.Event); outer != nil {
+		if outer := x.trail(e.Event); outer != nil {
 			r.batch = outer.batch
 			if r.record == nil && r.batch != nil { // all ticks have one offset
 				r.attempt = r.batch.attempt
 			}
-			x.routeOf[e.Event-1] = r // the event's next entries belong to this record
+			x.trailOf[e.Event-1] = r // the event's next entries belong to this record
 		}
 		return r
 	case journal.Commit, journal.Discard:
@@ -135,37 +135,37 @@ func (x *indexer) add(e *journal.Entry) *route {
 	case journal.Fault:
 		x.faults[e.Cause] = e
 	case journal.Append:
-		return x.extend(x.route(e.Cause), e)
+		return x.extend(x.trail(e.Cause), e)
 	case journal.Write:
-		r := x.route(e.Event)
+		r := x.trail(e.Event)
 		if r == nil { // by a migration, or in a TestPState
-			r = x.begin(&route{start: e})
+			r = x.begin(&trail{start: e})
 		}
 		on.topology = r.start.Topology
 		x.uncommitted[on] = append(x.uncommitted[on], e.ID)
 		return x.extend(r, e)
 	case journal.Bind, journal.Branch, journal.Stop, journal.Row, journal.Unchanged, journal.Hop, journal.AckReturn,
 		journal.Error:
-		return x.extend(x.route(e.Event), e)
+		return x.extend(x.trail(e.Event), e)
 	}
 	return nil
 }
 
-func (x *indexer) begin(r *route) *route {
-	x.routes = append(x.routes, r)
+func (x *indexer) begin(r *trail) *trail {
+	x.trails = append(x.trails, r)
 	return r
 }
 
-func (x *indexer) extend(r *route, e *journal.Entry) *route {
+func (x *indexer) extend(r *trail, e *journal.Entry) *trail {
 	if r != nil {
 		r.entries = append(r.entries, e)
 	}
 	return r
 }
 
-// beginRecord starts the route of the record that the entry of is about.
-func (x *indexer) beginRecord(start, of *journal.Entry) *route {
-	r := &route{start: start, source: location{of.Module, of.Object, of.Partition, of.Offset}, record: of.New}
+// beginRecord starts the trail of the record that the entry of is about.
+func (x *indexer) beginRecord(start, of *journal.Entry) *trail {
+	r := &trail{start: start, source: location{of.Module, of.Object, of.Partition, of.Offset}, record: of.New}
 	if x.attempts[start.Module] == nil {
 		x.attempts[start.Module] = map[attemptKey]int{}
 	}
@@ -175,11 +175,11 @@ func (x *indexer) beginRecord(start, of *journal.Entry) *route {
 	return x.begin(r)
 }
 
-func (x *indexer) phase(e *journal.Entry) *route {
+func (x *indexer) phase(e *journal.Entry) *trail {
 	key := topologyOn{module: e.Module, topology: e.Topology}
 	switch e.Why {
 	case journal.PhaseWorks:
-		r := x.begin(&route{start: e, attempt: e.To})
+		r := x.begin(&trail{start: e, attempt: e.To})
 		r.batch, x.batches[key] = r, r
 	case journal.PhaseFailed:
 		if r := x.batches[key]; r != nil {
@@ -189,15 +189,15 @@ func (x *indexer) phase(e *journal.Entry) *route {
 	return x.batches[key]
 }
 
-func (x *indexer) event(e *journal.Entry) *route {
+func (x *indexer) event(e *journal.Entry) *trail {
 	if r := x.queries[location{e.Module, e.Topology, e.Partition, int64(e.To)}]; r != nil && e.Offset < 0 {
 		return r
 	}
 	switch cause := x.Entry(e.Cause); {
 	case cause != nil && cause.Kind == journal.Append:
 		return x.beginRecord(e, cause)
-	case cause != nil && cause.Kind == journal.Hop && x.route(cause.ID) != nil:
-		return x.route(cause.ID)
+	case cause != nil && cause.Kind == journal.Hop && x.trail(cause.ID) != nil:
+		return x.trail(cause.ID)
 	case e.Offset < 0:
 		return x.batches[topologyOn{module: e.Module, topology: e.Topology}]
 	}
@@ -206,19 +206,19 @@ func (x *indexer) event(e *journal.Entry) *route {
 
 // isUndone reports whether a write was rolled back.
 func (x *Index) isUndone(w *journal.Entry) bool {
-	r := x.route(w.ID)
+	r := x.trail(w.ID)
 	return x.undone[w.ID] || r != nil && r.batch != nil && r.batch.failed
 }
 
-// routesOf returns the routes of a module since its last launch before the entry until.
-func (x *Index) routesOf(module string, until int64) (out []*route) {
+// trailsOf returns the trails of a module since its last launch before the entry until.
+func (x *Index) trailsOf(module string, until int64) (out []*trail) {
 	launch := min(until, int64(len(x.entries)))
 	for ; launch > 0; launch-- {
 		if e := x.entries[launch-1]; e.Kind == journal.Launch && e.Module == module {
 			break
 		}
 	}
-	for _, r := range x.routes {
+	for _, r := range x.trails {
 		if s := r.start; s.Module == module && s.ID > launch && s.ID <= until {
 			out = append(out, r)
 		}
@@ -226,10 +226,10 @@ func (x *Index) routesOf(module string, until int64) (out []*route) {
 	return out
 }
 
-func (r *route) isRecord() bool { return r.start.Kind == journal.Event || r.start.Kind == journal.Read }
+func (r *trail) isRecord() bool { return r.start.Kind == journal.Event || r.start.Kind == journal.Read }
 
-// until returns the route's entries up to an ID.
-func (r *route) until(id int64) []*journal.Entry {
+// until returns the trail's entries up to an ID.
+func (r *trail) until(id int64) []*journal.Entry {
 	n := len(r.entries)
 	for n > 0 && r.entries[n-1].ID > id {
 		n--

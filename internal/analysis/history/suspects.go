@@ -68,7 +68,7 @@ type Explanation struct {
 func (x *Index) Explain(code *Code, q Question) Explanation {
 	c := &chain{
 		Index: x, Question: q, code: code, relevance: map[*journal.Entry]float64{}, diverted: map[*journal.Entry]bool{},
-		remarks: map[*journal.Entry]remark{}, attempts: map[*route][]*route{}, appends: map[location]*journal.Entry{},
+		remarks: map[*journal.Entry]remark{}, attempts: map[*trail][]*trail{}, appends: map[location]*journal.Entry{},
 		tasks: map[string]int{}, queryShare: 1, source: code.parse(q.Sources),
 	}
 	if len(x.entries) >= journal.DefaultLimit {
@@ -177,7 +177,7 @@ func (c *chain) suspects() (out []Suspect) {
 		if !tested[outcomeOf(e)] {
 			relevance *= untested
 		}
-		if c.route(e.ID).start.Kind == journal.Ask && c.remarks[e].text == "" {
+		if c.trail(e.ID).start.Kind == journal.Ask && c.remarks[e].text == "" {
 			relevance *= c.queryShare
 		}
 		lesson := c.remarks[e].lesson
@@ -239,7 +239,7 @@ func (c *chain) singlesOut(s Suspect, alone bool) bool {
 		return alone && e.Kind == journal.Write && c.remarks[e].text == "" && c.relevance[e] == 1
 	}
 	// The condition may be right if it is the hop that is unnecessary.
-	hop := lostHop(c.firstAttempt(c.route(e.ID)))
+	hop := lostHop(c.firstAttempt(c.trail(e.ID)))
 	return e.Kind == journal.Stop && s.At == e.At && (hop == nil || hop.To != hop.Task)
 }
 
@@ -284,7 +284,7 @@ func (c *chain) ownWeight(e *journal.Entry) float64 {
 // stopsOnlyRetry reports whether a statement kept a retry from work that the first attempt was on its way to do. That
 // is where the run first differs from one without the fault.
 func (c *chain) stopsOnlyRetry(e *journal.Entry) bool {
-	r := c.route(e.ID)
+	r := c.trail(e.ID)
 	first := c.firstAttempt(r)
 	if first == nil || first.source != r.source || !c.diverted[e] {
 		return false
@@ -300,14 +300,14 @@ func (c *chain) stopsOnlyRetry(e *journal.Entry) bool {
 }
 
 // skipsRest reports whether an attempt was interrupted inside the conditional e.
-func (c *chain) skipsRest(e *journal.Entry, attempt *route) bool {
+func (c *chain) skipsRest(e *journal.Entry, attempt *trail) bool {
 	hop := last(attempt.entries, journal.Hop)
 	return hop != nil && c.code.at(hop.At).after[e.At]
 }
 
 // changesAgain reports whether a retry has repeated a write of its first attempt, and has changed the value again.
 func (c *chain) changesAgain(e *journal.Entry) bool {
-	r := c.route(e.ID)
+	r := c.trail(e.ID)
 	first := c.firstAttempt(r)
 	if first == nil || first.source != r.source || e.Kind != journal.Write {
 		return false
@@ -319,7 +319,7 @@ func (c *chain) changesAgain(e *journal.Entry) bool {
 // callsOf returns the calls of Go functions that led to an entry. A statement that emits several times has made them
 // before its first entry.
 func (c *chain) callsOf(e *journal.Entry) []goCall {
-	for _, other := range slices.Backward(c.route(e.ID).until(e.ID)) {
+	for _, other := range slices.Backward(c.trail(e.ID).until(e.ID)) {
 		if calls := c.code.calls[other.ID]; other.At == e.At && other.Event == e.Event && len(calls) > 0 {
 			return calls
 		}
@@ -341,7 +341,7 @@ func (c *chain) describeCall(call goCall) string {
 
 // context returns a prefix that names the query or the repetition in which an entry occurred, or "".
 func (c *chain) context(e *journal.Entry) string {
-	r := c.route(e.ID)
+	r := c.trail(e.ID)
 	switch first := c.firstAttempt(r); {
 	case r.start.Kind == journal.Ask:
 		return fmt.Sprintf("in %s(%s): ", r.start.Topology, c.list(r.start.Vals))

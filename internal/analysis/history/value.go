@@ -20,15 +20,15 @@ type Place struct {
 	Keys           []any
 }
 
-// An item is an entry that a history shows for a route. entry is nil if the route has none.
+// An item is an entry that a history shows for a trail. entry is nil if the trail has none.
 type item struct {
-	route *route
+	trail *trail
 	entry *journal.Entry
 	// wrote is set for a write to the place, on any task.
 	wrote bool
 }
 
-func (it item) id() int64 { return cmp.Or(it.entry, it.route.start).ID }
+func (it item) id() int64 { return cmp.Or(it.entry, it.trail.start).ID }
 
 // OfValue returns the records that wrote to a place, and those that mention its first key but did not write to it.
 func (x *Index) OfValue(p Place, o Options) *History {
@@ -37,15 +37,15 @@ func (x *Index) OfValue(p Place, o Options) *History {
 		h.Title += fmt.Sprintf(" on task %d", p.Task)
 	}
 	var items []item
-	routes := x.routesOf(p.Module, o.Until)
-	for _, r := range routes {
+	trails := x.trailsOf(p.Module, o.Until)
+	for _, r := range trails {
 		items = x.appendItems(items, p, r, r.until(o.Until))
 	}
 	if len(items) == 0 {
 		h.Lines = []Line{{Text: "No record wrote to it."}}
 		if len(p.Keys) > 0 {
 			h.Lines[0].Text = "No record wrote to it, and none mentions " + x.format(p.Keys[0]) + "."
-			h.Lines = append(h.Lines, x.lastWrite(routes, p.PState, o)...)
+			h.Lines = append(h.Lines, x.lastWrite(trails, p.PState, o)...)
 		}
 		return h
 	}
@@ -56,9 +56,9 @@ func (x *Index) OfValue(p Place, o Options) *History {
 		h.Deciding = e
 	}
 	h.Diverted = deciding.entry != nil && (isDeadEnd(deciding.entry) || deciding.wrote && !p.isOn(deciding.entry))
-	var expanded *route
+	var expanded *trail
 	if o.Expand {
-		expanded = routeToExpand(items, deciding)
+		expanded = trailToExpand(items, deciding)
 	}
 	if o.Brief {
 		items = relevant(items, p, o, deciding)
@@ -74,9 +74,9 @@ func (x *Index) OfValue(p Place, o Options) *History {
 	return h
 }
 
-// lastWrite describes the last route that wrote to a PState, which may have used the wrong key.
-func (x *Index) lastWrite(routes []*route, pstate string, o Options) []Line {
-	for _, r := range slices.Backward(routes) {
+// lastWrite describes the last trail that wrote to a PState, which may have used the wrong key.
+func (x *Index) lastWrite(trails []*trail, pstate string, o Options) []Line {
+	for _, r := range slices.Backward(trails) {
 		for _, e := range slices.Backward(r.until(o.Until)) {
 			if e.Kind == journal.Write && e.Object == pstate {
 				return []Line{
@@ -98,10 +98,10 @@ func relevant(items []item, p Place, o Options, deciding item) []item {
 
 func (p Place) isOn(e *journal.Entry) bool { return p.Task == AnyTask || p.Task == e.Task }
 
-// appendItems appends a route's writes to the place. If there are none, it appends the entry that shows best why not.
-func (x *Index) appendItems(items []item, p Place, r *route, entries []*journal.Entry) []item {
+// appendItems appends a trail's writes to the place. If there are none, it appends the entry that shows best why not.
+func (x *Index) appendItems(items []item, p Place, r *trail, entries []*journal.Entry) []item {
 	n := len(items)
-	// A route that writes on several tasks, as after AllPartition, has not missed the right one. Without a key, another
+	// A trail that writes on several tasks, as after AllPartition, has not missed the right one. Without a key, another
 	// task's partition is another value.
 	for _, anywhere := range []bool{false, true} {
 		for _, e := range entries {
@@ -116,7 +116,7 @@ func (x *Index) appendItems(items []item, p Place, r *route, entries []*journal.
 	if !r.isRecord() {
 		for _, e := range entries {
 			if r.batch != nil && e.Kind == journal.Unchanged && p.isUsedBy(e) {
-				items = append(items, item{route: r, entry: e})
+				items = append(items, item{trail: r, entry: e})
 			}
 		}
 		return items
@@ -127,7 +127,7 @@ func (x *Index) appendItems(items []item, p Place, r *route, entries []*journal.
 		slices.ContainsFunc(entries, elsewhere)) || len(first) > 0 && !mentions(r, entries, first) {
 		return items
 	}
-	best, bestRank := item{route: r}, 0
+	best, bestRank := item{trail: r}, 0
 	for _, e := range x.withoutOtherElements(entries, p) {
 		rank := 2 * p.rank(e)
 		if rank > 0 && involves(e, first) {
@@ -140,7 +140,7 @@ func (x *Index) appendItems(items []item, p Place, r *route, entries []*journal.
 	return append(items, best)
 }
 
-// withoutOtherElements narrows a route to the place's first key. If a statement emits that key among other elements, as
+// withoutOtherElements narrows a trail to the place's first key. If a statement emits that key among other elements, as
 // a scan or ops.Explode does, the entries that follow from the other elements are left out.
 func (x *Index) withoutOtherElements(entries []*journal.Entry, p Place) (out []*journal.Entry) {
 	key := p.Keys[:min(1, len(p.Keys))]
@@ -242,7 +242,7 @@ func dig(v any, keys []any) any {
 func isDeadEnd(e *journal.Entry) bool { return e.Kind == journal.Stop || e.Kind == journal.Unchanged }
 
 // mentions reports whether a record, or a statement that ran for it, has one of the keys.
-func mentions(r *route, entries []*journal.Entry, keys []any) bool {
+func mentions(r *trail, entries []*journal.Entry, keys []any) bool {
 	return contains(r.record, keys) || slices.ContainsFunc(entries, func(e *journal.Entry) bool {
 		return e.Kind != journal.Bind && involves(e, keys) || e.Kind == journal.Bind && hasAny(e.Vals, keys)
 	})
@@ -303,7 +303,7 @@ func (x *Index) deciding(items []item, p Place, o Options) item {
 	}
 	if len(o.Focus) > 0 {
 		narrow(func(it item) bool {
-			return contains(it.route.record, o.Focus) || it.wrote && (involves(it.entry, o.Focus) || it.route.batch == it.route)
+			return contains(it.trail.record, o.Focus) || it.wrote && (involves(it.entry, o.Focus) || it.trail.batch == it.trail)
 		})
 	}
 	narrow(func(it item) bool { return it.wrote && !x.isUndone(it.entry) })
@@ -311,44 +311,44 @@ func (x *Index) deciding(items []item, p Place, o Options) item {
 		return it.wrote || it.entry != nil && it.entry.Object == p.PState && isDeadEnd(it.entry)
 	})
 	for i := 1; i < len(p.Keys) && !items[0].wrote; i++ {
-		narrow(func(it item) bool { return contains(it.route.record, p.Keys[i:i+1]) })
+		narrow(func(it item) bool { return contains(it.trail.record, p.Keys[i:i+1]) })
 	}
 	return items[len(items)-1]
 }
 
-// routeToExpand returns the route of the deciding item or, for an aggregated write, that of the last record before it.
-func routeToExpand(items []item, deciding item) *route {
-	if deciding.route.isRecord() {
-		return deciding.route
+// trailToExpand returns the trail of the deciding item or, for an aggregated write, that of the last record before it.
+func trailToExpand(items []item, deciding item) *trail {
+	if deciding.trail.isRecord() {
+		return deciding.trail
 	}
 	for _, it := range slices.Backward(items) {
-		if it.route.isRecord() && it.route.batch == deciding.route {
-			return it.route
+		if it.trail.isRecord() && it.trail.batch == deciding.trail {
+			return it.trail
 		}
 	}
 	return nil
 }
 
 // lines describes the last o.Records records, and also the deciding one and the last write.
-func (x *Index) lines(items []item, p Place, o Options, deciding item, expanded *route) (lines []Line) {
-	var groups [][]item // runs of items with the same route
+func (x *Index) lines(items []item, p Place, o Options, deciding item, expanded *trail) (lines []Line) {
+	var groups [][]item // runs of items with the same trail
 	lastWrite, lastExpanded := -1, -1
 	for i, it := range items {
-		if i == 0 || items[i-1].route != it.route {
+		if i == 0 || items[i-1].trail != it.trail {
 			groups = append(groups, nil)
 		}
 		n := len(groups) - 1
 		groups[n] = items[i-len(groups[n]) : i+1]
-		if it.wrote && p.isOn(it.entry) && it.route != deciding.route {
+		if it.wrote && p.isOn(it.entry) && it.trail != deciding.trail {
 			lastWrite = n
 		}
-		if it.route == expanded {
+		if it.trail == expanded {
 			lastExpanded = n
 		}
 	}
 	omitted := 0
 	for i, g := range groups {
-		r := g[0].route
+		r := g[0].trail
 		if i < len(groups)-o.Records && i != lastWrite && i != lastExpanded && !slices.Contains(g, deciding) {
 			omitted++
 			continue
@@ -371,7 +371,7 @@ func (x *Index) lines(items []item, p Place, o Options, deciding item, expanded 
 	return lines
 }
 
-func (x *Index) expand(r *route, p Place, o Options, deciding *journal.Entry) []Line {
+func (x *Index) expand(r *trail, p Place, o Options, deciding *journal.Entry) []Line {
 	all := r.until(o.Until)
 	entries := all
 	if len(all) > o.Statements {

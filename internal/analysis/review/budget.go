@@ -33,7 +33,7 @@ const (
 	workWithoutInvariants = 60_000
 	workPerDuplicate      = 10
 	maxWorkPerInput       = 40_000
-	maxNewRoutes          = 12
+	maxNewTrails          = 12
 	maxPoisons            = 3
 	maxCandidates         = 4
 	maxAcceptedFailures   = 8

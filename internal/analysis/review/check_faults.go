@@ -22,8 +22,8 @@ type faultCheck struct{ *reviewer }
 
 // checkRetries places each single crash and lost message in the processing of each write.
 func (r faultCheck) checkRetries() {
-	// The engine makes microbatches exactly-once, so one record for each route through them is enough.
-	samples := lists.FirstOfEach(r.Trace, 1, r.Route)
+	// The engine makes microbatches exactly-once, so one record for each trail through them is enough.
+	samples := lists.FirstOfEach(r.Trace, 1, r.Trail)
 	writes := lists.Filter(r.Trace, func(c *replay.Call) bool {
 		return c.IsWrite() && (r.Streams(c) || slices.Contains(samples, c))
 	})
@@ -37,9 +37,9 @@ func (r faultCheck) checkReruns() {
 
 func (r faultCheck) checkFaults(what string, writes []*replay.Call, kinds ...sched.FaultKind) {
 	seen := map[string]bool{}
-	copies := lists.FirstOfEach(lists.Filter(writes, func(c *replay.Call) bool { return c.Copy > 0 }), 3, r.Route)
+	copies := lists.FirstOfEach(lists.Filter(writes, func(c *replay.Call) bool { return c.Copy > 0 }), 3, r.Trail)
 	writes = lists.Filter(writes, func(c *replay.Call) bool { return c.Copy == 0 || slices.Contains(copies, c) })
-	writes = lists.InTurns(writes, r.Route)
+	writes = lists.InTurns(writes, r.Trail)
 	for i, c := range writes {
 		want := r.Base.Of(c)
 		if want.Failure != nil {
@@ -53,7 +53,7 @@ func (r faultCheck) checkFaults(what string, writes []*replay.Call, kinds ...sch
 		complete := r.search(c, s, kinds, func(got *replay.Replay) {
 			r.nominate(observed, r.Before(c), c)
 			diffs, f := r.compare(got.Final, state), got.Faults[0]
-			symptom := fmt.Sprint(r.Route(c), replay.ObjectsOf(diffs), f.Kind, f.Records)
+			symptom := fmt.Sprint(r.Trail(c), replay.ObjectsOf(diffs), f.Kind, f.Records)
 			if o := got.Of(c); o.Failures >= replay.MaxAttempts {
 				r.reportFailingRetry(got, o)
 			} else if got.Err != nil {
@@ -99,7 +99,7 @@ func (r *reviewer) search(
 
 // faulted returns the scenario that ends with c and the given ticks. A search places faults only in c.
 func (r faultCheck) faulted(c *replay.Call, faults []sched.Fault, ticks ...*replay.Call) replay.Scenario {
-	before, typical := r.Before(c), slices.Contains(lists.FirstOfEach(r.Trace, 1, r.Route), c)
+	before, typical := r.Before(c), slices.Contains(lists.FirstOfEach(r.Trace, 1, r.Trail), c)
 	return replay.Scenario{Faults: faults, Play: func(p *replay.Replay) {
 		p.Reach(before)
 		o := p.Start(c)

@@ -26,13 +26,13 @@ type inputSearch struct {
 	poisons int
 	// spent is the work of the search so far. tooLong counts the inputs that exceeded the budget of one replay.
 	spent, tooLong int
-	// tried has the identities of the inputs so far, and behaviours their routes and pairs of routes.
+	// tried has the identities of the inputs so far, and behaviours their trails and pairs of trails.
 	tried      map[uint64]bool
 	behaviours map[string]bool
 	// passed has the identities of the prefixes of inputs after which the invariants held.
 	passed map[uint64]bool
-	// newRoutes has the inputs whose last record ran new statements.
-	newRoutes []inputs.Input
+	// newTrails has the inputs whose last record ran new statements.
+	newTrails []inputs.Input
 }
 
 func newInputSearch(r *reviewer) *inputSearch {
@@ -44,7 +44,7 @@ func newInputSearch(r *reviewer) *inputSearch {
 	g.gen.Interrupts = len(r.invariants) > 0 && r.program.scope.includes(withFaults)
 	g.gen.AddLimits(r.program.Sources)
 	for _, o := range r.Base.Outcomes {
-		g.behaviours[o.Route()] = true
+		g.behaviours[o.Trail()] = true
 		if o.Failure != nil {
 			g.failing[o.Failure.At] = true
 		}
@@ -157,27 +157,27 @@ func (g *inputSearch) attempt(in inputs.Input, byMain bool) (t *trial, found boo
 		o.passed = nil
 	}
 	if t.Err == nil {
-		g.learnRoutes(t)
+		g.learnTrails(t)
 	}
 	return t, g.isNewPoison(t) && g.explain(t, byMain)
 }
 
-// learnRoutes keeps an input that ran new statements, or a new pair of routes on one key.
-func (g *inputSearch) learnRoutes(t *trial) {
+// learnTrails keeps an input that ran new statements, or a new pair of trails on one key.
+func (g *inputSearch) learnTrails(t *trial) {
 	interesting, previous := false, map[string]string{}
 	for i := range t.sent {
-		o := t.routes[i]
+		o := t.trails[i]
 		if o == nil || len(o.Accesses) == 0 {
 			continue
 		}
-		route, key := o.Route(), replay.RowOf(o.Accesses[0]).Key
-		if !g.behaviours[route] && len(g.newRoutes) < g.Budget(maxNewRoutes) && o.Failure == nil &&
+		trail, key := o.Trail(), replay.RowOf(o.Accesses[0]).Key
+		if !g.behaviours[trail] && len(g.newTrails) < g.Budget(maxNewTrails) && o.Failure == nil &&
 			!t.sent[:i+1].Has(func(s inputs.Step) bool { return s.Unusual || s.Join != inputs.Serially || s.HasFault() }) {
-			g.newRoutes, g.behaviours[route] = append(g.newRoutes, slices.Clone(t.sent[:i+1])), true
+			g.newTrails, g.behaviours[trail] = append(g.newTrails, slices.Clone(t.sent[:i+1])), true
 		}
-		pair := previous[key] + " then " + route
+		pair := previous[key] + " then " + trail
 		interesting = interesting || !g.behaviours[pair]
-		g.behaviours[pair], previous[key] = true, route
+		g.behaviours[pair], previous[key] = true, trail
 	}
 	// Long inputs and faults would use up the budget of the combinations.
 	plain := len(t.sent) <= 2*maxRecords && !t.sent.Has(func(s inputs.Step) bool { return s.FailedEvent > 0 })
@@ -186,15 +186,15 @@ func (g *inputSearch) learnRoutes(t *trial) {
 	}
 }
 
-// checkNewRoutes places faults in the generated records that ran statements in a way that no record of Main did.
-func (g *inputSearch) checkNewRoutes() {
+// checkNewTrails places faults in the generated records that ran statements in a way that no record of Main did.
+func (g *inputSearch) checkNewTrails() {
 	if !g.stated() {
 		return
 	}
-	for i, in := range g.newRoutes {
+	for i, in := range g.newTrails {
 		if g.exhausted(maxWorkPerCheck) {
 			g.ranOut("The budget ran out before crashes were tried in %s, such as: %v.",
-				plural.Count(len(g.newRoutes)-i, "generated input"), in)
+				plural.Count(len(g.newTrails)-i, "generated input"), in)
 			return
 		}
 		t := g.try(in, trialOptions{})

@@ -32,7 +32,7 @@ type pair struct {
 const partners, schedules = 3, 4
 
 // pairs pairs each record with itself, and with the next records that access the same data.
-// Beyond the limit of partners, it adds each combination of routes that no pair has yet.
+// Beyond the limit of partners, it adds each combination of trails that no pair has yet.
 func (r raceCheck) pairs() (out []*pair) {
 	combined, partners := map[[2]string]bool{}, r.Budget(partners)
 	for i, a := range r.Trace {
@@ -59,8 +59,8 @@ func (r raceCheck) pairs() (out []*pair) {
 			case slices.ContainsFunc(r.KeysOf(b), func(v any) bool { return r.Generated[v] && r.IntroducedBy[v].ID >= a.ID }):
 			case !r.Conflict(r.Base.Of(a), o):
 				before = append(before, b.AtTime(a.Millis)) // a later partner may depend on it
-			case all < partners || alike < partners && a.Shape() == b.Shape() || !combined[[2]string{r.Route(a), r.Route(b)}]:
-				combined[[2]string{r.Route(a), r.Route(b)}] = true
+			case all < partners || alike < partners && a.Shape() == b.Shape() || !combined[[2]string{r.Trail(a), r.Trail(b)}]:
+				combined[[2]string{r.Trail(a), r.Trail(b)}] = true
 				all++
 				if a.Shape() == b.Shape() {
 					alike++
@@ -71,7 +71,7 @@ func (r raceCheck) pairs() (out []*pair) {
 	}
 	return lists.InTurns(out, func(p *pair) string {
 		original := r.Trace[slices.IndexFunc(r.Trace, func(c *replay.Call) bool { return c.ID == p.b.ID })]
-		return fmt.Sprint(r.Route(p.a), r.Route(original), p.b.Copy)
+		return fmt.Sprint(r.Trail(p.a), r.Trail(original), p.b.Copy)
 	})
 }
 

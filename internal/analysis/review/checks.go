@@ -37,7 +37,7 @@ var checks = []check{
 	{name: "late retries", kind: withFaults, run: func(p *pass) { raceCheck{p.reviewer}.checkOvertaking(p.pairs) }},
 	// No input may break an invariant, or make a topology fail forever.
 	{name: "generated inputs", kind: inEveryScope, run: func(p *pass) { p.inputs.search() }},
-	{name: "crashes with generated inputs", kind: inNoScope, run: func(p *pass) { p.inputs.checkNewRoutes() }},
+	{name: "crashes with generated inputs", kind: inNoScope, run: func(p *pass) { p.inputs.checkNewTrails() }},
 	// The cost of a call must not grow with the data, or fall on one task.
 	{name: "growth", kind: inNoScope, run: func(p *pass) { growthCheck{p.reviewer}.checkGrowth() }},
 	{name: "balance", kind: inNoScope, run: func(p *pass) { balanceCheck{p.reviewer}.checkBalance() }},

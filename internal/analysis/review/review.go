@@ -120,7 +120,8 @@ func Run(ctx context.Context, p Program) *Report {
 			return result
 		}
 		// Large IDs cannot be confused with the amounts in later calls.
-		if rec = again; len(all.Counters) > 0 {
+		rec = again
+		if len(all.Counters) > 0 {
 			if offset := recordAgain(minGeneratedID); offset.err == nil {
 				rec = offset
 			}

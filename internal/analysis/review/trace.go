@@ -23,7 +23,8 @@ func (r *reviewer) prepare(rec *recorder) {
 	returnedBy := map[any]*replay.Call{}
 	for i, c := range rec.calls {
 		// No time passes in a simulated append, unlike in a real one.
-		if c.ID = i + 1; !rec.heldClock {
+		c.ID = i + 1
+		if !rec.heldClock {
 			c.Millis += 2 * int64(i)
 		}
 		c.Scalars(func(_ string, v any) {
@@ -74,7 +75,7 @@ func (r *reviewer) extend(calls ...*replay.Call) {
 	}
 }
 
-// sample returns the first calls of each route, and the calls that introduced their keys or wrote what they read.
+// sample returns the first calls of each trail, and the calls that introduced their keys or wrote what they read.
 func (r *reviewer) sample(calls []*replay.Call) []*replay.Call {
 	kept, survey := map[*replay.Call]bool{}, r.survey(calls)
 	records := 0
@@ -83,7 +84,8 @@ func (r *reviewer) sample(calls []*replay.Call) []*replay.Call {
 		if c == nil || kept[c] || c.IsAppend() && records >= r.Budget(maxRecords)*5/4 {
 			return
 		}
-		if kept[c] = true; c.IsAppend() {
+		kept[c] = true
+		if c.IsAppend() {
 			records++
 		}
 		for _, v := range r.KeysOf(c) {
@@ -95,7 +97,7 @@ func (r *reviewer) sample(calls []*replay.Call) []*replay.Call {
 	}
 	reads, ticks := 0, 0
 	byShape := lists.InTurns(calls, func(c *replay.Call) string {
-		return fmt.Sprint(c.Shape(), c.Busy, survey.Routes[c.ID])
+		return fmt.Sprint(c.Shape(), c.Busy, survey.Trails[c.ID])
 	})
 	for _, c := range lists.InTurns(byShape, func(c *replay.Call) string { return c.Name }) {
 		switch {
@@ -111,7 +113,7 @@ func (r *reviewer) sample(calls []*replay.Call) []*replay.Call {
 	return lists.Filter(calls, func(c *replay.Call) bool { return kept[c] })
 }
 
-// survey replays all of a long recording once, so that the sample can follow the routes and the data.
+// survey replays all of a long recording once, so that the sample can follow the trails and the data.
 func (r *reviewer) survey(calls []*replay.Call) *replay.Flow {
 	if len(lists.Filter(calls, (*replay.Call).IsAppend)) <= r.Budget(maxRecords) {
 		return &replay.Flow{}

@@ -30,8 +30,8 @@ type trial struct {
 	calls int
 	// read has the PStates that the invariants have read.
 	read map[replay.Object]bool
-	// routes has the route of each record that was sent alone, by index in sent.
-	routes map[int]*replay.Outcome
+	// trails has the trail of each record that was sent alone, by index in sent.
+	trails map[int]*replay.Outcome
 
 	violation *violation
 }
@@ -103,7 +103,7 @@ func (g *inputSearch) tryOnce(in inputs.Input, o trialOptions) *trial {
 			observer: &observer{Replay: p, r: g.reviewer}, trialOptions: o, given: in, now: g.Trace[0].Millis,
 			fired:  map[replay.Object]int64{},
 			read:   map[replay.Object]bool{},
-			routes: map[int]*replay.Outcome{},
+			trails: map[int]*replay.Outcome{},
 		}
 		for rest := in; len(rest) > 0 && p.Err == nil && t.violation == nil; {
 			n := 1
@@ -191,7 +191,7 @@ func (t *trial) send(g *inputSearch, steps inputs.Input) {
 				t.Finish(o)
 			}
 			if how == inputs.Serially {
-				t.routes[len(t.sent)-1] = o
+				t.trails[len(t.sent)-1] = o
 			}
 		})
 	}

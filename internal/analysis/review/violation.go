@@ -19,7 +19,7 @@ type Scope struct {
 // Violation is a finding about an invariant or a poison record.
 type Violation struct {
 	Finding
-	// Brief is the Text without the routes of the records. InvariantAt is the position of the invariant, if any.
+	// Brief is the Text without the trails of the records. InvariantAt is the position of the invariant, if any.
 	Brief, InvariantAt string
 }
 

@@ -15,12 +15,12 @@ type workload struct {
 	fixed   []any
 }
 
-// typical returns one of Main's records for each route through the module, c, and the records that these depend on.
+// typical returns one of Main's records for each trail through the module, c, and the records that these depend on.
 func (r *reviewer) typical(c *replay.Call) []*replay.Call {
 	records := lists.Filter(r.Current(), func(c *replay.Call) bool {
 		return c.IsOriginal() && r.Base.Of(c).Failure == nil
 	})
-	chosen := append(lists.FirstOfEach(records, 1, r.Route), c)
+	chosen := append(lists.FirstOfEach(records, 1, r.Trail), c)
 	for i, c := range slices.Backward(records) {
 		if !slices.Contains(chosen, c) {
 			continue

@@ -74,7 +74,7 @@ func (g *Generator) Singles() (ordinary, unusual []Mutant) {
 	var entries [2][]entry
 	counts := map[string]int{}
 	examples := lists.FirstOfEach(g.Records, 1, func(s Step) string { return s.Shape() })
-	for _, s := range lists.InTurns(g.Records, func(s Step) string { return g.Route(s.Call) }) {
+	for _, s := range lists.InTurns(g.Records, func(s Step) string { return g.Trail(s.Call) }) {
 		in, i := g.around(s)
 		// A record that cannot affect an invariant gets only one change of each kind.
 		detail, irrelevant := "", !g.matters(s)

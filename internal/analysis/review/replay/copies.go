@@ -49,17 +49,18 @@ func (r *Runner) IsRecordID(c *Call, field string) bool {
 
 // Repeated returns the trace followed by a copy with new record IDs, so that each record also meets existing data.
 // In the copy, the first record of each shape has a twin, which defeats a module that remembers only the last ID.
-// Of a long trace, only the first call of each route is copied.
+// Of a long trace, only the first call of each trail is copied.
 func (r *Runner) Repeated() []*Call {
 	out, first := slices.Clone(r.Trace), lists.FirstOfEach(r.Trace, 1, (*Call).Shape)
 	calls := lists.Filter(r.Current(), func(c *Call) bool { return !c.IsSetup() })
 	if len(lists.Filter(calls, (*Call).IsAppend)) > r.Budget(maxRepeated) {
-		calls = lists.FirstOfEach(calls, 1, r.Route)
+		calls = lists.FirstOfEach(calls, 1, r.Trail)
 	}
 	for _, c := range calls {
 		again := r.CopyOf(c, 1, func(field string, v any) bool { return r.RecordIDs[v] && r.IsKey(field, v) })
 		again.Millis += r.End() - r.Trace[0].Millis + 2
-		if out = append(out, again); slices.Contains(first, c) && r.IDFields[c.Shape()] != "" && r.Streams(c) {
+		out = append(out, again)
+		if slices.Contains(first, c) && r.IDFields[c.Shape()] != "" && r.Streams(c) {
 			out = append(out, r.Twin(c).AtTime(again.Millis+1))
 		}
 	}

@@ -181,7 +181,8 @@ func DefinitionsOf(trace []*Call) *Definitions {
 			}
 			for _, s := range t.Sources {
 				d.addPartitioned(m.Name, s.Body)
-				if body = append(body, s.Body...); i < len(m.Streams) {
+				body = append(body, s.Body...)
+				if i < len(m.Streams) {
 					d.Sources[string(s.At)] = s
 				}
 			}

@@ -44,7 +44,8 @@ func (p *Replay) NewUUID() any {
 
 // Accessed implements task.Driver.
 func (p *Replay) Accessed(a task.Access) {
-	if p.r.Work++; p.Traced || p.Watched {
+	p.r.Work++
+	if p.Traced || p.Watched {
 		p.Current.Accesses = append(p.Current.Accesses, a)
 	}
 }

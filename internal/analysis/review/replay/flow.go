@@ -11,8 +11,8 @@ import (
 
 // Flow knows which calls of a replay wrote the data that later calls accessed.
 type Flow struct {
-	// Routes is equal for calls that ran the same statements, and read the data of the same types of record.
-	Routes   map[int]string
+	// Trails is equal for calls that ran the same statements, and read the data of the same types of record.
+	Trails   map[int]string
 	accesses map[int][]task.Access
 	// writes lists the writes by PState, task and first key, in order.
 	writes map[Row][]write
@@ -53,7 +53,7 @@ func (r *Runner) FlowOf(p *Replay) *Flow {
 			sources = append(sources, writer.Shape())
 		}
 		slices.Sort(sources)
-		f.Routes[o.ID] = o.Route() + strings.Join(slices.Compact(sources), " ")
+		f.Trails[o.ID] = o.Trail() + strings.Join(slices.Compact(sources), " ")
 		for _, a := range f.accesses[o.ID] {
 			if a.Write {
 				for _, at := range slices.Compact([]Row{RowOf(a), {PStateOf(a), a.Task, ""}}) {

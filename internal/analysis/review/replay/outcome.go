@@ -63,8 +63,8 @@ func (p *Replay) Since(c *Call) (entries []*journal.Entry, accesses []task.Acces
 	return entries, accesses
 }
 
-// Route is equal for calls of one shape that accessed PStates in the same statements.
-func (o *Outcome) Route() string {
+// Trail is equal for calls of one shape that accessed PStates in the same statements.
+func (o *Outcome) Trail() string {
 	var lines []string
 	for _, a := range o.Accesses {
 		lines = append(lines, a.At)

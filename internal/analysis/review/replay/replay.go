@@ -115,7 +115,8 @@ func (r *Runner) Run(s Scenario) *Replay {
 	}
 	defer dataflow.Observe(observer)()
 	tap := func(b *storage.Batch) {
-		if r.Work += b.Size() / (4 * BytesPerWork); s.saveTo != nil && !b.Empty() {
+		r.Work += b.Size() / (4 * BytesPerWork)
+		if s.saveTo != nil && !b.Empty() {
 			s.saveTo.batches = append(s.saveTo.batches, slices.Clone(b.Bytes()))
 		}
 	}

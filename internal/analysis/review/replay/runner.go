@@ -59,8 +59,8 @@ type Runner struct {
 	checkpointBytes int
 	// cache is nil unless a module's definition can serve several replays.
 	cache *moduleCache
-	// routes caches the results of Route.
-	routes map[*Call]string
+	// trails caches the results of Trail.
+	trails map[*Call]string
 }
 
 // Budget scales a budget by the effort.
@@ -68,7 +68,7 @@ func (r *Runner) Budget(n int) int { return n * max(1, r.Effort) }
 
 // SetBase replaces the trace and its replay without faults.
 func (r *Runner) SetBase(trace []*Call, base *Replay) {
-	r.Trace, r.Base, r.routes, r.checkpoints = trace, base, nil, nil
+	r.Trace, r.Base, r.trails, r.checkpoints = trace, base, nil, nil
 }
 
 // UseCheckpoints lets replays start from stored data. The modules must keep all of their state in PStates.
@@ -96,15 +96,15 @@ func (r *Runner) Samples(calls []*Call) (out []fields.Sample) {
 	return out
 }
 
-// Route is equal for calls that ran the same statements in the baseline.
-func (r *Runner) Route(c *Call) string {
-	if r.routes == nil {
-		r.routes = map[*Call]string{}
+// Trail is equal for calls that ran the same statements in the baseline.
+func (r *Runner) Trail(c *Call) string {
+	if r.trails == nil {
+		r.trails = map[*Call]string{}
 	}
-	if r.routes[c] == "" {
-		r.routes[c] = r.Base.Of(c).Route()
+	if r.trails[c] == "" {
+		r.trails[c] = r.Base.Of(c).Trail()
 	}
-	return r.routes[c]
+	return r.trails[c]
 }
 
 // IsStreamEvent reports whether an entry begins an event of a stream topology.
