@@ -40,7 +40,8 @@ func (e *CompileError) of(otherFiles []File) []dataflow.Mistake {
 		if name, ok := strings.CutPrefix(m.Text, "undefined: "); ok {
 			text = "your file must define " + name
 		}
-		if m = (dataflow.Mistake{At: wholeFile, Text: text}); !slices.Contains(missing, m) {
+		m = dataflow.Mistake{At: wholeFile, Text: text}
+		if !slices.Contains(missing, m) {
 			missing = append(missing, m)
 		}
 	}

@@ -184,7 +184,8 @@ func Step(ctx context.Context, o StepOptions) error {
 	m.bench.record(stepper.NewTravelFrom(o.Before, o.Entries), o.source(), "")
 	m.bench.Again, m.bench.file, m.notice = o.Again, o.File, o.Note
 	m.bench.versions = versions{ran: o.Ran, read: o.Reread}
-	if m.bench.SetRepeat(o.Repeat); o.Repeat == nil {
+	m.bench.SetRepeat(o.Repeat)
+	if o.Repeat == nil {
 		m.bench.Travel.Truncated = o.Note
 	}
 	m.bench.Source = m.bench.Source.First()

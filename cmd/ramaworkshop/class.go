@@ -137,7 +137,8 @@ func classPrinter(w io.Writer, chapters []*lessons.Chapter, view tui.ClassOption
 			fmt.Fprintf(&b, "To join, run:\n  %s\n\n", strings.TrimSpace(view.Join+"\n"+view.JoinWarning))
 		}
 		printSkippedExports(&b, summary)
-		if printClass(&b, summary, chapters, time.Now()); b.String() == last {
+		printClass(&b, summary, chapters, time.Now())
+		if b.String() == last {
 			return nil
 		}
 		last = b.String()

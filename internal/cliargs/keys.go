@@ -49,7 +49,8 @@ func childSchema(s *pstate.Schema, k any) (child *pstate.Schema, warning string)
 			names = append(names, f.Key)
 		}
 	case s.Record != nil:
-		if names = s.Record.Fields; s.Record.Index(fmt.Sprint(k)) >= 0 {
+		names = s.Record.Fields
+		if s.Record.Index(fmt.Sprint(k)) >= 0 {
 			return nil, ""
 		}
 	// Do not warn about other schemas, such as lists. They reject an invalid key with an error when the path runs.

@@ -166,7 +166,8 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 		m.done = true
 		return tea.Quit, true
 	case "ctrl+c":
-		if m.completions = nil; text == "" {
+		m.completions = nil
+		if text == "" {
 			m.hint = "press ctrl+d to exit"
 		}
 		m.area.Reset()
@@ -281,7 +282,8 @@ func (m *Editor) tab(forward bool) (tea.Cmd, bool) {
 	switch {
 	case m.completions != nil && len(m.completions.list) > 1:
 		n := len(m.completions.list)
-		if m.completions.selected++; !forward {
+		m.completions.selected++
+		if !forward {
 			m.completions.selected = max(m.completions.selected-2, -1)
 		}
 		m.completions.selected = (m.completions.selected + n) % n
