@@ -87,6 +87,16 @@ func (m *model) showsCosts() bool {
 	return b.Kind == runview.Workload || b.shown[costPane] > 0 && b.shown[costPane] == b.shown[sourcePane]-1
 }
 
+// lineReport returns the costs for the Source pane. A live run has those of the recorded run, if it shows the same
+// code.
+func (b *bench) lineReport() *cost.Report {
+	if b.Kind == runview.Live && b.Source != nil && b.recorded.Source != nil &&
+		b.recorded.Source.FileAt(b.Source.Name+":1").Text == b.Source.Text {
+		return b.recorded.LineReport
+	}
+	return b.LineReport
+}
+
 // lineCosts maps each line number of a source file to descriptions of that line's cost. Lines without a cost are
 // omitted.
 func lineCosts(r *cost.Report, source *stepper.SourceFile) map[int][]string {

@@ -36,6 +36,16 @@ func TestCostPane(t *testing.T) {
 	}
 }
 
+func TestLineCostsAfterThePrompt(t *testing.T) {
+	t.Parallel()
+	const id = "mend-the-counts"
+	g := program.NewGrader()
+	defer g.Close()
+	d := startLive(t, 120, 36, func(o *Options) { o.Grader = g }).open("exercise:" + id)
+	d.save(id, string(d.exercise(id).Solution)).sees("✓ passed")
+	d.press("8", `append Item{"a", "b"}`, "enter").sees("input 1").press("esc", "9", "6").sees("↳ ", " per ")
+}
+
 func TestCostInPlainMode(t *testing.T) {
 	t.Parallel()
 	g := program.NewGrader()

@@ -43,7 +43,7 @@ func (m *model) annotatedSource(w, h int) []string {
 	b := m.bench
 	notes := map[int][]string{}
 	if m.showsCosts() {
-		maps.Copy(notes, lineCosts(b.LineReport, b.Source))
+		maps.Copy(notes, lineCosts(b.lineReport(), b.Source))
 	}
 	if p := b.project; p != nil && p.report != nil {
 		for _, f := range p.report.Findings {
