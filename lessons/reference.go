@@ -98,6 +98,20 @@ func parseEntry(text string) *Entry {
 	return e
 }
 
+// decoration matches what surrounds a name in code: an import path, a receiver of one letter, and arguments.
+var decoration = regexp.MustCompile(`^(.*\brama[./]|[a-z]\.)|[\[(].*$`)
+
+// GuessEntries is like FindEntries, but ignores case, and accepts a name as it is written in code, such as s.Idle().
+func GuessEntries(word string) (found []*Entry) {
+	suffix := "." + strings.ToLower(decoration.ReplaceAllString(word, ""))
+	for _, e := range Reference() {
+		if strings.HasSuffix("."+strings.ToLower(e.Name), suffix) {
+			found = append(found, e)
+		}
+	}
+	return found
+}
+
 // FindEntries looks up a name in the DSL reference. The qualifier may be omitted: Count finds ops.Count and aggs.Count.
 // An exact match comes first.
 func FindEntries(word string) (found []*Entry) {

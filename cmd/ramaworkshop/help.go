@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -59,6 +60,10 @@ func wordHelp(word string) string {
 	}
 	if len(parts) > 0 {
 		return strings.Join(parts, "\n\n## Glossary\n\n")
+	}
+	// Clojure and Java have lower-case names of their own.
+	if entries := lessons.GuessEntries(word); len(entries) > 0 && !slices.Contains(lessons.AllNames(), word) {
+		return formatEntries(word, entries)
 	}
 	text, _ := lookUpNames(word)
 	return text

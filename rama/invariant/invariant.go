@@ -1,5 +1,13 @@
 // Package invariant reads the state of a review's replay, for the functions given to Cluster.Invariant and
-// Cluster.Assume.
+// Cluster.Assume. docs/modules/invariants.md is the guide.
+//
+//	c.Invariant("balances are the sums of deposits", func(s *invariant.State) error {
+//		want := map[string]int{}
+//		for _, d := range invariant.Sent[Deposit](s) {
+//			want[d.Account] += d.Cents
+//		}
+//		return invariant.Diff(invariant.PState[map[string]int](s, "$$balances"), want)
+//	})
 //
 // A name may start with its module, as in "Shop/$$stock". A name or a Go type that does not fit the module is
 // reported at the line of the invariant.
