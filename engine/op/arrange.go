@@ -12,9 +12,7 @@ func init() {
 	add(nesting(
 		fn1("Sort", func(a any) (any, error) {
 			es, err := Elems("Sort", a)
-			out := slices.Clone(es)
-			slices.SortStableFunc(out, value.Compare)
-			return value.NewList(out...), err
+			return sortedByKeys(es, es), err
 		}),
 		fn2("SortBy", sortBy),
 		fn1("Distinct", distinct),
@@ -110,21 +108,28 @@ func sortBy(a, key any) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	type keyed struct{ k, e any }
-	ks := make([]keyed, len(es))
+	keys := make([]any, len(es))
 	for i, e := range es {
-		k, _, err := find("SortBy", e, key)
-		if err != nil {
+		if keys[i], _, err = find("SortBy", e, key); err != nil {
 			return nil, fmt.Errorf("%w (element at index %d)", err, i)
 		}
-		ks[i] = keyed{k, e}
+	}
+	return sortedByKeys(es, keys), nil
+}
+
+// sortedByKeys sorts elements stably. Keys that have several versions of a struct are compared in the same version.
+func sortedByKeys(es, keys []any) *value.List {
+	type keyed struct{ k, e any }
+	ks := make([]keyed, len(es))
+	for i, k := range value.Current(keys) {
+		ks[i] = keyed{k, es[i]}
 	}
 	slices.SortStableFunc(ks, func(x, y keyed) int { return value.Compare(x.k, y.k) })
 	out := make([]any, len(ks))
 	for i, k := range ks {
 		out[i] = k.e
 	}
-	return value.NewList(out...), nil
+	return value.NewList(out...)
 }
 
 // distinct keeps of equal elements the first.

@@ -18,7 +18,8 @@ func init() {
 			if err := comparableValues("Compare", a, b); err != nil {
 				return nil, err
 			}
-			return int64(cmp.Compare(value.Compare(a, b), 0)), nil
+			both := value.Current([]any{a, b})
+			return int64(cmp.Compare(value.Compare(both[0], both[1]), 0)), nil
 		}),
 		// Two Longs are compared at once: that is most of what these four do.
 		fn2("Lt", func(a, b any) (any, error) {
