@@ -112,6 +112,9 @@ type updateData struct {
 	running, stale bool
 }
 
+// Declares implements lineage.Data.
+func (d *updateData) Declares(o lineage.Object) bool { return o.Module != "" || d.u.num.used[o.Name] }
+
 // Stale implements lineage.Data.
 func (d *updateData) Stale() bool { return d.stale }
 
@@ -217,8 +220,8 @@ var findingTexts = map[lineage.Kind]string{
 		"need those records",
 	lineage.Recreated: "would miss %s of an earlier depot %s, which was deleted: keep the existing data and migrate it, " +
 		"if you need those records",
-	lineage.Replaced: "would miss %s of %s that the deleted data reflects: to include them, declare it in a new " +
-		"topology that has StartFrom: Beginning",
+	lineage.Replaced: "would miss %s of %s that the omitted or deleted data reflects: to include them, declare it " +
+		"in a new topology that has StartFrom: Beginning",
 }
 
 // checkFeeds records the history, and sets u.overlapsAndGaps.

@@ -146,6 +146,13 @@ func (u *evolution) checkMigrations() (ineffective, abandoning error) {
 		if !failed {
 			ineffective = pstate.Join(ineffective, pstate.Join(e.Ineffective...))
 		}
+		for _, key := range e.Dropped {
+			if change := "key " + key; !slices.Contains(u.m.Confirmed[object], change) {
+				u.note(ActionWarn, object, false, fmt.Sprintf("would lose the values of the key %q, because the struct that its "+
+					"migration takes has no field with that key: add one, or a tag `rama:\"KEY\"`. To accept the loss, add "+
+					"setup.ConfirmTypeChange(%q, %q)", key, object, change))
+			}
+		}
 		for _, id := range e.Abandoned {
 			const effect = "the new function would receive both converted and unconverted values"
 			change := "unfinished migration " + id
@@ -153,7 +160,8 @@ func (u *evolution) checkMigrations() (ineffective, abandoning error) {
 			case slices.Contains(u.m.Confirmed[object], change):
 				u.note(ActionConfirm, object, false, fmt.Sprintf("replaces the unfinished migration %q", id))
 			case failed && !u.num.hasMigration(object, pstate.UndoID(id)): // an undo expects only converted values
-				u.note(ActionWarn, object, false, fmt.Sprintf("replaces the failed migration %q, so %s", id, effect))
+				u.note(ActionWarn, object, false, fmt.Sprintf("replaces the failed migration %q, so %s. %s", id, effect,
+					pstate.FailedMigrationAdvice(id, u.old.shapeBefore(object) != nil)))
 			default:
 				abandoning = pstate.Join(abandoning, &UpdateError{
 					Object: object, Was: fmt.Sprintf("being migrated (migration %q)", id),

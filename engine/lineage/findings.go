@@ -33,7 +33,7 @@ const (
 	Dropped               // no source continues where the target's earlier source stopped
 	Trimmed               // a rebuild starts after the depot's first record
 	Recreated             // a rebuild reads a depot that has replaced another one of the same name
-	Replaced              // the target starts at the depot's end, while one that has the earlier records is deleted
+	Replaced              // the target starts at the depot's end, while one that has the earlier records is removed
 )
 
 // Findings returns the overlaps and gaps that the update causes.
@@ -66,7 +66,8 @@ func (u *Update) Findings() (out []Finding) {
 		isNew := !slices.ContainsFunc(u.before, func(p Past) bool { return p.Target == f.Target })
 		var deleted, earlier Records
 		for _, p := range u.before {
-			if p.Depot == f.Depot && !u.data.Keeps(p.Target) {
+			omitted := !u.data.Declares(p.Target) && slices.ContainsFunc(u.ended, func(e Feed) bool { return e.Link == p.Link })
+			if p.Depot == f.Depot && (omitted || !u.data.Keeps(p.Target)) {
 				deleted = deleted.Union(p.Received)
 			} else if p.Depot != f.Depot && p.Depot.String() == f.Depot.String() {
 				earlier = earlier.Union(p.Received)

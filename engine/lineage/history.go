@@ -72,6 +72,8 @@ type Data interface {
 	Start(f Feed) Start
 	// Keeps reports whether an object still has its data after the update.
 	Keeps(o Object) bool
+	// Declares reports whether the new version declares an object. A launch keeps the data of those that it omits.
+	Declares(o Object) bool
 	// Stale reports whether the old version has continued to run since the offsets were read.
 	Stale() bool
 }

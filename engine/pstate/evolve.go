@@ -18,6 +18,8 @@ type Evolution struct {
 	Undoes bool
 	// Ineffective describes the new migrations whose functions would skip the collections that are already subindexed.
 	Ineffective []error
+	// Dropped holds the fixed keys that the function of a new migration has no field for, such as "address.zip".
+	Dropped []string
 }
 
 // Evolve makes a prepared definition one of the data that another definition left, which stored is

@@ -161,6 +161,9 @@ func (p *place) mayMigrate(g *Migration, at []string, in *place, around string) 
 func (e *evolving) migrated(was, now *place, at []string, s step) {
 	a, b, g := was.s, now.s, now.s.Migration
 	fixed := a.Kind == FixedSchema && b.Kind == FixedSchema
+	if g.Records != nil {
+		e.findDropped(was, g, nil)
+	}
 	switch {
 	case len(at) == 0 && a.Kind != ClassSchema:
 		e.fail(at, a, b, "the top-level type of a PState cannot be changed; declare a new PState with a different name")

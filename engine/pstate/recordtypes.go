@@ -2,6 +2,7 @@ package pstate
 
 import (
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
@@ -189,3 +190,18 @@ type failingReader struct{ err error }
 func (r failingReader) Get(dst, _ []byte) ([]byte, bool, error) { return dst, false, r.err }
 
 func (r failingReader) Iter(_, _ []byte) (*storage.Iter, error) { return nil, r.err }
+
+// findDropped adds to Evolution.Dropped. path leads from the argument of the migration's function to was.
+func (e *evolving) findDropped(was *place, g *Migration, path []string) {
+	switch {
+	case was == nil, was.indexed(), len(path) == 1 && slices.Contains(g.Remove, path[0]):
+	case g.Records.Drops(path):
+		keys := slices.DeleteFunc(slices.Clone(path), func(key string) bool { return key == "" })
+		e.Dropped = append(e.Dropped, strings.Join(keys, "."))
+	default:
+		e.findDropped(was.elem, g, append(slices.Clip(path), ""))
+		for _, f := range was.s.Fields {
+			e.findDropped(was.fields[f.Key], g, append(slices.Clip(path), f.Key))
+		}
+	}
+}

@@ -108,6 +108,10 @@ func (c *Check) Run(facts Facts) Result {
 			report(*p)
 		case !p.Uncertain && !p.invisible:
 			r.Pending.Add(f)
+		case p.Uncertain && c.isPState() && c.Keys[f.Record.Name] &&
+			!slices.ContainsFunc(c.Migrations[f.Node], func(m *Migration) bool { return m.rebuilds }):
+			p.Do += ", or let the migration's function take the struct, so that the records get its current fields"
+			report(*p)
 		}
 		if name := f.Record.Name; c.New.Structs[name] == nil && c.previous(name) != nil {
 			r.Retired[name] = c.previous(name)
@@ -237,6 +241,9 @@ func (c *Catalog) misfit(s *Struct, f Fact, key bool) *Problem {
 		return nil
 	default:
 		p.Was, p.Want = describe(f), cmp.Or(t.Interface, t.Go)
+		if strings.ContainsRune(f.Path, toKey) {
+			p.Was += " in a key"
+		}
 		p.Do = "every Go function that takes the struct would fail for the stored records. Keep the field's type"
 		if t.Interface != "" && f.Inner != nil {
 			p.Do = fmt.Sprintf("%s does not implement the interface, so every Go function that takes the struct would fail "+

@@ -21,6 +21,8 @@ type Migration struct {
 	param, takes reflect.Type
 	// produces is the struct that the function returns or the schema requires, if that is known.
 	produces reflect.Type
+	// rebuilds is set if the function takes or returns a struct, so that its records get their current fields.
+	rebuilds bool
 	// decodes is set if param is an interface with methods, which receives each record as the new version of its struct.
 	decodes bool
 	// mixed is set if values of any type can be stored side by side.
@@ -40,6 +42,7 @@ func NewMigration(id string, call func(any) (any, error), fn reflect.Type, mixed
 	m := &Migration{id: id, fn: call, produces: structIn(class), mixed: mixed}
 	if fn != nil && fn.NumIn() == 1 && fn.NumOut() > 0 {
 		m.param, m.takes, m.decodes = fn.In(0), structIn(fn.In(0)), value.InterfaceAt(fn.In(0), fn, 0) != nil
+		m.rebuilds = m.takes != nil || structIn(fn.Out(0)) != nil
 		if m.produces == nil {
 			m.produces = structIn(fn.Out(0))
 		}
@@ -76,6 +79,32 @@ func (m *Migration) Produces() string {
 		return ""
 	}
 	return value.RecordName(m.produces)
+}
+
+// Drops reports whether the function reads a Map as a struct that has no field for one of its keys. path leads from the
+// function's argument to that key, and has "" for an element of a collection.
+func (m *Migration) Drops(path []string) bool {
+	t := m.param
+	for _, key := range path {
+		for t != nil && t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
+		switch {
+		case t == nil:
+			return false
+		case t.Kind() == reflect.Slice, t.Kind() == reflect.Array, t.Kind() == reflect.Map:
+			t = t.Elem()
+		case t.Kind() != reflect.Struct || isOpaque(t) || key == "":
+			return false
+		default:
+			record, fields := value.Layout(t)
+			if record.Index(key) < 0 {
+				return true
+			}
+			t = fields[record.Index(key)].Type
+		}
+	}
+	return false
 }
 
 // TakesOriginal reports whether the function's parameter was a record type of an object before the migration began.
