@@ -31,6 +31,10 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 	waiting, failing := status.Waiting(h.Failing)
 	printWaiting(w, waiting, h.Awaited())
 	printFailing(w, failing, module)
+	stopped := false // a stopped migration also makes valid records fail
+	for _, m := range h.Migrations {
+		stopped = stopped || m.Error != ""
+	}
 	for _, b := range h.Microbatches {
 		if b.Paused {
 			fmt.Fprintln(w)
@@ -46,7 +50,7 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 		default:
 			fmt.Fprintf(w, "\n%s is blocked after %s:\n  %s\n", value.Escape(b.Topology),
 				plural.Count(b.Failed, "failed attempt"), hangingIndent(b.Why))
-			if b.Blame == status.BlameRecord {
+			if b.Blame == status.BlameRecord && !stopped {
 				fmt.Fprintln(w, "To unblock the topology, change its code to handle the failing record or to drop the record "+
 					"with Filter. Then run: ramaworkshop deploy --action update --source ...")
 			}
@@ -55,7 +59,6 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 	if len(h.Migrations) > 0 {
 		fmt.Fprintln(w, "\nMigrations:")
 	}
-	stopped := false
 	for _, m := range h.Migrations {
 		state := "finished"
 		if m.Done < m.Tasks {
@@ -63,13 +66,14 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 		}
 		state += fmt.Sprintf(", rows: %d", m.Rows)
 		if m.Error != "" {
-			state, stopped = state+", stopped: "+hangingIndent(m.Error), true
+			state += ", stopped: " + hangingIndent(m.Error)
 		}
 		fmt.Fprintf(w, "  %s  %s\n", value.Escape(m.Object), state)
 	}
 	if stopped {
 		fmt.Fprintln(w, "To resume a stopped migration, fix the migration function without changing the migration's ID. "+
 			"Then run: ramaworkshop deploy --action update --source ...")
+		fmt.Fprintln(w, "To go back instead, deploy the previous version. If it needs a reverse migration, deploy says so.")
 	}
 }
 
