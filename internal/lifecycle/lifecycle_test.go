@@ -85,6 +85,8 @@ func TestFailedHistories(t *testing.T) {
 		"simulated/1087 add-field/735 update/896",                       // stored items differed from new ones
 		"simulated/1062 partitioner/600 update/32 append/992",           // records were separated from their data
 		"simulated/1106 rename-field/563 update/98 append/245 pass/668", // a rebuilt PState was on the wrong tasks
+		// Old records became the keys of a new PState, in spite of the launch's warning.
+		"simulated/930461 add-field/620 relaunch/633 add-index/40 relaunch/278",
 		// A migration overwrote staged rows.
 		"simulated/3048 append/287 pass/84 old-client/139 crash/329 read/193 old-client/873 pass/96 migrate/156 append/777 " +
 			"update/28 append/707 pass/799 append/979 pass/32 append/39 read/950",

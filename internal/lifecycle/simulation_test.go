@@ -62,7 +62,9 @@ func (s *simulation) start(contents []byte, m *engine.Module) (err error) {
 	if s.r.setup.replication > 1 {
 		l.Workers, l.ReplicationFactor = min(2, l.Threads), s.r.setup.replication
 	}
-	refusal := s.Launch(s.r.ctx, m, l)
+	guarded := *m
+	guarded.RefuseWarnings = m != s.r.module // a launch has no dry run whose warnings the user could heed
+	refusal := s.Launch(s.r.ctx, &guarded, l)
 	if refusal != nil {
 		err = s.Launch(s.r.ctx, s.r.module, l)
 	}
@@ -205,10 +207,8 @@ func (s *simulation) relaunch(rng *rand.Rand) error {
 	if err = errors.Join(err, s.halt()); err != nil {
 		return err
 	}
-	// A launch has no dry run to warn about a partitioner, and keeps the PStates that it omits.
 	v, m := r.running, r.module
-	if r.draft.deleted(v) == nil && (r.draft.PlacedBy == "" || r.draft.Partitioner == v.Partitioner && r.draft.accepts(v) &&
-		r.draft.Migration == v.Migration) {
+	if r.draft.deleted(v) == nil { // a launch keeps the PStates that it omits
 		if m, err = r.draft.load(); err != nil {
 			m = r.module
 		} else {
