@@ -55,7 +55,7 @@ func TestOverlapsAndGaps(t *testing.T) {
 		{"a - *in $$p", "b Day *in $$p", direct, "$$p would receive up to 6 records"},
 		{direct, "b End *in $$p", ""},
 		{direct, "b Beginning *in $$q", ""},
-		{direct, "a Beginning *in $$q", "$$q would miss 3 records of *in that the deleted"},
+		{direct, "a Beginning *in $$q", "$$q would miss 3 records of *in that the omitted or deleted"},
 		{direct, "a - *in $$p", direct, "$$p would receive 3 records of *in again"},
 		{direct, "a - *in $$p", "a End *in $$p", "$$p would miss 3 records"},
 		{"a - *in $$p", "a End *in $$p", "b End *in $$p", direct, "$$p would receive 6 records"},
