@@ -87,6 +87,9 @@ func TestFailedHistories(t *testing.T) {
 		"simulated/1106 rename-field/563 update/98 append/245 pass/668", // a rebuilt PState was on the wrong tasks
 		// Old records became the keys of a new PState, in spite of the launch's warning.
 		"simulated/930461 add-field/620 relaunch/633 add-index/40 relaunch/278",
+		// A refusal ended before the update, which then ran in spite of a warning.
+		"simulated/940534 migrate/160 update/693 partitioner/376 migrate/121 update/241 append/634",
+		"simulated/940545 migrate/212 update/562 append/563 unwrap/52 partitioner/185 update/696 append/157",
 		// A migration overwrote staged rows.
 		"simulated/3048 append/287 pass/84 old-client/139 crash/329 read/193 old-client/873 pass/96 migrate/156 append/777 " +
 			"update/28 append/707 pass/799 append/979 pass/32 append/39 read/950",

@@ -247,6 +247,10 @@ func (r *run) update(rng *rand.Rand) error {
 			return c.Action != engine.ActionRefuse && (c.Action != engine.ActionWarn || !heeded)
 		})
 		if refused || len(objections) == 0 {
+			// A refusal ends when its migration finishes, and the update must then not ignore the warnings.
+			m.RefuseWarnings = slices.ContainsFunc(objections, func(c engine.Change) bool {
+				return c.Action == engine.ActionWarn
+			})
 			if done, err := r.deploy(v, m, plan, refused); done || err != nil {
 				return err
 			}
