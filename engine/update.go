@@ -62,7 +62,7 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (migra
 	u.remove(del, b)
 	data := u.data(nil, c.Router)
 	c.planUpdate(u, c.storedSampler(u.prog), c.storedRows(u.prog), data)
-	if u.abandoning != nil && u.incompatible == nil && u.report.refused == nil {
+	if u.abandoning != nil && u.incompatible == nil && u.report.refused == nil && u.refusedWarnings() == nil {
 		migrating = u.old
 	}
 	if err = u.refusal(); err == nil {
