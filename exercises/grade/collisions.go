@@ -11,6 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
+// keyCollision is the code of a finding whose position is the write of the joined key.
+const keyCollision = "key-collision"
+
 // explainCollision rewrites a failure message if the module gave two different records the same key. For example,
 // concatenating fields gives the same key for "ab"+"c" and "a"+"bc".
 //
@@ -52,7 +55,7 @@ func explainCollision(o outcome) outcome {
 				first[id] = r
 			} else if a, b := joined.describe(other), joined.describe(r); a != b {
 				_, at := placed("", site.at)
-				o = o.withCause("key-collision", at, fmt.Sprintf("Two keys collide in %s. Your module joins fields into one "+
+				o = o.withCause(keyCollision, at, fmt.Sprintf("Two keys collide in %s. Your module joins fields into one "+
 					"string, so the record with %s and the record with %s both get the key %q. Any separator can also occur "+
 					"in the data. Use nested collections, with one level for each field.", site.pstate, a, b, path[len(path)-1]))
 				o.Checks[len(o.Checks)-1].Event = r.ID

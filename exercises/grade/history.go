@@ -105,7 +105,7 @@ func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.
 		finding += "\n" + history.CutShort
 	}
 	suspects := why.Top(at)
-	if isOnlySymptom(x, why, at) {
+	if failed.Code != keyCollision && isOnlySymptom(x, why, at) {
 		at = ""
 	}
 	if certain {
