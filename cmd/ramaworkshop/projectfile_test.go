@@ -46,7 +46,7 @@ func TestExamples(t *testing.T) {
 		isCompiled := filepath.Base(dir) == "social"
 		commands := []string{"run", "explain"}
 		if suite.Long() || isCompiled {
-			commands = append(commands, "review")
+			commands = append(commands, "review --timeout 10m") // other tests compete for the CPU
 		}
 		if suite.Long() && isCompiled {
 			commands = append(commands, "run --native", "review --native --timeout 10m") // it counts wall-clock time
