@@ -1,7 +1,7 @@
 package govalue
 
 import (
-	"encoding/json"
+	"encoding/xml"
 	"fmt"
 	"math"
 	"testing"
@@ -18,15 +18,15 @@ type order struct {
 type line struct{ Price float64 }
 
 type upload struct {
-	Body  json.RawMessage
+	Body  xml.CharData
 	Limit float32
 }
 
 func TestImports(t *testing.T) {
-	record, err := value.From(upload{json.RawMessage("1"), float32(math.Inf(-1))})
+	record, err := value.From(upload{xml.CharData("1"), float32(math.Inf(-1))})
 	var p Printer
 	got := fmt.Sprint(p.Literal(record), p.Imports)
-	if want := "upload{Body: json.RawMessage{0x31}, Limit: float32(math.Inf(-1))}[encoding/json math]"; got != want {
+	if want := "upload{Body: xml.CharData{0x31}, Limit: float32(math.Inf(-1))}[encoding/xml math]"; got != want {
 		t.Errorf("got %s (%v), want %s", got, err, want)
 	}
 }
