@@ -33,13 +33,23 @@ type Folder struct {
 	publisher publisher
 }
 
-// DefaultDir is where the folder is when nobody says otherwise.
+// DefaultDir is where the folder is when nobody says otherwise. It is ~/ramaworkshop, or ~/my-ramaworkshop if a clone
+// of this repository had that name at the first start.
 func DefaultDir() (string, error) {
 	home, err := os.UserHomeDir()
 	if err != nil {
 		return "", fmt.Errorf("cannot find a home directory for the workshop folder: specify a folder (%w)", err)
 	}
-	return filepath.Join(home, "ramaworkshop"), nil
+	exists := func(path string) bool {
+		_, err := os.Stat(path)
+		return err == nil
+	}
+	usual, other := &Folder{Dir: filepath.Join(home, "ramaworkshop")}, &Folder{Dir: filepath.Join(home, "my-ramaworkshop")}
+	isClone := exists(filepath.Join(usual.Dir, "cmd", "ramaworkshop"))
+	if !exists(usual.state("")) && (isClone || exists(other.state(""))) {
+		return other.Dir, nil
+	}
+	return usual.Dir, nil
 }
 
 // Open opens the folder, makes it on first use, and adds the files of exercises that it does

@@ -39,7 +39,7 @@ func newCourse(f *flags) *cobra.Command {
 					return err
 				}
 				name := filepath.Base(filepath.Clean(args[0]))
-				dir = defaultDir + "-" + strings.TrimSuffix(name, filepath.Ext(name))
+				dir = filepath.Join(filepath.Dir(defaultDir), "ramaworkshop-"+strings.TrimSuffix(name, filepath.Ext(name)))
 			}
 			if update {
 				match = workshop.MatchAny
