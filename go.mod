@@ -4,13 +4,13 @@ go 1.26.0
 
 require (
 	charm.land/bubbles/v2 v2.2.1 // the multi-line input of the prompt
-	charm.land/bubbletea/v2 v2.0.10 // the terminal UI
+	charm.land/bubbletea/v2 v2.1.3 // the terminal UI
 	charm.land/lipgloss/v2 v2.0.6 // terminal styles and text widths
 	github.com/anishathalye/porcupine v1.3.1 // torture and tests: checks that a history is linearizable
 	github.com/benbjohnson/immutable v0.4.3 // persistent trees for large maps, sets and lists
 	github.com/cespare/xxhash/v2 v2.3.0 // the fast, stable hash function of partitioners
 	github.com/charmbracelet/colorprofile v0.4.3 // detects the colour support of a terminal
-	github.com/charmbracelet/x/ansi v0.11.8 // truncates, wraps and strips styled text
+	github.com/charmbracelet/x/ansi v0.11.10 // truncates, wraps and strips styled text
 	github.com/charmbracelet/x/term v0.2.2 // detects a terminal and its size
 	github.com/chromedp/cdproto v0.161.4 // tests: the types of the Chrome DevTools Protocol
 	github.com/chromedp/chromedp v0.24.8 // tests: drives a browser
@@ -59,7 +59,7 @@ require (
 	github.com/RaduBerinde/axisds v0.1.0 // indirect
 	github.com/RaduBerinde/btreemap v0.0.0-20250419174037-3d62b7205d54 // indirect
 	github.com/beorn7/perks v1.0.1 // indirect
-	github.com/charmbracelet/ultraviolet v0.0.0-20260811164956-006e29f97886 // indirect
+	github.com/charmbracelet/ultraviolet v0.0.0-20261008173134-6b8d4baf91b4 // indirect
 	github.com/charmbracelet/x/termios v0.1.1 // indirect
 	github.com/charmbracelet/x/windows v0.2.2 // indirect
 	github.com/clipperhouse/displaywidth v0.11.0 // indirect
@@ -85,7 +85,7 @@ require (
 	github.com/prometheus/common v0.71.0 // indirect
 	github.com/prometheus/procfs v0.21.1 // indirect
 	github.com/rivo/uniseg v0.4.7 // indirect
-	github.com/xo/terminfo v0.0.0-20220910002029-abceb7e1c41e // indirect
+	github.com/xo/terminfo v1.0.0 // indirect
 	golang.org/x/exp v0.0.0-20231006140011-7918f672742d // indirect
 	golang.org/x/sync v0.24.0 // indirect
 	google.golang.org/protobuf v1.36.12 // the encoding of etcd/raft's messages

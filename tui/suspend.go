@@ -69,9 +69,6 @@ func (m *model) edit(file string, line int, done func(problem string) tea.Msg) t
 }
 
 // editorExec is a tea.ExecCommand that runs the editor.
-//
-// Its Run method takes at least minEditorTime, because a quicker return can freeze the screen. The cause is a race in
-// Bubble Tea between stopping and restarting its redraw ticker.
 type editorExec struct {
 	*exec.Cmd
 	lending
@@ -82,14 +79,11 @@ type editorExec struct {
 // interruptedShell is an editor's exit status after ctrl+c, if the editor is a shell script. It equals 128 + SIGINT.
 const interruptedShell = 130
 
-const minEditorTime = 100 * time.Millisecond
-
 // toEnd is how long the editor may take to exit after a stop signal.
 const toEnd = 5 * time.Second
 
 // Run implements tea.ExecCommand.
 func (e *editorExec) Run() error {
-	minTime := time.After(minEditorTime)
 	e.given()
 	var err error
 	if e.start == nil {
@@ -105,7 +99,6 @@ func (e *editorExec) Run() error {
 	select {
 	case err = <-ended:
 		e.mended()
-		<-minTime
 		return err
 	case <-e.ctx.Done():
 	}
