@@ -31,13 +31,27 @@ func hasShell() bool {
 	return err == nil && session != unix.Getpgrp()
 }
 
+// suspendGroup sends SIGTSTP to the workshop's process group at a time when no child is being started. A child that
+// stops between vfork and exec blocks a thread of its parent. The parent then never stops completely, and the shell
+// never takes the terminal back.
+func suspendGroup() {
+	// On Linux, package os tests for pidfd support once, with a vfork that does not hold ForkLock. FindProcess waits
+	// for that test.
+	if self, err := os.FindProcess(os.Getpid()); err == nil {
+		_ = self.Release()
+	}
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	_ = unix.Kill(0, syscall.SIGTSTP)
+}
+
 // stop suspends the workshop's process group, and blocks until the group is in the foreground again. It returns false
 // if the workshop was told to exit in the meantime.
 func (p *suspendExec) stop() bool {
 	resumed := make(chan os.Signal, 1)
 	signal.Notify(resumed, syscall.SIGCONT)
 	defer signal.Stop(resumed)
-	_ = unix.Kill(0, syscall.SIGTSTP)
+	suspendGroup()
 	select {
 	case <-resumed:
 	case <-p.ctx.Done():

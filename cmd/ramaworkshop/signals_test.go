@@ -90,6 +90,9 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 	}
 	t.Cleanup(func() {
 		_ = w.cmd.Process.Kill()
+		if t.Failed() { // a process that is left would keep the terminal open, and block the reader
+			_ = exec.Command("pkill", "-KILL", "-s", fmt.Sprint(w.cmd.Process.Pid)).Run()
+		}
 		slave.Close()
 		master.Close()
 		<-w.closed
