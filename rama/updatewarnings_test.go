@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
@@ -71,6 +72,33 @@ func TestOldAndNewRecordsSortTogether(t *testing.T) {
 		got, err := c.Query("M", "q").Invoke(t.Context(), three, Rank{N: 2}, one)
 		if want := "[[Rank{n: 1} Rank{group: 0, n: 2} Rank{n: 3}] [Rank{n: 3}] 1]"; fmt.Sprint(got) != want {
 			t.Errorf("got %v, %v, want %s", got, err, want)
+		}
+	}
+}
+
+func TestOldAndNewRecordsRankTogether(t *testing.T) {
+	type Standing struct{ N int }
+	one, three := Standing{1}, Standing{3}
+	{
+		type Standing struct{ Group, N int }
+		const smallest, largest = "[Standing{n: 1} Standing{group: 0, n: 2}]", "[Standing{n: 3} Standing{group: 0, n: 2}]"
+		for name, tc := range map[string]struct {
+			options aggs.TopOptions
+			want    string
+		}{
+			"descending": {aggs.TopOptions{}, largest},
+			"ascending":  {aggs.TopOptions{Ascending: true}, smallest},
+			"nested key": {aggs.TopOptions{Sort: func(v any) any { return L{v} }}, largest},
+			"ties":       {aggs.TopOptions{Sort: func(any) int { return 0 }}, smallest},
+		} {
+			c := launchWith(t, Module("M", func(_ *Setup, topologies *Topologies) {
+				topologies.Query("q", In("*all"), "*out", ops.Explode("*all").Out("*v"), OriginPartition(),
+					aggs.TopMonotonic(2, "*v", tc.options).Out("*out"))
+			}))
+			got, err := c.Query("M", "q").Invoke(t.Context(), L{three, Standing{N: 2}, one})
+			if fmt.Sprint(got) != tc.want {
+				t.Errorf("%s: got %v, %v, want %s", name, got, err, tc.want)
+			}
 		}
 	}
 }

@@ -113,28 +113,35 @@ func (r Ranking) sorted(e *path.Env, elems []any) ([]any, error) {
 	if r.Sort == nil {
 		return elems, nil
 	}
-	type ranked struct{ elem, by any }
-	all := make([]ranked, len(elems))
+	keys, order := make([]any, len(elems)), make([]int, len(elems))
 	for i, x := range elems {
-		by, err := r.Sort(e, x)
+		key, err := r.Sort(e, x)
 		if err != nil {
 			return nil, err
 		}
-		all[i] = ranked{x, by}
+		keys[i], order[i] = key, i
 	}
-	slices.SortFunc(all, func(a, b ranked) int {
-		c := value.Compare(a.by, b.by)
-		if c == 0 {
-			return value.Compare(a.elem, b.elem)
-		}
+	keys = value.Current(keys)
+	var current []any // the elements in one version of each struct; only ties need them
+	slices.SortFunc(order, func(i, j int) int {
+		c := value.Compare(keys[i], keys[j])
 		if !r.Ascending {
 			c = -c
 		}
-		return c
+		if c != 0 {
+			return c
+		}
+		if current == nil {
+			current = value.Current(elems)
+		}
+		if c = value.Compare(current[i], current[j]); c != 0 {
+			return c
+		}
+		return value.Compare(elems[i], elems[j])
 	})
-	out := make([]any, len(all))
-	for i, x := range all {
-		out[i] = x.elem
+	out := make([]any, len(elems))
+	for i, from := range order {
+		out[i] = elems[from]
 	}
 	return out, nil
 }
