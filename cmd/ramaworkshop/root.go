@@ -34,7 +34,8 @@ func newRoot() *cobra.Command {
 		Long: "Learn Rama by running it. Read the lessons in the terminal and solve the\nexercises in your editor. Each " +
 			"exercise is graded when you save it.\n\nWithout a command, ramaworkshop opens the interactive workshop. DIR is " +
 			"the\nworkshop folder, which holds your exercise files and is created on first use. If\nyou omit DIR while you " +
-			"are inside a workshop folder, that folder is used.\nOtherwise the default is ~/ramaworkshop.\n\n" +
+			"are inside a workshop folder, that folder is used.\nOtherwise the default is ~/ramaworkshop, or " +
+			"~/my-ramaworkshop if the former is a\nclone of the source code.\n\n" +
 			"With FILE.go, or a DIR with Go files, ramaworkshop runs and reviews a program\nof your own on every save.",
 		Example:           "  ramaworkshop\n  ramaworkshop ~/learning/rama\n  ramaworkshop seats",
 		Args:              cobra.MaximumNArgs(1),
