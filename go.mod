@@ -4,13 +4,13 @@ go 1.26.0
 
 require (
 	charm.land/bubbles/v2 v2.2.1 // the multi-line input of the prompt
-	charm.land/bubbletea/v2 v2.1.3 // the terminal UI
+	charm.land/bubbletea/v2 v2.1.2 // the terminal UI; v2.1.3 discards keys that are typed between two prompts
 	charm.land/lipgloss/v2 v2.0.6 // terminal styles and text widths
 	github.com/anishathalye/porcupine v1.3.1 // torture and tests: checks that a history is linearizable
 	github.com/benbjohnson/immutable v0.4.3 // persistent trees for large maps, sets and lists
 	github.com/cespare/xxhash/v2 v2.3.0 // the fast, stable hash function of partitioners
 	github.com/charmbracelet/colorprofile v0.4.3 // detects the colour support of a terminal
-	github.com/charmbracelet/x/ansi v0.11.10 // truncates, wraps and strips styled text
+	github.com/charmbracelet/x/ansi v0.11.9 // truncates, wraps and strips styled text
 	github.com/charmbracelet/x/term v0.2.2 // detects a terminal and its size
 	github.com/chromedp/cdproto v0.161.4 // tests: the types of the Chrome DevTools Protocol
 	github.com/chromedp/chromedp v0.24.8 // tests: drives a browser
