@@ -128,6 +128,9 @@ func (m *Editor) Init() tea.Cmd { return nil }
 
 // Update implements tea.Model.
 func (m *Editor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+	if m.done { // tea.Quit is asynchronous, and keys that arrive before it must not change the submitted input
+		return m, nil
+	}
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		m.w, m.h = msg.Width, msg.Height
