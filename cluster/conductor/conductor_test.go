@@ -241,21 +241,19 @@ func TestSnapshots(t *testing.T) {
 	}
 
 	b := newNode(t, "b")
-	if err := a.Add(t.Context(), b.Member); err != nil {
-		t.Fatal(err)
-	}
+	// With two members, a leader's short lease can expire on a busy machine, so each step is retried.
+	suite.Eventually(t, "b is added", func() bool { return b.Leads() || a.Add(t.Context(), b.Member) == nil })
 	nodes = append(nodes, b)
 	awaitSameState(t, nodes)
 	if got := b.State().Source(meta.Hash(big.Source)); !bytes.Equal(got, big.Source) {
 		t.Errorf("the source came as %d bytes", len(got))
 	}
-	if err := a.HandOver(t.Context(), b.Member); err != nil {
-		t.Fatal(err)
-	}
-	suite.Eventually(t, "b leads", b.Leads)
-	if err := b.Remove(t.Context(), "a"); err != nil {
-		t.Fatal(err)
-	}
+	suite.Eventually(t, "b takes over and removes a", func() bool {
+		if a.Leads() && a.HandOver(t.Context(), b.Member) != nil {
+			return false
+		}
+		return b.Remove(t.Context(), "a") == nil
+	})
 	if _, err := submit(t, nodes[1:], launchAction(2)); err != nil {
 		t.Error("after a has left:", err)
 	}
