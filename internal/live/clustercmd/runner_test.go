@@ -21,7 +21,7 @@ import (
 // TestMain makes the test binary stand in for the program. As a child process, it prints its arguments and cluster.
 func TestMain(m *testing.M) {
 	const child = "CLUSTERCMD_TEST_CHILD"
-	if os.Getenv(child) == "" {
+	if os.Getenv(child) == "" || slices.Contains(os.Args, "-test.fuzzworker") {
 		os.Setenv(child, "1")
 		os.Exit(m.Run())
 	}
