@@ -13,8 +13,7 @@ import (
 // TestMicrobatchIsNotEndless checks that a microbatch fails if it changes more than task.MostChanged rows. It must fail
 // early, without first holding all the changed rows in memory.
 func TestMicrobatchIsNotEndless(t *testing.T) {
-	t.Parallel()
-	old := task.MostChanged
+	old := task.MostChanged // shared by all clusters, so this test is not parallel
 	task.MostChanged = 100
 	defer func() { task.MostChanged = old }()
 	var rows atomic.Int64
