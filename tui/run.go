@@ -239,8 +239,7 @@ func fileOf(stream any, own *os.File) term.File {
 	return f
 }
 
-// framesPerSecond is the most that are drawn: half as many as the library's default cost half as much
-// while nothing happens, and the eye sees no difference in text.
+// framesPerSecond limits the redraw rate. Half of the library's default is enough for text.
 const framesPerSecond = 30
 
 // run runs the model in the terminal and waits for what it has started.
@@ -269,7 +268,6 @@ func (t terminal) run(ctx context.Context, m *model, cancel context.CancelFunc) 
 
 // options are those of every program in the terminal.
 func (t terminal) options(ctx context.Context) []tea.ProgramOption {
-	// The renderer looks for a new frame so often, also when nothing happens.
 	opts := []tea.ProgramOption{
 		tea.WithContext(ctx), tea.WithEnvironment(t.env), tea.WithFPS(framesPerSecond),
 		tea.WithoutSignalHandler(), // whoever made the context knows the signals
