@@ -266,7 +266,7 @@ func TestNodeMenu(t *testing.T) {
 	d := start(t, 80, 24, func(o *Options) { o.Cluster, o.Console = f, fakeConsoles() }).open("lose-a-node").sees("not yet")
 	d.press("7").sees("worker 1").press("a").sees("heal node2")
 	d.press("down", "enter").sees("> cluster kill node2", "Words · REAL CLUSTER (local)").settle().misses("◌ cluster")
-	d.press("esc", "7", "a").sees("heal node2").press("/", "h", "e", "a", "l").settle().sees("heal node1")
+	d.press("esc", "7", "a").sees("heal node2").press("/", "h", "e", "a", "l").sees("find: heal", "heal node1")
 }
 
 // TestHiddenClusterIsNotPolled checks that the cluster is not polled while its pane is hidden.

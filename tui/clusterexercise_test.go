@@ -117,7 +117,7 @@ func TestDeployScreens(t *testing.T) {
 			f.changed = make(chan struct{})
 			f.mu.Unlock()
 			d.sees("● worker 1").golden(name("deploy-there"))
-			d.press("3").sees("task 0 · node1")
+			d.press("3").sees("▸3", "task 0 · node1")
 		})
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"go.uber.org/goleak"
+
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -18,7 +20,9 @@ import (
 func TestMain(m *testing.M) {
 	program.ServeIfChild()
 	suite.Configure(4)
-	suite.MainWithoutLeaks(m)
+	// Bubble Tea's reader ignores its context when it sends a key, so it blocks forever if the program ends first.
+	suite.MainWithoutLeaks(m,
+		goleak.IgnoreTopFunction("github.com/charmbracelet/ultraviolet.(*TerminalReader).sendEvents"))
 }
 
 func (d *driver) file(id string) string {
