@@ -45,7 +45,7 @@ func checkCatalog(
 		Solutions: c.solutions, Starts: c.starts, Wrong: c.wrong, Costs: c.costs, IDs: ids, Options: c.options(),
 		Report: func(r exercises.ProofResult) {
 			if c.json {
-				report.Exercises = append(report.Exercises, provedFile{r.Verdict, r.File, r.Problem})
+				report.Exercises = append(report.Exercises, provedFile{withPositions(r.Verdict), r.File, r.Problem})
 				return
 			}
 			mark := "✓"

@@ -144,6 +144,9 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 		}
 	}
 	if c.json {
+		for i, v := range vs {
+			vs[i] = withPositions(v)
+		}
 		err = printJSON(w, checkReport{1, vs})
 	}
 	if err == nil && unrecorded != nil {
@@ -163,6 +166,19 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 type checkReport struct {
 	Version   int                  `json:"version"`
 	Exercises []*exercises.Verdict `json:"exercises"`
+}
+
+// withPositions returns a copy of v for JSON output. Scripts take "at" for the first line to look at, so a check in
+// which no line is singled out gets the position of its first suspect.
+func withPositions(v *exercises.Verdict) *exercises.Verdict {
+	out := *v
+	out.Checks = slices.Clone(v.Checks)
+	for i, c := range v.Checks {
+		if c.At == "" && c.Suspects != nil && len(*c.Suspects) > 0 {
+			out.Checks[i].At = (*c.Suspects)[0].At
+		}
+	}
+	return &out
 }
 
 // chosen are the exercises to check.
