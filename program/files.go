@@ -17,8 +17,8 @@ type Files struct {
 	Beside []exercises.File
 	// FrontEnd are further files of the package, which only the Go compiler can load.
 	FrontEnd []exercises.File
-	// Notes explain why files of the directory are omitted. ImportNotes concern only the interpreter, and start with
-	// one for each file of FrontEnd.
+	// Notes explain why files of the directory are omitted or included. ImportNotes concern only the interpreter, and
+	// start with one for each file of FrontEnd.
 	Notes, ImportNotes []string
 }
 

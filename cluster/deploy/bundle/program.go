@@ -99,6 +99,16 @@ func (s *Source) withPackage(dir, platform string, runs bool) *Source {
 	c.selected[own] = true
 	c.addCompanions(own)
 	s, omitted := c.split()
+	var companions []string
+	for _, f := range s.Files {
+		if f.Name != name {
+			companions = append(companions, f.Name)
+		}
+	}
+	if companions != nil {
+		s.notef("Including %s with %s, because methods, init functions and initializers can affect it.",
+			list(companions), name)
+	}
 	if omitted != nil && c.isOnePackage() {
 		s.notef("Omitting %s, which %s does not need. For the whole package, specify its directory.", list(omitted), name)
 	}

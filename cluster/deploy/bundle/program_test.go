@@ -10,18 +10,19 @@ import (
 
 // programFiles are the files of the test's directories, without their package clauses.
 var programFiles = map[string]string{
-	"main.go":    "import \"context\"\nfunc Main(context.Context) error { return helper() }",
-	"helper.go":  "func helper() error { return nil }",
-	"alone.go":   "import (\"context\"; \"log\")\ntype T int\nfunc Main(context.Context) error { log.Print(min(T(1), 2)); return nil }",
-	"shadows.go": "var log, min int",
-	"methods.go": "func (T) String() string { return \"\" }",
-	"iface.go":   "import \"fmt\"\ntype T int\nvar _ fmt.Stringer = T(0)",
-	"server.go":  "import \"net/http\"\nvar mux = http.NewServeMux()\nfunc main() {}",
-	"routes.go":  "func routes() { _ = mux }",
-	"init.go":    "import \"os\"\nfunc init() { os.Exit(0) }",
-	"broken.go":  "func (",
-	"empty.go":   "",
-	"x_test.go":  "import \"testing\"",
+	"main.go":      "import \"context\"\nfunc Main(context.Context) error { return helper() }",
+	"helper.go":    "func helper() error { return nil }",
+	"alone.go":     "import (\"context\"; \"log\")\ntype T int\nfunc Main(context.Context) error { log.Print(min(T(1), 2)); return nil }",
+	"shadows.go":   "var log, min int",
+	"methods.go":   "func (T) String() string { return \"\" }",
+	"iface.go":     "import \"fmt\"\ntype T int\nvar _ fmt.Stringer = T(0)",
+	"server.go":    "import \"net/http\"\nvar mux = http.NewServeMux()\nfunc main() {}",
+	"routes.go":    "func routes() { _ = mux }",
+	"init.go":      "import \"os\"\nfunc init() { os.Exit(0) }",
+	"registers.go": "func init() { _ = helper() }",
+	"broken.go":    "func (",
+	"empty.go":     "",
+	"x_test.go":    "import \"testing\"",
 }
 
 func TestReadProgram(t *testing.T) {
@@ -45,6 +46,9 @@ func TestReadProgram(t *testing.T) {
 		{"main helper alone", "alone.go", true, "alone", ""},
 		{"alone shadows", "alone.go", true, "alone", "Omitting shadows.go"},
 		{"alone methods init broken", "alone.go", true, "alone methods", "Omitting broken.go, init.go,"},
+		{"alone methods", "alone.go", true, "alone methods", "Including methods.go with alone.go"},
+		{"alone main methods", "alone.go", true, "alone methods", "Including methods.go with alone.go"},
+		{"alone registers helper", "alone.go", true, "alone helper registers", "Including helper.go, registers.go with"},
 		{"iface methods", "iface.go", false, "iface methods", ""},
 		{"main helper alone", ".", true, "", "alone.go, main.go each declare Main"},
 	} {
