@@ -5,6 +5,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestReleasedStructRecords starts a node whose interpreted modules stored structs without descriptions of their
@@ -16,16 +18,19 @@ func TestReleasedStructRecords(t *testing.T) {
 	c.checkStock()
 }
 
-// TestReleasedRecordTypes starts nodes of v0.5.0 and v0.6.0, which also have anonymous and generic structs, a struct
+// TestReleasedRecordTypes starts nodes of v0.5.0 and later, which also have anonymous and generic structs, a struct
 // with two fields of one key, and unfinished migrations.
 func TestReleasedRecordTypes(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"fifth", "sixth"} {
+	for _, release := range []string{"fifth", "sixth", "seventh"} {
 		t.Run(release, func(t *testing.T) { testReleasedRecordTypes(t, release) })
 	}
 }
 
 func testReleasedRecordTypes(t *testing.T, release string) {
+	if release == "sixth" { // its formats are a subset of the next release's
+		suite.OnlyLong(t)
+	}
 	t.Parallel()
 	c := unpackReleased(t, release+"/node")
 	c.start(1)
@@ -54,6 +59,24 @@ func testReleasedRecordTypes(t *testing.T, release string) {
 	update("bank/bank.go", "Unwrapped")
 	c.await("700", "Bank", "$$streamed", `Key(7, "cents")`)
 	c.await("700", "Bank", "$$batched", `Key(7, "cents")`)
+	if release == "seventh" {
+		c.checkWallet()
+	}
+}
+
+// checkWallet checks the lineage of a PState, and the marks of the rows that were written during a migration.
+func (c *releasedCluster) checkWallet() {
+	update := []string{"deploy", "--action", "update", "--source", releasedData + "seventh/wallet", "--module"}
+	if plan := string(c.run(append(update, "Recounted", "--dry-run")...)); !strings.Contains(plan, "12 records") {
+		c.Errorf("want a warning that 12 records count twice, got:\n%s", plan)
+	}
+	c.run(append(update, "Cents")...)
+	for _, pstate := range []string{"$$streamed", "$$batched"} {
+		c.await("700", "Wallet", pstate, "Key(7)")
+		if out := string(c.run("export", "Wallet", pstate)); strings.Count(out, "00") != 20 || strings.Contains(out, "0000") {
+			c.Errorf("want 20 amounts in %s that were each converted once, got:\n%s", pstate, out)
+		}
+	}
 }
 
 // await waits until a select prints want.

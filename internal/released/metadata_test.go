@@ -15,16 +15,17 @@ import (
 // TestRaftLogsReplay checks that the Raft logs of earlier releases produce the same metadata as they did then.
 // Otherwise, conductors would disagree during an upgrade. The fourth has reports of a damaged worker and replica.
 func TestRaftLogsReplay(t *testing.T) {
-	metadata, fifth := unpackArchive(t, "fourth/metadata"), unpackArchive(t, "fifth/node")
-	sixth := unpackArchive(t, "sixth/node")
-	if err := errors.Join(os.Rename(fifth+"/fifth.json", metadata+"/fifth.json"),
-		os.Rename(sixth+"/sixth.json", metadata+"/sixth.json")); err != nil {
-		t.Fatal(err)
-	}
-	for name, dir := range map[string]string{
+	metadata := unpackArchive(t, "fourth/metadata")
+	dirs := map[string]string{
 		"second": unpackArchive(t, "second/killed"), "third": unpackArchive(t, "third/killed"), "fourth": metadata,
-		"fifth": fifth, "sixth": sixth,
-	} {
+	}
+	for _, name := range []string{"fifth", "sixth", "seventh"} {
+		dirs[name] = unpackArchive(t, name+"/node")
+		if err := os.Rename(dirs[name]+"/"+name+".json", metadata+"/"+name+".json"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, dir := range dirs {
 		db, err := storage.Open(storage.Options{Dir: dir + "/node1/node"})
 		if err != nil {
 			t.Fatal(err)

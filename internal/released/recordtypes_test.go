@@ -14,7 +14,7 @@ import (
 
 // withRecordTypes runs a test on the data of each release that describes its record types.
 func withRecordTypes(t *testing.T, test func(t *testing.T, c *Cluster)) {
-	for _, release := range []string{"fifth", "sixth"} {
+	for _, release := range []string{"fifth", "sixth", "seventh"} {
 		t.Run(release, func(t *testing.T) {
 			c := NewCluster(OnDisk(unpackArchive(t, release+"/library") + "/library"))
 			defer c.Close()
@@ -83,7 +83,7 @@ func testUnfinishedMigrations(t *testing.T, c *Cluster) {
 		records = append(records, read...)
 	}
 	accounts := 8
-	if strings.HasSuffix(t.Name(), "sixth") { // v0.6.0 added more during the migrations
+	if !strings.HasSuffix(t.Name(), "fifth") { // later releases added more during the migrations
 		accounts = 16
 	}
 	for id := 1; id <= accounts; id++ {
@@ -108,7 +108,7 @@ func TestMigrationContinuesAsItBegan(t *testing.T) {
 		topologies.Stream("task").Source("*accounts", "*r",
 			SubSource("*r", On(bank.AccountV1{}, Keys()), On(bank.Account{}, Keys(), AckReturn(ops.CurrentTaskID()))))
 	})
-	for release, routedBy := range map[string]int{"fifth": appended, "sixth": converted} {
+	for release, routedBy := range map[string]int{"fifth": appended, "sixth": converted, "seventh": converted} {
 		dir := unpackArchive(t, release+"/library") + "/library"
 		for range 2 { // the second launch has only the current release's metadata
 			c := NewCluster(OnDisk(dir))

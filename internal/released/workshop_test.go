@@ -3,6 +3,7 @@ package released
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -153,5 +154,31 @@ func TestExercises(t *testing.T) {
 	}}
 	if _, err := p.Check(t.Context(), grader(t), c); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// TestEditedSamples checks that a workshop folder of v0.7.0 keeps its progress, and that its edited samples still belong
+// to samples of the course.
+func TestEditedSamples(t *testing.T) {
+	f, p := openWorkshop(t, unpackArchive(t, "seventh/workshop")+"/workshop")
+	if r := p.Record("mend-the-counts"); r.Finding() == nil {
+		t.Errorf("the progress is %+v, want a failed check", r)
+	}
+	var restored []bool
+	for _, chapter := range f.Chapters {
+		for _, l := range chapter.Lessons {
+			edits, err := f.SampleEdits(l.ID)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, s := range l.Samples {
+				if e := edits[s.Name]; e.Original != "" && e.Code == e.Original+"\n// edited" {
+					restored = append(restored, e.Restored)
+				}
+			}
+		}
+	}
+	if !slices.Equal(restored, []bool{false, true}) {
+		t.Errorf("the edits are restored: %v, want one active and one restored edit", restored)
 	}
 }
