@@ -118,8 +118,12 @@ func (w *watcher) look(ctx context.Context) {
 	for _, e := range w.f.Catalog.Exercises {
 		at := time.Now()
 		now, err := readSave(w.f.File(e))
-		if err != nil || now.same(w.last[e.ID]) {
-			continue // gone, or being replaced just now; or nothing new
+		if err != nil { // gone, or being replaced just now
+			w.last[e.ID] = save{wrong: err.Error()} // so that it is reported when it returns, even if it is unchanged
+			continue
+		}
+		if now.same(w.last[e.ID]) {
+			continue
 		}
 		w.last[e.ID] = now
 		s := Saved{Exercise: e, Text: now.main, Beside: now.beside, Err: now.err, At: at}
