@@ -11,38 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/charmbracelet/x/ansi"
-
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
-
-// writeLearner writes the exported progress file of learner n. The learner has passed the given number of exercises,
-// and has been failing the next one for n%12 minutes.
-func writeLearner(t testing.TB, dir string, n, passed int) {
-	all, now := exercises.All().Exercises, time.Now()
-	var records []string
-	for _, e := range all[:passed] {
-		records = append(records, fmt.Sprintf(`%q: {"passed_at": %q, "failing_since": %[2]q, "active_at": %[2]q}`,
-			e.ID, now.Format(time.RFC3339)))
-	}
-	current := "null"
-	if passed < len(all) {
-		current = fmt.Sprintf(`{"exercise": %q, "different_attempts": 3, "since": %q,
-			"finding": {"check": "the counts", "code": "wrong-task"}}`,
-			all[passed].ID, now.Add(-time.Duration(n%12)*time.Minute).Format(time.RFC3339))
-	}
-	text := fmt.Sprintf(`{"version": 1, "name": "Pupil %d", "exported_at": %q, "exercises": {%s}, "current": %s}`,
-		n, now.Format(time.RFC3339), strings.Join(records, ","), current)
-	if err := os.WriteFile(filepath.Join(dir, fmt.Sprint(n)), []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
-}
 
 func classOptions(dir string) ClassOptions {
 	r := &class.Reader{Catalog: exercises.All(), Paths: []string{dir}, StuckAfter: 10 * time.Minute}
@@ -62,84 +36,13 @@ func watchClass(t testing.TB, dir string) *driver {
 func TestClassViewFollowsTheDirectory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	writeLearner(t, dir, 1, 0)
+	tuitest.WriteLearner(t, dir, 1, 0)
 	d := watchClass(t, dir).sees("Pupil 1", "Nobody is stuck")
-	writeLearner(t, dir, 11, 0)
+	tuitest.WriteLearner(t, dir, 11, 0)
 	d.sees("2 learners · 1 stuck", "Pupil 11  first-module  11 min  3 attempts  The check",
 		`2  first-module  The check "the counts" fails: wrong task.`)
 	if err := d.press("n").sees("show names").misses("Pupil").press("q").wait(); err != nil {
 		t.Error(err)
-	}
-}
-
-func TestClassViewReportsAMissingDirectory(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "class")
-	m := newClassModel(classOptions(dir), nil)
-	m.Width, m.Height = 80, 24
-	check := func(missing bool) {
-		t.Helper()
-		m.class = m.Read()
-		text := ansi.Strip(strings.Join(m.render(), "\n"))
-		for phrase, want := range map[string]bool{
-			"cannot read the exports": missing, "Nobody is stuck": !missing, "Waiting for learners": !missing,
-		} {
-			if strings.Contains(text, phrase) != want {
-				t.Errorf("shows %q = %v, want %v:\n%s", phrase, !want, want, text)
-			}
-		}
-	}
-	check(true)
-	if err := os.MkdirAll(filepath.Join(dir, "skipped"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	check(false)
-}
-
-func TestClassScreensFitAndHideNames(t *testing.T) {
-	dir := t.TempDir()
-	for n := range 60 {
-		writeLearner(t, dir, n, n%26)
-	}
-	m := newClassModel(classOptions(dir), nil)
-	const odd = "\x1b[2J\n\u202e名"
-	m.class = m.Read()
-	l := m.class.Learners[0]
-	l.Name, l.Current.Exercise = "Pupil"+odd, odd
-	l.Current.Finding.Description, m.class.Findings[0].Description = odd, odd
-	m.Join = "ramaworkshop progress share http://192.0.2.7:7070/k7mp-x3qa --name NAME"
-	m.JoinWarning = "Traffic is not encrypted."
-	m.class.Skipped = []class.SkippedFile{{File: "Pupil" + odd, Reason: odd}}
-	for _, size := range [][2]int{{classMinWidth, classMinHeight}, {80, 24}, {120, 36}} {
-		m.Width, m.Height = size[0], size[1]
-		for _, key := range strings.Fields("1 pgdown 2 3 4 esc n 1 2 3 4 esc n") {
-			m.press(key)
-			lines := m.render()
-			for _, line := range lines {
-				if draw.Width(line) != m.Width || strings.Contains(line, "\x1b[2J") ||
-					strings.ContainsFunc(ansi.Strip(line), value.IsControl) {
-					t.Errorf("%v after %s: bad line %q", size, key, line)
-				}
-			}
-			text := ansi.Strip(strings.Join(lines, "\n"))
-			if strings.Contains(text, "Pupil") != (!m.HideNames && m.expandedSection != 3) ||
-				m.expandedSection == 0 && !strings.Contains(text, "4 Skipped files") {
-				t.Errorf("%v after %s:\n%s", size, key, text)
-			}
-		}
-	}
-	m.Width, m.Height = 80, 24
-	for _, key := range []string{"1", "end", "home", "esc"} {
-		if m.press(key); strings.Contains(ansi.Strip(m.render()[1]), "· end") != (key == "end") {
-			t.Errorf("after %s, the title is %q", key, m.render()[1])
-		}
-	}
-	compareGolden(t, "class-80x24", tuitest.PlainLines(m.render()))
-	m.Update(classTickMsg(time.Now().Add(classAwayAfter)))
-	if !strings.Contains(m.header(), "60 away") {
-		t.Errorf("with old exports, the header is %q", m.header())
-	}
-	if m.Update(classTickMsg(m.now.Add(classSlowRead))); !strings.Contains(m.header(), "no response") {
-		t.Errorf("while a read hangs, the header is %q", m.header())
 	}
 }
 
@@ -203,27 +106,14 @@ func TestLessonFollowsTheRoute(t *testing.T) {
 func BenchmarkClass200(b *testing.B) {
 	dir, all := b.TempDir(), len(exercises.All().Exercises)
 	for n := range 200 {
-		writeLearner(b, dir, n, all-1-n%(all/2))
-	}
-	for _, name := range []string{"all-changed", "unchanged"} {
-		b.Run(name, func(b *testing.B) {
-			m := newClassModel(classOptions(dir), nil)
-			m.Read()
-			for b.Loop() {
-				if name == "all-changed" {
-					m.ClassOptions = classOptions(dir)
-				}
-				m.Update(m.Read())
-				m.View()
-			}
-		})
+		tuitest.WriteLearner(b, dir, n, all-1-n%(all/2))
 	}
 	// Measure the worst-case delay: a learner's progress file is written just after the directory was polled.
 	b.Run("write-to-screen", func(b *testing.B) {
-		writeLearner(b, dir, 0, 0)
+		tuitest.WriteLearner(b, dir, 0, 0)
 		d := watchClass(b, dir).sees("200 learners")
 		for finished := 1; b.Loop(); finished = 1 - finished {
-			writeLearner(b, dir, 0, all-1+finished)
+			tuitest.WriteLearner(b, dir, 0, all-1+finished)
 			d.sees(fmt.Sprintf("%d finished", finished))
 		}
 	})
@@ -261,7 +151,7 @@ func BenchmarkClassOf200(b *testing.B) {
 			for finished := 1; b.Loop(); finished = 1 - finished {
 				b.StopTimer()
 				for _, f := range folders[:c.changed] {
-					writeLearner(b, f.Dir, 0, len(catalog.Exercises)-1+finished)
+					tuitest.WriteLearner(b, f.Dir, 0, len(catalog.Exercises)-1+finished)
 					must(os.Rename(filepath.Join(f.Dir, "0"), filepath.Join(f.Dir, ".ramaworkshop", "progress.json")))
 				}
 				b.StartTimer()

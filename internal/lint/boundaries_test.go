@@ -17,6 +17,7 @@ const raftLibrary = "github.com/hashicorp/raft"
 var forbiddenImports = []struct{ from, to, why string }{
 	{"engine", module + "cluster", "the engine must run without a cluster"},
 	{"engine/task", module + "engine/sched", "the state machine must not depend on a scheduler"},
+	{"workshop", "charm.land", "grading and the folder have no user interface"},
 	{"cluster/meta", module + "storage", "the metadata consists of plain values"},
 	{"rama", raftLibrary, "programs that use the DSL must not link Raft"},
 	{"cluster/api", raftLibrary, "clients must not link Raft"},
@@ -28,7 +29,7 @@ var forbiddenImports = []struct{ from, to, why string }{
 var tuiLayers = []string{
 	"tui/internal/tuitest", "tui/internal/draw", "tui/internal/markdown", "tui/internal/valueview",
 	"tui/internal/stepper", "tui/internal/runview", "tui/internal/prompt",
-	"tui/internal/clusterview", "tui/internal/tour", "tui",
+	"tui/internal/clusterview", "tui/internal/tour", "tui/internal/classview", "tui",
 }
 
 // importGraph maps each package's directory to the imports of its non-test files.
