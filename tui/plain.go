@@ -18,6 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // plain is the workshop in lines: words are typed, sentences come back. Nothing is drawn, nothing
@@ -26,6 +27,7 @@ type plain struct {
 	set      settings
 	shop     *shop // nil for the stepper alone
 	grader   exercises.Grader
+	session  *grading.Session
 	course   *course
 	progress *progress
 	project  *project                // set instead of shop for a program of the user's own
@@ -38,20 +40,21 @@ type plain struct {
 
 	cluster plainCommands
 
-	item    int // where the learner is, -1 before the first
-	attempt *attempt
-	hinted  bool   // the solution was asked for while hints were left
-	printed string // by the run that is gone through, when that is known as a whole
-	travel  *stepper.Travel
-	source  *stepper.SourceFile
-	file    string           // the path of the stepper's program
-	files   []exercises.File // the package of the stepper's program
-	md      markdown.Renderer
-	again   stepper.RerunFunc // runs it once more, nil when that cannot be done
-	skipped []journal.Work
-	repeat  *Repeat            // how it is made again with something that goes wrong, nil when it cannot be
-	futures *stepper.FaultRuns // what came of that last
-	side    int                // which of them is gone through
+	item      int // where the learner is, -1 before the first
+	attempt   *attempt
+	announced *exercises.Exercise // the exercise that was named last
+	hinted    bool                // the solution was asked for while hints were left
+	printed   string              // by the run that is gone through, when that is known as a whole
+	travel    *stepper.Travel
+	source    *stepper.SourceFile
+	file      string           // the path of the stepper's program
+	files     []exercises.File // the package of the stepper's program
+	md        markdown.Renderer
+	again     stepper.RerunFunc // runs it once more, nil when that cannot be done
+	skipped   []journal.Work
+	repeat    *Repeat            // how it is made again with something that goes wrong, nil when it cannot be
+	futures   *stepper.FaultRuns // what came of that last
+	side      int                // which of them is gone through
 
 	live *plainRun // nil until the prompt is opened
 
@@ -65,6 +68,8 @@ var errQuit = errors.New("quit")
 func runPlain(ctx context.Context, t terminal, p *plain) error {
 	p.item, p.travel = -1, stepper.NewTravel(nil)
 	_ = p.grader.Warm() // when it cannot, grading says why
+	p.session = grading.NewSession(ctx, grading.Config{Folder: p.shop.f, Grader: p.grader, Interactive: true})
+	defer p.session.Close()
 	passed, all := p.course.tally(p.progress, -1)
 	return p.loop(ctx, t, func() {
 		p.say("ramaworkshop. %d of %s passed. Your files are in %s.", passed, plural.Count(all, "exercise"),

@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -10,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 func (p *plain) check([]string) error {
@@ -17,57 +17,116 @@ func (p *plain) check([]string) error {
 	if e == nil {
 		return nil
 	}
-	text, err := p.shop.f.Read(e)
-	if err != nil {
-		p.say("%v", err)
-		return nil
-	}
 	if p.shop.f.Changed(e) {
 		p.moveTo(p.item)
 	}
 	p.say("Checking %s.", e.Title)
-	p.grade(p.ctx, e, text)
+	p.announced = e
+	p.session.Check(e)
+	p.settle()
 	return nil
 }
 
-// grade grades a text and says the verdict, unless the context ends before.
-func (p *plain) grade(ctx context.Context, e *exercises.Exercise, text []byte) {
-	p.gradeAfter(ctx, e, text, nil)
+// watch grades saves and cluster changes until a line is typed.
+func (p *plain) watch([]string) error {
+	stop, err := p.session.Watch()
+	if err != nil {
+		p.say("Cannot watch for file changes: %v", err)
+		return nil
+	}
+	p.say("Watching for changes. Every save is graded. Press enter to stop.")
+	for {
+		select {
+		case <-p.ctx.Done():
+			return nil
+		case <-p.lines:
+			stop()
+			p.settle()
+			p.say("Stopped watching.")
+			return nil
+		case <-p.session.Ready():
+			for _, ev := range p.session.Take() {
+				p.sayEvent(ev)
+			}
+		}
+	}
 }
 
-// gradeAfter is grade that says nothing when the verdict is the same as the one before.
-func (p *plain) gradeAfter(ctx context.Context, e *exercises.Exercise, text []byte, before *attempt) {
-	beside, err := p.shop.f.Beside(e)
-	var v *exercises.Verdict
-	if err == nil {
-		v, err = runGrader(ctx, p.grader, e, text, exercises.Options{
-			Beside: beside, Folder: p.shop.f.Dir, Chapters: p.shop.f.Chapters,
+// settle describes the events of the session until nothing is being graded or measured.
+func (p *plain) settle() {
+	for ev := range p.session.Settle() {
+		p.sayEvent(ev)
+	}
+}
+
+func (p *plain) sayEvent(ev grading.Event) {
+	switch ev.Kind {
+	case grading.Saved:
+		if !ev.Same {
+			p.say("Saved: %s.", ev.Exercise.Title)
+			p.announced = ev.Exercise
+		}
+	case grading.Verdict:
+		p.graded(ev)
+	case grading.Cost:
+		if ev.Cost != nil {
+			p.announce(ev.Exercise)
+			p.measured(p.attemptOf(ev))
+		}
+	default:
+	}
+}
+
+// announce names the exercise that the following lines are about, unless the preceding lines were about it too.
+func (p *plain) announce(e *exercises.Exercise) {
+	if p.announced != e {
+		p.say("%s:", e.Title)
+		p.announced = e
+	}
+}
+
+// attemptOf returns the result that an event reports. If the exercise is open, it becomes the current attempt.
+func (p *plain) attemptOf(ev grading.Event) *attempt {
+	a := &attempt{text: ev.Result.Text, beside: ev.Result.Beside}
+	a.finish(ev.Result.Verdict, ev.Result.Err)
+	a.cost, a.unread = ev.Cost, ev.Result.Unread
+	if p.item >= 0 && p.course.items[p.item].exercise == ev.Exercise {
+		p.attempt = a
+	}
+	return a
+}
+
+func (p *plain) graded(ev grading.Event) {
+	if ev.Result.Unsaved != nil {
+		p.say("%v", ev.Result.Unsaved)
+	}
+	if pr := ev.Progress; pr != nil {
+		p.take(&progress{
+			pr.Status, pr.Hints, pr.Seen, pr.Undo, pr.Redo, pr.Start, pr.Route, pr.Held, pr.Notes, pr.Place, pr.Seq,
+			pr.Sharing, pr.ShareWarning,
 		})
 	}
-	if ctx.Err() != nil {
-		return
-	}
-	a := &attempt{text: text, beside: beside}
-	a.finish(v, err)
-	if err == nil {
-		if pr, err := p.shop.graded(e, text, beside, v.Result); err != nil {
-			p.say("%v", err)
-		} else {
-			p.take(pr)
-		}
-	}
-	if p.item >= 0 && p.course.items[p.item].exercise == e {
-		p.attempt = a
+	a := p.attemptOf(ev)
+	if a == p.attempt {
 		p.record(a.story(), a.source, a.output())
 	}
-	if before != nil {
-		if a.sameAs(before.verdict) {
-			return
-		}
+	if ev.Redundant() || ev.Cause == grading.BySeed {
+		return
+	}
+	if ev.Cause == grading.ByCluster {
 		p.say("The cluster has changed.")
 	}
+	p.announce(ev.Exercise)
 	p.verdict(a)
-	p.measure(ctx, e, a)
+	p.measured(a)
+}
+
+// measured reports the cost of an answer, if it is known.
+func (p *plain) measured(a *attempt) {
+	if a.cost != nil {
+		p.sayCostNotes(a)
+		p.say(`Type "cost" to see what your design costs.`)
+	}
 }
 
 func (p *plain) take(pr *progress) {
@@ -83,6 +142,10 @@ func (p *plain) take(pr *progress) {
 
 // verdict says what grading came to: first the outcome, then what does not hold.
 func (p *plain) verdict(a *attempt) {
+	if a.unread != nil {
+		p.say("%v", a.unread)
+		return
+	}
 	if a.err != nil {
 		p.say("Your file could not be graded. This is not your fault and does not count against you. %v", a.err)
 		return
@@ -154,79 +217,6 @@ func (p *plain) why([]string) error {
 		p.say(`There is no verdict with a history. Type "check" to grade the file.`)
 	}
 	return nil
-}
-
-// watch grades saves until a line is typed. The newest save wins.
-func (p *plain) watch([]string) error {
-	ctx, cancel := context.WithCancel(p.ctx)
-	saved, err := p.shop.f.Watch(ctx)
-	var changed <-chan struct{}
-	if p.item >= 0 && isOnCluster(p.course.items[p.item].exercise) {
-		changed = workshop.ClusterChanges(ctx, p.shop.f.Dir)
-	}
-	defer func() {
-		cancel()
-		for range saved { // the watcher closes it when it has ended
-		}
-		if changed != nil {
-			for range changed {
-			}
-		}
-	}()
-	if err != nil {
-		p.say("Cannot watch for file changes: %v", err)
-		return nil
-	}
-	p.say("Watching for changes. Every save is graded. Press enter to stop.")
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-p.lines:
-			p.say("Stopped watching.")
-			return nil
-		case <-changed:
-			e, before := p.exercise(), p.attempt
-			if before == nil {
-				before = &attempt{}
-			}
-			if text, err := p.shop.f.Read(e); err == nil { // it is told when it is saved
-				p.gradeAfter(ctx, e, text, before)
-			}
-		case s, ok := <-saved:
-			if !ok {
-				return nil
-			}
-			for ok {
-				p.say("Saved: %s.", s.Exercise.Title)
-				s, ok = p.gradeLatest(ctx, s, saved)
-			}
-		}
-	}
-}
-
-// gradeLatest grades a save; a later one of the same exercise calls that off, and is returned.
-func (p *plain) gradeLatest(
-	ctx context.Context, s workshop.Saved, saved <-chan workshop.Saved,
-) (later workshop.Saved, ok bool) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	if s.Err != nil {
-		p.say("%s.", draw.Capitalize(s.Err.Error()))
-		return later, false
-	}
-	done := make(chan struct{})
-	go func() { // awaited below
-		defer close(done)
-		p.grade(ctx, s.Exercise, s.Text)
-	}()
-	select {
-	case <-done:
-	case later, ok = <-saved:
-		cancel()
-		<-done
-	}
-	return later, ok
 }
 
 // change does something to the folder.

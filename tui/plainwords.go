@@ -82,8 +82,8 @@ func (p *plain) command(fields []string) error {
 	if _, ok := live.Parse(name); ok {
 		p.say(`%s is a command of the prompt. Type "prompt" first.`, name)
 	}
-	if hasNonLatinLetter(name) {
-		p.say(layoutHint)
+	if draw.HasNonLatinLetter(name) {
+		p.say(draw.LayoutHint)
 	}
 	return nil
 }
@@ -177,6 +177,7 @@ func (p *plain) lesson(args []string) error {
 func (p *plain) show(i int) {
 	it := p.course.items[i]
 	p.item, p.attempt, p.hinted = i, &attempt{}, false
+	p.session.SetOpen(it.exercise)
 	p.record(nil, nil, "")
 	p.closeLive()
 	if p.course.onWay(i, p.progress) {

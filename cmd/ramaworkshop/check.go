@@ -1,18 +1,18 @@
 package main
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // checkFlags of the command check.
@@ -115,10 +115,11 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 	for _, e := range es {
 		o, progress := c.options(), newProgressLine(cmd.ErrOrStderr())
 		o.Progress = progress.show
-		v, err := gradeFile(ctx, folder, g, e, o)
+		r := grading.Grade(ctx, folder, g, e, o)
 		progress.clear()
+		v := r.Verdict
 		if v == nil {
-			return err
+			return cmp.Or(r.Unread, r.Err)
 		}
 		vs = append(vs, v)
 		worst = max(worst, exitOf(v.Status))
@@ -129,13 +130,12 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 			}
 			fmt.Fprint(w, verdictText(w, folder.Shown(e), folder.File(e), shown, f.plain))
 		}
-		if err != nil && unrecorded == nil {
-			unrecorded = err
-		}
+		unrecorded = cmp.Or(unrecorded, r.Unsaved)
 		if c.noCost {
 			v.Cost = nil
 		} else if v.Status == grade.Passed {
-			if v.Cost, err = measureFile(ctx, folder, g, e, c.options()); err != nil {
+			o.Beside, o.Progress = r.Beside, nil
+			if v.Cost, err = e.Cost(ctx, g, r.Text, o); err != nil {
 				return err
 			}
 		}
@@ -213,41 +213,6 @@ func chosen(folder *workshop.Folder, all bool, ids []string) ([]*exercises.Exerc
 		}
 	}
 	return es, nil
-}
-
-// gradeFile grades a learner's file and records the verdict; with an error there may be a verdict
-// that could not be recorded.
-func gradeFile(
-	ctx context.Context, folder *workshop.Folder, g exercises.Grader, e *exercises.Exercise,
-	o exercises.Options,
-) (*exercises.Verdict, error) {
-	file, err := folder.Read(e)
-	if err != nil {
-		return nil, err
-	}
-	if o.Beside, err = folder.Beside(e); err != nil {
-		return nil, err
-	}
-	o.Folder, o.Chapters = folder.Dir, folder.Chapters
-	v, err := g.Grade(ctx, e, file, o)
-	if err != nil {
-		return nil, err
-	}
-	return v, folder.SaveResult(e, file, v.Result, o.Beside...)
-}
-
-// measureFile returns the cost report of a learner's file, or nil if it has none.
-func measureFile(
-	ctx context.Context, folder *workshop.Folder, g exercises.Grader, e *exercises.Exercise, o exercises.Options,
-) (*cost.Report, error) {
-	file, err := folder.Read(e)
-	if err != nil {
-		return nil, err
-	}
-	if o.Beside, err = folder.Beside(e); err != nil {
-		return nil, err
-	}
-	return e.Cost(ctx, g, file, o)
 }
 
 func exitOf(s grade.Status) int {

@@ -5,6 +5,7 @@ package main
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -21,6 +22,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 	"github.com/ramaworkshop/ramaworkshop/workshop/class"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // projector is an emulated terminal that shows the class view, which displays the learners' progress.
@@ -101,8 +103,10 @@ func TestHalfDayClass(t *testing.T) {
 			must(f.SaveResult(e, text, v.Result))
 			return
 		}
-		v, err := gradeFile(t.Context(), f, d.grader, e, exercises.Options{Timeout: waitLimit})
-		if must(err); v.Status != want {
+		r := grading.Grade(t.Context(), f, d.grader, e, exercises.Options{Timeout: waitLimit})
+		must(errors.Join(r.Unread, r.Err, r.Unsaved))
+		v := r.Verdict
+		if v.Status != want {
 			t.Fatalf("%s: got %+v, want %s", e.ID, v.Result, want)
 		}
 		verdicts[e.ID+string(text)] = v

@@ -13,6 +13,7 @@ type attempt struct {
 	State
 	exercise *exercises.Exercise
 	known    bool               // Files is being graded or has been graded
+	answered bool               // the files differed from the start files when the session last knew them
 	accessed time.Time          // when the session last read or wrote the files
 	stale    bool               // the cluster has changed during the current grading
 	cancel   context.CancelFunc // ends the current grading or measurement
@@ -70,7 +71,7 @@ func (s *Session) saved(a *attempt, files Files) {
 func (a *attempt) supersede(files Files, cause Cause) {
 	a.cancel()
 	a.Seq++
-	a.Files, a.Cause = files, cause
+	a.Files, a.Cause, a.answered = files, cause, !files.Start
 	a.known, a.stale, a.Grading, a.Measuring, a.Search = false, false, false, false, ""
 }
 
@@ -131,8 +132,9 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 	defer s.mu.Unlock()
 	passed, same := r.Status() == grade.Passed, r.sameVerdict(a.Result)
 	for _, next := range s.Folder.Catalog.Exercises {
-		if passed && next.Continues == a.exercise.ID {
-			s.attempt(next).accessed = time.Now() // the watcher may have seen a part of the copy
+		if passed && next.Continues == a.exercise.ID && !s.Folder.Changed(next) {
+			seeded := s.attempt(next)
+			seeded.answered, seeded.accessed = false, time.Now() // the watcher may have seen only a part of the copy
 		}
 	}
 	a.Grading, a.Search, a.Result, a.Cost = false, "", r, nil

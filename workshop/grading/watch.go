@@ -81,7 +81,7 @@ func (s *Session) noticed(save workshop.Saved) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// Start files count as a save if they replace an answer that this session has seen.
-	unsaved := files.Start && (a.Seq == 0 || a.Files.Start)
+	unsaved := files.Start && !a.answered
 	switch {
 	case err != nil:
 		s.unreadable(a, BySave, err)
