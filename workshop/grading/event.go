@@ -2,6 +2,7 @@ package grading
 
 import (
 	"iter"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -101,8 +102,10 @@ func (s *Session) take() (events []Event, busy bool) {
 // emit queues an event with the state of a. A progress report replaces one that is still queued. s.mu must be held.
 func (s *Session) emit(a *attempt, ev Event) {
 	ev.Exercise, ev.State = a.exercise, a.State
-	if n := len(s.events); n > 0 && ev.Kind == Searching && s.events[n-1].Kind == Searching {
-		s.events = s.events[:n-1]
+	if ev.Kind == Searching {
+		s.events = slices.DeleteFunc(s.events, func(old Event) bool {
+			return old.Kind == Searching && old.Exercise == ev.Exercise
+		})
 	}
 	s.events = append(s.events, ev)
 	s.signal()

@@ -270,3 +270,16 @@ func TestEveryExerciseSavedAtOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestEachExerciseKeepsItsLatestReport(t *testing.T) {
+	f := newFixture(t, Config{})
+	for _, text := range []string{"first", "second"} {
+		for _, e := range []*exercises.Exercise{counts, user} {
+			f.emit(&attempt{exercise: e, State: State{Search: text}}, Event{Kind: Searching})
+		}
+	}
+	if a, b := f.expect(counts, Searching), f.expect(user, Searching); a.Search != "second" || b.Search != "second" {
+		t.Errorf("got the reports %q and %q", a.Search, b.Search)
+	}
+	f.expectNothing()
+}
