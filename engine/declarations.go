@@ -199,9 +199,8 @@ func (u *evolution) declarationChanges() (out []Change) {
 	old, now := u.old.declared, u.num.declared
 	if old == nil || old.partial {
 		unknown := choose(old == nil, "partitioners, tick intervals, owners, privacy, mirrors, sources, ", "source options, ")
-		out = append(out, Change{Action: ActionWarn, Object: "module " + u.m.Name, Unverified: true, Detail: "runs a " +
-			"release that did not describe its " + unknown + "options, initial values, task globals and secrets, so " +
-			"these cannot be compared"})
+		out = append(out, u.confirmed.Unverified("module "+u.m.Name, "earlier release", "runs a release that did not "+
+			"describe its "+unknown+"options, initial values, task globals and secrets, so these cannot be compared"))
 	}
 	if old == nil {
 		return out

@@ -223,9 +223,10 @@ type evolution struct {
 	num *numbers
 	// incompatible joins the reasons to refuse the new version, other than its record types.
 	incompatible error
-	// abandoning joins the reasons that end when the running migrations finish.
-	abandoning error
-	report     typeReport
+	// abandoned counts the warnings that end when the running migrations finish.
+	abandoned int
+	report    typeReport
+	confirmed *Confirmations
 	// reverted holds the objects whose failed migration is removed.
 	reverted map[string]bool
 	// findings holds the results of checkPartitioners and checkMigrations, and overlapsAndGaps those of checkFeeds.
@@ -247,6 +248,7 @@ func (c *Router) compileOn(
 		return nil, err
 	}
 	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num, reverted: map[string]bool{}}
+	u.confirmed = &Confirmations{Given: m.Confirmed, Leftover: old.types.Confirmed}
 	prog.Structs = u.catalog.GoTypes()
 	u.findFeeds(c.program)
 	num.progress = storedProgress{}
@@ -268,6 +270,6 @@ func (u *evolution) remove(del []string, b *storage.Batch) {
 
 // refusal returns all reasons why the new version cannot use the data, or nil.
 func (u *evolution) refusal() error {
-	return pstate.Join(u.incompatible, u.abandoning, u.report.refused, pstate.Join(u.report.blocked()...),
-		u.lateConversions(u.old), u.refusedWarnings())
+	return pstate.Join(u.incompatible, u.report.refused, pstate.Join(u.report.blocked()...), u.lateConversions(u.old),
+		u.refusedWarnings())
 }

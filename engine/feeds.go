@@ -170,6 +170,8 @@ func (d *updateData) Start(f lineage.Feed) (out lineage.Start) {
 	})
 	isNew, limit := f.Source >= d.u.old.next, d.u.prog.Depots[source.Depot].Options.MaxEntries
 	out.Rebuilds = isNew && source.Start.From == task.FromBeginning
+	out.Ignored = !isNew && source.Start.From == task.FromBeginning && strings.HasPrefix(f.Target.Name, "$$") &&
+		d.u.old.shapes[f.Target.Name] == nil
 	skipped := lineage.Records{}
 	for partition, at := range d.offsets(f.Depot) {
 		first := at.Start
@@ -222,6 +224,8 @@ var findingTexts = map[lineage.Kind]string{
 		"if you need those records",
 	lineage.Replaced: "would miss %s of %s that the omitted or deleted data reflects: to include them, declare it " +
 		"in a new topology that has StartFrom: Beginning",
+	lineage.Resumed: "would miss %s of %s, because StartFrom: Beginning has no effect on a source that has already " +
+		"started: to include them, declare it in a new topology",
 }
 
 // checkFeeds records the history, and sets u.overlapsAndGaps.
@@ -238,7 +242,8 @@ func (u *evolution) checkFeeds(data *updateData) {
 		}
 		detail := fmt.Sprintf(findingTexts[f.Kind], f.Bound.String()+plural.Count(f.Count, "record"), f.Depot) +
 			choose(data.running, ". The count can change until the running version stops", "")
-		u.overlapsAndGaps = append(u.overlapsAndGaps, Change{Action: ActionWarn, Object: f.Target.String(), Detail: detail})
+		name := choose(f.Kind == lineage.Repeated, "repeated", "missed") + " records of " + f.Depot.String()
+		u.overlapsAndGaps = append(u.overlapsAndGaps, u.confirmed.OneTimeWarning(f.Target.String(), name, detail))
 	}
 }
 

@@ -91,7 +91,7 @@ func TestOverlapsAndGaps(t *testing.T) {
 			objects, planned, warnings = kept, nil, nil
 			for _, change := range plan.Changes {
 				if change.Action == engine.ActionWarn {
-					detail, _, _ := strings.Cut(change.Detail, ". The count can change")
+					detail := strings.Replace(change.Detail, ". The count can change until the running version stops", "", 1)
 					planned = append(planned, change.Object+" "+detail)
 				}
 			}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // migrationRecords holds what later versions and releases must know to continue the declared migrations as they began.
@@ -133,9 +134,9 @@ func (u *evolution) restricted(object string, m *recordtype.Migration) *recordty
 	return m.With(original, results)
 }
 
-// checkMigrations returns the refusals of migrations that would not visit all rows. A worker does not check this,
-// because an earlier release may have accepted its version.
-func (u *evolution) checkMigrations() (ineffective, abandoning error) {
+// checkMigrations warns of the migrations that lose or mix data, and returns the refusals of those that would not visit
+// all rows. A worker does not check this, because an earlier release may have accepted its version.
+func (u *evolution) checkMigrations() (refused error) {
 	for _, object := range slices.Sorted(maps.Keys(u.evolved)) {
 		e := u.evolved[object]
 		// A migration that has failed cannot finish, and another one may be the only way back.
@@ -144,35 +145,58 @@ func (u *evolution) checkMigrations() (ineffective, abandoning error) {
 			continue
 		}
 		if !failed {
-			ineffective = pstate.Join(ineffective, pstate.Join(e.Ineffective...))
+			refused = pstate.Join(refused, pstate.Join(e.Ineffective...))
 		}
 		for _, key := range e.Dropped {
-			if change := "key " + key; !slices.Contains(u.m.Confirmed[object], change) {
-				u.note(ActionWarn, object, false, fmt.Sprintf("would lose the values of the key %q, because the struct that its "+
-					"migration takes has no field with that key: add one, or a tag `rama:\"KEY\"`. To accept the loss, add "+
-					"setup.ConfirmTypeChange(%q, %q)", key, object, change))
-			}
+			u.note(u.confirmed.Warning(object, "key "+key, fmt.Sprintf("would lose the values of the key %q, because the "+
+				"struct that its migration takes has no field with that key: add one, or a tag `rama:\"KEY\"`", key)))
 		}
 		for _, id := range e.Abandoned {
-			const effect = "the new function would receive both converted and unconverted values"
-			change := "unfinished migration " + id
-			switch {
-			case slices.Contains(u.m.Confirmed[object], change):
-				u.note(ActionConfirm, object, false, fmt.Sprintf("replaces the unfinished migration %q", id))
-			case failed && !u.num.hasMigration(object, pstate.UndoID(id)): // an undo expects only converted values
-				u.note(ActionWarn, object, false, fmt.Sprintf("replaces the failed migration %q, so %s. %s", id, effect,
-					pstate.FailedMigrationAdvice(id, u.old.shapeBefore(object) != nil)))
-			default:
-				abandoning = pstate.Join(abandoning, &UpdateError{
-					Object: object, Was: fmt.Sprintf("being migrated (migration %q)", id),
-					Do: fmt.Sprintf("the migration has not finished, and a new ID would abandon it, so %s. Wait until it is "+
-						"done, or keep its ID to fix its function. If the new function handles both, add "+
-						"setup.ConfirmTypeChange(%q, %q)", effect, object, change),
-				})
+			state, advice := "unfinished", "Wait until it is done, or keep its ID to fix its function"
+			if failed {
+				state, advice = "failed", pstate.FailedMigrationAdvice(id, u.old.shapeBefore(object) != nil)
 			}
+			w := u.confirmed.Warning(object, "unfinished migration "+id, fmt.Sprintf("replaces the %s migration %q. "+
+				"The rows that it has not reached keep their old form, so the new function receives both converted and "+
+				"unconverted values. %s", state, id, advice))
+			switch {
+			case w.Action != ActionWarn:
+			case !failed:
+				u.abandoned++
+			case u.num.hasMigration(object, pstate.UndoID(id)): // an undo expects only converted values
+				refused = pstate.Join(refused, &UpdateError{Object: object, Was: "being migrated", Do: "the undo " + w.Detail})
+				continue
+			}
+			u.note(w)
 		}
 	}
-	return ineffective, abandoning
+	return refused
+}
+
+// checkIdempotence warns of a new depot migration that changes its own result, because new records pass through it too.
+func (u *evolution) checkIdempotence(sample depotSampler) {
+	for _, d := range u.prog.Depots {
+		m := d.Migration
+		if m == nil || m.Undoes || m.Gen == generationOf(u.old.shapes[d.Name]) {
+			continue
+		}
+		partitions, _ := u.migratedSample(&d, sample) // after an error, there is nothing to test
+		changed, _ := askOldVersion(func(ctx context.Context) (bool, error) {
+			for _, t := range slices.Sorted(maps.Keys(partitions)) {
+				for _, once := range partitions[t] {
+					if twice, err := m.Fn(once); ctx.Err() != nil || err == nil && !value.Equal(once, twice) {
+						return ctx.Err() == nil, nil
+					}
+				}
+			}
+			return false, nil
+		})
+		if changed {
+			u.note(u.confirmed.Warning(d.Name, "non-idempotent migration "+m.ID, fmt.Sprintf("has a migration %q that "+
+				"changes a sampled record again after converting it. New records also pass through the function, so make it "+
+				"return those that have the new form unchanged", m.ID)))
+		}
+	}
 }
 
 // awaitMigrations waits while the migrations of a module make progress.

@@ -28,7 +28,7 @@ type Module struct {
 	Types []reflect.Type
 	// ProgramTypes are all named types of the program that defines the module, or nil if they are not known.
 	ProgramTypes []reflect.Type
-	// Confirmed lists the accepted changes of record types, by depot, PState or topology.
+	// Confirmed lists the accepted warnings and changes of record types, by their object.
 	Confirmed map[string][]string
 	// RefuseWarnings refuses an update, or a launch on existing data, whose plan has a warning.
 	RefuseWarnings bool

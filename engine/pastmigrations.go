@@ -54,8 +54,9 @@ func (u *evolution) checkRepeatedMigrations() {
 		shape := u.num.shapes[object]
 		for _, m := range migrationsIn(shape) {
 			if generationOf(shape) > generationOf(u.old.shapes[object]) && slices.Contains(u.old.types.Past[object], m) {
-				u.note(ActionWarn, object, false, fmt.Sprintf("would run migration %q again, on data that it has already "+
-					"converted: remove the migration, or give it a new ID if you intend to repeat it", m.ID))
+				u.note(u.confirmed.OneTimeWarning(object, "repeated migration "+m.ID, fmt.Sprintf("would run migration %q "+
+					"again, on data that it has already converted: remove the migration, or give it a new ID if you intend to "+
+					"repeat it", m.ID)))
 			}
 		}
 	}

@@ -106,7 +106,7 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 		err = fmt.Errorf("update %s: %w", m.Name, err)
 	}
 	gone := u.old.removedSources(u.num, u.prog)
-	return &Readings{Gone: gone, New: u.old.addedSources(u.prog), Changes: u.changes()}, err
+	return &Readings{Gone: gone, New: u.old.addedSources(u.prog), Changes: u.changes(), Confirmed: u.confirmed}, err
 }
 
 // declaredByWorkers describes the running version of a module from its catalog. It returns nil if no worker responds.

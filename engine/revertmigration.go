@@ -51,7 +51,7 @@ func (n *numbers) revertible(object string) bool {
 // revert discards the progress of an object's migration. shape is the object's shape without it.
 func (u *evolution) revert(name string, shape *value.Map, b *storage.Batch) {
 	u.reverted[name], u.old.shapes[name] = true, shape
-	u.note(ActionChange, name, false, "loses its unfinished migration, which has changed no data")
+	u.note(Change{Action: ActionChange, Object: name, Detail: "loses its unfinished migration, which has changed no data"})
 	for t := range u.prog.Tasks {
 		b.Delete(pstate.MovingKey(u.prog.ID, t, u.old.objects[name]))
 	}

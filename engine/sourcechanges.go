@@ -17,6 +17,8 @@ type Readings struct {
 	Gone, New []Reading
 	// Changes lists the other effects of the update.
 	Changes []Change `json:",omitempty"`
+	// Confirmed applies to the warnings that the caller adds.
+	Confirmed *Confirmations `json:",omitempty"`
 }
 
 // removedSources returns the topologies and sources that are in n but not in updated. A source is omitted if its

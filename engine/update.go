@@ -22,16 +22,17 @@ import (
 //
 // If the module replaces a migration that is still running, Update first waits for it, while the old version serves.
 func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
-	migrating, err := c.tryUpdate(ctx, m, del)
+	migrating, err := c.tryUpdate(ctx, m, del, true)
 	if migrating != nil {
 		c.awaitMigrations(ctx, m.Name, migrating)
-		_, err = c.tryUpdate(ctx, m, del)
+		_, err = c.tryUpdate(ctx, m, del, false)
 	}
 	return err
 }
 
-// tryUpdate is Update without the wait. If waiting may help, it returns the metadata of the running version.
-func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (migrating *numbers, err error) {
+// tryUpdate is Update without the wait. If mayWait is set and waiting may help, it changes nothing, and returns the
+// metadata of the running version.
+func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string, mayWait bool) (*numbers, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -62,14 +63,15 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (migra
 	u.remove(del, b)
 	data := u.data(nil, c.Router)
 	c.planUpdate(u, c.storedSampler(u.prog), c.storedRows(u.prog), data)
-	if u.abandoning != nil && u.incompatible == nil && u.report.refused == nil && u.refusedWarnings() == nil {
-		migrating = u.old
+	refused := u.incompatible != nil || u.report.refused != nil || m.RefuseWarnings && len(u.warnings()) > u.abandoned
+	if mayWait && u.abandoned > 0 && !refused {
+		return u.old, nil
 	}
 	if err = u.refusal(); err == nil {
 		err = c.replace(ctx, old, u, data, b)
 	}
 	if err != nil {
-		return migrating, fmt.Errorf("update %s: %w", m.Name, err)
+		return nil, fmt.Errorf("update %s: %w", m.Name, err)
 	}
 	return nil, nil
 }

@@ -16,6 +16,8 @@ type Change struct {
 	// Object is the name of a depot or PState, or a phrase such as "topology counts". It may be empty for a refusal.
 	Object string `json:"object,omitempty"`
 	Detail string `json:"detail,omitempty"`
+	// Name identifies a warning among those of its object. It is empty for a warning about a record type.
+	Name string `json:"name,omitempty"`
 	// Unverified is set if the versions could not be compared in this respect, so the effect is only possible.
 	Unverified bool `json:"unverified,omitempty"`
 }
@@ -35,13 +37,15 @@ const (
 // update, its dry run and a launch on existing data all act on the result: u.refusal and u.changes.
 func (c *Router) planUpdate(u *evolution, sample depotSampler, rows rowSampler, data *updateData) {
 	mirrors := c.mirrorsOf(u.m.Name)
-	ineffective, abandoning := u.checkMigrations()
-	u.incompatible, u.abandoning = pstate.Join(u.incompatible, ineffective, unoffered(u.prog, mirrors)), abandoning
+	u.incompatible = pstate.Join(u.incompatible, u.checkMigrations(), unoffered(u.prog, mirrors))
 	u.checkRepeatedMigrations()
+	u.checkIdempotence(sample)
 	u.checkMigratedMaps(sample, rows)
 	u.checkPartitioners(sample, mirrors)
 	u.checkFeeds(data)
 }
+
+func (u *evolution) note(c Change) { u.findings = append(u.findings, c) }
 
 // warnings returns the warnings of the plan, except those about something that could not be checked.
 func (u *evolution) warnings() []Change {

@@ -3,6 +3,7 @@ package rama_test
 import (
 	"fmt"
 	"runtime"
+	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
@@ -187,7 +188,9 @@ func TestUndoFailedMigration(t *testing.T) {
 				}
 				finish(t, c)
 			}
-			wantWarning(t, c, module("m", cents, cents), "")
+			if got := warningsOf(t, c, module("m", cents, cents)); strings.Contains(got, "repeated migration") {
+				t.Errorf("an undone migration counts as repeated: %s", got)
+			}
 		})
 	}
 }

@@ -23,8 +23,8 @@ func (s *Setup) DeclareTypes(examples ...any) {
 	}
 }
 
-// ConfirmTypeChange accepts a change to a record type that would otherwise be refused, because it loses stored values
-// or orphans keys. Copy both arguments from the refusal. Later versions of the module can omit the call.
+// ConfirmTypeChange accepts one warning of an update, or a change to a record type that would otherwise be refused.
+// Copy both arguments from the message. Later versions of the module can omit the call, unless the warning returns.
 //
 //	setup.ConfirmTypeChange("$$accounts", "Account.fax")
 func (s *Setup) ConfirmTypeChange(object, change string) {

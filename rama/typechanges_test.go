@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -32,15 +33,35 @@ func wantOutcome(t *testing.T, err error, want string) {
 	}
 }
 
-// warningsOf returns the warnings of an update, which must be accepted.
+// warningsOf returns the warnings of an update, which must be accepted with the calls that they print.
 func warningsOf(t *testing.T, c *Cluster, m *ModuleDef, del ...string) (warnings string) {
 	t.Helper()
 	strict := c.Update(t.Context(), m, UpdateOptions{Delete: del, RefuseWarnings: true})
 	if strict == nil {
 		return ""
 	}
-	update(t, c, m, del...)
+	if err := c.Update(t.Context(), accepting(m, strict), UpdateOptions{Delete: del, RefuseWarnings: true}); err != nil {
+		t.Fatalf("the calls in %q do not accept the update: %v", strict, err)
+	}
 	return strict.Error()
+}
+
+var confirmationCall = regexp.MustCompile(`setup\.ConfirmTypeChange\(".*?", ".*?"\)`)
+
+// accepting returns m with the calls that a message prints.
+func accepting(m *ModuleDef, message error) *ModuleDef {
+	with := *m
+	with.Define = func(setup *Setup, topologies *Topologies) {
+		m.Define(setup, topologies)
+		for _, call := range confirmationCall.FindAllString(message.Error(), -1) {
+			var object, change string
+			if _, err := fmt.Sscanf(call, "setup.ConfirmTypeChange(%q, %q)", &object, &change); err != nil {
+				panic(err)
+			}
+			setup.ConfirmTypeChange(object, change)
+		}
+	}
+	return &with
 }
 
 // wantWarning expects an accepted update with a warning that contains want, or without a warning if want is empty.

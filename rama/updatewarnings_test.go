@@ -2,6 +2,7 @@ package rama_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -116,4 +117,122 @@ func TestLaunchWarnsOfARenamedPState(t *testing.T) {
 	c = NewCluster(OnDisk(dir))
 	defer c.Close()
 	wantRefusal(t, c.Launch(t.Context(), module("$$q"), Launch{Tasks: 1, RefuseWarnings: true}), "would miss 2 records")
+}
+
+// reporting writes the records of *in to some PStates.
+func reporting(source SourceOptions, pstates ...string) *ModuleDef {
+	return version(logDepot(), func(_ *Setup, s *StreamTopology) {
+		var writes []Stmt
+		for _, name := range pstates {
+			s.DeclarePState(name, Long)
+			writes = append(writes, LocalTransform(name, TermVal("*r")))
+		}
+		source.Depot = "*in"
+		s.SourceWith(source, "*r", writes...)
+	})
+}
+
+func TestNewPStateOnAStartedSource(t *testing.T) {
+	fromBeginning := SourceOptions{StartFrom: Beginning}
+	const want = "$$q would miss 2 records of *in, because StartFrom: Beginning has no effect"
+	for _, first := range []SourceOptions{{}, fromBeginning} {
+		next := reporting(fromBeginning, "$$p", "$$q")
+		c := launchWith(t, reporting(first, "$$p"), 1, 2)
+		wantWarning(t, c, next, want)
+		wantWarning(t, c, next, "")
+		wantWarning(t, launchWith(t, reporting(first, "$$p")), next, "")
+		wantWarning(t, launchWith(t, reporting(first, "$$p"), 1, 2), reporting(SourceOptions{}, "$$p", "$$q"), "")
+	}
+	// Another source supplies the earlier records.
+	wantWarning(t, launchWith(t, reporting(fromBeginning), 1, 2), version(logDepot(), state("$$q", Long),
+		func(_ *Setup, s *StreamTopology) {
+			for _, id := range []string{"", "backfill"} {
+				s.SourceWith(SourceOptions{Depot: "*in", ID: id, StartFrom: Beginning}, "*r", LocalTransform("$$q", TermVal(1)))
+			}
+		}), "")
+}
+
+func TestDepotMigrationThatChangesARecordTwice(t *testing.T) {
+	const want = "changes a sampled record again"
+	for name, tc := range map[string]struct {
+		fn   any
+		want string
+	}{
+		"multiplies":       {func(p Paid) Paid { return Paid{100 * p.Cents} }, want},
+		"one record":       {func(p Paid) Paid { return Paid{p.Cents + p.Cents/7} }, want},
+		"drops its result": {func(p Paid) any { return map[int]any{5: Paid{0}, 7: p, 0: Tombstone}[p.Cents] }, want},
+		"wraps":            {func(v any) any { return L{v} }, want},
+		"idempotent":       {func(p Paid) Paid { return Paid{min(6, p.Cents)} }, ""},
+		"another type":     {func(p Paid) Refunded { return Refunded{100 * p.Cents} }, ""},
+		"drops":            {func(any) any { return Tombstone }, ""},
+		"panics":           {func(any) any { panic("no") }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := launchWith(t, version(logDepot(), declared(Paid{})), Paid{5}, Paid{7})
+			next := version(logDepot(DepotMigration("m", tc.fn)), declared(Paid{}))
+			wantWarning(t, c, next, tc.want)
+			wantWarning(t, c, next, "") // the migration is no longer new
+		})
+	}
+}
+
+func TestEachWarningIsAcceptedAlone(t *testing.T) {
+	strict := UpdateOptions{RefuseWarnings: true}
+	replaying := func(id string) *ModuleDef {
+		return reporting(SourceOptions{ID: id, StartFrom: Beginning}, "$$p", "$$q")
+	}
+	c := launchWith(t, replaying("a"), 1)
+	both := c.Update(t.Context(), replaying("b"), strict)
+	wantRefusal(t, both, "$$p would receive")
+	first, _, _ := strings.Cut(both.Error(), "\n")
+	rest := c.Update(t.Context(), accepting(replaying("b"), fmt.Errorf("%s", first)), strict)
+	if wantRefusal(t, rest, "$$q would receive"); strings.Contains(rest.Error(), "$$p") {
+		t.Fatalf("the accepted warning remains: %v", rest)
+	}
+	wantWarning(t, c, accepting(replaying("b"), both), "")
+	wantWarning(t, c, accepting(replaying("b"), both), "")
+	// The leftover calls do not accept another replay.
+	wantWarning(t, c, accepting(replaying("c"), both), `"repeated records of *in #2"`)
+}
+
+func TestLaunchReplacesAnUnfinishedMigration(t *testing.T) {
+	const rows = 800 // several slices
+	keys := ops.Range(0, rows).Out("*k")
+	for name, module := range map[string]func(id string, fn any) *ModuleDef{
+		"PState": func(id string, fn any) *ModuleDef {
+			return version(logDepot(), state("$$p", MapSchema(Long, Migrated(Long, id, fn))),
+				sourceOn("*in", keys, LocalTransform("$$p", Key("*k"), TermVal("*r"))))
+		},
+		"depot": func(id string, fn any) *ModuleDef {
+			return version(logDepot(), sourceOn("*in", keys, DepotAppend("*out", "*r", AppendAck)),
+				func(setup *Setup, _ *StreamTopology) { setup.DeclareDepot("*out", Random, DepotMigration(id, fn)) })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			atLeast := func(limit int) *ModuleDef {
+				return module(fmt.Sprint("m", limit), func(n int) int { return max(n, limit) })
+			}
+			c := start(t, dir, atLeast(1), 1)
+			append1(t, c, 1)
+			// A migration can finish before the cluster closes, so repeat until one does not.
+			limit, refusal := 1, error(nil)
+			for refusal == nil && limit < 100 {
+				c.Close()
+				limit, c = limit+1, NewCluster(OnDisk(dir))
+				refusal = c.Launch(t.Context(), atLeast(limit), Launch{Tasks: 1, RefuseWarnings: true})
+			}
+			defer c.Close()
+			wantRefusal(t, refusal, fmt.Sprintf(`replaces the unfinished migration "m%d". The rows that`, limit-1))
+			wantOutcome(t, c.Launch(t.Context(), atLeast(limit), Launch{Tasks: 1}), "")
+			finish(t, c)
+			all, err := c.Depot("M", "*out").Read(t.Context(), 0, 0, rows)
+			if name == "PState" {
+				all, err = c.PState("M", "$$p").Select(t.Context(), MapVals)
+			}
+			if got := fmt.Sprint(all); strings.Count(got, fmt.Sprint(limit)) != rows {
+				t.Errorf("got %s, %v", got, err)
+			}
+		})
+	}
 }

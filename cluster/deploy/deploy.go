@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
@@ -25,6 +26,9 @@ type Cluster struct {
 	Seen func(m *meta.Module)
 	// RefuseWarnings refuses an update whose dry run has a warning.
 	RefuseWarnings bool
+	// Proceed is optional. It is called after the warnings of an update's dry run have been printed, if there are any,
+	// and reports whether to apply the update.
+	Proceed func() bool
 }
 
 // The Launched type holds the requested parallelism and replication factor of a module.
@@ -78,20 +82,9 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 // Each returned Reading describes one effect of the update: a topology was removed, or a topology started or stopped
 // reading a depot.
 func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*meta.Module, []Reading, error) {
-	m, err := c.prepareUpdate(ctx, code, toDelete, false)
-	if err == nil && c.RefuseWarnings {
-		c.completePlan(ctx, m)
-	}
-	if err == nil {
-		err = m.plan.refusal()
-	}
+	m, err := c.approvedUpdate(ctx, code, toDelete)
 	if err != nil {
 		return nil, nil, err
-	}
-	for _, change := range m.plan.Changes {
-		if change.Action == engine.ActionWarn {
-			fmt.Fprintln(c.output(), "Warning:", value.Escape(change.Object+" "+change.Detail))
-		}
 	}
 	stopPolling := c.watchBacklog(ctx, m)
 	updated, err := c.submitAndWait(ctx, m.name, m.action)
@@ -101,6 +94,39 @@ func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*m
 			"update", err)
 	}
 	return updated, sourceChanges(m.Readings, backlog), err
+}
+
+// approvedUpdate prepares an update, prints its warnings, and applies RefuseWarnings and Proceed. The cluster can
+// change while the user decides, so it then prepares the update again, and asks about any new warning.
+func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []string) (*preparedUpdate, error) {
+	checker := *c
+	var approved []engine.Change
+	for {
+		u, err := checker.prepareUpdate(ctx, code, toDelete, false)
+		if err != nil {
+			return nil, err
+		}
+		if c.RefuseWarnings || c.Proceed != nil {
+			c.completePlan(ctx, u)
+		}
+		if err := u.plan.refusal(); err != nil {
+			return nil, err
+		}
+		warnings := slices.DeleteFunc(u.plan.Changes, func(w engine.Change) bool {
+			same := func(a engine.Change) bool { return a.Object == w.Object && a.Name == w.Name }
+			return w.Action != engine.ActionWarn || slices.ContainsFunc(approved, same)
+		})
+		for _, w := range warnings {
+			fmt.Fprintln(c.output(), "Warning:", value.Escape(w.Object+" "+w.Detail))
+		}
+		if c.Proceed == nil || len(warnings) == 0 {
+			return u, nil
+		}
+		if !c.Proceed() {
+			return nil, fmt.Errorf("update %s: canceled; nothing was changed", u.name)
+		}
+		approved, checker.Stdout = append(approved, warnings...), nil
+	}
 }
 
 // preparedUpdate is an update that has been checked against a state of the cluster.

@@ -23,6 +23,8 @@ type Plan struct {
 	Module  string          `json:"module"`
 	Refused bool            `json:"refused"`
 	Changes []engine.Change `json:"changes"`
+
+	confirmed *engine.Confirmations
 }
 
 func (p *Plan) add(changes ...engine.Change) {
@@ -33,10 +35,6 @@ func (p *Plan) add(changes ...engine.Change) {
 
 func (p *Plan) note(action, object, detail string) {
 	p.add(engine.Change{Action: action, Object: object, Detail: detail})
-}
-
-func (p *Plan) unverified(object, detail string) {
-	p.add(engine.Change{Action: engine.ActionWarn, Object: object, Detail: detail, Unverified: true})
 }
 
 // refusal returns the reasons for which the update is refused, or nil.
@@ -64,12 +62,12 @@ func (c *Cluster) DryRun(ctx context.Context, code *Code, toDelete []string) (*P
 func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 	p := u.plan
 	for _, r := range sourceChanges(u.Readings, c.watchBacklog(ctx, u)()) {
-		detail := ""
+		name, detail := "backlog", ""
 		switch {
 		case !r.Gone:
-			detail = "would skip the existing records in " + r.Depot
+			name, detail = "existing records of "+r.Depot, "would skip the existing records in "+r.Depot
 		case r.Depot != "":
-			detail = "would lose a subscription to " + r.Depot + ", and skip its backlog"
+			name, detail = "backlog of "+r.Depot, "would lose a subscription to "+r.Depot+", and skip its backlog"
 		case r.Left == nil:
 			detail = "would be removed with its backlog, whose size the workers did not report"
 		case *r.Left > 0:
@@ -77,7 +75,7 @@ func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 		default:
 			continue
 		}
-		p.note(engine.ActionWarn, "topology "+r.Topology, detail)
+		p.add(p.confirmed.OneTimeWarning("topology "+r.Topology, name, detail))
 	}
 	if _, _, err := u.state.Apply(meta.Command{Revision: meta.Revision, Do: u.action}); err != nil {
 		p.note(engine.ActionRefuse, "", err.Error())
@@ -85,7 +83,7 @@ func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 	for i := range p.Changes {
 		if change := &p.Changes[i]; c.RefuseWarnings && change.Action == engine.ActionWarn {
 			change.Action, p.Refused = engine.ActionRefuse, true
-			change.Detail += " (to accept this, omit --refuse-warnings)"
+			change.Detail += " (to accept all warnings, omit --refuse-warnings)"
 		}
 	}
 	engine.SortChanges(p.Changes)
@@ -93,7 +91,7 @@ func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 
 // plan combines the engine's findings with those about the deployment. next is the deployment of the new version.
 func (c *Cluster) plan(ctx context.Context, m *checkedModule, current *meta.Module, next meta.Deployment) *Plan {
-	p, running := &Plan{Module: m.name, Changes: []engine.Change{}}, current.Now()
+	p, running := &Plan{Module: m.name, Changes: []engine.Change{}, confirmed: m.Readings.Confirmed}, current.Now()
 	for _, key := range slices.Sorted(maps.Keys(next.Settings)) {
 		if was, ok := running.Settings[key]; !ok || was != next.Settings[key] {
 			p.note(engine.ActionChange, "setting "+key, "becomes "+next.Settings[key])
@@ -121,8 +119,8 @@ func (c *Cluster) plan(ctx context.Context, m *checkedModule, current *meta.Modu
 		}
 	}
 	if m.Secrets == nil {
-		p.unverified("module "+m.name, "is compiled with a release that checks neither its secrets nor changes of "+
-			"partitioners and other declarations: require the current release in go.mod")
+		p.add(p.confirmed.Unverified("module "+m.name, "compiled release", "is compiled with a release that checks neither "+
+			"its secrets nor changes of partitioners and other declarations: require the current release in go.mod"))
 	}
 	c.checkNodes(ctx, p, running.Nodes(), next, m.Secrets)
 	return p
@@ -151,7 +149,8 @@ func (c *Cluster) checkNodes(ctx context.Context, p *Plan, names []string, d met
 	}
 	nodes, err := c.Node().Nodes(ctx)
 	if err != nil {
-		p.unverified("module "+p.Module, fmt.Sprintf("was not checked against its nodes and their secrets: %v", err))
+		p.add(p.confirmed.Unverified("module "+p.Module, "unchecked nodes",
+			fmt.Sprintf("was not checked against its nodes and their secrets: %v", err)))
 		return
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
@@ -167,7 +166,8 @@ func (c *Cluster) checkNodes(ctx context.Context, p *Plan, names []string, d met
 		missing, err := c.missingSecrets(ctx, n, secrets)
 		for _, secret := range secrets {
 			if err != nil {
-				p.unverified("secret "+secret, fmt.Sprintf("was not checked on node %s: %v", name, err))
+				p.add(p.confirmed.Unverified("secret "+secret, "unchecked node "+name,
+					fmt.Sprintf("was not checked on node %s: %v", name, err)))
 			} else if slices.Contains(missing, secret) {
 				p.note(engine.ActionRefuse, "secret "+secret, fmt.Sprintf("is not set on node %s: restart the node with the "+
 					"environment variable %s", name, redact.Prefix+secret))

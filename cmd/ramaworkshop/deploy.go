@@ -25,7 +25,7 @@ func newDeploy(f *flags) *cobra.Command {
 	var l deploy.Launched
 	var del []string
 	var settings settingFlags
-	var native, dryRun, refuseWarnings, asJSON bool
+	var native, dryRun, refuseWarnings, yes, asJSON bool
 	cmd := &cobra.Command{
 		Use: "deploy", Short: "Launch or update a module", Args: cobra.NoArgs,
 		Long: "Launch or update a module. The source code is sent to the nodes, which check it\nand interpret it. With " +
@@ -113,6 +113,9 @@ func newDeploy(f *flags) *cobra.Command {
 				defer warnIfNoLeader(cmd, opened.Node())()
 				c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
 				c.RefuseWarnings = refuseWarnings
+				if !yes && !asJSON && canAsk() {
+					c.Proceed = func() bool { return confirm(cmd, `Type "yes" to update: `) }
+				}
 				if keepsCode {
 					changes := code.Settings
 					if code, err = c.CurrentCode(cmd.Context(), module, temp); err == nil {
@@ -175,8 +178,14 @@ func newDeploy(f *flags) *cobra.Command {
 	fs.StringSliceVar(&del, "objects-to-delete", nil, "depots and PStates that the update deletes, such as '$$p,*d'")
 	fs.BoolVar(&dryRun, "dry-run", false, "print what the update would do or why it would be refused; change nothing")
 	fs.BoolVar(&refuseWarnings, "refuse-warnings", false, "refuse the update if its dry run has a warning")
+	fs.BoolVar(&yes, "yes", false, "on a terminal, do not ask for confirmation after a warning")
 	fs.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
+}
+
+// canAsk reports whether a user can see a question and answer it.
+func canAsk() bool {
+	return isScreen(os.Stdin) && isScreen(os.Stdout) && isScreen(os.Stderr) && inForeground(os.Stdin)
 }
 
 // readModuleSource reads the source of a user's module, or returns the source of a system module.

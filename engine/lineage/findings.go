@@ -34,6 +34,7 @@ const (
 	Trimmed               // a rebuild starts after the depot's first record
 	Recreated             // a rebuild reads a depot that has replaced another one of the same name
 	Replaced              // the target starts at the depot's end, while one that has the earlier records is removed
+	Resumed               // the target's source asks for all records, but has already passed some
 )
 
 // Findings returns the overlaps and gaps that the update causes.
@@ -59,8 +60,8 @@ func (u *Update) Findings() (out []Finding) {
 			report(f.Link, Dropped, missing.Without(u.before[i].Passed))
 			continue
 		}
-		rebuilds := u.data.Start(f).Rebuilds
-		if rebuilds {
+		start := u.data.Start(f)
+		if start.Rebuilds {
 			report(f.Link, Trimmed, missing)
 		}
 		isNew := !slices.ContainsFunc(u.before, func(p Past) bool { return p.Target == f.Target })
@@ -73,10 +74,14 @@ func (u *Update) Findings() (out []Finding) {
 				earlier = earlier.Union(p.Received)
 			}
 		}
-		if isNew && rebuilds {
+		switch replaced := missing.Without(missing.Without(deleted)); {
+		case !isNew:
+		case start.Rebuilds:
 			report(f.Link, Recreated, earlier)
-		} else if isNew {
-			report(f.Link, Replaced, missing.Without(missing.Without(deleted)))
+		case replaced.Count() > 0:
+			report(f.Link, Replaced, replaced)
+		case start.Ignored:
+			report(f.Link, Resumed, missing)
 		}
 	}
 	return out
@@ -96,7 +101,7 @@ func (u *Update) bound(l Link, kind Kind) (b Bound) {
 		}
 	}
 	switch {
-	case kind == Dropped || kind == Trimmed: // these count the records that the target has not passed
+	case kind == Dropped || kind == Trimmed || kind == Resumed: // these count the records that the target has not passed
 		passedMore := b&AtLeast != 0
 		b = 0
 		if passedMore {

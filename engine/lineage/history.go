@@ -58,8 +58,9 @@ type Start struct {
 	// Skipped holds the records that the feed will not process. If Inexact is set, it may skip more.
 	Skipped Records
 	Inexact bool
-	// Rebuilds is set if the source is meant to process all records.
-	Rebuilds bool
+	// Rebuilds is set if the source is meant to process all records. Ignored is set if it asks for them for a new
+	// PState, but resumes from its position.
+	Rebuilds, Ignored bool
 }
 
 // Data describes a module's data at the time of an update.

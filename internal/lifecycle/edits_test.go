@@ -131,6 +131,7 @@ func (v *version) remedies(c engine.Change, wait func()) (out []remedy) {
 		}
 	}
 	offers(awaitMigration, "the migration has not finished", wait)
+	offers(awaitMigration, "Wait until it is done", wait)
 	if v.PlacedBy != "" {
 		offers(addPartitioner, "HashPartition", func() { v.PlacedBy = "" })
 	}

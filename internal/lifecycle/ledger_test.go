@@ -1,7 +1,6 @@
 package lifecycle
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -64,7 +63,7 @@ type ledger struct {
 
 var ledgerEdits = []string{
 	"refactor", "erase", "trim", "add-field", "rename-field", "double", "shift", "rename-topology", "toggle-source",
-	"rebuild", "roll-back", "undo",
+	"rebuild", "roll-back", "undo", "add-report",
 }
 
 func runLedger(t *testing.T, seed uint64) {
@@ -137,6 +136,8 @@ func (l *ledger) edited(edit string) ledgerVersion {
 		v.Trims = true
 	case "add-field":
 		v.Noted = true
+	case "add-report":
+		v.Reports, v.Replays = v.Reports+1, start != "End"
 	case "double":
 		v.Doublings++
 	case "shift", "fail":
@@ -185,7 +186,9 @@ func (l *ledger) change(edit string) {
 	}
 	replaces := edit == "double" && old.Doublings > 0 || edit == "shift" && old.Shifts+old.Undone > 0
 	mayRefuse := replaces && l.migrating()
-	if err := l.deploy(edit, next); err != nil && !(mayRefuse && errors.As(err, new(*engine.UpdateError))) {
+	// The migrations are not idempotent, so the warning about an unfinished one must stop the new version.
+	err := l.deploy(edit, next, mayRefuse)
+	if err != nil && !(mayRefuse && strings.Contains(err.Error(), "replaces the unfinished migration")) {
 		l.failf("a safe update was refused: %v", err)
 	}
 	must(l.t, l.PauseMicrobatch(l.t.Context(), "Ledger", fmt.Sprint("count", l.running.Counter.Topology), false))
@@ -200,13 +203,16 @@ func (l *ledger) change(edit string) {
 			missed++
 		}
 	}
+	if edit == "add-report" && next.Replays {
+		missed += l.sent
+	}
 	l.checkWarnings(repeated, missed)
 }
 
 // deploy updates or relaunches the module. If that succeeds, it applies the new migrations to the model.
-func (l *ledger) deploy(edit string, next ledgerVersion) (err error) {
+func (l *ledger) deploy(edit string, next ledgerVersion, refuseWarnings bool) (err error) {
 	ctx, m := l.t.Context(), l.load(next)
-	ledgerWarnings = nil
+	ledgerWarnings, m.RefuseWarnings = nil, refuseWarnings
 	switch {
 	case edit == "rebuild":
 		err = l.Update(ctx, m, []string{fmt.Sprint("$$times", l.running.Counter.PState)})

@@ -27,6 +27,10 @@ type ledgerVersion struct {
 	// Fails makes the last shift fail for some amounts. Undone is the number of a shift that is being undone, or 0.
 	Fails  bool
 	Undone int
+	// Reports counts the PStates that were added to the topology of the balances. Replays makes its source ask for all
+	// records, which has no effect.
+	Reports int
+	Replays bool
 	// Microbatch is the kind of the topology that owns the balances.
 	Microbatch bool
 }
@@ -89,7 +93,14 @@ var Ledger = Module("Ledger", func(setup *Setup, topologies *Topologies) {
 	books.DeclarePState("$$accounts", MapSchema(Long, account))
 	books.DeclarePState("$$tags", MapSchema(Long, ListSchema(ClassOf(Tag{}))))
 	fields := Keys("*id", "*user", "*cents", "*tag").As("*booking")
-	books.Source("*in", {{if .Microbatch}}"%all", Invoke("%all").Out(fields){{else}}fields{{end}},
+{{- range .Reports}}
+	books.DeclarePState("$$report{{.}}", Long)
+{{- end}}
+	books.SourceWith(SourceOptions{Depot: "*in"{{if .Replays}}, StartFrom: Beginning{{end}}},
+		{{if .Microbatch}}"%all", Invoke("%all").Out(fields){{else}}fields{{end}},
+	{{- range .Reports}}
+		LocalTransform("$$report{{.}}", TermVal("*id")),
+	{{- end}}
 	{{- if .TakesTag}}
 		Call(func(t Tag) Tag { return t }, "*tag").Out("*stored"),
 	{{- else}}

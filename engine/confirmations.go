@@ -1,0 +1,44 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Confirmations decides which warnings of an update the module has accepted. Both fields have the form of
+// Module.Confirmed. A nil Confirmations describes a module that was compiled with v0.7.0 or earlier, and accepts none.
+type Confirmations struct {
+	// Given holds those of the new version, and Leftover those of the running one.
+	Given, Leftover map[string][]string
+}
+
+// Warning returns a warning that ends with the call that accepts it, or an ActionConfirm if the module has that call.
+// The call stays valid in later versions, so use Warning if the cause lasts, or if the name contains a migration's ID.
+func (c *Confirmations) Warning(object, name, detail string) Change {
+	w := Change{Action: ActionWarn, Object: object, Name: name, Detail: detail}
+	switch {
+	case c == nil:
+	case slices.Contains(c.Given[object], name):
+		w.Action = ActionConfirm
+	default:
+		w.Detail += fmt.Sprintf(". To accept this, add setup.ConfirmTypeChange(%q, %q)", object, name)
+	}
+	return w
+}
+
+// OneTimeWarning is Warning for an effect of this update alone. If the running version has already accepted such an
+// effect, the name gets a number, so that a leftover call does not accept another one.
+func (c *Confirmations) OneTimeWarning(object, name, detail string) Change {
+	numbered := name
+	for n := 2; c != nil && slices.Contains(c.Leftover[object], numbered); n++ {
+		numbered = fmt.Sprintf("%s #%d", name, n)
+	}
+	return c.Warning(object, numbered, detail)
+}
+
+// Unverified is Warning for something that could not be checked.
+func (c *Confirmations) Unverified(object, name, detail string) Change {
+	w := c.Warning(object, name, detail)
+	w.Unverified = true
+	return w
+}
