@@ -1,212 +1,225 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
-// bench is the workbench: an exercise with its panes, or, without one, a recorded run to step
-// through.
-type bench struct {
-	title    string
-	exercise *exercises.Exercise // nil for the stepper alone
-	project  *project            // set instead of exercise for a program of the user's own
-	item     int                 // where in the course it is
-	file     string              // the path of the learner's file
-
+// workbench shows a subject in panes, with a prompt below them. The screens of exercises, projects, recordings and
+// samples are built on it.
+type workbench struct {
+	basicScreen
 	arrangement
+	subject subject.Subject
+	// ctx ends when the workbench is closed.
+	ctx    context.Context
+	cancel context.CancelFunc
+	// back leaves the workbench. It is nil if there is nothing to go back to.
+	back func()
+
 	// Run is the run that the panes show: recorded, or the run of the prompt or of a cluster.
 	*runview.Run
-	// recorded is the latest run of the grader, of Main or of a workload.
-	recorded   *runview.Run
-	live       *liveRun // nil until the prompt is opened
-	promptMode promptMode
-	predict    *stepper.Prediction // nil while nothing is predicted
-	answer     draw.Input          // what is typed as the next print
-	// ran is the run of Main that is being read: no verdict takes its place. nil when another file was saved since, or a
-	// verdict was asked for.
-	ran *ranMsg
+	recorded *runview.Run // the subject's own run
+	job      *job         // nil unless a program is running for the panes
 
-	versions versions // of the files, where it is a run of some
-
-	main       int // the number of the Main that runs, 0 for none
-	cancelMain context.CancelFunc
-	enough     func() // ends it, and has it show what it did; nil when that cannot be
-	predicts   bool   // what it prints is to be predicted
-	injects    bool   // the fault menu opens when the run has finished
-	anew       bool   // it is the file as it is saved now
-
-	task    taskView
-	verdict verdictView
-	review  reviewView
-	cluster clusterview.View
-	real    *liveCluster // see model.liveCluster
-	cost    costView
-
-	askedSolution bool // s was pressed while hints were left
+	prompt  promptDock
+	conn    *connection
+	quiz    quiz
+	clojure *translation // of the source
 }
 
-var (
-	exercisePanes = []paneID{
-		taskPane, verdictPane, partitionsPane, pstatesPane, journalPane, sourcePane, clusterPane, costPane,
-	}
-	stepPanes = []paneID{partitionsPane, pstatesPane, journalPane, sourcePane}
-)
-
-// panesWith returns the panes of an exercise. Each keeps its number, whichever others are missing.
-func panesWith(e *exercises.Exercise, cluster bool) []paneID {
-	return slices.DeleteFunc(slices.Clone(exercisePanes), func(id paneID) bool {
-		return id == clusterPane && !cluster || id == costPane && e.Workload == nil
-	})
+func newWorkbench(u *window, s subject.Subject, t func(a arrangement, w, h int) tiling) *workbench {
+	b := &workbench{basicScreen: basicScreen{u}, subject: s, Run: s.Recorded(), recorded: s.Recorded()}
+	b.ctx, b.cancel = context.WithCancel(u.jobs.ctx)
+	panes := slices.DeleteFunc(s.Panes(), func(p pane.Pane) bool { return p.ID == pane.Cluster })
+	b.arrangement = arrangement{panes: panes, focus: panes[0].ID, shown: map[pane.ID]int{}, tiling: t}
+	b.prompt.bench, b.quiz.bench, b.conn = b, b, newConnection(b)
+	return b
 }
 
-func newBench(title string, panes []paneID) *bench {
-	run := runview.New("")
-	return &bench{
-		title: title, Run: run, recorded: run,
-		arrangement: arrangement{panes: panes, focus: panes[0], shown: map[paneID]int{}},
-	}
+// addClusterPane shows the subject's Cluster pane, if it has one.
+func (b *workbench) addClusterPane() { b.panes = b.subject.Panes() }
+
+func (b *workbench) title() string { return b.subject.Title() }
+
+func (b *workbench) keys() keymap {
+	return slices.Concat(under("Panes", b.paneKeys()...),
+		under(stepperSection, append(b.stepperKeys(), b.paceKeys()...)...),
+		under("Predicting output", b.quiz.keys()...), under("Prompt", b.prompt.keys()...),
+		under("Fault injection", b.faultKeys()...), under("Comparing runs", b.futuresKeys()...))
 }
 
-// scope says which keys mean something on the workbench.
-func (b *bench) scope() scope {
-	c := map[paneID]scope{
-		taskPane: onTask, verdictPane: onVerdict, partitionsPane: onPartitions, pstatesPane: onPStates,
-		journalPane: onJournal, sourcePane: onSource, clusterPane: onCluster, costPane: onCost,
-	}[b.focus] | onStepper
+func (b *workbench) scope() scope.Set {
 	switch {
-	case b.project != nil && b.focus == verdictPane:
-		c = onReview | onProject | onStepper
-	case b.project != nil:
-		c |= onProject
-	case b.exercise != nil:
-		c |= onBench
-	case b.teaches:
-		c |= onSampleRun
-	default:
-		c |= onFile
+	case b.prompt.isFocused():
+		return scope.Repl
+	case b.quiz.prediction != nil:
+		return scope.Predict
 	}
-	return c
+	return cmp.Or(b.find(b.focus).Keys, scope.OtherPane) | b.subject.Keys() | scope.Stepper | scope.Screen
+}
+
+func (b *workbench) typing() func(tea.Msg) tea.Cmd {
+	switch {
+	case b.prompt.isFocused():
+		return func(msg tea.Msg) tea.Cmd {
+			b.ui.notice = ""
+			return b.prompt.live.pane.Update(msg)
+		}
+	case b.quiz.prediction != nil:
+		return b.ui.typeInto(&b.quiz.answer, func() { b.ui.notice = "" })
+	}
+	return nil
+}
+
+func (b *workbench) update(msg tea.Msg) tea.Cmd {
+	switch msg := msg.(type) {
+	case clickMsg:
+		return b.click(msg)
+	case wheelMsg:
+		if p, ok := b.paneAt(msg.x, msg.y); ok {
+			b.scrollOf(p.id).By(msg.lines)
+		} else if b.prompt.live != nil {
+			b.prompt.live.pane.Scroll(-msg.lines)
+		}
+	case playMsg:
+		return b.playOn(msg.seq)
+	case *prompt.Offer:
+		if b.prompt.isFocused() {
+			return b.prompt.live.pane.Update(msg)
+		}
+	}
+	return nil
+}
+
+func (b *workbench) arrange(msg tea.Msg) tea.Cmd {
+	b.prompt.arrange()
+	return b.arrangePanes(msg)
+}
+
+// arrangePanes is the part of arrange that follows the layout.
+func (b *workbench) arrangePanes(msg tea.Msg) tea.Cmd {
+	watch := b.conn.follow()
+	notes := b.subject.Annotate(b.Run, b.focus)
+	b.Partitions.Selection.Focused, b.PStates.Selection.Focused = b.focus == pane.Partitions, b.focus == pane.PStates
+	b.Partitions.CanSkip, b.Partitions.KeyName = b.Again != nil && b.job == nil, b.Source.KeyName
+	b.Partitions.Placement = nil
+	if notes.Placement {
+		b.Partitions.Placement = b.Source
+	}
+	b.Text.Notes = b.lineCosts()
+	for line, texts := range notes.Notes {
+		b.Text.Notes[line] = append(texts, b.Text.Notes[line]...)
+	}
+	frames := 0
+	if b.sees(pane.Partitions) {
+		frames = maxFrames
+	}
+	if b.Playing != 0 {
+		frames = min(frames, int(b.ui.pace().interval/frameTime))
+	}
+	return tea.Batch(watch, b.ui.fly(b.Run, msg, frames), b.translateSource())
+}
+
+// interrupt stops the prompt's code. An open prompt offers ctrl+c for that even if it does not have the focus.
+func (b *workbench) interrupt() bool { return b.promptRows > 1 && b.prompt.live.pane.StopRunning() }
+
+func (b *workbench) close() {
+	b.stopJob()
+	b.cancel()
+	if l := b.prompt.live; l != nil {
+		l.bench = nil
+		if l != b.ui.live {
+			l.pane.Close()
+		}
+	}
+}
+
+func (b *workbench) layout() frame { return layout(b.ui.w, b.ui.h, b.arrangement) }
+
+// sees reports whether the given pane is visible.
+func (b *workbench) sees(id pane.ID) bool {
+	return !b.ui.tooSmall() && slices.ContainsFunc(b.layout().panes, func(p placed) bool { return p.id == id })
 }
 
 // turnTo focuses a pane and puts it on top of those that share its place.
-func (b *bench) turnTo(id paneID) {
+func (b *workbench) turnTo(id pane.ID) {
 	if !b.has(id) {
 		return
 	}
-	if id == verdictPane && b.Kind == runview.Live {
+	if id == pane.Verdict && b.Kind == runview.Live {
 		b.show(b.recorded)
-		b.promptMode = promptClosed
+		b.prompt.mode = promptClosed
 	}
 	b.focus = id
 	b.raise(id)
 }
 
 // raise puts a pane on top of those that share its place, unless one of them has the focus.
-func (b *bench) raise(id paneID) {
+func (b *workbench) raise(id pane.ID) {
 	b.turns++
 	b.shown[id] = b.turns
 }
 
 // showSource focuses the program. Of one without modules only the journal has more to show.
-func (b *bench) showSource() {
+func (b *workbench) showSource() {
 	if len(b.Travel.Modules) == 0 {
-		b.turnTo(journalPane)
+		b.turnTo(pane.Journal)
 	}
-	b.turnTo(sourcePane)
+	b.turnTo(pane.Source)
 }
 
 // cycle focuses the pane d further on.
-func (b *bench) cycle(d int) {
-	i := slices.Index(b.panes, b.focus)
-	b.turnTo(b.panes[(i+d+len(b.panes))%len(b.panes)])
-}
-
-// record shows another recorded run: its end, where the outcome is.
-func (b *bench) record(t *stepper.Travel, s *stepper.SourceFile, output string) {
-	b.show(b.recorded)
-	b.Load(t, s, output)
-	b.predict, b.below, b.asking, b.ran = nil, 0, false, nil
+func (b *workbench) cycle(d int) {
+	i := slices.Index(b.paneIDs(), b.focus)
+	b.turnTo(b.panes[(i+d+len(b.panes))%len(b.panes)].ID)
 }
 
 // show puts a run into the panes.
-func (b *bench) show(r *runview.Run) {
+func (b *workbench) show(r *runview.Run) {
 	if b.Run != r {
 		b.Playing = 0
 		b.Run = r
 	}
 }
 
-// printed is what the journal pane shows as output.
-func (m *model) printed() stepper.Output {
-	b := m.bench
-	p := stepper.Output{Program: "the program", Text: b.Output, Placeholder: "No output.", Tail: b.Failed}
-	if p.Text == "" {
-		p.Text, p.Tail = b.Travel.Output(), true
-	}
-	if b.Repeat.Truncated() != "" {
-		p.Placeholder = "No output so far. " + b.Repeat.Truncated()
-	}
-	switch {
-	case b.Kind == runview.Live:
-		p.Program = "the live run"
-	case b.Kind == runview.Main:
-		p.Program = "Main"
-	case m.hasMain():
-		p.Program, p.Placeholder = "the graded run", "No output. Grading does not run Main; press x to run it."
-	}
-	return p
-}
-
-// take shows a verdict.
-func (b *bench) take(a *attempt) {
-	b.verdict, b.cost = verdictView{}, costView{}
-	b.recordGraded(a)
-}
-
-// recordGraded shows the run that was graded.
-func (b *bench) recordGraded(a *attempt) {
+// showRecorded shows the subject's run after it has been replaced.
+func (b *workbench) showRecorded() {
 	b.show(b.recorded)
-	if b.Kind == runview.Main {
-		b.Journal.ShowOutput = false
-	}
-	if b.Source == nil && a.source != nil {
-		b.Text.Top = firstLineOfInterest(a.source)
-	}
-	b.record(stepper.NewTravel(a.story()), a.source, a.output())
-	b.Kind, b.LineReport = runview.Graded, a.cost
-	if a.verdict != nil {
-		b.Travel.NameIDs(a.verdict.Labels.IDs)
-	}
-	if len(b.Travel.Modules) == 0 && !b.Travel.IsEmpty() && b.shown[journalPane] == 0 {
-		b.raise(journalPane) // the panes that share its place are empty
-	}
-	b.followCheck(a, a.untouched)
+	b.quiz.prediction, b.below, b.asking = nil, 0, false
 }
 
-// firstLineOfInterest returns the index of the line at which the Source pane opens: the first module, or else the
-// first line after the imports.
-func firstLineOfInterest(s *stepper.SourceFile) int {
-	if before, _, ok := strings.Cut(s.Text, " Module("); ok {
-		return strings.Count(before, "\n")
-	}
-	return s.BodyStart()
+// markLine shows and marks a position in the Source pane.
+func (b *workbench) markLine(at string) {
+	b.ShowLine(at)
+	b.turnTo(pane.Source)
 }
 
-// line is the line of the file to look at: that of the selected cost note, else that of the entry.
-func (b *bench) line(a *attempt) int {
-	if n := b.cost.selected(a); n != nil && b.focus == costPane {
-		return a.source.FileAt(n.At).LineAt(n.At)
+// leave leaves the innermost of what the learner is in on the workbench.
+func (b *workbench) leave() {
+	switch {
+	case b.job != nil && b.job.enough != nil:
+		b.job.end(b.job.enough)
+		b.job.enough = nil
+		b.ui.notice = "Stopping Main. The run so far will appear shortly."
+	case b.stopJob():
+		b.ui.notice = "Main was stopped."
+	case b.Journal.Filter != "":
+		b.Journal.Filter = ""
+	case b.zoom:
+		b.zoom = false
+	case b.prompt.mode == promptStepping:
+		b.prompt.focus()
+	default:
+		b.back()
 	}
-	if b.focus == sourcePane && b.Text.Mark > 0 {
-		return b.Text.Mark
-	}
-	return b.Source.LineOf(b.Travel.Current())
 }

@@ -13,15 +13,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 )
 
 // wantSummary expects the finding, want, got and every position in the first 12 rows of a terminal with 60 columns.
 func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 	t.Helper()
 	const columns, rows = 60, 12
-	a := &attempt{text: source}
-	a.finish(v, nil)
-	c := a.failed()[0]
+	a := attemptOf(source, v)
+	c := a.Failed()[0]
 	wanted := []string{c.At, ansi.Truncate(c.Finding, 15, "")}
 	if c.Want != "" {
 		wanted = append(wanted, "want", "got")
@@ -30,10 +31,12 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 		wanted = append(wanted, strings.Fields(line)[0])
 	}
 	flat := func(s string) string { return strings.ToLower(strings.Join(strings.Fields(s), "")) }
+	pane := new(verdictview.View).Render(columns, far, a, "")
+	pane = pane[slices.IndexFunc(pane, func(l string) bool { return strings.Contains(l, draw.HereGlyph) }):]
 	for mode, lines := range map[string][]string{
-		"check": slices.Insert(printedCheck(c.Check, c.At, string(source), columns, false), 0, "  ✗ "+c.Name),
-		"plain": spokenCheck(c, a, columns),
-		"pane":  new(verdictView).checkLines(c, "  ", columns, a, new(bool)),
+		"check": slices.Insert(verdictview.PrintedCheck(c.Check, c.At, string(source), columns, false), 0, "  ✗ "+c.Name),
+		"plain": verdictview.SpokenCheck(c, a, columns),
+		"pane":  pane,
 	} {
 		all := strings.Split(ansi.Hardwrap(ansi.Strip(strings.Join(lines, "\n")), columns, true), "\n")
 		summary := strings.Join(all[:min(rows, len(all))], "\n")
@@ -87,7 +90,7 @@ func TestSummaryOfLongParts(t *testing.T) {
 		if n >= 32 {
 			c.At = "main.go:1:3"
 		}
-		wantSummary(t, []byte("f(x)\n"), &exercises.Verdict{Result: grade.Result{Checks: []grade.Check{c}}})
+		wantSummary(t, []byte("f(x)\n"), &exercises.Verdict{Result: grade.Result{Status: grade.NotYet, Checks: []grade.Check{c}}})
 	}
 }
 

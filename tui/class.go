@@ -21,7 +21,8 @@ type ClassOptions struct {
 	Print func(*class.Summary) error
 	// HideNames hides the learners' names when the screen opens.
 	HideNames bool
-	// Join is the command with which learners join over the network, and JoinWarning is shown below it. Both can be empty.
+	// Join is the command with which learners join over the network, and JoinWarning is shown below it. Both can be
+	// empty.
 	Join, JoinWarning string
 
 	In            io.Reader
@@ -39,7 +40,7 @@ func WatchClass(ctx context.Context, o ClassOptions) error {
 		m := classview.New(classview.Options{
 			Catalog: o.Catalog, Read: o.Read, HideNames: o.HideNames, Join: o.Join, JoinWarning: o.JoinWarning,
 			Width: o.Width, Height: o.Height,
-		}, env.get)
+		}, env.Get)
 		return t.show(ctx, tea.NewProgram(m, t.options(ctx)...))
 	}
 	read := make(chan *class.Summary, 1)

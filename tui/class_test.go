@@ -65,7 +65,7 @@ func TestBackgroundExportFailureIsShown(t *testing.T) {
 
 func TestSharingIsShownAndCanBeStopped(t *testing.T) {
 	h, dir := newHarness(t, 80, 24), t.TempDir()
-	f := h.shop.f
+	f := h.workshop.Folder
 	settle := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -94,9 +94,9 @@ func TestSharingIsShownAndCanBeStopped(t *testing.T) {
 func TestLessonFollowsTheRoute(t *testing.T) {
 	h := newHarness(t, 100, 200)
 	for _, want := range []bool{true, false, true} { // for the full, half-day and two-day routes, in that order
-		h.run(h.openItem(h.course.find("lesson:tasks")))
+		h.run(h.workshop.openItem(h.workshop.Course.Find("lesson:tasks")))
 		if h.draw(); strings.Contains(h.text(), "Now open the exercise") != want {
-			t.Errorf("on the route %v:\n%s", h.course.route, h.text())
+			t.Errorf("on the route %v:\n%s", h.workshop.Course.Route, h.text())
 		}
 		h.press("esc", "r")
 	}

@@ -10,8 +10,8 @@ import (
 
 // copy puts text on the clipboard. On macOS it also runs pbcopy, because Apple's Terminal ignores the escape sequence.
 // It does not do so over SSH, where pbcopy would reach the clipboard of the wrong machine.
-func (m *model) copy(text string) tea.Cmd {
-	if runtime.GOOS != "darwin" || m.set.env.get("SSH_CONNECTION") != "" {
+func (u *window) copy(text string) tea.Cmd {
+	if runtime.GOOS != "darwin" || u.set.env.Get("SSH_CONNECTION") != "" {
 		return tea.SetClipboard(text)
 	}
 	return tea.Batch(tea.SetClipboard(text), func() tea.Msg {

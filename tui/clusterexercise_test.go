@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // gradings returns the number of gradings so far.
@@ -55,12 +56,13 @@ func TestMainAndTheCluster(t *testing.T) {
 	h, n := newHarness(t, 80, 24).open("shopping"), 0
 	h.set.runMain = fakeMain(&n)
 	h.press("x").has("output of Main", "run 1", "not yet")
-	a := h.attempt(h.bench.exercise)
-	a.byItself = true
-	if text := patience(a); strings.Contains(text, "save") {
+	ev := grading.Event{Kind: grading.Started, Exercise: h.exercise().Exercise, State: h.exercise().Attempt.State}
+	ev.Grading, ev.Cause = true, grading.ByCluster
+	h.report(ev)
+	if text := h.press("2").has("Checking the cluster again").text(); strings.Contains(text, "latest save") {
 		t.Errorf("nothing was saved, but the verdict says: %s", text)
 	}
-	h.send(gradedMsg{exercise: h.bench.exercise, seq: a.seq, verdict: mendedVerdict()})
+	h.press("5").graded(mendedVerdict(), grading.ByCluster)
 	h.has("output of Main", "run 1", "✓ passed. Press n to continue.")
 }
 
@@ -68,8 +70,8 @@ func TestMainAndTheCluster(t *testing.T) {
 func TestCommandsAreNotTruncated(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24)
-	for _, e := range h.shop.f.Catalog.Exercises {
-		if !isOnCluster(e) {
+	for _, e := range h.workshop.Folder.Catalog.Exercises {
+		if !grading.OnCluster(e) {
 			continue
 		}
 		var commands []string
@@ -81,11 +83,9 @@ func TestCommandsAreNotTruncated(t *testing.T) {
 		if len(commands) == 0 && !strings.Contains(strings.Join(e.Hints, ""), "```text\nramaworkshop ") {
 			t.Errorf("%s has no commands in its task or its hints", e.ID)
 		}
-		m := h.course.find("exercise:" + e.ID)
 		for _, size := range [][2]int{{80, 24}, {112, 50}, {120, 36}, {120, 50}, {200, 60}} {
 			h.model.w, h.model.h = size[0], size[1]
-			h.showBench(m)
-			h.draw()
+			h.open(e.ID)
 			seen := ""
 			for before := ""; before != h.text(); h.press("pgdown") {
 				before = h.text()

@@ -8,6 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/plain"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
 // InspectOptions are the options of Inspect.
@@ -21,29 +23,17 @@ type InspectOptions struct {
 
 // Inspect shows the panes and the prompt for a real cluster. It returns when the user quits or ctx is cancelled.
 func Inspect(ctx context.Context, o InspectOptions) error {
-	commands := &clustercmd.Runner{Home: o.Target}
-	commands.Connect(o.Target)
-	commands.Use(o.Module)
+	c := subject.NewCluster(o.Target, o.Module)
 	set := newSettings(nil, "", false, false)
 	t := terminal{env: set.env, plain: o.Plain}
 	set.console = o.Console
 	if t.isPlain() {
-		p := &plain{set: set, item: -1}
-		defer p.attach(ctx, t)()
-		defer p.closeLive()
-		if p.startLive(liveSource{}) {
-			p.live.commands = commands
-			return cmp.Or(p.prompt(nil), p.err, context.Cause(ctx))
-		}
-		return errors.New("the prompt could not start")
+		return plain.Cluster(ctx, t.plainOptions(set), c)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	m := newModel(set, &jobs{ctx: ctx})
-	m.progress = &progress{}
-	m.screen, m.bench = benchScreen, newBench("Inspect", []paneID{partitionsPane, pstatesPane, clusterPane})
-	m.bench.real = &liveCluster{commands: commands}
-	m.followConnection()
+	m.open(newWorkbench(m.window, c, inspectTiling))
 	return t.run(ctx, m, cancel)
 }
 

@@ -7,25 +7,15 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 )
 
 // This file finds the workshop folder's cluster, and runs the watches that the panes need.
 
-type (
-	// clusterHereMsg reports whether the folder has a cluster. openPane is set if the learner requested the cluster
-	// pane.
-	clusterHereMsg struct{ exists, openPane bool }
-	// sightMsg carries new data from a watch: a clusterview.Snapshot or a clusterview.Sample.
-	sightMsg struct {
-		from   *clusterWatch
-		update any
-	}
-)
-
-// watchKey identifies what is watched, and for which screen. The zero value means nothing.
+// watchKey identifies what is watched. The zero value means nothing.
 type watchKey struct {
-	bench  *bench
+	active bool
 	target clustercmd.Target
 	module string
 }
@@ -35,79 +25,71 @@ type clusterWatch struct {
 	watchKey
 	ctx     context.Context
 	cancel  context.CancelFunc
-	updates chan any
+	updates chan func()
 }
 
-func (w *clusterWatch) send(update any) {
+func (w *clusterWatch) send(update func()) {
 	select {
 	case w.updates <- update:
 	case <-w.ctx.Done():
 	}
 }
 
-// findCluster checks in the background whether the workshop folder has a cluster. If it does and openPane is true, the
-// cluster pane is opened.
-func (m *model) findCluster(openPane bool) tea.Cmd {
-	if m.cluster == nil {
+// findLocal checks in the background whether the workshop folder has a cluster, and adds the Cluster pane if so. It
+// never removes the pane: if the cluster has been deleted, the pane stays and says so. then may be nil.
+func (c *connection) findLocal(then applyMsg) tea.Cmd {
+	return c.bench.ui.background(func(context.Context) applyMsg {
+		exists := c.local.Exists()
+		return func() tea.Cmd {
+			c.localExists = exists
+			if exists {
+				c.bench.addClusterPane()
+			}
+			if then == nil || c.bench.ctx.Err() != nil {
+				return nil
+			}
+			return then()
+		}
+	})
+}
+
+// follow starts and stops the watches. The nodes are watched while their pane is visible. The data is also sampled
+// while the prompt is connected, so that changes are marked and names can be completed.
+func (c *connection) follow() tea.Cmd {
+	if c.commands == nil {
 		return nil
 	}
-	return m.jobs.do(func(context.Context) tea.Msg { return clusterHereMsg{m.cluster.Exists(), openPane} })
-}
-
-// foundCluster handles the result of findCluster. It adds the cluster pane if a cluster exists. It never removes the
-// pane: if the cluster has been deleted, the pane stays and says so.
-func (m *model) foundCluster(msg clusterHereMsg) {
-	m.hasCluster = msg.exists
-	b := m.bench
-	if b == nil || b.exercise == nil {
-		return
-	}
-	if msg.exists {
-		b.panes = panesWith(b.exercise, true)
-	}
-	switch {
-	case !msg.openPane:
-	case b.has(clusterPane):
-		b.turnTo(clusterPane)
-	default:
-		m.notice = "There is no cluster " + m.inFolder() + `. Run "ramaworkshop cluster up" in that folder, then press 7.`
-	}
-}
-
-// inFolder returns "in " followed by the path of the workshop folder, for use in messages.
-func (m *model) inFolder() string {
-	return "in " + m.set.env.tilde(m.liveCluster().commands.Home.Dir)
-}
-
-// followCluster starts and stops the watches. The nodes are watched while their pane is visible. The data is also
-// sampled while the prompt is connected, so that changes are marked and names can be completed.
-func (m *model) followCluster() tea.Cmd {
+	c.followTarget()
 	var nodes, data watchKey
-	var cluster clusterview.Cluster
-	if m.screen == benchScreen && (m.cluster != nil || m.shop == nil) {
-		m.followConnection()
-		b, c := m.bench, m.liveCluster()
-		cluster = m.shownCluster()
-		if m.sees(clusterPane) && b.has(clusterPane) {
-			nodes = watchKey{bench: b, target: c.target}
-		}
-		if c.connected || b.Kind == runview.Cluster {
-			data = watchKey{b, c.target, c.commands.Module()}
-		}
+	if c.bench.sees(pane.Cluster) {
+		nodes = watchKey{active: true, target: c.target}
 	}
-	watchNodes := m.replaceWatch(&m.watching, nodes, func(w *clusterWatch) {
-		cluster.Watch(w.ctx, func(s clusterview.Snapshot) { w.send(s) })
+	if c.connected || c.bench.Kind == runview.Cluster {
+		data = watchKey{true, c.target, c.commands.Module()}
+	}
+	cluster := c.cluster()
+	watchNodes := c.replaceWatch(&c.nodeWatch, nodes, func(w *clusterWatch) {
+		cluster.Watch(w.ctx, func(s clusterview.Snapshot) { w.send(func() { c.view.Update(s) }) })
 	})
 	if watchNodes != nil {
-		m.bench.cluster.Reset()
+		c.view.Reset()
 	}
-	return tea.Batch(watchNodes, m.replaceWatch(&m.sampling, data, func(w *clusterWatch) {
-		cluster.WatchModule(w.ctx, data.module, func(s clusterview.Sample) { w.send(s) })
+	return tea.Batch(watchNodes, c.replaceWatch(&c.dataWatch, data, func(w *clusterWatch) {
+		cluster.WatchModule(w.ctx, data.module, func(s clusterview.Sample) { w.send(func() { c.sampled(w, s) }) })
 	}))
 }
 
+// sampled shows a sample. If the selected module does not exist, the commands adopt the one that is shown.
+func (c *connection) sampled(w *clusterWatch, s clusterview.Sample) {
+	if c.commands.Replace(w.module, s.Module) {
+		w.module = s.Module
+		c.commands.SetCatalog(s.Catalog())
+		c.data.Update(s)
+	}
+}
+
 // replaceWatch makes *current the watch for key. It returns nil unless it starts a new one.
-func (m *model) replaceWatch(current **clusterWatch, key watchKey, watch func(*clusterWatch)) tea.Cmd {
+func (c *connection) replaceWatch(current **clusterWatch, key watchKey, watch func(*clusterWatch)) tea.Cmd {
 	if w := *current; w != nil {
 		if w.watchKey == key {
 			return nil
@@ -115,40 +97,32 @@ func (m *model) replaceWatch(current **clusterWatch, key watchKey, watch func(*c
 		w.cancel()
 		*current = nil
 	}
-	if key.bench == nil {
+	if !key.active {
 		return nil
 	}
-	w := &clusterWatch{watchKey: key, updates: make(chan any)}
-	w.ctx, w.cancel = context.WithCancel(m.jobs.ctx)
+	w, u := &clusterWatch{watchKey: key, updates: make(chan func())}, c.bench.ui
+	w.ctx, w.cancel = context.WithCancel(c.bench.ctx)
 	*current = w
-	return tea.Batch(m.nextClusterUpdate(w), m.jobs.do(func(context.Context) tea.Msg {
+	return tea.Batch(u.background(func(context.Context) applyMsg {
+		defer w.cancel()
 		watch(w)
 		return nil
-	}))
+	}), w.next(u))
 }
 
-func (m *model) nextClusterUpdate(w *clusterWatch) tea.Cmd {
-	return m.jobs.do(func(context.Context) tea.Msg {
+// next applies the updates of the watch until it ends.
+func (w *clusterWatch) next(u *window) tea.Cmd {
+	return u.background(func(context.Context) applyMsg {
 		select {
-		case s := <-w.updates:
-			return sightMsg{w, s}
+		case update := <-w.updates:
+			return func() tea.Cmd {
+				if w.ctx.Err() == nil {
+					update()
+				}
+				return w.next(u)
+			}
 		case <-w.ctx.Done():
 			return nil
 		}
 	})
-}
-
-// The saw method passes an update from the cluster watch to the cluster pane. It returns a command that waits for the
-// next update.
-func (m *model) saw(msg sightMsg) tea.Cmd {
-	if msg.from != m.watching && msg.from != m.sampling {
-		return nil
-	}
-	switch seen := msg.update.(type) {
-	case clusterview.Snapshot:
-		m.bench.cluster.Update(seen)
-	case clusterview.Sample:
-		m.sampled(msg.from, seen)
-	}
-	return m.nextClusterUpdate(msg.from)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // The exercise that most tests take, with the module as it is in its start file and in its
@@ -162,7 +163,7 @@ func (g *fakeGrader) Grade(
 	if strings.Contains(text, `HashPartition("*k1")`) && strings.Contains(text, `HashPartition("*k2")`) {
 		v = *mendedVerdict()
 	}
-	if isOnCluster(e) {
+	if grading.OnCluster(e) {
 		v.Journal = nil // nothing runs in this process
 	}
 	v.ID, v.Chapter = e.ID, e.Chapter

@@ -100,16 +100,16 @@ func TestNextLeadsToDesignBeforeProduction(t *testing.T) {
 	h := newHarness(t, 80, 24)
 	var chapters []int
 	var previous *exercises.Exercise
-	for i := 0; i >= 0; i = h.course.after(i, h.progress) {
-		it := h.course.items[i]
-		chapters = append(chapters, it.chapter+1)
-		if it.exercise == nil {
+	for i := 0; i >= 0; i = h.workshop.Course.After(i, h.workshop.Progress) {
+		it := h.workshop.Course.Items[i]
+		chapters = append(chapters, it.Chapter+1)
+		if it.Exercise == nil {
 			continue
 		}
-		if next := h.shop.f.NextAfter(&workshop.Progress{}, previous); next.Chapter != it.exercise.Chapter {
-			t.Errorf("n leads to %s, but the command line to %s", it.exercise.ID, next.ID)
+		if next := h.workshop.Folder.NextAfter(&workshop.Progress{}, previous); next.Chapter != it.Exercise.Chapter {
+			t.Errorf("n leads to %s, but the command line to %s", it.Exercise.ID, next.ID)
 		}
-		h.progress.status[it.exercise.ID], previous = workshop.Passed, it.exercise
+		h.workshop.Progress.Status[it.Exercise.ID], previous = workshop.Passed, it.Exercise
 	}
 	if got := fmt.Sprint(slices.Compact(chapters)); got != "[1 2 3 4 5 6 7 8 9 10 12 13 11 14]" {
 		t.Errorf("n leads through the chapters %s", got)

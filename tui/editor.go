@@ -3,6 +3,8 @@ package tui
 import (
 	"os/exec"
 	"strconv"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 )
 
 // editor is the command that opens a file, and whether it may be opened beside this program.
@@ -14,9 +16,9 @@ type editor struct {
 
 // newEditor takes the learner's editor: the one that was asked for, or that of the environment,
 // or one that is installed.
-func newEditor(command string, env environment) editor {
+func newEditor(command string, env environ.Env) editor {
 	var e editor
-	for _, c := range []string{command, env.get("VISUAL"), env.get("EDITOR")} {
+	for _, c := range []string{command, env.Get("VISUAL"), env.Get("EDITOR")} {
 		if e.args = commandWords(c, env); len(e.args) > 0 {
 			break
 		}
@@ -30,9 +32,9 @@ func newEditor(command string, env environment) editor {
 		}
 	}
 	switch {
-	case env.get("TMUX") != "":
+	case env.Get("TMUX") != "":
 		e.beside = "tmux"
-	case env.get("ZELLIJ") != "":
+	case env.Get("ZELLIJ") != "":
 		e.beside = "zellij"
 	}
 	return e

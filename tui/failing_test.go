@@ -124,7 +124,7 @@ func TestSkipInAnExercise(t *testing.T) {
 		return ran
 	}
 	h.press("K").has("No record is failing at this entry.")
-	h.bench.record(stepper.NewTravel(fails(nil).Journal), stepper.NewSourceFile("orders.go", ordersText), "")
+	h.record(stepper.NewTravel(fails(nil).Journal), stepper.NewSourceFile("orders.go", ordersText), "")
 	h.press("3", "K").has("Records cannot be skipped in the graded run. Press x to run Main")
 	h.set.runMain = func(context.Context, string) (Ran, error) { return fails(nil), nil }
 	h.press("x", "3", "K").has("this program cannot be rerun")

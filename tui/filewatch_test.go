@@ -66,7 +66,7 @@ func TestSavedWhileStepping(t *testing.T) {
 func TestJournalPlaces(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(stepper.NewTravel(tuitest.Clicks(4, 100)), stepper.NewSourceFile("main.go", ""), "")
+	h.record(stepper.NewTravel(tuitest.Clicks(4, 100)), stepper.NewSourceFile("main.go", ""), "")
 	h.press("$", "5", "o").has("line 99").press("o").has("▸ 201").press("o", "g").has("line 0 ").press("G").has("line 99")
 	h.press("o").has("▸ 201", "line 99").press("g").has("▸   1").press("G").has("▸ 201")
 	h.press("0").has(" 1  ", "line 0").press("end").has("entry 201 of 201").press("g", "o")
@@ -84,7 +84,7 @@ func TestTaskNumbers(t *testing.T) {
 	t.Parallel()
 	for _, w := range []int{60, 80, 120} {
 		h := newHarness(t, w, 24).open(countsID)
-		h.bench.record(stepper.NewTravel(tuitest.Clicks(4096, 3)), stepper.NewSourceFile("main.go", ""), "")
+		h.record(stepper.NewTravel(tuitest.Clicks(4096, 3)), stepper.NewSourceFile("main.go", ""), "")
 		h.press("5", "g")
 		want := "t4095 append"
 		if w >= 80 {
@@ -98,7 +98,7 @@ func TestTaskNumbers(t *testing.T) {
 func TestScrolledLanes(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(stepper.NewTravel(tuitest.Clicks(64, 64)), stepper.NewSourceFile("main.go", ""), "")
+	h.record(stepper.NewTravel(tuitest.Clicks(64, 64)), stepper.NewSourceFile("main.go", ""), "")
 	h.press("3", "G")
 	h.has("▸ task 63").press("T", "G").has("▸ 63")
 }
@@ -115,9 +115,8 @@ func TestFilterAgain(t *testing.T) {
 
 // TestSuspendEverywhere checks that ctrl+z suspends the program on every screen, even during text input.
 func TestSuspendEverywhere(t *testing.T) {
-	k := newKeymap()
-	for name, s := range scopes() {
-		if a := k.find("ctrl+z", s); a == nil || a.id != "suspend" {
+	for name, p := range places(t) {
+		if a := p.find("ctrl+z", p.scope); a == nil || a.id != "suspend" {
 			t.Errorf("on %s ctrl+z is %v", name, a)
 		}
 	}
@@ -128,7 +127,7 @@ func TestSuspendEverywhere(t *testing.T) {
 func TestNoRowOfTheEntry(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(stepper.NewTravel(tuitest.Clicks(8, 8)), stepper.NewSourceFile("main.go", ""), "")
+	h.record(stepper.NewTravel(tuitest.Clicks(8, 8)), stepper.NewSourceFile("main.go", ""), "")
 	pane := func() string { return strings.Join(strings.Split(h.text(), "\n")[3:20], "\n") }
 	if h.press("T", "0", "right"); strings.Contains(pane(), draw.HereGlyph) {
 		t.Errorf("a launch is marked on a task:\n%s", pane())

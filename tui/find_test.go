@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -21,8 +22,8 @@ func TestFind(t *testing.T) {
 	h.press("enter").has("PStates · Paths that write", "NoneElem")
 	// Check that title matches rank above text matches.
 	h = newHarness(t, 80, 24).press("/").typed("hops").press("enter", "enter").has("lesson · ")
-	if h.lesson.lesson.ID != "hops" {
-		t.Errorf("opened %s", h.lesson.lesson.ID)
+	if h.lesson().lesson.ID != "hops" {
+		t.Errorf("opened %s", h.lesson().lesson.ID)
 	}
 	// Search for a name from Rama's API that occurs in no lesson or exercise. The search must fall back to the API
 	// reference (the Names page).
@@ -65,11 +66,11 @@ func TestWhole(t *testing.T) {
 // TestLessonAndBack checks that "l" opens an exercise's lesson, and that esc returns to the exercise.
 func TestLessonAndBack(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("l")
-	if h.screen != lessonScreen {
+	if !is[*lessonScreen](h) {
 		t.Fatal("there is no lesson")
 	}
 	h.press("esc")
-	if h.screen != benchScreen || h.bench.exercise.ID != countsID {
+	if !is[*exerciseScreen](h) || h.exercise().Exercise.ID != countsID {
 		t.Errorf("esc leads to\n%s", h.text())
 	}
 	h.press("l", "b").has("1 Overview")
@@ -85,11 +86,11 @@ func TestSearchAndBack(t *testing.T) {
 		{[]string{"tab", "d", "e", "p", "enter", "enter"}, []string{"esc", "esc", "esc"}},
 	} {
 		h := newHarness(t, 80, 24).open(countsID).press("l")
-		title := h.lesson.lesson.Title
-		if h.press(c.keys...).press(c.back...); h.screen != lessonScreen || h.lesson.lesson.Title != title {
+		title := h.lesson().lesson.Title
+		if h.press(c.keys...).press(c.back...); !is[*lessonScreen](h) || h.lesson().lesson.Title != title {
 			t.Fatalf("%v: esc does not lead back to the lesson, but to\n%s", c.keys, h.text())
 		}
-		if h.press("esc"); h.screen != benchScreen {
+		if h.press("esc"); !is[*exerciseScreen](h) {
 			t.Errorf("%v: nor from there to the exercise:\n%s", c.keys, h.text())
 		}
 	}
@@ -108,10 +109,10 @@ func TestSearchResultsHaveNoMarkup(t *testing.T) {
 			t.Errorf("%q is read as %q, want %q", text, got, want)
 		}
 	}
-	for i, it := range newHarness(t, 80, 24).course.items {
+	for i, it := range newHarness(t, 80, 24).workshop.Course.Items {
 		for _, mark := range []string{"```", "## ", "──"} {
-			if read := markdown.PlainText(it.text(nil)); strings.Contains(read, mark) {
-				t.Errorf("%s (%d): %q is left of the marks", it.id(), i, mark)
+			if read := markdown.PlainText(it.Text(nil)); strings.Contains(read, mark) {
+				t.Errorf("%s (%d): %q is left of the marks", it.ID(), i, mark)
 			}
 		}
 	}
@@ -125,8 +126,8 @@ func TestCheckShowsVerdict(t *testing.T) {
 		h := newHarness(t, size[0], size[1]).open(countsID)
 		for _, looking := range [][]string{{"1"}, {"2"}, {"3"}, {"4", "z"}, {"5", "/", "b", "enter"}, {"5", "o"}, {"6"}, {"3", "r"}} {
 			h.press(looking...).press("c").has("• not yet", "▸2 Verdict", "of 8 checks passed", "want ")
-			if h.bench.focus != verdictPane {
-				t.Errorf("%v: %s has the focus", looking, paneNames[h.bench.focus])
+			if h.bench().focus != pane.Verdict {
+				t.Errorf("%v: %s has the focus", looking, string(h.bench().focus))
 			}
 		}
 	}
@@ -137,16 +138,16 @@ func TestCheckShowsVerdict(t *testing.T) {
 func TestFindInLesson(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24)
-	h.openItem(h.course.find("lesson:one-platform"))
-	title := h.lesson.lesson.Title
+	h.workshop.openItem(h.workshop.Course.Find("lesson:one-platform"))
+	title := h.lesson().lesson.Title
 	h.press("/").typed("depot").has("find: depot▏", "found").press("enter").has("“depot”: 1 of ", "n next match")
-	n := len(h.lesson.words.Matches)
+	n := len(h.lesson().words.Matches)
 	h.press("n").has("“depot”: 2 of ").press("N", "N").has("“depot”: " + strconv.Itoa(n) + " of " + strconv.Itoa(n))
-	if at := h.lesson.words.Line(); at < h.lesson.Top || at >= h.lesson.Top+h.pageBody().h {
-		t.Errorf("line %d is not in view from %d", at, h.lesson.Top)
+	if at := h.lesson().words.Line(); at < h.lesson().Top || at >= h.lesson().Top+h.pageBody().h {
+		t.Errorf("line %d is not in view from %d", at, h.lesson().Top)
 	}
 	h.press("esc").has("n skip ahead").press("n")
-	if h.lesson.lesson.Title == title {
+	if h.lesson().lesson.Title == title {
 		t.Error("n does not go on to the next lesson")
 	}
 	h.press("/").typed("qqq").press("enter").has("No matches for “qqq”. Press tab to search all").press("tab").has("No matches for “qqq”. Press esc")
@@ -160,7 +161,7 @@ func TestGlossary(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("t").has("Glossary", "module · ", "Other terms", "anchor · ")
 	h.press("/").typed("tick dep").has("2 found").press("enter", "enter", "enter").has("- tick depot", "Lesson: ")
 	h.press("esc", "t", "enter").has("Lesson: ").press("/").typed("Lesson: ").press("enter", "enter", "enter")
-	if h.screen != lessonScreen {
+	if !is[*lessonScreen](h) {
 		t.Errorf("enter does not lead to the lesson:\n%s", h.text())
 	}
 }

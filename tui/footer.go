@@ -3,8 +3,8 @@ package tui
 import (
 	"slices"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
 // footerKeys is the number of keys that the footer shows before those for help and quit.
@@ -12,27 +12,33 @@ const footerKeys = 5
 
 // footer is the keys of the place where the learner is: those that can be pressed now, the likely
 // ones first, up to footerKeys. The keys that lead to all others are always there.
-func (m *model) footer() string {
+func (u *window) footer() string {
 	var as []*action
-	for _, a := range m.keys.in(m.scope()) {
-		if a.short != "" && m.offers(a) {
+	for _, a := range u.keys.in(u.scope()) {
+		if a.short != "" && a.isOffered() {
 			as = append(as, a)
 		}
 	}
-	if m.scope()&onWhole != 0 {
+	if u.scope()&scope.Whole != 0 {
 		as = append(as, &action{id: "select", keys: []string{"↑↓"}, short: "select", rank: 3})
 	}
-	likely := m.likely()
-	slices.SortStableFunc(as, func(a, b *action) int { return m.rankOf(a, likely) - m.rankOf(b, likely) })
+	likely := u.screen.likely()
+	rank := func(a *action) int {
+		if a.id == likely {
+			return -1
+		}
+		return u.screen.rank(a)
+	}
+	slices.SortStableFunc(as, func(a, b *action) int { return rank(a) - rank(b) })
 	last := ""
-	room := m.w - 2
+	room := u.w - 2
 	for _, a := range as {
 		if a.id == "help" || a.id == "quit" {
 			last += "  " + footerKey(a, "")
 		}
 	}
 	room -= draw.Width(last)
-	if m.scope()&onScreen != 0 { // a popup has no help, so its footer lists every key
+	if u.scope()&scope.Screen != 0 { // a popup has no help, so its footer lists every key
 		as = as[:min(len(as), footerKeys)]
 	}
 	s := ""
@@ -52,60 +58,6 @@ func (m *model) footer() string {
 	return " " + s + last
 }
 
-// offers reports whether an action belongs in the footer.
-func (m *model) offers(a *action) bool {
-	switch b := m.bench; {
-	case a.id == "solution" || a.id == "hint.solution":
-		return !m.progress.holds(b.exercise) // the key still works, so that it notices a release
-	case a.id == "fault" && b.exercise != nil && !b.deploys && !b.Travel.IsEmpty() && b.main == 0 && m.hasMain():
-		return true // in a run that cannot be repeated, the key explains how to get one that can
-	case a.id == "table" && m.screen == tourScreen:
-		return false // the pane names the key if the window is too small for all boxes
-	case a.in == onFaults:
-		for _, c := range faultChoices {
-			if a.keys[0] == c.key {
-				_, ok := b.Repeat.FaultAt(b.Travel.All, b.Travel.Current(), c.kind)
-				return ok // at other entries, the key only moves to one that allows the fault
-			}
-		}
-	}
-	return a.reason(m) == ""
-}
-
-// rankOf orders the footer. Who reads the task or the verdict is not stepping now.
-func (m *model) rankOf(a *action, likely string) int {
-	switch {
-	case a.id == likely:
-		return -1
-	case a.id == "check" && !m.bench.deploys, a.id == "hint" && likely == "next":
-		return 12 // every save is graded, and a passed exercise needs no hint
-	case a.id == "clojure" && m.over == nil, a.id == "table" && m.scope()&onPartitions != 0:
-		return 4
-	case a.id == "history" && m.scope()&onPStates != 0:
-		return 3
-	case a.id == "repl" && m.scope()&(onPartitions|onPStates|onJournal|onSource) != 0:
-		return 3
-	case a.id == "repl" && m.screen == benchScreen:
-		return 5
-	case a.id == "fault":
-		if m.bench.Repeat != nil && m.scope()&(onTask|onVerdict|onReview|onCluster|onCost) == 0 {
-			return 4 // the learner is stepping through a run that can take a fault
-		}
-		return 10
-	case a.section == stepperSection && m.scope()&(onTask|onVerdict|onReview|onCluster|onCost) != 0:
-		return a.rank + 12
-	case a.id == "module" && m.bench.Travel.AtInitial() && !m.bench.Travel.AtEnd():
-		return 1 // it was not gone through yet, and there is more than is seen
-	case a.id == "pane.right" && m.scope()&(onTask|onSource) != 0:
-		return 4 // a command or a statement is cut off
-	case a.id == "pane.right" && m.scope()&onJournal != 0:
-		return 13 // most are cut, and enter shows all of one
-	case (a.id == "names" || a.id == "terms") && m.screen == benchScreen:
-		return a.rank + 12 // there is more to do
-	}
-	return a.rank
-}
-
 func footerKey(a *action, likely string) string {
 	key := keyLabel(a.keys[0])
 	if a.id == likely {
@@ -114,31 +66,45 @@ func footerKey(a *action, likely string) string {
 	return draw.Key.Render(key) + " " + draw.Muted.Render(a.short)
 }
 
-// likely is the action that the learner probably wants next.
-func (m *model) likely() string {
-	switch {
-	case m.predicting():
+func (a *action) isOffered() bool {
+	if a.offer != nil {
+		return a.offer()
+	}
+	return a.reason() == ""
+}
+
+// rank orders the footer. Who reads the task or the verdict is not stepping now.
+func (b *workbench) rank(a *action) int {
+	const (
+		texts    = scope.Task | scope.Verdict | scope.Review | scope.Cluster | scope.Cost
+		runPanes = scope.Partitions | scope.PStates | scope.Journal | scope.Source
+	)
+	switch in := b.ui.scope(); {
+	case a.id == "clojure" && b.ui.over == nil, a.id == "table" && in&scope.Partitions != 0:
+		return 4
+	case a.id == "history" && in&scope.PStates != 0, a.id == "repl" && in&runPanes != 0:
+		return 3
+	case a.id == "repl":
+		return 5
+	case a.id == "fault" && b.Repeat != nil && in&texts == 0:
+		return 4 // the learner is stepping through a run that can take a fault
+	case a.section == stepperSection && in&texts != 0:
+		return a.rank + 12
+	case a.id == "module" && b.Travel.AtInitial() && !b.Travel.AtEnd():
+		return 1 // it was not gone through yet, and there is more than is seen
+	case a.id == "pane.right" && in&(scope.Task|scope.Source) != 0:
+		return 4 // a command or a statement is cut off
+	case a.id == "pane.right" && in&scope.Journal != 0:
+		return 13 // most are cut, and enter shows all of one
+	case a.id == "names" || a.id == "terms":
+		return a.rank + 12 // there is more to do
+	}
+	return a.rank
+}
+
+func (b *workbench) likely() string {
+	if b.quiz.prediction != nil {
 		return "predict.answer"
-	case m.screen == tourScreen:
-		return "tour.next"
-	case m.screen == homeScreen:
-		return "home.open"
-	case m.screen == lessonScreen:
-		return "lesson.more"
-	case m.bench != nil && m.bench.versions.stale() && m.bench.main == 0:
-		return "anew"
-	case m.bench != nil && m.bench.project != nil && !m.bench.stepping():
-		return "finding.open"
-	case m.bench == nil || m.bench.exercise == nil:
-		return "step.on"
-	case m.try().status() == grade.Passed:
-		return "next"
-	case m.bench.focus == taskPane:
-		return "edit"
-	case m.bench.focus == verdictPane:
-		return "verdict.go"
-	case m.bench.focus == clusterPane:
-		return "whole"
 	}
 	return "step.on"
 }

@@ -10,18 +10,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // This file builds the glossary, which lists the terms that lessons define. Terms on the current screen come first.
 
-func glossaryAction() *action {
+func (u *window) glossaryAction() *action {
 	return &action{
-		id: "terms", keys: []string{"t"}, in: onScreen, short: "terms", rank: 6,
+		id: "terms", keys: []string{"t"}, in: scope.Screen, short: "terms", rank: 6,
 		long: "open the glossary; terms that appear on this screen are listed first",
-		do: func(m *model) tea.Cmd {
-			o := m.glossary(lessons.TermsIn(draw.OneLine(ansi.Strip(m.content))))
-			m.lay(&overlay{kind: onWhole, title: "Glossary", wide: m.w < draw.ProseWidth+20, outline: o, find: o.Find})
+		do: func() tea.Cmd {
+			o := u.glossary(lessons.TermsIn(draw.OneLine(ansi.Strip(u.content))))
+			u.lay(&overlay{
+				kind: scope.Whole, title: "Glossary", wide: u.w < draw.ProseWidth+20, outline: o, find: o.Find,
+				leadsTo: func() func() tea.Cmd { return u.selectedLesson(o) },
+			})
 			return nil
 		},
 	}
@@ -56,12 +60,12 @@ func (b lessonBranch) Label() string {
 }
 
 // glossary builds the glossary. It lists the terms in onScreen first, and then all other terms in alphabetical order.
-func (m *model) glossary(onScreen []lessons.Term) *valueview.Outline {
-	md := &markdown.Renderer{Backticks: m.set.plainCode}
+func (u *window) glossary(onScreen []lessons.Term) *valueview.Outline {
+	md := u.markdown()
 	branchOf := func(t lessons.Term) valueview.Branch {
 		return valueview.Branch{Key: termBranch{t}, Value: valueview.Group(func() []valueview.Branch {
 			out := []valueview.Branch{{Value: valueview.Lines(func(w int) []string { return md.Render(t.Text, w) })}}
-			if m.course != nil && m.course.find(item{lesson: t.Lesson}.id()) >= 0 {
+			if u.linkTo(t.Lesson) != nil {
 				out = append(out, valueview.Branch{Key: lessonBranch{t.Lesson},
 					Value: valueview.Group(func() []valueview.Branch { return nil })})
 			}
@@ -89,11 +93,11 @@ func (m *model) glossary(onScreen []lessons.Term) *valueview.Outline {
 	return o
 }
 
-// selectedLesson returns the lesson that the selected row links to, or nil.
-func selectedLesson(o *valueview.Outline) *lessons.Lesson {
+// selectedLesson returns the function that opens the lesson that the selected row links to, or nil.
+func (u *window) selectedLesson(o *valueview.Outline) func() tea.Cmd {
 	if b := o.Selected(); b != nil {
 		if l, ok := b.Key.(lessonBranch); ok {
-			return l.Lesson
+			return u.linkTo(l.Lesson)
 		}
 	}
 	return nil

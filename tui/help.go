@@ -5,12 +5,14 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 )
 
 // helpOverlay returns the help screen. It lists the keys that work in scope s, and explains the symbols.
-func helpOverlay(m *model, s scope) *overlay {
-	return &overlay{kind: onHelp, title: "Keys", text: func(w int) []string {
-		return helpLines(m.keys, s, w)
+func helpOverlay(k keymap, s scope.Set) *overlay {
+	return &overlay{kind: scope.Help, title: "Keys", text: func(w int) []string {
+		return helpLines(k, s, w)
 	}}
 }
 
@@ -67,10 +69,10 @@ func (r helpRow) merge(list []*action) (_ []*action, merged *action) {
 }
 
 // helpActions returns the rows of the help in order, each with the title of its section.
-func helpActions(k keymap, s scope) []action {
+func helpActions(k keymap, s scope.Set) []action {
 	var first, own, others []action
 	list := k.in(s)
-	if s&onStepper != 0 {
+	if s&scope.Stepper != 0 {
 		for _, row := range firstKeys {
 			rest, merged := row.merge(list)
 			list = slices.DeleteFunc(rest, func(a *action) bool { return a == merged })
@@ -94,29 +96,25 @@ func helpActions(k keymap, s scope) []action {
 	return slices.Concat(first, own, others)
 }
 
-func helpLines(k keymap, s scope, w int) []string {
+func helpLines(k keymap, s scope.Set, w int) []string {
 	var out []string
-	section := ""
+	var current section
 	for _, a := range helpActions(k, s) {
-		title := a.section
-		if title == exerciseSection && s&onProject != 0 { // they share the keys for editing
-			title = projectSection
-		}
-		if title != section {
-			if section != "" {
+		if a.section != current {
+			if current != "" {
 				out = append(out, "")
 			}
-			section = title
-			out = append(out, draw.Title.Render(section))
+			current = a.section
+			out = append(out, draw.Title.Render(string(current)))
 		}
 		out = append(out, helpLine(&a, w)...)
 	}
 	out = append(out, "")
 	out = append(out, draw.Title.Render("Symbols"))
-	if s&(onProject|onFile) == 0 {
-		for _, st := range statusOrder {
-			sg := statusSign(st)
-			out = append(out, draw.Truncate("  "+sg.style.Render(draw.Fit(sg.glyph, 12))+sg.word, w))
+	if s&(scope.Project|scope.File) == 0 {
+		for _, st := range verdictview.StatusOrder {
+			sg := verdictview.StatusSign(st)
+			out = append(out, draw.Truncate("  "+sg.Style.Render(draw.Fit(sg.Glyph, 12))+sg.Word, w))
 		}
 	}
 	for _, sg := range legend {
@@ -126,11 +124,11 @@ func helpLines(k keymap, s scope, w int) []string {
 }
 
 // belongsToPane reports whether an action is specific to the focused pane, or is one of its main uses.
-func belongsToPane(a *action, s scope) bool {
+func belongsToPane(a *action, s scope.Set) bool {
 	if a.id == "play" || a.id == "fault" {
-		return s&(onPartitions|onPStates|onJournal|onSource) != 0
+		return s&(scope.Partitions|scope.PStates|scope.Journal|scope.Source) != 0
 	}
-	return a.in&s&onPanes != 0 && a.in&onPanes != onPanes
+	return a.in&s&scope.Panes != 0 && a.in&scope.Panes != scope.Panes
 }
 
 const helpKeyWidth = 17 // width of the help screen's key column, in cells

@@ -9,21 +9,44 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
+// hintKeys are the actions while the hints are shown.
+func (s *exerciseScreen) hintKeys() []*action {
+	return []*action{
+		{
+			id: "hint.more", keys: []string{"h"}, in: scope.Hints, short: "next hint", rank: 1, long: "show the next hint",
+			why: func() string {
+				e := s.exercise.Exercise
+				if s.workshop.Progress.Hints[e.ID] >= len(e.Hints) {
+					return "No more hints. " + s.solutionOffer()
+				}
+				return ""
+			},
+			do: s.nextHint,
+		},
+		{
+			id: "hint.solution", keys: []string{"s"}, in: scope.Hints, short: "solution", rank: 2,
+			long: "show the solution",
+			do:   s.showSolution, offer: s.offersSolution,
+		},
+	}
+}
+
 // nextHint shows one more hint.
-func (m *model) nextHint() tea.Cmd {
-	e := m.bench.exercise
-	return m.change(func(f *workshop.Folder) error {
+func (s *exerciseScreen) nextHint() tea.Cmd {
+	e := s.exercise.Exercise
+	return s.workshop.change(func(f *workshop.Folder) error {
 		_, _, err := f.NextHint(e)
 		return err
-	}, func(m *model) tea.Cmd {
-		if m.bench == nil || m.bench.exercise != e {
+	}, func() tea.Cmd {
+		if s.workshop.exercise != s {
 			return nil
 		}
-		m.lay(hintsOverlay(e, m.progress.seen[e.ID], m.offerSolution(), &markdown.Renderer{Backticks: m.set.plainCode}))
-		m.over.Scroll.Top = far // scroll to the newest hint, at the bottom
+		s.ui.lay(hintsOverlay(e, s.workshop.Progress.Seen[e.ID], s.solutionOffer(), s.ui.markdown()))
+		s.ui.over.Scroll.Top = far // scroll to the newest hint, at the bottom
 		return nil
 	})
 }
@@ -31,7 +54,7 @@ func (m *model) nextHint() tea.Cmd {
 // hintsOverlay shows the hints that the learner has revealed, oldest first.
 func hintsOverlay(e *exercises.Exercise, seen []int, offer string, md *markdown.Renderer) *overlay {
 	n := len(seen)
-	o := &overlay{kind: onHints, title: fmt.Sprintf("Hint %d of %d", n, len(e.Hints))}
+	o := &overlay{kind: scope.Hints, title: fmt.Sprintf("Hint %d of %d", n, len(e.Hints))}
 	o.text = func(w int) []string {
 		var out []string
 		for i, h := range seen {

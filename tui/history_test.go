@@ -31,7 +31,7 @@ func filteredRun(n int) []*journal.Entry {
 
 func TestHistoryOfValue(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(stepper.NewTravel(filteredRun(3)), nil, "")
+	h.record(stepper.NewTravel(filteredRun(3)), nil, "")
 	h.press("5", "v").has("Trail of *d #2", "main.go:2  stopped: Filter(*ok) is false", `\x1b[2J`).press("esc")
 	h.press("{", "4", "v").has(`History of $$p["漢 字"] on task 0`, "main.go:3  changed 1 → 2")
 	h.fits()

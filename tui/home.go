@@ -6,11 +6,16 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // homeView is the list of chapters with what is in them.
@@ -21,7 +26,7 @@ type homeView struct {
 	byHand bool         // the learner has folded or unfolded one
 	filter string
 	hits   map[int]draw.Match // where the filter is in the texts of items
-	begun  *lessonView        // where the search was begun, nil for the chapters
+	begun  *lessonScreen      // where the search was begun, nil for the chapters
 	md     markdown.Renderer  // of the preview
 	fitted fitted             // the last preview
 }
@@ -35,18 +40,18 @@ type homeRow struct {
 func newHomeView() homeView { return homeView{open: map[int]bool{}} }
 
 // rows are the rows that are shown. A filter also searches folded chapters, and what is not on the route.
-func (v *homeView) rows(c *course) []homeRow {
+func (v *homeView) rows(c *course.Course) []homeRow {
 	var out []homeRow
-	for n, ch := range c.chapters {
+	for n, ch := range c.Chapters {
 		all := v.matches(ch.Title)
 		var items []homeRow
-		for i, it := range c.items {
+		for i, it := range c.Items {
 			_, inText := v.hits[i]
-			if it.chapter == n && (v.filter != "" || c.onRoute(i)) && (all || inText || v.matches(it.title()+" "+it.id())) {
+			if it.Chapter == n && (v.filter != "" || c.OnRoute(i)) && (all || inText || v.matches(it.Title()+" "+it.ID())) {
 				items = append(items, homeRow{n, i})
 			}
 		}
-		if !all && len(items) == 0 || v.filter == "" && !c.route.HasChapter(ch.ID) {
+		if !all && len(items) == 0 || v.filter == "" && !c.Route.HasChapter(ch.ID) {
 			continue
 		}
 		out = append(out, homeRow{n, -1})
@@ -63,18 +68,18 @@ func (v *homeView) matches(s string) bool {
 
 // setFilter narrows the list down and goes to the first item that is left, of those with the words in their
 // title when there are any.
-func (v *homeView) setFilter(c *course, s string) {
+func (v *homeView) setFilter(c *course.Course, s string) {
 	if v.filter == s {
 		return
 	}
 	v.filter, v.cursor, v.hits = s, min(1, len(s)), map[int]draw.Match{}
-	for i := range c.items {
-		if h, ok := draw.Find(c.textOf(i), s); ok {
+	for i := range c.Items {
+		if h, ok := draw.Find(c.TextOf(i), s); ok {
 			v.hits[i] = h
 		}
 	}
 	for i, r := range v.rows(c) {
-		if s != "" && r.item >= 0 && v.matches(c.items[r.item].title()+" "+c.items[r.item].id()) {
+		if s != "" && r.item >= 0 && v.matches(c.Items[r.item].Title()+" "+c.Items[r.item].ID()) {
 			v.cursor = i
 			return
 		}
@@ -90,12 +95,12 @@ func (v *homeView) leaves() string {
 }
 
 // bound keeps the cursor on a row.
-func (v *homeView) bound(m *model) {
-	v.cursor = max(0, min(v.cursor, len(v.rows(m.course))-1))
+func (v *homeView) bound(c *course.Course) {
+	v.cursor = max(0, min(v.cursor, len(v.rows(c))-1))
 }
 
 // selected is the row of the cursor.
-func (v *homeView) selected(c *course) (homeRow, bool) {
+func (v *homeView) selected(c *course.Course) (homeRow, bool) {
 	rows := v.rows(c)
 	if v.cursor < 0 || v.cursor >= len(rows) {
 		return homeRow{}, false
@@ -104,15 +109,15 @@ func (v *homeView) selected(c *course) (homeRow, bool) {
 }
 
 // turnTo selects an item, unfolding its chapter.
-func (v *homeView) turnTo(c *course, item int) {
-	if item < 0 || item >= len(c.items) {
+func (v *homeView) turnTo(c *course.Course, item int) {
+	if item < 0 || item >= len(c.Items) {
 		return
 	}
-	if !c.onRoute(item) {
-		item = max(c.neighbour(item, -1), 0)
+	if !c.OnRoute(item) {
+		item = max(c.Neighbour(item, -1), 0)
 	}
 	v.filter, v.hits = "", nil
-	v.open[c.items[item].chapter] = true
+	v.open[c.Items[item].Chapter] = true
 	for i, r := range v.rows(c) {
 		if r.item == item {
 			v.cursor = i
@@ -122,12 +127,12 @@ func (v *homeView) turnTo(c *course, item int) {
 
 // unfold unfolds all chapters when they have room in h lines, as long as nobody has chosen
 // otherwise.
-func (v *homeView) unfold(c *course, h int) {
-	if v.byHand || len(c.items)+len(c.chapters) > h {
+func (v *homeView) unfold(c *course.Course, h int) {
+	if v.byHand || len(c.Items)+len(c.Chapters) > h {
 		return
 	}
 	r, ok := v.selected(c)
-	for n := range c.chapters {
+	for n := range c.Chapters {
 		v.open[n] = true
 	}
 	if ok && r.item >= 0 {
@@ -136,7 +141,7 @@ func (v *homeView) unfold(c *course, h int) {
 }
 
 // fold folds or unfolds the chapter of the cursor.
-func (v *homeView) fold(c *course, open bool) {
+func (v *homeView) fold(c *course.Course, open bool) {
 	r, ok := v.selected(c)
 	if !ok || v.filter != "" {
 		return
@@ -153,7 +158,7 @@ func (v *homeView) fold(c *course, open bool) {
 }
 
 // Render draws the list.
-func (v *homeView) Render(w, h int, c *course, p *progress) []string {
+func (v *homeView) Render(w, h int, c *course.Course, p *grading.Progress) []string {
 	rows := v.rows(c)
 	if len(rows) == 0 {
 		v.Scroll.Clamp(0, h)
@@ -171,8 +176,8 @@ func (v *homeView) Render(w, h int, c *course, p *progress) []string {
 		}
 	}
 	v.Scroll.Clamp(len(rows), h)
-	next := c.next(p)
-	if c.over(p) {
+	next := c.Next(p)
+	if c.Over(p) {
 		next = -1
 	}
 	var out []string
@@ -188,7 +193,7 @@ func (v *homeView) Render(w, h int, c *course, p *progress) []string {
 
 const statusWidth = 13 // "○ not started"
 
-func (v *homeView) row(r homeRow, c *course, p *progress, w int, here, next bool) string {
+func (v *homeView) row(r homeRow, c *course.Course, p *grading.Progress, w int, here, next bool) string {
 	mark := "  "
 	if here {
 		mark = draw.Current.Render(draw.HereGlyph) + " "
@@ -200,15 +205,15 @@ func (v *homeView) row(r homeRow, c *course, p *progress, w int, here, next bool
 	if r.item < 0 {
 		return draw.Justify(mark+v.chapter(r.chapter, c, here), chapterTally(c, p, r.chapter)+" ", w)
 	}
-	it := c.items[r.item]
-	text := it.title()
+	it := c.Items[r.item]
+	text := it.Title()
 	if here {
 		text = draw.Selected.Render(text)
 	}
 	lead := "  "
-	if it.exercise != nil {
-		sg := statusSign(p.status[it.exercise.ID])
-		lead = "    " + sg.style.Render(draw.Fit(sg.glyph+" "+sg.word, statusWidth)) + "  "
+	if it.Exercise != nil {
+		sg := verdictview.StatusSign(p.Status[it.Exercise.ID])
+		lead = "    " + sg.Style.Render(draw.Fit(sg.Glyph+" "+sg.Word, statusWidth)) + "  "
 	}
 	if h, ok := v.hits[r.item]; ok && !next {
 		end = " " + h.Excerpt(max(0, w-draw.Width(mark+lead+text)-4)) + " "
@@ -216,7 +221,7 @@ func (v *homeView) row(r homeRow, c *course, p *progress, w int, here, next bool
 	return draw.Justify(mark+lead+text, end, w)
 }
 
-func (v *homeView) chapter(n int, c *course, here bool) string {
+func (v *homeView) chapter(n int, c *course.Course, here bool) string {
 	sign := "+ "
 	if v.open[n] || v.filter != "" {
 		sign = "- "
@@ -225,14 +230,14 @@ func (v *homeView) chapter(n int, c *course, here bool) string {
 	if here {
 		style = draw.Selected
 	}
-	return draw.Muted.Render(sign) + style.Render(strconv.Itoa(n+1)+" "+c.chapters[n].Title)
+	return draw.Muted.Render(sign) + style.Render(strconv.Itoa(n+1)+" "+c.Chapters[n].Title)
 }
 
-func chapterTally(c *course, p *progress, chapter int) string {
-	passed, all := c.tally(p, chapter)
+func chapterTally(c *course.Course, p *grading.Progress, chapter int) string {
+	passed, all := c.Tally(p, chapter)
 	skipped := 0
-	for n, it := range c.items {
-		if it.chapter == chapter && it.exercise != nil && c.onRoute(n) && p.status[it.exercise.ID] == workshop.Skipped {
+	for n, it := range c.Items {
+		if it.Chapter == chapter && it.Exercise != nil && c.OnRoute(n) && p.Status[it.Exercise.ID] == workshop.Skipped {
 			skipped++
 		}
 	}
@@ -241,9 +246,9 @@ func chapterTally(c *course, p *progress, chapter int) string {
 	case all == 0:
 		return ""
 	case passed == all:
-		return statusSign(grade.Passed).String()
+		return verdictview.StatusSign(grade.Passed).String()
 	case skipped == all:
-		return statusSign(workshop.Skipped).String()
+		return verdictview.StatusSign(workshop.Skipped).String()
 	case skipped > 0:
 		tally = draw.SkipGlyph + " " + strconv.Itoa(skipped) + " skipped · " + tally
 	}
@@ -273,15 +278,15 @@ func (v *homeView) withoutWide(text string, w int) string {
 var fencedBlock = regexp.MustCompile("(?ms)^```.*?^```$")
 
 // preview shows the beginning of what the cursor is on. task returns the text of an exercise.
-func (v *homeView) preview(w, h int, c *course, task func(e *exercises.Exercise) string) []string {
+func (v *homeView) preview(w, h int, c *course.Course, task func(e *exercises.Exercise) string) []string {
 	r, ok := v.selected(c)
 	if !ok {
 		return nil
 	}
-	text := c.chapters[r.chapter].IntroOn(c.route)
+	text := c.Chapters[r.chapter].IntroOn(c.Route)
 	if r.item >= 0 {
-		text = c.items[r.item].text(c.route)
-		if e := c.items[r.item].exercise; e != nil {
+		text = c.Items[r.item].Text(c.Route)
+		if e := c.Items[r.item].Exercise; e != nil {
 			text = task(e)
 		}
 	}
@@ -297,4 +302,18 @@ func (v *homeView) preview(w, h int, c *course, task func(e *exercises.Exercise)
 		out = append(out, draw.Window(l, 0, w))
 	}
 	return out
+}
+
+// lineWith returns the index of the first line that contains phrase, or -1. The phrase may be wrapped across lines, so
+// lineWith drops words from the end until there is a match: "a b c", then "a b", then "a".
+func lineWith(lines []string, phrase string) int {
+	phrase = strings.ToLower(strings.TrimSpace(phrase))
+	for ; phrase != ""; phrase = strings.TrimSpace(phrase[:strings.LastIndex(phrase, " ")+1]) {
+		for i, l := range lines {
+			if strings.Contains(strings.ToLower(ansi.Strip(l)), phrase) {
+				return i
+			}
+		}
+	}
+	return -1
 }

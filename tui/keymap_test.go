@@ -10,60 +10,98 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// scopes are all that a screen can be at a time.
-func scopes() map[string]scope {
-	out := map[string]scope{
-		"home": onHome | onScreen, "lesson": onLesson | onScreen, "marked": onMarked | onScreen, "marking": onFilter | onMarking,
-		"tour": onTour, "name": onTourName, "editing": onSample, "palette": onPalette, "filter": onFilter,
-		"predict": onPredict, "prompt": onRepl, "small": onSmall, "help": onOverlay | onHelp, "hints": onOverlay | onHints,
-		"solution": onOverlay | onSolution, "notes": onOverlay | onNotes,
-		"names": onOverlay | onNames, "whole": onOverlay | onWhole,
-		"faults": onOverlay | onFaults, "futures": onOverlay | onFutures,
+// place is a state of a screen with the keys that it has.
+type place struct {
+	keymap
+	scope scope.Set
+}
+
+func (p place) actions() []*action { return p.in(p.scope) }
+
+// places returns all that a screen can be at a time.
+func places(t *testing.T) map[string]place {
+	h, out := newHarness(t, 80, 24), map[string]place{}
+	add := func(scopes map[string]scope.Set) {
+		for name, s := range scopes {
+			out[name] = place{h.keys, s}
+		}
 	}
-	for _, id := range exercisePanes {
-		b := newBench("", exercisePanes)
-		b.focus, b.exercise = id, &exercises.Exercise{}
-		out["exercise "+paneNames[id]] = b.scope() | onScreen
+	addPanes := func(kind string) {
+		b := h.bench()
+		b.addClusterPane()
+		for _, p := range b.panes {
+			b.focus = p.ID
+			out[kind+" "+string(p.ID)] = place{h.keys, h.scope()}
+		}
 	}
-	for _, id := range projectPanes {
-		b := newBench("", projectPanes)
-		b.focus, b.project = id, &project{}
-		out["project "+paneNames[id]] = b.scope() | onScreen
-	}
-	for _, id := range stepPanes {
-		b := newBench("", stepPanes)
-		b.focus = id
-		out["step "+paneNames[id]] = b.scope() | onScreen
-		b.teaches = true
-		out["sample "+paneNames[id]] = b.scope() | onScreen
-	}
+	add(map[string]scope.Set{
+		"home": scope.Home | scope.Screen, "palette": scope.Palette, "filter": scope.Filter, "small": scope.Small,
+		"help": scope.Overlay | scope.Help, "notes": scope.Overlay | scope.Notes, "names": scope.Overlay | scope.Names,
+		"whole": scope.Overlay | scope.Whole,
+	})
+	h.workshop.tour.open()
+	add(map[string]scope.Set{"tour": scope.Tour, "name": scope.TourName})
+	h.workshop.openItem(h.workshop.Course.Find("lesson:hops"))
+	add(map[string]scope.Set{
+		"lesson": scope.Lesson | scope.Screen, "marked": scope.Marked | scope.Screen, "marking": scope.Filter | scope.Marking,
+		"editing": scope.Sample,
+	})
+	h.lesson().runSample() // the command is dropped, so no process starts
+	addPanes("sample")
+	out["lesson with a run"] = out["sample Exercise"]
+	delete(out, "sample Exercise")
+	h.open(countsID)
+	add(map[string]scope.Set{
+		"predict": scope.Predict, "prompt": scope.Repl, "hints": scope.Overlay | scope.Hints,
+		"solution": scope.Overlay | scope.Solution, "faults": scope.Overlay | scope.Faults,
+		"futures": scope.Overlay | scope.Futures,
+	})
+	addPanes("exercise")
+	h.openProject(Project{}, []exercises.File{{Name: "main.go"}})
+	addPanes("project")
+	h.openRecording()
+	addPanes("step")
 	return out
+}
+
+// allKeys returns each action of any screen once.
+func allKeys(t *testing.T) keymap {
+	all := places(t)
+	var k keymap
+	for _, name := range []string{"exercise Verdict", "step Source", "project Verdict", "home", "lesson", "tour"} {
+		for _, a := range all[name].keymap {
+			if !slices.ContainsFunc(k, func(b *action) bool { return a.id == b.id }) {
+				k = append(k, a)
+			}
+		}
+	}
+	return newKeymap(k)
 }
 
 // A key means one thing at a time, and everything says what it does.
 func TestKeymap(t *testing.T) {
-	k := newKeymap()
-	ids := map[string]bool{}
+	k := allKeys(t)
 	for _, a := range k {
-		if ids[a.id] {
-			t.Errorf("there are two actions %s", a.id)
-		}
-		ids[a.id] = true
-		if a.long == "" || a.section == "" || len(a.keys) == 0 || a.in == 0 || a.do == nil {
+		if a.long == "" || !slices.Contains(sections, a.section) || len(a.keys) == 0 || a.in == 0 || a.do == nil {
 			t.Errorf("%s is not complete", a.id)
 		}
 		if strings.HasSuffix(a.long, ".") || draw.Width(a.long) > 74 {
 			t.Errorf("%s: %q is no short phrase", a.id, a.long)
 		}
 	}
-	reached := map[*action]bool{}
-	for name, s := range scopes() {
-		seen := map[string]string{}
-		for _, a := range k.in(s) {
-			reached[a] = true
+	reached := map[string]bool{}
+	for name, p := range places(t) {
+		seen, ids, s := map[string]string{}, map[string]bool{}, p.scope
+		for _, a := range p.actions() {
+			if ids[a.id] {
+				t.Errorf("%s has two actions %s", name, a.id)
+			}
+			ids[a.id], reached[a.id] = true, true
 			for _, key := range a.keys {
 				if other, ok := seen[key]; ok {
 					t.Errorf("on %s %s is both %s and %s", name, key, other, a.id)
@@ -71,12 +109,12 @@ func TestKeymap(t *testing.T) {
 				seen[key] = a.id
 			}
 		}
-		if s != onSmall && s&onOverlay == 0 && seen["ctrl+c"] == "" || s == onSmall && seen["q"] == "" {
+		if s != scope.Small && s&scope.Overlay == 0 && seen["ctrl+c"] == "" || s == scope.Small && seen["q"] == "" {
 			t.Errorf("%s cannot be quit", name)
 		}
 	}
 	for _, a := range k {
-		if !reached[a] {
+		if !reached[a.id] {
 			t.Errorf("%s is on no screen", a.id)
 		}
 	}
@@ -84,18 +122,18 @@ func TestKeymap(t *testing.T) {
 
 // A digit is a key exactly where there is a pane of that number.
 func TestPaneKeys(t *testing.T) {
-	k := newKeymap()
-	for name, s := range scopes() {
+	for name, p := range places(t) {
+		k, s := p.keymap, p.scope
 		first, want := 0, 0
 		switch kind, _, _ := strings.Cut(name, " "); kind {
 		case "lesson": // those of its running sample
-			first, want = int(partitionsPane), int(clusterPane)
+			first, want = 2, 6
 		case "sample":
-			want = int(clusterPane)
+			want = 6
 		case "step":
-			want = len(stepPanes)
+			want = len(pane.OfRun)
 		case "exercise", "project":
-			want = len(exercisePanes)
+			want = 8
 		}
 		for i, n := range []int{1, 2, 3, 4, 5, 6, 7, 9} { // 8 opens the prompt
 			if a := k.find(strconv.Itoa(n), s); (a != nil) != (first <= i && i < want) {
@@ -108,8 +146,8 @@ func TestPaneKeys(t *testing.T) {
 // The help of every screen shows all of its keys; the footer shows a part of them, and the way to
 // the others.
 func TestHelpIsComplete(t *testing.T) {
-	k := newKeymap()
-	for name, s := range scopes() {
+	for name, p := range places(t) {
+		k, s := p.keymap, p.scope
 		help := tuitest.PlainLines(helpLines(k, s, 76))
 		for _, a := range k.in(s) {
 			if !strings.Contains(help, a.labels()) {
@@ -130,11 +168,12 @@ func TestHelpIsComplete(t *testing.T) {
 }
 
 func TestHelpStartsWithTheMainKeys(t *testing.T) {
+	all := places(t)
 	for name, want := range map[string]string{
 		"exercise Exercise": "edit the file", "exercise Verdict": "jump to", "exercise PStates": "expand or collapse",
 		"step Journal": "filter the journal", "project Source": "Clojure", "step Partitions": "step back",
 	} {
-		sections := strings.Split(tuitest.PlainLines(helpLines(newKeymap(), scopes()[name], 76)), "\n\n")
+		sections := strings.Split(tuitest.PlainLines(helpLines(all[name].keymap, all[name].scope, 76)), "\n\n")
 		if strings.HasPrefix(name, "exercise") && strings.Count(sections[0], "\n") != 10 {
 			t.Errorf("the help of %s does not start with ten keys:\n%s", name, sections[0])
 		}
@@ -150,7 +189,7 @@ func TestPaletteIsComplete(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	want := len(h.keys.in(h.scope()))
 	h.press(":")
-	as := h.palette.actions(h.model)
+	as := h.palette.actions(h.keys)
 	for _, a := range h.keys.in(h.palette.from) {
 		if strings.HasPrefix(a.id, "move.") || a.id == "palette" {
 			want--
@@ -162,7 +201,7 @@ func TestPaletteIsComplete(t *testing.T) {
 		t.Errorf("the palette has %d actions, want %d", len(as), want)
 	}
 	h.press("z", "o", "o", "m", "enter")
-	if !h.bench.zoom {
+	if !h.bench().zoom {
 		t.Error("the palette does not do what is selected")
 	}
 }
@@ -170,7 +209,7 @@ func TestPaletteIsComplete(t *testing.T) {
 // docs/reference/keys.md is made of the table of keys: go generate ./...
 func TestKeysDocumentation(t *testing.T) {
 	const file = "../docs/reference/keys.md"
-	want := keysDocumentation()
+	want := keysDocumentation(allKeys(t))
 	if *rewrite {
 		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
@@ -182,11 +221,11 @@ func TestKeysDocumentation(t *testing.T) {
 }
 
 // keysDocumentation is the table of keys as Markdown.
-func keysDocumentation() string {
+func keysDocumentation(all keymap) string {
 	b := new(strings.Builder)
 	b.WriteString("# Keys\n\nPress `?` to see the keys for the current screen, or `:` to open the command palette.\n")
-	section := ""
-	for _, a := range newKeymap() {
+	var section section
+	for _, a := range all {
 		if a.section != section {
 			section = a.section
 			fmt.Fprintf(b, "\n## %s\n\n| Keys | Action |\n|---|---|\n", section)

@@ -2,228 +2,190 @@ package tui
 
 import (
 	"context"
-	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// faultChoices lists the entries of the fault menu: each kind of fault, and the keyboard key that injects it.
-var faultChoices = []struct {
-	kind             sched.FaultKind
-	key, description string
-	unavailable      string // shown if the fault is impossible at the current journal entry
-}{
-	{sched.Stop, "s", "simulate a crash and restart at this entry; in-memory state is lost",
-		"Cannot crash here: no durable write at this entry."},
-	{sched.Lose, "l", "drop this message so that it never reaches its task", notAHop},
-	{sched.Double, "t", "deliver this message twice", notAHop},
-	{sched.Delay, "d", "delay this message so that later messages overtake it", notAHop},
-	{sched.Rerun, "r", "process this task's last record again, as Rama can after a failover",
-		"A rerun must follow a durable write on a task that has started a stream record."},
-	{sched.CrashLeader, "c", "crash the leader after this write; it restarts later", notReplicated},
-	{sched.PartitionLeader, "p", "partition the leader after this write; it keeps running", notReplicated},
-	{sched.PartitionFollower, "o", "partition a follower after this write; it catches up later", notReplicated},
-}
-
-const notReplicated = "A replica can fail only after a durable write of a replicated module."
-
-const notAHop = "This entry is not a hop between tasks, so there is no message to lose, duplicate or delay."
-
 // faultKeys returns the stepper's key actions for injecting a fault at the current journal entry.
-func faultKeys() []*action {
+func (b *workbench) faultKeys() []*action {
 	out := []*action{{
-		id: "fault", keys: []string{"F"}, in: onStepper, short: "fault", rank: 10,
+		id: "fault", keys: []string{"F"}, in: scope.Stepper, short: "fault", rank: 10,
 		long: "inject a fault at this or the next usable entry, then compare the runs",
-		why:  func(m *model) string { return m.faultReason() },
-		do:   func(m *model) tea.Cmd { return m.openFaults() },
+		why:  b.faultReason, do: b.openFaults,
+		offer: func() bool {
+			// In a run that cannot be repeated, the key explains how to get one that can.
+			d := b.describe()
+			return d.HasMain && !d.OnCluster && !b.Travel.IsEmpty() && b.job == nil || b.faultReason() == ""
+		},
 	}}
-	for _, c := range faultChoices {
-		short := string(c.kind)
+	for _, c := range runview.FaultChoices {
+		short := string(c.Kind)
 		// Omit replica faults from the footer's key hints, because they apply only to replicated modules. The fault
 		// menu lists them when they apply.
-		if c.kind.NeedsReplicas() {
+		if c.Kind.NeedsReplicas() {
 			short = ""
 		}
 		out = append(out, &action{
-			id: "fault." + string(c.kind), keys: []string{c.key}, in: onFaults, short: short, rank: 1,
-			long: c.description,
-			why: func(m *model) string {
-				b := m.bench
-				if b.Repeat.NextFault(0, c.kind) == 0 {
-					return c.unavailable + nextFaultHint(b.Repeat, b.Travel, c.kind)
+			id: "fault." + string(c.Kind), keys: []string{c.Key}, in: scope.Faults, short: short, rank: 1,
+			long: c.Description,
+			offer: func() bool {
+				_, ok := b.Repeat.FaultAt(b.Travel.All, b.Travel.Current(), c.Kind)
+				return ok // at other entries, the key only moves to one that allows the fault
+			},
+			why: func() string {
+				if b.Repeat.NextFault(0, c.Kind) == 0 {
+					return c.Unavailable + runview.NextFaultHint(b.Repeat, b.Travel, c.Kind)
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd {
-				b := m.bench
-				f, ok := b.Repeat.FaultAt(b.Travel.All, b.Travel.Current(), c.kind)
+			do: func() tea.Cmd {
+				f, ok := b.Repeat.FaultAt(b.Travel.All, b.Travel.Current(), c.Kind)
 				if !ok {
-					b.GoTo(b.Repeat.CycleFault(b.Travel.Pos, c.kind))
-					m.notice = "Moved to an entry that allows this fault. Press " + c.key + " again to inject it."
+					b.GoTo(b.Repeat.CycleFault(b.Travel.Pos, c.Kind))
+					b.ui.notice = "Moved to an entry that allows this fault. Press " + c.Key + " again to inject it."
 					return nil
 				}
-				return m.startFaultRun(f)
+				return b.startFaultRun(f)
 			},
 		})
 	}
 	return append(out, &action{
-		id: "fault.next", keys: []string{"n"}, in: onFaults, short: "next hop", rank: 2,
+		id: "fault.next", keys: []string{"n"}, in: scope.Faults, short: "next hop", rank: 2,
 		long: "go to the next hop between tasks (after the last hop, go to the first)",
-		why: func(m *model) string {
-			if m.bench.Repeat.CycleFault(m.bench.Travel.Pos, sched.Lose) == 0 {
+		why: func() string {
+			if b.Repeat.CycleFault(b.Travel.Pos, sched.Lose) == 0 {
 				return "This run has no hops between tasks."
 			}
 			return ""
 		},
-		do: func(m *model) tea.Cmd {
-			m.bench.GoTo(m.bench.Repeat.CycleFault(m.bench.Travel.Pos, sched.Lose))
+		do: func() tea.Cmd {
+			b.GoTo(b.Repeat.CycleFault(b.Travel.Pos, sched.Lose))
 			return nil
 		},
 	}, &action{
-		id: "fault.again", keys: []string{"f"}, in: onFaults, short: "compare", rank: 3,
+		id: "fault.again", keys: []string{"f"}, in: scope.Faults, short: "compare", rank: 3,
 		long: "reopen the last comparison",
-		why: func(m *model) string {
-			if m.bench.Futures == nil {
+		why: func() string {
+			if b.Futures == nil {
 				return "Nothing to compare yet. Inject a fault first."
 			}
 			return ""
 		},
-		do: func(m *model) tea.Cmd { m.openComparison(); return nil },
+		do: func() tea.Cmd { b.openComparison(); return nil },
 	})
 }
 
 // futuresKeys returns the key bindings for comparing a faulty run with the original run.
-func futuresKeys() []*action {
-	seek := func(d int, none string) func(m *model) tea.Cmd {
-		return func(m *model) tea.Cmd {
-			if !m.over.both.SeekDifference(d) {
-				m.notice = none
+func (b *workbench) futuresKeys() []*action {
+	seek := func(d int, none string) func() tea.Cmd {
+		return func() tea.Cmd {
+			if !b.ui.over.both.SeekDifference(d) {
+				b.ui.notice = none
 			}
 			return nil
 		}
 	}
 	return []*action{
 		{
-			id: "futures.next", keys: []string{"n", "]"}, in: onFutures, short: "next difference", rank: 1,
+			id: "futures.next", keys: []string{"n", "]"}, in: scope.Futures, short: "next difference", rank: 1,
 			long: "go to the next difference", do: seek(1, "No more differences."),
 		},
 		{
-			id: "futures.previous", keys: []string{"p", "["}, in: onFutures, long: "go to the previous difference",
+			id: "futures.previous", keys: []string{"p", "["}, in: scope.Futures, long: "go to the previous difference",
 			do: seek(-1, "No earlier differences."),
 		},
 		{
-			id: "futures.other", keys: []string{"tab"}, in: onFutures, short: "switch run", rank: 2,
+			id: "futures.other", keys: []string{"tab"}, in: scope.Futures, short: "switch run", rank: 2,
 			long: "switch to the other run",
-			do:   func(m *model) tea.Cmd { m.over.both.Select(1-m.over.both.Side, m.over.both.Single); return nil },
+			do:   func() tea.Cmd { b.ui.over.both.Select(1-b.ui.over.both.Side, b.ui.over.both.Single); return nil },
 		},
 		{
-			id: "futures.step", keys: []string{"s"}, in: onFutures, short: "step through", rank: 3,
+			id: "futures.step", keys: []string{"s"}, in: scope.Futures, short: "step through", rank: 3,
 			long: "step through the selected run from this entry",
-			do:   func(m *model) tea.Cmd { m.stepSelectedRun(); return nil },
+			do:   func() tea.Cmd { b.stepSelectedRun(); return nil },
 		},
 		{
-			id: "futures.copy", keys: []string{"y"}, in: onFutures, short: "copy command", rank: 4,
+			id: "futures.copy", keys: []string{"y"}, in: scope.Futures, short: "copy command", rank: 4,
 			long: "copy the command that reproduces the run with the fault",
-			do: func(m *model) tea.Cmd {
-				m.notice = "Copied: " + m.over.both.Command
-				return m.copy(m.over.both.Command)
+			do: func() tea.Cmd {
+				b.ui.notice = "Copied: " + b.ui.over.both.Command
+				return b.ui.copy(b.ui.over.both.Command)
 			},
 		},
 	}
 }
 
 // faultReason returns a message that explains why fault injection is unavailable, or "" if it is available.
-func (m *model) faultReason() string {
-	b := m.bench
+func (b *workbench) faultReason() string {
 	switch {
-	case noJournal(m) != "":
-		return noJournal(m)
-	case b.main != 0:
+	case b.noJournal() != "":
+		return b.noJournal()
+	case b.job != nil:
 		return "Wait for the program to finish."
-	case b.Repeat != nil, b.Futures != nil, m.faultsNeedMain():
+	case b.Repeat != nil, b.Futures != nil, b.faultsNeedMain():
 		return ""
-	case b.exercise != nil && b.Kind != runview.Main:
-		return "Faults cannot be injected into the graded run. " + m.inMain("inject the fault")
+	case b.describe().NeedsMain:
+		return "Faults cannot be injected into the graded run. " + b.describe().InMain("inject the fault")
 	}
 	return "Injecting a fault requires a rerun, and this program cannot be rerun."
 }
 
 // openFaults opens the fault menu. Injecting a fault requires a reproducible, simulated run. If the run was not
 // simulated (Chances is nil), openFaults first repeats it as a simulation.
-func (m *model) openFaults() tea.Cmd {
-	if m.faultsNeedMain() {
-		cmd := m.startMain(m.set.stepMain)
-		m.bench.injects = true
-		return cmd
+func (b *workbench) openFaults() tea.Cmd {
+	if b.faultsNeedMain() {
+		return b.runProgram(b.ui.set.stepMain, func(ran Ran, stopped bool) {
+			b.storeMain(ran)
+			if stopped || b.Repeat == nil || len(b.Repeat.Chances) == 0 {
+				b.showOutput(stopped)
+				return
+			}
+			b.showFaultMenu()
+		})
 	}
-	if m.bench.Repeat == nil { // the run of a finding takes no further faults
-		m.openComparison()
+	if b.Repeat == nil { // the run of a finding takes no further faults
+		b.openComparison()
 		return nil
 	}
-	if m.bench.Repeat.Chances == nil {
-		return m.startFaultRun(sched.Fault{})
+	if b.Repeat.Chances == nil {
+		return b.startFaultRun(sched.Fault{})
 	}
-	m.showFaultMenu()
+	b.showFaultMenu()
 	return nil
 }
 
 // faultsNeedMain reports whether the graded run is shown, which takes no faults, and Main can be simulated instead.
-func (m *model) faultsNeedMain() bool { return m.predictsMain() && !m.bench.deploys }
+func (b *workbench) faultsNeedMain() bool { return b.predictsMain() && !b.describe().OnCluster }
 
-func (m *model) showFaultMenu() {
-	b := m.bench
+func (b *workbench) showFaultMenu() {
 	b.Playing = 0
-	b.GoTo(usableEntry(b.Repeat, b.Travel))
-	m.lay(&overlay{kind: onFaults, title: "Inject a fault", text: m.faultLines})
-}
-
-// usableEntry returns the current position if it allows a fault, or else the next one that does. The search wraps
-// around at the end of the run. If no entry allows a fault, the result is the current position.
-func usableEntry(r *Repeat, t *stepper.Travel) int {
-	var candidates []int
-	for _, c := range faultChoices {
-		if _, ok := r.FaultAt(t.All, t.Current(), c.kind); ok {
-			return t.Pos
-		}
-		if n := r.CycleFault(t.Pos, c.kind); n > 0 {
-			candidates = append(candidates, n)
-		}
-	}
-	if len(candidates) == 0 {
-		return t.Pos
-	}
-	slices.Sort(candidates)
-	next, _ := slices.BinarySearch(candidates, t.Pos)
-	return candidates[next%len(candidates)]
+	b.GoTo(runview.UsableEntry(b.Repeat, b.Travel))
+	b.ui.lay(&overlay{kind: scope.Faults, title: "Inject a fault", text: b.faultLines})
 }
 
 // faultLines draws the fault menu for the current entry.
-func (m *model) faultLines(w int) []string {
-	b := m.bench
+func (b *workbench) faultLines(w int) []string {
 	e := b.Travel.Current()
 	lines := []string{draw.Muted.Render(draw.Truncate(b.Travel.Status(), w))}
 	if e != nil {
 		lines = append(lines, draw.Truncate(b.Travel.Visible.Describe(e), w))
 	}
 	lines = append(lines, "")
-	why := map[string]bool{}
 	var cannot []string
-	for _, c := range faultChoices {
-		f, ok := b.Repeat.FaultAt(b.Travel.All, e, c.kind)
-		if !ok {
-			if !why[c.unavailable] && b.Repeat.Offers(c.kind) {
-				cannot = append(cannot, draw.Wrap(c.unavailable+nextFaultHint(b.Repeat, b.Travel, c.kind), w)...)
-			}
-			why[c.unavailable] = true
+	for _, offer := range b.FaultMenu() {
+		if offer.Problem != "" {
+			cannot = append(cannot, draw.Wrap(offer.Problem, w)...)
 			continue
 		}
-		lines = append(lines, draw.Indent(draw.Wrap(c.description, w-3), draw.Key.Render(c.key)+"  ")...)
-		lines = append(lines, "   "+draw.Muted.Render(draw.Truncate(f.String(), w-3)))
+		lines = append(lines, draw.Indent(draw.Wrap(offer.Description, w-3), draw.Key.Render(offer.Key)+"  ")...)
+		lines = append(lines, "   "+draw.Muted.Render(draw.Truncate(offer.Fault.String(), w-3)))
 	}
 	if len(cannot) > 0 {
 		lines = append(lines, "")
@@ -237,111 +199,90 @@ func (m *model) faultLines(w int) []string {
 	return lines
 }
 
-// futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
-type futureMsg struct {
-	seq int
-	// The comparison field is set if the rerun injected a fault. Otherwise, the next two fields give the rerun's result
-	// and the journal position to show.
-	comparison *stepper.FaultRuns
-	ran        Ran
-	position   int
-	err        error
-}
-
 // startFaultRun reruns the displayed program as a simulation. It injects the fault f, unless f is the zero value.
-func (m *model) startFaultRun(f sched.Fault) tea.Cmd {
-	b := m.bench
-	b.stopMain()
-	ctx, cancel := context.WithCancel(m.jobs.ctx)
-	m.runs++
-	b.main, b.cancelMain, b.predicts, b.Playing = m.runs, cancel, false, 0
-	m.over = nil
-	m.notice = draw.BusyGlyph + " Rerunning as a simulation. Press esc to stop."
+func (b *workbench) startFaultRun(f sched.Fault) tea.Cmd {
+	b.Playing, b.ui.over = 0, nil
+	b.ui.notice = draw.BusyGlyph + " Rerunning as a simulation. Press esc to stop."
 	if f.N > 0 {
-		m.notice = draw.BusyGlyph + " Rerunning with the fault “" + f.String() + "”. Press esc to stop."
+		b.ui.notice = draw.BusyGlyph + " Rerunning with the fault “" + f.String() + "”. Press esc to stop."
 	}
-	seq, was, at := m.runs, b.run(), b.Travel.Pos
-	return m.jobs.do(func(context.Context) tea.Msg {
-		defer cancel()
-		msg := futureMsg{seq: seq}
-		if f.N == 0 {
-			if msg.ran, msg.err = was.Repeat.Under(ctx, ""); msg.err == nil {
-				msg.position = stepper.Entries(msg.ran.Journal).MatchPosition(was.Journal, at)
+	was, at := b.Ran(), b.Travel.Pos
+	return b.startJob(func(ctx context.Context) applyMsg {
+		if f.N > 0 {
+			runs, err := was.WithFault(ctx, f, at)
+			return b.afterRerun(err, func() tea.Cmd { b.offerComparison(runs); return nil })
+		}
+		ran, at, err := runview.Simulate(ctx, was, at)
+		return b.afterRerun(err, func() tea.Cmd {
+			if len(ran.Repeat.Chances) == 0 {
+				b.ui.notice = runview.NoChances
+				return nil
 			}
-		} else {
-			msg.comparison, msg.err = was.WithFault(ctx, f, at)
-		}
-		if ctx.Err() != nil {
-			return nil
-		}
-		return msg
+			b.switchRun(ran, at)
+			return b.openFaults()
+		})
 	})
 }
 
-// run returns the displayed run.
-func (b *bench) run() Ran {
-	return Ran{Output: b.Output, Journal: b.Travel.All, Again: b.Again, Repeat: b.Repeat}
+func (b *workbench) afterRerun(err error, then applyMsg) applyMsg {
+	if err != nil {
+		return b.ui.notify("The rerun failed: " + draw.OneLine(err.Error()))
+	}
+	return then
 }
 
-// showFuture shows the result of a simulated rerun. After a rerun with a fault, it offers a comparison with the
-// original run. After a rerun without a fault, it asks which fault to inject.
-func (m *model) showFuture(msg futureMsg) tea.Cmd {
-	b := m.bench
-	if b == nil || b.main == 0 || b.main != msg.seq {
-		return nil
+// offerComparison opens the comparison of a run with and without a fault, unless the user is doing something else.
+func (b *workbench) offerComparison(runs *stepper.FaultRuns) {
+	b.Futures = runs
+	if b.ui.scope()&scope.Stepper != 0 {
+		b.openComparison()
+	} else {
+		b.ui.notice = "The comparison is ready. Press F and then f to open it."
 	}
-	b.main, m.notice = 0, ""
-	switch {
-	case msg.err != nil:
-		m.notice = "The rerun failed: " + draw.OneLine(msg.err.Error())
-	case msg.comparison != nil:
-		b.Futures = msg.comparison
-		if m.over == nil && m.scope()&onStepper != 0 {
-			m.openComparison()
-		} else {
-			m.notice = "The comparison is ready. Press F and then f to open it."
-		}
-	case len(msg.ran.Repeat.Chances) == 0:
-		m.notice = "No fault can be injected: the simulated run stores nothing and has no hops between tasks."
-	default:
-		m.switchRun(msg.ran, msg.position)
-		return m.openFaults()
-	}
-	return nil
 }
 
 // switchRun shows another run of the same program in the stepper, and moves to position "at" in that run's journal.
-func (m *model) switchRun(ran Ran, at int) {
-	b := m.bench
-	src, kept := b.Source, b.ran
-	both := b.Futures
-	b.record(stepper.NewTravel(ran.Journal), src, ran.FullOutput())
-	b.Failed, b.ran = ran.Repeat != nil && ran.Repeat.Wrong != "", kept
-	b.Again, b.Futures = ran.Again, both
-	b.SetRepeat(ran.Repeat)
-	b.GoTo(at)
+func (b *workbench) switchRun(ran Ran, at int) {
+	b.recorded.Futures = b.Futures
+	b.recorded.Switch(ran, b.Source, at)
+	b.showRecorded()
 }
 
-func (m *model) openComparison() {
-	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: stepper.NewFaultRunsView(m.bench.Futures)})
+// showFinding loads a finding's run into the panes, and opens its comparison with the correct run.
+func (b *workbench) showFinding(f *FindingRuns) {
+	b.switchRun(Ran{Journal: f.Got}, f.Position())
+	if e := b.Travel.Current(); e == nil || e.At == "" {
+		b.ShowFile(f.At)
+	}
+	if b.Futures = f.Comparison(); b.Futures != nil {
+		b.openComparison()
+		return
+	}
+	b.turnTo(pane.Source)
+	b.ui.notice = draw.OneLine(f.Text)
+}
+
+func (b *workbench) openComparison() {
+	b.ui.lay(&overlay{kind: scope.Futures, title: "Compare runs", wide: true, both: stepper.NewFaultRunsView(b.Futures)})
 }
 
 // stepSelectedRun closes the "Compare runs" overlay, and opens the selected run in the stepper.
-func (m *model) stepSelectedRun() {
-	v := m.over.both
-	m.over = nil
+func (b *workbench) stepSelectedRun() {
+	v := b.ui.over.both
+	b.ui.over = nil
 	at := v.SelectedPosition()
 	if at == 0 {
 		at = min(v.Fork, len(v.Journals[v.Side]))
 	}
-	m.switchRun(v.Runs[v.Side], at)
-	m.notice = "This is the original run."
-	if b := m.bench; b.Repeat == nil {
-		m.notice = "This is the run " + v.Labels[v.Side] + ". Press F to compare the runs again."
+	b.switchRun(v.Runs[v.Side], at)
+	b.ui.notice = "This is the original run."
+	if b.Repeat == nil {
+		b.ui.notice = "This is the run " + v.Labels[v.Side] + ". Press F to compare the runs again."
 		if !b.stepping() {
-			b.turnTo(partitionsPane)
+			b.turnTo(pane.Partitions)
 		}
 	} else if v.Side == stepper.Faulty {
-		m.notice = "This is the run " + v.Label() + ". Press F to inject another fault, or F and then f to compare the runs."
+		b.ui.notice = "This is the run " + v.Label() +
+			". Press F to inject another fault, or F and then f to compare the runs."
 	}
 }

@@ -3,17 +3,20 @@ package tui
 import (
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 )
 
 // historyAction returns the key binding that shows the history of the selected value.
-func historyAction() *action {
+func (b *workbench) historyAction() *action {
 	return &action{
-		id: "history", keys: []string{"v"}, in: onStepper, short: "history", rank: 10, why: noJournal,
+		id: "history", keys: []string{"v"}, in: scope.Stepper, short: "history", rank: 10, why: b.noJournal,
 		long: "list the records behind the selected value, read, ack or query result",
-		do: func(m *model) tea.Cmd {
-			m.bench.Playing = 0
-			m.showHistory()
+		do: func() tea.Cmd {
+			b.Playing = 0
+			b.showHistory()
 			return nil
 		},
 	}
@@ -21,10 +24,12 @@ func historyAction() *action {
 
 // showHistory opens the history of the selection. Searching in it shows the history of the typed keys, which need not
 // exist in the PState.
-func (m *model) showHistory() {
-	b := m.bench
-	if text := m.focusedCheck().History; text != "" {
-		m.lay(&overlay{kind: onNotes, title: "History", text: func(w int) []string { return HistoryLines(text, w) }})
+func (b *workbench) showHistory() {
+	if own := b.find(b.focus).History; own != nil && own() != "" {
+		text := own()
+		b.ui.lay(&overlay{kind: scope.Notes, title: "History", text: func(w int) []string {
+			return verdictview.HistoryLines(text, w)
+		}})
 		return
 	}
 	mod, pstate := b.Travel.Module(""), ""
@@ -34,20 +39,20 @@ func (m *model) showHistory() {
 		}
 	}
 	var selected stepper.Histories
-	if e := b.Travel.Current(); e != nil && b.focus != pstatesPane {
+	if e := b.Travel.Current(); e != nil && b.focus != pane.PStates {
 		selected = b.Travel.HistoryOfEntry(e)
 	}
 	switch {
 	case len(selected) > 0:
 	case pstate == "":
-		m.notice = "This entry belongs to no value, record or query."
+		b.ui.notice = "This entry belongs to no value, record or query."
 		return
-	case b.focus == pstatesPane:
+	case b.focus == pane.PStates:
 		selected = b.Travel.HistoryOfRow(mod, pstate, b.PStates.SelectedPath())
 	default:
 		selected = b.Travel.HistoryOfKeys(mod, pstate, "")
 	}
-	o := &overlay{kind: onWhole, title: "History · enter to step there", wide: true}
+	o := &overlay{kind: scope.Whole, title: "History · enter to step there", wide: true}
 	if pstate != "" {
 		o.title += " · / for another key of " + pstate
 	}
@@ -57,15 +62,19 @@ func (m *model) showHistory() {
 			shown = b.Travel.HistoryOfKeys(mod, pstate, keys)
 		}
 		const frameAndMarks = 8
-		o.outline, o.found = shown.Outline(m.w-frameAndMarks), keys
+		o.outline, o.found = shown.Outline(b.ui.w-frameAndMarks), keys
+	}
+	o.leadsTo = func() func() tea.Cmd {
+		id := stepper.SelectedEntry(o.outline)
+		if id <= 0 {
+			return nil
+		}
+		return func() tea.Cmd {
+			b.GoTo(int(id))
+			b.turnTo(pane.Source)
+			return nil
+		}
 	}
 	o.find("")
-	m.lay(o)
-}
-
-// stepToHistoryRow closes a history, and moves to the entry of its selected row.
-func (m *model) stepToHistoryRow(id int64) {
-	m.over = nil
-	m.bench.GoTo(int(id))
-	m.bench.turnTo(sourcePane)
+	b.ui.lay(o)
 }

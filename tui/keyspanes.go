@@ -1,148 +1,207 @@
 package tui
 
 import (
+	"context"
 	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
 // paneKeys are the actions of the workbench's panes.
-func paneKeys() []*action {
+func (b *workbench) paneKeys() []*action {
 	out := []*action{
 		{
-			id: "pane.next", keys: []string{"tab"}, in: onStepper, short: "pane", rank: 8,
+			id: "pane.next", keys: []string{"tab"}, in: scope.Stepper, short: "pane", rank: 8,
 			long: "focus the next pane",
-			do:   func(m *model) tea.Cmd { m.bench.cycle(1); return nil },
+			do:   func() tea.Cmd { b.cycle(1); return nil },
 		},
 		{
-			id: "pane.previous", keys: []string{"shift+tab"}, in: onStepper, long: "focus the previous pane",
-			do: func(m *model) tea.Cmd { m.bench.cycle(-1); return nil },
+			id: "pane.previous", keys: []string{"shift+tab"}, in: scope.Stepper, long: "focus the previous pane",
+			do: func() tea.Cmd { b.cycle(-1); return nil },
 		},
 		{
-			id: "zoom", keys: []string{"z"}, in: onStepper, short: "zoom", rank: 13,
+			id: "zoom", keys: []string{"z"}, in: scope.Stepper, short: "zoom", rank: 13,
 			long: "toggle zoom for the focused pane",
-			do:   func(m *model) tea.Cmd { m.bench.zoom = !m.bench.zoom; return nil },
+			do:   func() tea.Cmd { b.zoom = !b.zoom; return nil },
 		},
 		{
-			id: "leave", keys: []string{"esc", "b"}, in: onStepper, short: "back", rank: 12,
+			id: "leave", keys: []string{"esc", "b"}, in: scope.Stepper, short: "back", rank: 12,
 			long: "go back: clear the filter, turn off zoom, or leave this screen",
-			why: func(m *model) string {
-				b := m.bench
-				outermost := b.exercise == nil && !b.teaches && b.promptMode != promptStepping
-				if outermost && !b.zoom && b.main == 0 && b.Journal.Filter == "" {
+			why: func() string {
+				outermost := b.back == nil && b.prompt.mode != promptStepping
+				if outermost && !b.zoom && b.job == nil && b.Journal.Filter == "" {
 					return "Nothing to go back to. Press q to quit."
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd { m.leave(); return nil },
+			do: func() tea.Cmd { b.leave(); return nil },
 		},
 		{
-			id: "verdict.go", keys: []string{"enter"}, in: onVerdict, short: "jump", rank: 4,
-			long: "in the Verdict pane: jump to the journal entry or source line of a check",
-			why:  func(m *model) string { return m.checkReason() },
-			do:   func(m *model) tea.Cmd { m.showCheck(); return nil },
-		},
-		{
-			id: "object", keys: []string{"o"}, in: onPartitions | onPStates | onJournal | onCluster, short: "switch", rank: 14,
+			id: "object", keys: []string{"o"}, in: scope.Partitions | scope.PStates | scope.Journal | scope.Cluster,
+			short: "switch", rank: 14,
 			long: "show the next depot or PState; in the Journal, toggle the program output",
-			why:  func(m *model) string { return m.otherReason() },
-			do:   func(m *model) tea.Cmd { m.bench.otherObject(); return nil },
+			why:  func() string { return b.otherReason() },
+			do:   func() tea.Cmd { b.otherObject(); return nil },
 		},
+		tableAction(scope.Stepper, func() tea.Cmd {
+			b.Partitions.ToggleTable()
+			b.turnTo(pane.Partitions)
+			return nil
+		}),
+		b.wholeAction(),
+		b.conn.nodeMenuAction(),
+		b.clojureAction(),
 		{
-			id: "table", keys: []string{"T"}, in: onStepper | onTour, short: "table", rank: 14,
-			long: "show the tasks as boxes or as a table",
-			do: func(m *model) tea.Cmd {
-				m.bench.Partitions.ToggleTable()
-				m.bench.turnTo(partitionsPane)
-				return nil
-			},
-		},
-		costAction(),
-		wholeAction(),
-		nodeMenuAction(),
-		clojureAction(),
-		{
-			id: "record.skip", keys: []string{"K"}, in: onStepper, short: "skip record", rank: 3,
+			id: "record.skip", keys: []string{"K"}, in: scope.Stepper, short: "skip record", rank: 3,
 			long: "rerun the program and skip the failing record",
-			why:  func(m *model) string { return m.skipReason() },
-			do:   func(m *model) tea.Cmd { return m.skipRecord() },
+			why:  func() string { return b.skipReason() },
+			do:   func() tea.Cmd { return b.skipRecord() },
 		},
 		{
-			id: "unfold", keys: []string{"f"}, in: onPStates, long: "expand or collapse long collections",
-			do: func(m *model) tea.Cmd { m.bench.PStates.All = !m.bench.PStates.All; return nil },
+			id: "unfold", keys: []string{"f"}, in: scope.PStates, long: "expand or collapse long collections",
+			do: func() tea.Cmd { b.PStates.All = !b.PStates.All; return nil },
 		},
 		{
-			id: "journal.filter", keys: []string{"/"}, in: onJournal, short: "find", rank: 9,
+			id: "journal.filter", keys: []string{"/"}, in: scope.Journal, short: "find", rank: 9,
 			long: "filter the journal entries",
-			do: func(m *model) tea.Cmd {
-				m.bench.Journal.ShowOutput = false
-				m.filter = draw.NewInput(m.bench.Journal.Filter)
+			do: func() tea.Cmd {
+				b.Journal.ShowOutput = false
+				find := func(text string) { b.Journal.Filter = text }
+				b.ui.filter = &filter{Input: draw.NewInput(b.Journal.Filter), find: find, drop: func() { find("") }}
 				return nil
 			},
 		},
 		{
-			id: "pane.right", keys: []string{"L"}, in: onSource | onJournal | onTask, short: "scroll right", rank: 7,
+			id: "pane.right", keys: []string{"L"}, in: scope.Source | scope.Journal | scope.Task, short: "scroll right", rank: 7,
 			long: "scroll right",
-			why: func(m *model) string {
-				if m.bench.scrollOf(m.bench.focus).Overflow <= 0 {
+			why: func() string {
+				if b.scrollOf(b.focus).Overflow <= 0 {
 					return "Cannot scroll further right."
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd { m.bench.sideways(8); return nil },
+			do: func() tea.Cmd { b.sideways(8); return nil },
 		},
 		{
-			id: "pane.left", keys: []string{"H"}, in: onSource | onJournal | onTask,
+			id: "pane.left", keys: []string{"H"}, in: scope.Source | scope.Journal | scope.Task,
 			long: "scroll left",
-			do:   func(m *model) tea.Cmd { m.bench.sideways(-8); return nil },
+			do:   func() tea.Cmd { b.sideways(-8); return nil },
 		},
 	}
-	out = append(out, &action{
-		id: "anew", keys: []string{"x"}, in: onFile, short: "rerun", rank: 13,
-		long: "rerun the saved file and step through the new run",
-		why:  func(m *model) string { return m.anewReason() },
-		do:   func(m *model) tea.Cmd { return m.runAnew() },
-	})
-	for i := range exercisePanes {
-		in := onStepper
-		if i >= len(stepPanes) {
-			in = onBench | onProject // a recorded run alone has fewer panes
+	for _, p := range b.subject.Panes() {
+		if p.Beside != "" && p.Key != "" {
+			out = append(out, &action{
+				id: "pane." + p.Key, keys: []string{p.Key}, in: scope.Stepper, long: "focus the " + string(p.ID) + " pane",
+				do: func() tea.Cmd { b.turnTo(p.ID); return nil },
+			})
 		}
-		if slices.Contains(stepPanes, exercisePanes[i]) {
-			in |= onLesson | onSampleRun
+	}
+	return append(out, digitKeys(^scope.Lesson, b.focusDigit)...)
+}
+
+func tableAction(in scope.Set, do func() tea.Cmd) *action {
+	return &action{
+		id: "table", keys: []string{"T"}, in: in, short: "table", rank: 14, long: "show the tasks as boxes or as a table",
+		do: do,
+	}
+}
+
+// digits lists the keys of the standard panes, where they apply, and which pane each one focuses in an exercise. The
+// digit 8 opens the prompt.
+var digits = []struct {
+	key string
+	in  scope.Set
+	id  pane.ID
+}{
+	{"1", scope.Stepper, pane.Task},
+	{"2", scope.Stepper, pane.Verdict},
+	{"3", scope.Stepper | scope.Lesson, pane.Partitions},
+	{"4", scope.Stepper | scope.Lesson, pane.PStates},
+	{"5", scope.Exercise | scope.Project | scope.SampleRun | scope.Lesson, pane.Journal},
+	{"6", scope.Exercise | scope.Project | scope.SampleRun | scope.Lesson, pane.Source},
+	{"7", scope.Exercise | scope.Project, pane.Cluster},
+	{"9", scope.Exercise | scope.Project, pane.Cost},
+}
+
+// digitKeys returns the actions of the digits that apply within a scope.
+func digitKeys(within scope.Set, do func(key string, id pane.ID) tea.Cmd) (out []*action) {
+	for _, d := range digits {
+		long := "focus pane " + d.key
+		if d.id == pane.Cluster || d.id == pane.Cost {
+			long += " (" + string(d.id) + ")"
 		}
-		key := exercisePanes[i].key()
-		long := "focus pane " + key
-		if exercisePanes[i] == clusterPane {
-			long += " (Cluster)"
+		if d.in&within != 0 {
+			out = append(out, &action{
+				id: "pane." + d.key, keys: []string{d.key}, in: d.in & within, long: long,
+				do: func() tea.Cmd { return do(d.key, d.id) },
+			})
 		}
-		if exercisePanes[i] == costPane {
-			long += " (Cost)"
-		}
-		out = append(out, &action{
-			id: "pane." + key, keys: []string{key}, in: in, long: long,
-			do: func(m *model) tea.Cmd {
-				switch b, id := m.bench, exercisePanes[i]; {
-				case b == nil:
-					m.notice = "The panes show a running sample. Press x to run one, or 8 for the prompt."
-				case !b.has(taskPane):
-					b.turnTo(b.panes[min(i, len(b.panes)-1)])
-				case b.has(id):
-					b.turnTo(id)
-				case b.teaches:
-					m.notice = "A lesson has no verdict. Press 1 for the text."
-				case b.project != nil:
-					m.notice = "This file runs in a simulation, so there is no cluster to show."
-				case id == clusterPane: // it may have been started since
-					return m.findCluster(true)
-				default:
-					m.notice = "This exercise has no cost report."
-				}
-				return nil
-			},
-		})
 	}
 	return out
+}
+
+// focusDigit focuses the pane with a key. id is the pane that has this key in an exercise.
+func (b *workbench) focusDigit(key string, id pane.ID) tea.Cmd {
+	switch i := slices.IndexFunc(b.panes, func(p pane.Pane) bool { return p.Key == key }); {
+	case i >= 0:
+		b.turnTo(b.panes[i].ID)
+	case id == pane.Cluster && b.conn.local != nil: // it may have been started since
+		return b.conn.findLocal(func() tea.Cmd {
+			b.turnTo(id)
+			if !b.has(id) {
+				b.ui.notice = b.subject.NoPane(id)
+			}
+			return nil
+		})
+	default:
+		b.ui.notice = b.subject.NoPane(id)
+	}
+	return nil
+}
+
+// editKeys returns the actions that open the subject's file. edited is called when the editor has exited.
+func (b *workbench) editKeys(edited func()) []*action {
+	reason := func() string {
+		if len(b.ui.set.editor.args) == 0 {
+			return "No editor found. Set $EDITOR, or open the file yourself: press y in the Exercise pane to copy its path."
+		}
+		return ""
+	}
+	return []*action{
+		{
+			id: "edit", keys: []string{"e"}, in: b.subject.Keys(), short: "edit", rank: 5,
+			long: "edit the file in your editor", why: reason,
+			do: func() tea.Cmd {
+				file, line := b.subject.EditTarget(b.Run, b.focus)
+				return b.ui.edit(file, line, func(problem string) tea.Msg {
+					return applyMsg(func() tea.Cmd {
+						b.ui.notice = problem
+						edited()
+						return nil
+					})
+				})
+			},
+		},
+		{
+			id: "edit.beside", keys: []string{"E"}, in: b.subject.Keys(),
+			long: "edit the file in a tmux or Zellij split",
+			why: func() string {
+				if b.ui.set.editor.beside == "" {
+					return "Split editing requires tmux or Zellij. Press e to edit the file here."
+				}
+				return reason()
+			},
+			do: func() tea.Cmd {
+				file, line := b.subject.EditTarget(b.Run, b.focus)
+				ed, where := b.ui.set.editor, sideOf(b.ui.w, b.ui.h)
+				return b.ui.background(func(ctx context.Context) applyMsg {
+					return b.ui.notify(ed.openBeside(ctx, file, line, where))
+				})
+			},
+		},
+	}
 }

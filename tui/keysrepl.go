@@ -4,18 +4,20 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
-// replKeys returns the key bindings of the prompt pane. Keys without a binding edit the input.
-func replKeys() []*action {
+// keys returns the key bindings of the prompt pane. Keys without a binding edit the input.
+func (d *promptDock) keys() []*action {
+	b := d.bench
 	typed := func(id, long, key string, code rune, mod tea.KeyMod) *action {
-		return &action{id: "repl." + id, keys: []string{key}, in: onRepl, long: long, do: func(m *model) tea.Cmd {
-			return m.bench.live.pane.Update(tea.KeyPressMsg{Code: code, Mod: mod})
+		return &action{id: "repl." + id, keys: []string{key}, in: scope.Repl, long: long, do: func() tea.Cmd {
+			return d.live.pane.Update(tea.KeyPressMsg{Code: code, Mod: mod})
 		}}
 	}
-	onPane := func(f func(*model, *prompt.Pane)) func(*model) tea.Cmd {
-		return func(m *model) tea.Cmd {
-			f(m, m.bench.live.pane)
+	onPane := func(f func(*prompt.Pane)) func() tea.Cmd {
+		return func() tea.Cmd {
+			f(d.live.pane)
 			return nil
 		}
 	}
@@ -23,15 +25,11 @@ func replKeys() []*action {
 		"match", "tab", tea.KeyTab, 0)
 	complete.short, complete.rank = "complete", 3
 	return []*action{
+		b.ui.promptAction(scope.Stepper, d.open),
 		{
-			id: "repl", keys: []string{"8"}, in: onStepper | onLesson, short: "prompt", rank: 8,
-			long: "open the prompt: append records, read PStates and run Go",
-			why:  (*model).promptReason, do: (*model).openPrompt,
-		},
-		{
-			id: "repl.run", keys: []string{"enter", "ctrl+j"}, in: onRepl, short: "run", rank: 1,
+			id: "repl.run", keys: []string{"enter", "ctrl+j"}, in: scope.Repl, short: "run", rank: 1,
 			long: "run the input, or start a new line if a bracket is open",
-			do:   onPane(func(m *model, p *prompt.Pane) { m.notice = p.Submit() }),
+			do:   onPane(func(p *prompt.Pane) { b.ui.notice = p.Submit() }),
 		},
 		typed("line", "start a new line", "alt+enter", tea.KeyEnter, tea.ModAlt),
 		complete,
@@ -39,44 +37,51 @@ func replKeys() []*action {
 		typed("older", "move up, or recall earlier input that starts with what you have typed", "up", tea.KeyUp, 0),
 		typed("newer", "move down, or recall more recent input", "down", tea.KeyDown, 0),
 		{
-			id: "repl.step", keys: []string{"ctrl+s"}, in: onRepl, short: "step through", rank: 2,
+			id: "repl.step", keys: []string{"ctrl+s"}, in: scope.Repl, short: "step through", rank: 2,
 			long: "step through the last input in the panes",
-			why:  (*model).stepInputReason,
-			do:   onPane(func(m *model, _ *prompt.Pane) { m.stepInput() }),
+			why:  d.stepInputReason,
+			do:   onPane(func(_ *prompt.Pane) { d.stepInput() }),
 		},
 		{
-			id: "repl.pane", keys: []string{"ctrl+o"}, in: onRepl, short: "next pane", rank: 3,
+			id: "repl.pane", keys: []string{"ctrl+o"}, in: scope.Repl, short: "next pane", rank: 3,
 			long: "show the next pane without leaving the prompt",
-			do:   onPane(func(m *model, _ *prompt.Pane) { m.bench.cycleAtPrompt() }),
+			do:   onPane(func(_ *prompt.Pane) { d.cyclePanes() }),
 		},
 		{
-			id: "repl.stop", keys: []string{"ctrl+c"}, in: onRepl, long: "interrupt the running code, or clear the line",
-			do: onPane(func(m *model, p *prompt.Pane) {
+			id: "repl.stop", keys: []string{"ctrl+c"}, in: scope.Repl, long: "interrupt the running code, or clear the line",
+			do: onPane(func(p *prompt.Pane) {
 				if !p.Interrupt() {
-					m.notice = "To quit, press esc to close the prompt and then q."
+					b.ui.notice = "To quit, press esc to close the prompt and then q."
 				}
 			}),
 		},
 		{
-			id: "repl.up", keys: []string{"pgup"}, in: onRepl, long: "scroll up",
-			do: onPane(func(m *model, p *prompt.Pane) { p.Scroll(m.h / 3) }),
+			id: "repl.up", keys: []string{"pgup"}, in: scope.Repl, long: "scroll up",
+			do: onPane(func(p *prompt.Pane) { p.Scroll(b.ui.h / 3) }),
 		},
 		{
-			id: "repl.down", keys: []string{"pgdown"}, in: onRepl, long: "scroll down",
-			do: onPane(func(m *model, p *prompt.Pane) { p.Scroll(-m.h / 3) }),
+			id: "repl.down", keys: []string{"pgdown"}, in: scope.Repl, long: "scroll down",
+			do: onPane(func(p *prompt.Pane) { p.Scroll(-b.ui.h / 3) }),
 		},
 		{
-			id: "repl.clear", keys: []string{"ctrl+l"}, in: onRepl, long: "clear the prompt's output",
-			do: onPane(func(_ *model, p *prompt.Pane) { p.Clear() }),
+			id: "repl.clear", keys: []string{"ctrl+l"}, in: scope.Repl, long: "clear the prompt's output",
+			do: onPane(func(p *prompt.Pane) { p.Clear() }),
 		},
 		{
-			id: "repl.close", keys: []string{"esc", "ctrl+d"}, in: onRepl, short: "close", rank: 4,
+			id: "repl.close", keys: []string{"esc", "ctrl+d"}, in: scope.Repl, short: "close", rank: 4,
 			long: "close the prompt; its variables are kept, and running code continues",
-			do: onPane(func(m *model, p *prompt.Pane) {
+			do: onPane(func(p *prompt.Pane) {
 				if !p.CloseCompletions() {
-					m.closePrompt()
+					d.close()
 				}
 			}),
 		},
+	}
+}
+
+func (u *window) promptAction(in scope.Set, open func() tea.Cmd) *action {
+	return &action{
+		id: "repl", keys: []string{"8"}, in: in, short: "prompt", rank: 8,
+		long: "open the prompt: append records, read PStates and run Go", why: u.promptReason, do: open,
 	}
 }

@@ -4,29 +4,31 @@ import (
 	"cmp"
 
 	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
-func (m *model) sampleReason() string {
-	if len(m.lesson.lesson.Samples) == 0 {
+func (s *lessonScreen) sampleReason() string {
+	if len(s.lesson.Samples) == 0 {
 		return "This lesson has no sample to run."
 	}
-	return m.promptReason()
+	return s.ui.promptReason()
 }
 
 // sampleKeys returns the actions on the samples of a lesson.
-func sampleKeys() []*action {
-	const in = onLesson | onMarked | onSampleRun
+func (s *lessonScreen) sampleKeys() []*action {
+	const in = scope.Lesson | scope.Marked | scope.SampleRun
 	choose := func(id, short, key string, d int) *action {
 		return &action{
-			id: "sample." + id, keys: []string{key}, in: onLesson | onMarked, short: short, rank: 3,
-			long: "select the " + id + " sample", why: (*model).sampleReason,
-			do: func(m *model) tea.Cmd {
-				if m.lesson.alone {
-					m.closeSample()
+			id: "sample." + id, keys: []string{key}, in: scope.Lesson | scope.Marked, short: short, rank: 3,
+			long: "select the " + id + " sample", why: s.sampleReason,
+			do: func() tea.Cmd {
+				if s.alone {
+					s.closeSample()
 				}
-				s := &m.lesson.samples
-				s.selected = max(0, min(s.selected+d, len(s.lesson.Samples)-1))
-				m.revealSample()
+				s.samples.Selected = max(0, min(s.samples.Selected+d, len(s.lesson.Samples)-1))
+				s.revealSample()
 				return nil
 			},
 		}
@@ -34,16 +36,16 @@ func sampleKeys() []*action {
 	restore := func(id, key, long, notice string, restored bool) *action {
 		return &action{
 			id: "sample." + id, keys: []string{key}, in: in, long: long,
-			why: func(m *model) string {
-				if why := m.sampleReason(); why != "" {
+			why: func() string {
+				if why := s.sampleReason(); why != "" {
 					return why
 				}
-				return m.lesson.samples.restoreReason(restored)
+				return s.samples.RestoreReason(restored)
 			},
-			do: func(m *model) tea.Cmd {
-				m.notice = cmp.Or(errorNotice(m.lesson.samples.setRestored(restored)), notice)
-				if m.runsSelected() {
-					return m.rerunSample()
+			do: func() tea.Cmd {
+				s.ui.notice = cmp.Or(draw.ErrorNotice(s.samples.SetRestored(restored)), notice)
+				if s.runsSelected() {
+					return s.rerunSample()
 				}
 				return nil
 			},
@@ -52,18 +54,18 @@ func sampleKeys() []*action {
 	return append([]*action{
 		{
 			id: "sample.run", keys: []string{"x"}, in: in, short: "run", rank: 2,
-			long: "run the selected sample from the start", why: (*model).sampleReason, do: (*model).runSample,
+			long: "run the selected sample from the start", why: s.sampleReason, do: s.runSample,
 		},
 		{
 			id: "sample.edit", keys: []string{"e"}, in: in, short: "edit", rank: 2,
-			long: "edit the selected sample in place", why: (*model).sampleReason,
-			do: func(m *model) tea.Cmd {
-				if m.bench != nil {
-					m.closePrompt()
+			long: "edit the selected sample in place", why: s.sampleReason,
+			do: func() tea.Cmd {
+				if s.bench != nil {
+					s.bench.prompt.close()
 				}
-				m.lesson.samples.startEditing(m.pageBody().w)
-				m.arrangeLive()
-				m.revealSample()
+				s.samples.startEditing(s.body().w)
+				s.arrangeSample()
+				s.revealSample()
 				return nil
 			},
 		},
@@ -71,34 +73,33 @@ func sampleKeys() []*action {
 		restore("restore", "R", "restore the course's version of the sample",
 			"Restored the sample. Press u to get your version back.", true),
 		restore("undo", "u", "return to your version of a restored sample", "Your version of the sample is back.", false),
-	}, sampleEditorKeys()...)
+	}, s.sampleEditorKeys()...)
 }
 
-func sampleEditorKeys() []*action {
-	finish := func(m *model) {
-		s := &m.lesson.samples
-		s.editing, m.notice = false, errorNotice(s.setCode(s.editor.Value()))
+func (s *lessonScreen) sampleEditorKeys() []*action {
+	finish := func() {
+		s.samples.editing, s.ui.notice = false, draw.ErrorNotice(s.samples.SetCode(s.samples.editor.Value()))
 	}
 	return []*action{
 		{
-			id: "sample.submit", keys: []string{"enter"}, in: onSample, short: "run", rank: 1,
+			id: "sample.submit", keys: []string{"enter"}, in: scope.Sample, short: "run", rank: 1,
 			long: "while editing: save the sample and run it",
-			do:   func(m *model) tea.Cmd { finish(m); return m.rerunSample() },
+			do:   func() tea.Cmd { finish(); return s.rerunSample() },
 		},
 		{
-			id: "sample.line", keys: []string{"ctrl+j", "alt+enter"}, in: onSample, short: "new line", rank: 2,
+			id: "sample.line", keys: []string{"ctrl+j", "alt+enter"}, in: scope.Sample, short: "new line", rank: 2,
 			long: "while editing: start a new line",
-			do:   func(m *model) tea.Cmd { m.lesson.samples.editor.NewLine(); return nil },
+			do:   func() tea.Cmd { s.samples.editor.NewLine(); return nil },
 		},
 		{
-			id: "sample.cut", keys: []string{"ctrl+k"}, in: onSample, short: "delete rest of line", rank: 3,
+			id: "sample.cut", keys: []string{"ctrl+k"}, in: scope.Sample, short: "delete rest of line", rank: 3,
 			long: "while editing: delete the rest of the line",
-			do:   func(m *model) tea.Cmd { return m.lesson.samples.update(tea.KeyPressMsg{Code: 'k', Mod: tea.ModCtrl}) },
+			do:   func() tea.Cmd { return s.samples.update(tea.KeyPressMsg{Code: 'k', Mod: tea.ModCtrl}) },
 		},
 		{
-			id: "sample.close", keys: []string{"esc", "ctrl+c", "ctrl+d"}, in: onSample, short: "stop editing", rank: 4,
+			id: "sample.close", keys: []string{"esc", "ctrl+c", "ctrl+d"}, in: scope.Sample, short: "stop editing", rank: 4,
 			long: "while editing: save the sample without running it",
-			do:   func(m *model) tea.Cmd { finish(m); return nil },
+			do:   func() tea.Cmd { finish(); return nil },
 		},
 	}
 }

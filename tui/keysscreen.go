@@ -1,77 +1,88 @@
 package tui
 
 import (
+	"slices"
+
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
+// ownKeys returns the keys that do not belong to a screen.
+func (u *window) ownKeys() keymap {
+	return slices.Concat(under("Navigation", u.moveKeys()...), under("Popups", u.overlayKeys()...),
+		under("Detail view", u.outlineKeys()...), under("Command palette and filters", u.inputKeys()...),
+		under("Global", u.screenKeys()...))
+}
+
 // screenKeys are the actions of every screen.
-func screenKeys() []*action {
+func (u *window) screenKeys() []*action {
 	return []*action{
 		{
-			id: "help", keys: []string{"?"}, in: onScreen, short: "keys", rank: 90,
+			id: "help", keys: []string{"?"}, in: scope.Screen, short: "keys", rank: 90,
 			long: "show the keys and symbols for this screen",
-			do: func(m *model) tea.Cmd {
-				m.lay(helpOverlay(m, m.scope()))
+			do: func() tea.Cmd {
+				u.lay(helpOverlay(u.keys, u.scope()))
 				return nil
 			},
 		},
 		{
-			id: "palette", keys: []string{":", "ctrl+p"}, in: onScreen,
+			id: "palette", keys: []string{":", "ctrl+p"}, in: scope.Screen,
 			long: "open the command palette",
-			do: func(m *model) tea.Cmd {
-				m.palette = palette{open: true, from: m.scope()}
+			do: func() tea.Cmd {
+				u.palette = palette{open: true, from: u.scope()}
 				return nil
 			},
 		},
-		namesAction(),
-		glossaryAction(),
+		u.namesAction(),
+		u.glossaryAction(),
 		{
-			id: "mouse", keys: []string{"M"}, in: onScreen,
+			id: "mouse", keys: []string{"M"}, in: scope.Screen,
 			long: "toggle mouse support",
-			do: func(m *model) tea.Cmd {
-				m.mouse = !m.mouse
-				m.notice = "Mouse support is off. Press M to turn it on."
-				if m.mouse {
-					m.notice = "Mouse support is on. Press M to turn it off."
+			do: func() tea.Cmd {
+				u.mouse = !u.mouse
+				u.notice = "Mouse support is off. Press M to turn it on."
+				if u.mouse {
+					u.notice = "Mouse support is on. Press M to turn it off."
 				}
 				return nil
 			},
 		},
 		{
-			id: "copy", keys: []string{"y"}, in: onScreen,
+			id: "copy", keys: []string{"y"}, in: scope.Screen,
 			long: "copy the selected file path, message or row",
-			why: func(m *model) string {
-				if _, text := m.copied(); text == "" {
+			why: func() string {
+				if _, text := u.screen.copied(); text == "" {
 					return "Nothing to copy here."
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd {
-				what, text := m.copied()
-				m.notice = "Copied " + what + ": " + draw.OneLine(text)
-				return m.copy(text)
+			do: func() tea.Cmd {
+				what, text := u.screen.copied()
+				u.notice = "Copied " + what + ": " + draw.OneLine(text)
+				return u.copy(text)
 			},
 		},
 		{
 			id: "suspend", keys: []string{"ctrl+z"},
-			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onRepl | onSample | onSmall | onTour | onTourName,
+			in: scope.Screen | scope.Overlay | scope.Palette | scope.Filter | scope.Predict |
+				scope.Repl | scope.Sample | scope.Small | scope.Tour | scope.TourName,
 			long: "suspend ramaworkshop and return to the shell (run fg to resume)",
-			do:   func(m *model) tea.Cmd { return m.pause() },
+			do:   func() tea.Cmd { return u.pause() },
 		},
 		{
-			id: "quit", keys: []string{"q"}, in: onScreen | onSmall | onTour, short: "quit", rank: 95,
+			id: "quit", keys: []string{"q"}, in: scope.Screen | scope.Small | scope.Tour, short: "quit", rank: 95,
 			long: "quit",
-			do:   func(*model) tea.Cmd { return tea.Quit },
+			do:   func() tea.Cmd { return tea.Quit },
 		},
 		{
 			id: "quit.now", keys: []string{"ctrl+c"},
-			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onSmall | onTour | onTourName,
+			in: scope.Screen | scope.Overlay | scope.Palette | scope.Filter | scope.Predict |
+				scope.Small | scope.Tour | scope.TourName,
 			long: "quit from anywhere",
-			do: func(m *model) tea.Cmd {
-				// An open prompt offers this key while code runs, even if it does not have the focus.
-				if b := m.bench; m.hasPanes() && b.promptRows > 1 && b.live.pane.StopRunning() {
+			do: func() tea.Cmd {
+				if u.screen.interrupt() {
 					return nil
 				}
 				return tea.Quit
@@ -81,26 +92,26 @@ func screenKeys() []*action {
 }
 
 // moveKeys move in whatever has the focus.
-func moveKeys() []*action {
-	const in = onHome | onLesson | onMarked | onPanes | onOverlay
-	move := func(id, long string, f func(m *model) int, keys ...string) *action {
-		return &action{id: "move." + id, keys: keys, in: in, long: long, do: func(m *model) tea.Cmd {
-			m.move(f(m))
+func (u *window) moveKeys() []*action {
+	const in = scope.Home | scope.Lesson | scope.Marked | scope.Panes | scope.Overlay
+	move := func(id, long string, f func() int, keys ...string) *action {
+		return &action{id: "move." + id, keys: keys, in: in, long: long, do: func() tea.Cmd {
+			u.move(f())
 			return nil
 		}}
 	}
 	return []*action{
-		move("up", "move up", func(*model) int { return -1 }, "up", "k"),
-		move("down", "move down", func(*model) int { return 1 }, "down", "j"),
-		move("half.up", "half a page up", func(m *model) int { return -m.page() / 2 }, "ctrl+u"),
-		move("half.down", "half a page down", func(m *model) int { return m.page() / 2 }, "ctrl+d"),
-		move("page.up", "page up", func(m *model) int { return -m.page() }, "pgup"),
+		move("up", "move up", func() int { return -1 }, "up", "k"),
+		move("down", "move down", func() int { return 1 }, "down", "j"),
+		move("half.up", "half a page up", func() int { return -u.page() / 2 }, "ctrl+u"),
+		move("half.down", "half a page down", func() int { return u.page() / 2 }, "ctrl+d"),
+		move("page.up", "page up", func() int { return -u.page() }, "pgup"),
 		{
 			id: "move.page.down", keys: []string{"pgdown"}, in: in, long: "page down",
-			do: func(m *model) tea.Cmd { m.pageDown(); return nil },
+			do: func() tea.Cmd { u.pageDown(); return nil },
 		},
-		move("top", "go to the top", func(*model) int { return -far }, "g", "home"),
-		move("bottom", "go to the bottom", func(*model) int { return far }, "G", "end"),
+		move("top", "go to the top", func() int { return -far }, "g", "home"),
+		move("bottom", "go to the bottom", func() int { return far }, "G", "end"),
 	}
 }
 
@@ -108,120 +119,116 @@ func moveKeys() []*action {
 const far = 1 << 30
 
 // overlayKeys are the actions of what lies over a screen.
-func overlayKeys() []*action {
+func (u *window) overlayKeys() []*action {
 	return []*action{
 		{
-			id: "close", keys: []string{"esc", "q"}, in: onOverlay, short: "close", rank: 10,
+			id: "close", keys: []string{"esc", "q"}, in: scope.Overlay, short: "close", rank: 10,
 			long: "clear the search, or close the popup",
-			do: func(m *model) tea.Cmd {
-				if o := m.over.outline; o != nil && o.Search != nil {
-					m.over.find("")
+			do: func() tea.Cmd {
+				if o := u.over.outline; o != nil && o.Search != nil {
+					u.over.find("")
 					return nil
 				}
-				m.over = nil
+				u.over = nil
 				return nil
 			},
 		},
 		{
-			id: "close.read", keys: []string{"enter"}, in: onText, long: "close the popup",
-			do: func(m *model) tea.Cmd { m.over = nil; return nil },
+			id: "close.read", keys: []string{"enter"}, in: scope.Text, long: "close the popup",
+			do: func() tea.Cmd { u.over = nil; return nil },
 		},
 		{
-			id: "over.page", keys: []string{"space"}, in: onOverlay, short: "page down", rank: 9, long: "page down",
-			why: func(m *model) string {
-				if !m.over.Below {
+			id: "over.page", keys: []string{"space"}, in: scope.Overlay, short: "page down", rank: 9, long: "page down",
+			why: func() string {
+				if !u.over.Below {
 					return "Already at the bottom."
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd { m.pageDown(); return nil },
+			do: func() tea.Cmd { u.pageDown(); return nil },
 		},
 		{
-			id: "over.find", keys: []string{"/"}, in: onNames | onWhole, short: "find", rank: 2,
+			id: "over.find", keys: []string{"/"}, in: scope.Names | scope.Whole, short: "find", rank: 2,
 			long: "search",
-			do:   func(m *model) tea.Cmd { m.filter = draw.NewInput(m.over.found); return nil },
+			do: func() tea.Cmd {
+				o := u.over
+				u.filter = &filter{Input: draw.NewInput(o.found), find: o.find, drop: func() { o.find("") }}
+				return nil
+			},
 		},
 		{
-			id: "over.right", keys: []string{"right"}, in: onText, short: "scroll right", rank: 9,
+			id: "over.right", keys: []string{"right"}, in: scope.Text, short: "scroll right", rank: 9,
 			long: "scroll right",
-			why: func(m *model) string {
-				if !m.over.cut {
+			why: func() string {
+				if !u.over.cut {
 					return "Cannot scroll further right."
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd { m.over.Left += 8; return nil },
+			do: func() tea.Cmd { u.over.Left += 8; return nil },
 		},
 		{
-			id: "over.left", keys: []string{"left"}, in: onText, long: "scroll left",
-			do: func(m *model) tea.Cmd { m.over.Left = max(0, m.over.Left-8); return nil },
-		},
-		{
-			id: "hint.more", keys: []string{"h"}, in: onHints, short: "next hint", rank: 1, long: "show the next hint",
-			why: func(m *model) string {
-				e := m.bench.exercise
-				if m.progress.hints[e.ID] >= len(e.Hints) {
-					return "No more hints. " + m.offerSolution()
-				}
-				return ""
-			},
-			do: func(m *model) tea.Cmd { return m.nextHint() },
-		},
-		{
-			id: "hint.solution", keys: []string{"s"}, in: onHints, short: "solution", rank: 2,
-			long: "show the solution",
-			do:   func(m *model) tea.Cmd { return m.solution() },
+			id: "over.left", keys: []string{"left"}, in: scope.Text, long: "scroll left",
+			do: func() tea.Cmd { u.over.Left = max(0, u.over.Left-8); return nil },
 		},
 	}
 }
 
 // inputKeys are the actions while something is typed. All other keys go into the text.
-func inputKeys() []*action {
+func (u *window) inputKeys() []*action {
 	return []*action{
 		{
-			id: "palette.do", keys: []string{"enter"}, in: onPalette, short: "run", rank: 1,
+			id: "palette.do", keys: []string{"enter"}, in: scope.Palette, short: "run", rank: 1,
 			long: "in the command palette, run the selected command",
-			do: func(m *model) tea.Cmd {
-				as := m.palette.actions(m)
-				m.palette.open = false
-				if m.palette.cursor >= len(as) {
+			do: func() tea.Cmd {
+				as := u.palette.actions(u.keys)
+				u.palette.open = false
+				if u.palette.cursor >= len(as) {
 					return nil
 				}
-				return m.do(as[m.palette.cursor])
+				return u.do(as[u.palette.cursor])
 			},
 		},
 		{
-			id: "palette.up", keys: []string{"up", "ctrl+p"}, in: onPalette, long: "select the previous command",
-			do: func(m *model) tea.Cmd { m.palette.cursor--; return nil },
+			id: "palette.up", keys: []string{"up", "ctrl+p"}, in: scope.Palette, long: "select the previous command",
+			do: func() tea.Cmd { u.palette.cursor--; return nil },
 		},
 		{
-			id: "palette.down", keys: []string{"down", "ctrl+n"}, in: onPalette, long: "select the next command",
-			do: func(m *model) tea.Cmd { m.palette.cursor++; return nil },
+			id: "palette.down", keys: []string{"down", "ctrl+n"}, in: scope.Palette, long: "select the next command",
+			do: func() tea.Cmd { u.palette.cursor++; return nil },
 		},
 		{
-			id: "palette.close", keys: []string{"esc"}, in: onPalette, short: "close", rank: 2,
+			id: "palette.close", keys: []string{"esc"}, in: scope.Palette, short: "close", rank: 2,
 			long: "close the command palette",
-			do:   func(m *model) tea.Cmd { m.palette.open = false; return nil },
+			do:   func() tea.Cmd { u.palette.open = false; return nil },
 		},
 		{
-			id: "filter.keep", keys: []string{"enter"}, in: onFilter, short: "apply", rank: 1,
+			id: "filter.keep", keys: []string{"enter"}, in: scope.Filter, short: "apply", rank: 1,
 			long: "while filtering, apply the filter",
-			do:   func(m *model) tea.Cmd { m.keepFilter(); return nil },
+			do: func() tea.Cmd {
+				f := u.filter
+				u.filter = nil
+				if f.keep != nil {
+					f.keep()
+				}
+				return nil
+			},
 		},
 		{
-			id: "filter.up", keys: []string{"up"}, in: onFilter, long: "while filtering, select the previous match",
-			do: func(m *model) tea.Cmd { m.move(-1); return nil },
+			id: "filter.up", keys: []string{"up"}, in: scope.Filter, long: "while filtering, select the previous match",
+			do: func() tea.Cmd { u.move(-1); return nil },
 		},
 		{
-			id: "filter.down", keys: []string{"down"}, in: onFilter, long: "while filtering, select the next match",
-			do: func(m *model) tea.Cmd { m.move(1); return nil },
+			id: "filter.down", keys: []string{"down"}, in: scope.Filter, long: "while filtering, select the next match",
+			do: func() tea.Cmd { u.move(1); return nil },
 		},
 		{
-			id: "filter.drop", keys: []string{"esc"}, in: onFilter, short: "clear", rank: 2,
+			id: "filter.drop", keys: []string{"esc"}, in: scope.Filter, short: "clear", rank: 2,
 			long: "clear the filter",
-			do: func(m *model) tea.Cmd {
-				m.filter = nil
-				m.dropFilter()
+			do: func() tea.Cmd {
+				f := u.filter
+				u.filter = nil
+				f.drop()
 				return nil
 			},
 		},

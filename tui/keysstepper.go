@@ -5,24 +5,25 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // stepperKeys move through the journal.
-func stepperKeys() []*action {
-	step := func(id, short, long string, rank int, f func(b *bench) string, keys ...string) *action {
+func (b *workbench) stepperKeys() []*action {
+	step := func(id, short, long string, rank int, f func() string, keys ...string) *action {
 		return &action{
-			id: "step." + id, keys: keys, in: onStepper, short: short, rank: rank, long: long, why: noJournal,
-			do: func(m *model) tea.Cmd {
-				m.bench.Playing = 0
-				m.notice = f(m.bench)
-				m.bench.Moved()
+			id: "step." + id, keys: keys, in: scope.Stepper, short: short, rank: rank, long: long, why: b.noJournal,
+			do: func() tea.Cmd {
+				b.Playing = 0
+				b.ui.notice = f()
+				b.Moved()
 				return nil
 			},
 		}
 	}
-	seek := func(d int, kind journal.Kind, none string) func(b *bench) string {
-		return func(b *bench) string {
+	seek := func(d int, kind journal.Kind, none string) func() string {
+		return func() string {
 			if !b.Travel.Seek(d, kind) {
 				return none
 			}
@@ -30,14 +31,14 @@ func stepperKeys() []*action {
 		}
 	}
 	return []*action{
-		step("back", "back", "step back one journal entry", 1, func(b *bench) string {
+		step("back", "back", "step back one journal entry", 1, func() string {
 			if b.Travel.Pos == 0 {
 				return "Already at the start of the run."
 			}
 			b.Travel.Step(-1)
 			return ""
 		}, "left", ","),
-		step("on", "step", "step forward one journal entry", 2, func(b *bench) string {
+		step("on", "step", "step forward one journal entry", 2, func() string {
 			if b.Travel.AtEnd() {
 				return b.EndMessage() + " Press 0 to return to the start."
 			}
@@ -61,58 +62,58 @@ func stepperKeys() []*action {
 		step("replica.on", "", "go to the next step of an election", 0,
 			seek(1, journal.Replica, "No more steps of replicas."), ")"),
 		step("first", "", "go to the start of the run", 0,
-			func(b *bench) string { b.Travel.GoTo(0); return "" }, "0"),
+			func() string { b.Travel.GoTo(0); return "" }, "0"),
 		step("last", "", "go to the last entry", 0,
-			func(b *bench) string { b.Travel.GoToEnd(); return "" }, "$"),
-		historyAction(),
+			func() string { b.Travel.GoToEnd(); return "" }, "$"),
+		b.historyAction(),
 		{
-			id: "play", keys: []string{"r", "space"}, in: onStepper, short: "play", rank: 12,
-			long: "play or pause the run", why: noJournal,
-			do: func(m *model) tea.Cmd { return m.play() },
+			id: "play", keys: []string{"r", "space"}, in: scope.Stepper, short: "play", rank: 12,
+			long: "play or pause the run", why: b.noJournal,
+			do: func() tea.Cmd { return b.play() },
 		},
 		{
-			id: "predict", keys: []string{"w"}, in: onStepper, short: "predict", rank: 9,
+			id: "predict", keys: []string{"w"}, in: scope.Stepper, short: "predict", rank: 9,
 			long: "start a quiz: you predict each line of output",
-			why:  func(m *model) string { return m.predictReason() },
-			do:   func(m *model) tea.Cmd { return m.startPredict() },
+			why:  func() string { return b.quiz.reason() },
+			do:   func() tea.Cmd { return b.quiz.start() },
 		},
 		{
-			id: "module", keys: []string{"m"}, in: onStepper, short: "next launch", rank: 9,
+			id: "module", keys: []string{"m"}, in: scope.Stepper, short: "next launch", rank: 9,
 			long: "go to the next module launch; on a real cluster, show the next module",
-			why: func(m *model) string {
-				if m.bench.Kind == runview.Cluster {
-					return m.bench.real.nextModuleReason()
+			why: func() string {
+				if b.Kind == runview.Cluster {
+					return b.conn.nextModuleReason()
 				}
-				if m.bench.Travel.Launches < 2 {
+				if b.Travel.Launches < 2 {
 					return "This run launches only one module."
 				}
-				return noJournal(m)
+				return b.noJournal()
 			},
-			do: func(m *model) tea.Cmd {
-				if c := m.bench.real; m.bench.Kind == runview.Cluster {
-					c.commands.Use(c.data.Sample.NextModule())
+			do: func() tea.Cmd {
+				if b.Kind == runview.Cluster {
+					b.conn.commands.Use(b.conn.data.Sample.NextModule())
 					return nil
 				}
-				if !m.bench.Travel.Seek(1, journal.Launch) {
-					m.bench.Travel.GoTo(0)
-					m.bench.Travel.Seek(1, journal.Launch)
+				if !b.Travel.Seek(1, journal.Launch) {
+					b.Travel.GoTo(0)
+					b.Travel.Seek(1, journal.Launch)
 				}
-				m.bench.Moved()
+				b.Moved()
 				return nil
 			},
 		},
 	}
 }
 
-func noJournal(m *model) string {
-	if m.bench.Kind == runview.Cluster {
+func (b *workbench) noJournal() string {
+	if b.Kind == runview.Cluster {
 		return noClusterJournal
 	}
-	if !m.bench.Travel.IsEmpty() {
+	if !b.Travel.IsEmpty() {
 		return ""
 	}
-	if why := m.nothingRecorded(); why != "" {
+	if why := b.nothingRecorded(); why != "" {
 		return why
 	}
-	return stepper.NoModuleMessage(m.bench.Travel)
+	return stepper.NoModuleMessage(b.Travel)
 }

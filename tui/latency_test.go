@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
 // largeRun returns a journal of 100,000 entries on 5,000 tasks. Each record hops to its user's task
@@ -68,34 +69,34 @@ func BenchmarkKeyToFrame(b *testing.B) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		for _, c := range []struct {
 			name string
-			msgs func(m *model) tea.Msg
+			msgs func(s *recordingScreen) tea.Msg
 		}{
-			{"on", func(*model) tea.Msg { return keyPress("right") }},
-			{"back", func(*model) tea.Msg { return keyPress("left") }},
-			{"play", func(m *model) tea.Msg { return playMsg{m.bench.Playing} }},
-			{"fly", func(m *model) tea.Msg { return flyMsg{m.bench.Partitions.Animation.Seq} }},
+			{"on", func(*recordingScreen) tea.Msg { return keyPress("right") }},
+			{"back", func(*recordingScreen) tea.Msg { return keyPress("left") }},
+			{"play", func(s *recordingScreen) tea.Msg { return playMsg{s.Playing} }},
+			{"fly", func(s *recordingScreen) tea.Msg { return flyMsg{s.Partitions.Animation.Seq} }},
 		} {
 			b.Run(fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), func(b *testing.B) {
 				set := newSettings([]string{"HOME=/", "TERM=xterm-256color"}, "", false, true)
 				set.later = func(time.Duration, func(time.Time) tea.Msg) tea.Cmd { return nil }
 				m := newModel(set, &jobs{ctx: b.Context()})
-				m.progress = &progress{}
-				m.screen, m.bench = benchScreen, newBench("", stepPanes)
+				s := newRecordingScreen(m.window, subject.NewRecording("", "", nil, nil, nil))
+				m.open(s)
 				m.Update(tea.ColorProfileMsg{Profile: colorprofile.TrueColor})
 				m.Update(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
-				m.bench.record(stepper.NewTravel(es), stepper.NewSourceFile("main.go", "package main\n\n\n"), "")
-				m.bench.GoTo(len(es) / 2)
+				s.Load(stepper.NewTravel(es), stepper.NewSourceFile("main.go", "package main\n\n\n"), "")
+				s.GoTo(len(es) / 2)
 				if c.name == "play" {
 					m.Update(keyPress("r"))
 				}
-				m.Update(noticeMsg(""))
+				m.Update(nil)
 				var took []time.Duration
 				for b.Loop() {
-					if c.name == "fly" && !m.bench.Partitions.Animation.Running() {
+					if c.name == "fly" && !s.Partitions.Animation.Running() {
 						m.Update(keyPress("}"))
 					}
 					began := time.Now()
-					m.Update(c.msgs(m))
+					m.Update(c.msgs(s))
 					took = append(took, time.Since(began))
 				}
 				slices.Sort(took)

@@ -1,8 +1,7 @@
 package tui
 
 import (
-	"strconv"
-
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -40,40 +39,11 @@ func (r rect) has(x, y int) bool {
 	return x >= r.x && x < r.x+r.w && y >= r.y && y < r.y+r.h
 }
 
-// paneID names a pane of the workbench.
-type paneID int
-
-// The panes, in the order of their numbers.
-const (
-	taskPane paneID = iota
-	verdictPane
-	partitionsPane
-	pstatesPane
-	journalPane
-	sourcePane
-	clusterPane
-	costPane
-)
-
-// key returns the digit that focuses a pane of an exercise. The digit 8 opens the prompt.
-func (id paneID) key() string {
-	if id == costPane {
-		return "9"
-	}
-	return strconv.Itoa(int(id) + 1)
-}
-
-var paneNames = map[paneID]string{
-	taskPane: "Exercise", verdictPane: "Verdict", partitionsPane: "Partitions",
-	pstatesPane: "PStates", journalPane: "Journal", sourcePane: "Source", clusterPane: "Cluster",
-	costPane: "Cost",
-}
-
 // placed is a pane on the screen, with the panes that share its place. If titled, it has a border with
 // their titles.
 type placed struct {
-	id     paneID
-	group  []paneID
+	id     pane.ID
+	group  []pane.ID
 	titled bool
 	rect
 }
@@ -87,35 +57,44 @@ type frame struct {
 
 // arrangement is what the layout of the workbench depends on besides the size.
 type arrangement struct {
-	panes []paneID
-	focus paneID
+	panes []pane.Pane
+	focus pane.ID
 	// shown records in which turn each pane was last focused. The latest pane of a group is on top.
-	shown map[paneID]int
+	shown map[pane.ID]int
 	turns int
 	zoom  bool
 	// asking says that a print is being predicted: the source gets the most room.
 	asking bool
-	// deploys says that the exercise is done on the cluster: that has a column, and the task room for long commands.
-	deploys bool
-	// reviews is set for a project. Its output and its verdict are then visible together.
-	reviews bool
+	// tiling divides a large window.
+	tiling func(a arrangement, w, h int) tiling
 	// below is how many lines more than two are under the panes.
 	below int
 	// promptRows is the height of the prompt: 0 if there is none, and 1 while it is closed.
 	promptRows int
-	// teaches is set if the first pane is a lesson. In a narrow window, lessonRows is the height of its sample, and the
-	// pane of the run is below that.
-	teaches    bool
-	lessonRows int
+	// pinned is set if the first pane is always visible. In a narrow window, pinnedRows is its height, and the pane of
+	// the run is below that.
+	pinned     bool
+	pinnedRows int
 }
 
-func (a arrangement) has(id paneID) bool {
+// find returns a pane. Its ID is "" if the workbench does not have it.
+func (a arrangement) find(id pane.ID) pane.Pane {
 	for _, p := range a.panes {
-		if p == id {
-			return true
+		if p.ID == id {
+			return p
 		}
 	}
-	return false
+	return pane.Pane{}
+}
+
+func (a arrangement) has(id pane.ID) bool { return a.find(id).ID != "" }
+
+func (a arrangement) paneIDs() []pane.ID {
+	ids := make([]pane.ID, len(a.panes))
+	for i, p := range a.panes {
+		ids[i] = p.ID
+	}
+	return ids
 }
 
 // layout places the workbench's parts.
@@ -128,7 +107,7 @@ func layout(w, h int, a arrangement) frame {
 		stripRows = 1
 	}
 	f.strip = rect{0, f.prompt.y - stripRows, w, stripRows}
-	if a.teaches && !columns && !a.zoom {
+	if a.pinned && !columns && !a.zoom {
 		return a.belowSample(f)
 	}
 	top, bottom := 0, f.strip.y
@@ -141,7 +120,7 @@ func layout(w, h int, a arrangement) frame {
 		top++
 	}
 	if columns {
-		f.panes = a.tile(a.tiling(w, h), rect{0, top, w, bottom - top})
+		f.panes = a.tile(a.boxes(w, h), rect{0, top, w, bottom - top})
 		return f
 	}
 	f.tabs = rect{0, top, w, 1}
@@ -150,7 +129,7 @@ func layout(w, h int, a arrangement) frame {
 		f.rules = append(f.rules, rect{0, top, w, 1})
 		top++
 	}
-	f.panes = []placed{{id: a.focus, group: a.panes, rect: rect{0, top, w, bottom - top}}}
+	f.panes = []placed{{id: a.focus, group: a.paneIDs(), rect: rect{0, top, w, bottom - top}}}
 	return f
 }
 
@@ -159,10 +138,10 @@ func (a arrangement) belowSample(f frame) frame {
 	const minPaneRows = 6
 	w, room := f.foot.w, f.strip.y-1
 	f.head = rect{0, 0, w, 1}
-	f.panes = []placed{{id: taskPane, rect: rect{0, 1, w, room}}}
-	if rest := room - a.lessonRows - 1; rest >= minPaneRows {
-		f.panes[0].h, f.tabs = a.lessonRows, rect{0, 1 + a.lessonRows, w, 1}
-		f.panes = append(f.panes, placed{id: a.place(stepPanes).id, rect: rect{0, f.tabs.y + 1, w, rest}})
+	f.panes = []placed{{id: pane.Task, rect: rect{0, 1, w, room}}}
+	if rest := room - a.pinnedRows - 1; rest >= minPaneRows {
+		f.panes[0].h, f.tabs = a.pinnedRows, rect{0, 1 + a.pinnedRows, w, 1}
+		f.panes = append(f.panes, placed{id: a.place(pane.OfRun).id, rect: rect{0, f.tabs.y + 1, w, rest}})
 	}
 	return f
 }

@@ -3,6 +3,8 @@ package tui
 import (
 	"strings"
 
+	tea "charm.land/bubbletea/v2"
+
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
@@ -12,14 +14,11 @@ import (
 type lessonView struct {
 	draw.Scroll
 	md     markdown.Renderer
-	item   int
 	lesson *lessons.Lesson
-	from   *int   // the exercise that it was opened from, nil for none
-	list   string // what was looked for in the chapters, where it was opened
 	words  markdown.Search
 	// notesOpen is set if the notes about differences from Rama are shown whole.
 	notesOpen bool
-	samples   sampleSet
+	samples   sampleView
 	// alone is set while the running sample replaces the text, whose scroll position is then in textTop.
 	alone   bool
 	textTop int
@@ -27,7 +26,8 @@ type lessonView struct {
 	// paged says that the last page may have empty lines at its end, so that what is new on it
 	// begins at the top.
 	paged    bool
-	total, h int // lines of the text and of the screen, as drawn last
+	cursor   *tea.Cursor // of the sample editor, within the view; may be nil
+	total, h int         // lines of the text and of the screen, as of the last call of fit
 }
 
 // lines are the text, for w cells. The title is at the head of the screen.
@@ -41,15 +41,19 @@ func (v *lessonView) unfolded(w int) []string {
 	return lines
 }
 
-// span is a range of rendered lines.
-type span struct{ from, to int }
+// span is the range of rendered lines of a sample. focus is the cursor, or the start of the current line, within that
+// range. It may be nil.
+type span struct {
+	from, to int
+	focus    *tea.Cursor
+}
 
 // compose returns the lines of the prose and the samples, and the place of each sample.
 func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
 	places = make([]span, len(v.lesson.Samples))
 	if v.alone {
-		lines = v.samples.block(v.samples.selected, w)
-		places[v.samples.selected].to = len(lines)
+		lines, focus := v.samples.block(v.samples.Selected, w)
+		places[v.samples.Selected] = span{0, len(lines), focus}
 		return append(lines, v.afterSample(w)...), places
 	}
 	source, next := strings.Split(v.lesson.Text, "\n"), 0
@@ -68,8 +72,8 @@ func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
 	}
 	for i, s := range v.lesson.Samples {
 		addProse(s.From)
-		block := v.samples.block(i, w)
-		places[i], next = span{len(lines), len(lines) + len(block)}, s.To
+		block, focus := v.samples.block(i, w)
+		places[i], next = span{len(lines), len(lines) + len(block), focus}, s.To
 		lines = append(append(lines, block...), "")
 	}
 	addProse(len(source))
@@ -79,7 +83,7 @@ func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
 // afterSample returns an empty line and the paragraph after the selected sample if that starts in bold, as an
 // experiment does. It is kept in view with the sample.
 func (v *lessonView) afterSample(w int) []string {
-	rest := strings.Split(v.lesson.Text, "\n")[v.lesson.Samples[v.samples.selected].To:]
+	rest := strings.Split(v.lesson.Text, "\n")[v.lesson.Samples[v.samples.Selected].To:]
 	paragraph, _, _ := strings.Cut(strings.TrimSpace(strings.Join(rest, "\n")), "\n\n")
 	if !strings.HasPrefix(paragraph, "**") {
 		return nil
@@ -87,10 +91,46 @@ func (v *lessonView) afterSample(w int) []string {
 	return append([]string{""}, v.md.Render(paragraph, w)...)
 }
 
+// fit adapts the view to w by h cells. It follows the cursor and the running line, and selects the nearest sample if
+// the selected one is out of sight. current is the running line of the selected sample, counting from 1, or 0.
+func (v *lessonView) fit(w, h, current int) {
+	s := &v.samples
+	moved := current != s.current
+	s.current = current
+	lines, places := v.compose(w, !v.notesOpen)
+	v.total, v.h, v.cursor = len(lines), h, nil
+	if !v.paged {
+		v.Clamp(len(lines), h)
+	}
+	if len(places) > 0 {
+		if at := places[s.Selected]; at.focus != nil && (s.editing || v.alone && moved) {
+			row := at.from + at.focus.Y
+			v.Top = max(0, row-h+1, min(v.Top, row-1))
+			if s.editing {
+				v.cursor = tea.NewCursor(at.focus.X, row-v.Top)
+			}
+		}
+	}
+	distance := func(at span) int { return max(0, at.from-(v.Top+h-1), v.Top-(at.to-1)) }
+	for i, at := range places {
+		if !v.alone && distance(at) < distance(places[s.Selected]) {
+			s.Selected, s.current = i, 0
+		}
+	}
+}
+
+func (v *lessonView) setAlone(alone bool) {
+	if alone && !v.alone {
+		v.textTop, v.Top, v.paged = v.Top, 0, false
+	} else if !alone && v.alone {
+		v.Top, v.paged = v.textTop, true
+	}
+	v.alone = alone
+}
+
 // Render draws the text.
 func (v *lessonView) Render(w, h int) []string {
 	lines := v.lines(w)
-	v.total, v.h = len(lines), h
 	if v.words.Find(lines, w); len(v.words.Matches) > 0 {
 		v.Clamp(max(v.total, v.Top+h), h)
 		lines = v.words.Highlight(lines, v.Top, v.Top+h)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 )
 
 var (
@@ -25,11 +26,11 @@ func TestLessonKeys(t *testing.T) {
 	h := newHarness(t, 120, 36)
 	h.set.console = realConsoles()
 	pressed := 0
-	for i, it := range h.course.items {
-		if it.lesson == nil {
+	for i, it := range h.workshop.Course.Items {
+		if it.Lesson == nil {
 			continue
 		}
-		for _, sentence := range sentenceEnd.Split(it.lesson.Text, -1) {
+		for _, sentence := range sentenceEnd.Split(it.Lesson.Text, -1) {
 			at := aboutKeys.FindStringIndex(sentence)
 			if at == nil {
 				continue
@@ -42,7 +43,7 @@ func TestLessonKeys(t *testing.T) {
 				}
 				pressed++
 				if why := h.pressInLessonTest(key); why != "" {
-					t.Errorf("lesson %s: %s %s:\n%s", it.lesson.ID, key, why, sentence)
+					t.Errorf("lesson %s: %s %s:\n%s", it.Lesson.ID, key, why, sentence)
 				}
 			}
 		}
@@ -56,23 +57,23 @@ func TestLessonKeys(t *testing.T) {
 func (h *harness) openScreenOf(i int, sentence string) {
 	h.over, h.palette.open = nil, false
 	if strings.Contains(sentence, "exercise") || strings.Contains(sentence, "stepper") {
-		for i < len(h.course.items)-1 && h.course.items[i].exercise == nil {
+		for i < len(h.workshop.Course.Items)-1 && h.workshop.Course.Items[i].Exercise == nil {
 			i++
 		}
-		for h.course.items[i].exercise == nil {
+		for h.workshop.Course.Items[i].Exercise == nil {
 			i--
 		}
 	}
-	h.openItem(i)
-	if h.bench != nil {
-		h.bench.record(stepper.NewTravel(mendedVerdict().Journal), stepper.NewSourceFile(fileName, ""), "")
-		for id, name := range paneNames {
-			if strings.Contains(sentence, name+" pane") {
-				h.bench.turnTo(id)
+	h.workshop.openItem(i)
+	if h.bench() != nil {
+		h.record(stepper.NewTravel(mendedVerdict().Journal), stepper.NewSourceFile(verdictview.FileName, ""), "")
+		for _, id := range h.bench().paneIDs() {
+			if strings.Contains(sentence, string(id)+" pane") {
+				h.bench().turnTo(id)
 			}
 		}
 	}
-	h.Update(noticeMsg(""))
+	h.Update(nil)
 }
 
 // pressInLessonTest presses a key without starting its commands, and says what is wrong. In an exercise, whether an
@@ -82,11 +83,11 @@ func (h *harness) pressInLessonTest(key string) string {
 	if a == nil {
 		return "does nothing"
 	}
-	if why := a.reason(h.model); why != "" && h.screen == lessonScreen && a.id != "sample.restore" {
+	if why := a.reason(); why != "" && is[*lessonScreen](h) && a.id != "sample.restore" {
 		return "is refused (" + why + ")"
 	}
 	h.do(a)
-	h.Update(noticeMsg(""))
+	h.Update(nil)
 	return ""
 }
 

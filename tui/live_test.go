@@ -115,7 +115,7 @@ func TestLiveKeysAtAllSizes(t *testing.T) {
 	h.set.console = realConsoles()
 	state := live.State{Steps: &program.Steps{Entries: mendedVerdict().Journal}, HasTasks: true}
 	var keys []string
-	for _, a := range h.keys {
+	for _, a := range allKeys(t) {
 		if !slices.Contains(keys, a.keys[0]) && a.id != "suspend" {
 			keys = append(keys, a.keys[0])
 		}
@@ -125,15 +125,15 @@ func TestLiveKeysAtAllSizes(t *testing.T) {
 		for j, focus := range []string{"1", "3", "6", "8", "e"} {
 			size := sizes[(i+j)%len(sizes)]
 			h.over, h.palette.open = nil, false
-			h.openItem(h.course.find("lesson:hops"))
+			h.workshop.openItem(h.workshop.Course.Find("lesson:hops"))
 			// The commands are dropped, so no process starts.
 			h.Update(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
 			h.Update(keyPress("x"))
-			h.bench.live.load(state)
+			h.bench().prompt.live.load(state)
 			h.Update(keyPress(focus))
 			if a := h.keys.find(key, h.scope()); a != nil {
 				h.do(a)
-				h.Update(noticeMsg(h.notice))
+				h.Update(nil)
 				h.fits()
 			}
 		}

@@ -2,111 +2,95 @@ package tui
 
 import (
 	"context"
-	"path/filepath"
-	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // This file connects the prompt and the Partitions and PStates panes to a real cluster. The panes only read. The
 // cluster is changed only by commands that the user enters.
 
-// liveCluster is the connection of one screen to a real cluster.
-type liveCluster struct {
-	commands *clustercmd.Runner
-	data     *clusterview.Data
+// connection is the link of a workbench to a real cluster.
+type connection struct {
+	bench       *workbench
+	commands    *clustercmd.Runner  // nil if the subject's prompt has none
+	local       clusterview.Cluster // of the workshop folder, or nil
+	localExists bool                // as of the last call of findLocal
 	// target and connected are the state of commands that the panes have last adapted to.
 	target    clustercmd.Target
 	connected bool
+
+	view clusterview.View
+	data *clusterview.Data
+	// nodeWatch is nil while the Cluster pane is not seen, and dataWatch while the data is not needed.
+	nodeWatch, dataWatch *clusterWatch
 }
 
-// newClusterCommands returns the cluster commands for the prompt of a file. They start connected only for a cluster
-// exercise. e may be nil.
-func newClusterCommands(file string, e *exercises.Exercise, env environment) *clustercmd.Runner {
-	r := &clustercmd.Runner{}
-	if path, err := filepath.Abs(file); err == nil && file != "" {
-		r.Files, r.Home.Dir = path, workshop.Around(path)
-		if filepath.Ext(path) == ".go" {
-			r.Files = filepath.Dir(path)
-		}
+func newConnection(b *workbench) *connection {
+	p := b.subject.Prompt()
+	if l := b.ui.live; l != nil && l.File == p.File { // the prompt has outlived a workbench
+		p.Commands = l.commands
 	}
-	if address := env.get("RAMAWORKSHOP_CLUSTER"); address != "" && e == nil {
-		r.Home = clustercmd.Target{Address: address, TLSDir: env.get("RAMAWORKSHOP_TLS_DIR")}
-	}
-	if isOnCluster(e) {
-		r.Connect(r.Home)
-	}
-	return r
-}
-
-// liveCluster returns the connection of the open screen.
-func (m *model) liveCluster() *liveCluster {
-	b := m.bench
-	if b.real == nil {
-		b.real = &liveCluster{commands: newClusterCommands(b.file, b.exercise, m.set.env), data: clusterview.NewData()}
-		if m.live != nil && m.live.file == b.file { // the prompt has outlived the screen
-			b.real.commands = m.live.commands
-		}
-	}
-	return b.real
+	return &connection{bench: b, commands: p.Commands, data: clusterview.NewData()}
 }
 
 const noClusterJournal = "A real cluster has no journal to step through."
 
-// connected reports whether the prompt's commands use a real cluster.
-func (b *bench) connected() bool { return b.real != nil && b.real.connected }
-
-// focusClusterPrompt sends the keys to a connected prompt, and shows the tasks if there are any.
-func (b *bench) focusClusterPrompt() {
-	b.promptMode = promptFocused
-	if b.focus != clusterPane && b.focus != pstatesPane && b.real.data.Placeholder() == "" {
-		b.showClusterData()
+// focusPrompt sends the keys to a connected prompt, and shows the tasks if there are any.
+func (c *connection) focusPrompt() {
+	b := c.bench
+	b.prompt.mode = promptFocused
+	if b.focus != pane.Cluster && b.focus != pane.PStates && c.data.Placeholder() == "" {
+		c.showData()
 	}
 }
 
-// shownCluster returns the cluster that the panes watch.
-func (m *model) shownCluster() clusterview.Cluster {
-	if t := m.liveCluster().target; m.cluster == nil || t.Address != "" {
-		return clusterview.Real{Target: t}
+// cluster returns the cluster that the panes watch.
+func (c *connection) cluster() clusterview.Cluster {
+	if c.local == nil || c.target.Address != "" {
+		return clusterview.Real{Target: c.target}
 	}
-	return m.cluster
+	return c.local
 }
 
-// followConnection adapts the panes to connect and disconnect, and chooses between the cluster and the recorded run.
-func (m *model) followConnection() {
-	b, c := m.bench, m.liveCluster()
+// showData puts the cluster's data into the Partitions and PStates panes.
+func (c *connection) showData() {
+	c.bench.show(c.data.Run)
+	c.bench.turnTo(pane.Partitions)
+}
+
+// followTarget adapts the panes to connect and disconnect, and chooses between the cluster and the recorded run.
+func (c *connection) followTarget() {
+	b := c.bench
 	if target, connected := c.commands.Target(); target != c.target || connected != c.connected {
 		c.target, c.connected, c.data = target, connected, clusterview.NewData()
-		if connected && !b.has(clusterPane) && b.has(taskPane) {
-			b.panes = slices.Sorted(slices.Values(append(slices.Clone(b.panes), clusterPane)))
+		if connected {
+			b.addClusterPane()
 		}
 		switch {
-		case connected && m.atPrompt():
-			b.showClusterData()
+		case connected && b.prompt.isFocused():
+			c.showData()
 		case connected:
 			b.show(c.data.Run)
-		case b.live != nil:
-			b.show(b.live.run)
-			m.reloadLive() // saves were ignored while connected
+		case b.prompt.live != nil:
+			b.show(b.prompt.live.run)
+			b.prompt.reload() // saves were ignored while connected
 		}
 	}
 	// A cluster has no journal or source, and the verdict refers to the recorded run.
-	needsRecorded := b.focus == journalPane || b.focus == sourcePane || b.predict != nil
+	needsRecorded := b.focus == pane.Journal || b.focus == pane.Source || b.quiz.prediction != nil
 	recordedHasTasks := len(b.recorded.Travel.Modules) > 0
 	switch {
-	case c.connected && m.atPrompt() && !needsRecorded:
+	case c.connected && b.prompt.isFocused() && !needsRecorded:
 		b.show(c.data.Run)
-	case needsRecorded, b.focus == verdictPane && recordedHasTasks:
+	case needsRecorded, b.focus == pane.Verdict && recordedHasTasks:
 		if b.Kind == runview.Cluster {
 			b.show(b.recorded)
 		}
@@ -115,69 +99,43 @@ func (m *model) followConnection() {
 	}
 }
 
-// showClusterData puts the cluster's data into the Partitions and PStates panes.
-func (b *bench) showClusterData() {
-	b.show(b.real.data.Run)
-	b.turnTo(partitionsPane)
-}
-
-// sampled shows a sample. If the selected module does not exist, the commands adopt the one that is shown.
-func (m *model) sampled(w *clusterWatch, s clusterview.Sample) {
-	c := m.liveCluster()
-	if c.commands.Replace(w.module, s.Module) {
-		w.module = s.Module
-		c.commands.SetCatalog(s.Catalog())
-		c.data.Update(s)
-	}
-}
-
-// A clusterDetailMsg carries the detail view of a task, or the reason why the task could not be read.
-type clusterDetailMsg struct {
-	over    *overlay // the view of the sample
-	title   string
-	outline *valueview.Outline
-	err     error
-}
-
-// readClusterDetail reads the selected task in full pages. It replaces the open detail view, which shows the sample.
-func (m *model) readClusterDetail() tea.Cmd {
-	b := m.bench
-	if b.Kind != runview.Cluster || b.focus == clusterPane {
+// readDetail reads the selected task in full pages. It replaces the open detail view, which shows the sample.
+func (c *connection) readDetail() tea.Cmd {
+	b := c.bench
+	if b.Kind != runview.Cluster || b.focus == pane.Cluster {
 		return nil
 	}
 	task, pstate, path := b.Partitions.SelectedTask(), "", b.PStates.SelectedPath()
-	if b.focus == pstatesPane {
+	if b.focus == pane.PStates {
 		names := stepper.PStateNames(b.Travel.Module(""))
 		task, pstate = path.Task(), names[b.PStates.Object%len(names)]
 	}
-	m.over.title += " (sample)"
+	b.ui.over.title += " (sample)"
 	if task < 0 {
 		return nil
 	}
-	cluster, sample, msg := m.shownCluster(), b.real.data.Sample, clusterDetailMsg{over: m.over}
-	return m.jobs.do(func(ctx context.Context) tea.Msg {
-		var read clusterview.TaskSample
-		if read, msg.err = cluster.ReadTask(ctx, sample.Program, task); msg.err == nil {
-			msg.title, msg.outline = sample.Detail(task, read, pstate, path)
+	cluster, sample, over := c.cluster(), c.data.Sample, b.ui.over
+	return b.ui.background(func(ctx context.Context) applyMsg {
+		read, err := cluster.ReadTask(ctx, sample.Program, task)
+		if err != nil {
+			return func() tea.Cmd {
+				if b.ui.over == over {
+					b.ui.notice = "Showing the last sample: " + value.Escape(err.Error()) + "."
+				}
+				return nil
+			}
 		}
-		return msg
+		title, outline := sample.Detail(task, read, pstate, path)
+		return func() tea.Cmd {
+			outline.Keys = over.outline.Keys
+			over.title, over.outline, over.find = title, outline, outline.Find
+			return nil
+		}
 	})
 }
 
-func (m *model) showClusterDetail(msg clusterDetailMsg) {
-	switch {
-	case m.over != msg.over: // it has been closed
-	case msg.err != nil:
-		m.notice = "Showing the last sample: " + value.Escape(msg.err.Error()) + "."
-	default:
-		msg.outline.Keys = m.over.outline.Keys
-		m.over.title, m.over.outline, m.over.find = msg.title, msg.outline, msg.outline.Find
-	}
-}
-
-// clusterStrip returns the lines below the panes while they show a cluster.
-func (m *model) clusterStrip(w int) []string {
-	c := m.bench.real
+// strip returns the lines below the panes while they show a cluster.
+func (c *connection) strip(w int) []string {
 	status := c.data.Status()
 	if c.nextModuleReason() == "" && status != "" {
 		status += draw.Muted.Render(" · m for " + value.Escape(c.data.Sample.NextModule()))
@@ -185,16 +143,9 @@ func (m *model) clusterStrip(w int) []string {
 	return []string{draw.Fit(" "+status, w), ""}
 }
 
-func (c *liveCluster) nextModuleReason() string {
+func (c *connection) nextModuleReason() string {
 	if len(c.data.Sample.Modules) < 2 {
 		return "The cluster has no other module."
-	}
-	return ""
-}
-
-func (m *model) stepInputReason() string {
-	if m.bench != nil && m.bench.connected() {
-		return noClusterJournal
 	}
 	return ""
 }

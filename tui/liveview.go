@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -18,30 +19,28 @@ import (
 
 const promptTitle = "8 Prompt"
 
-// arrangeLive derives the layout and the preview from the state of the prompt. It is called after every update.
-func (m *model) arrangeLive() {
-	if !m.hasPanes() || m.tooSmall() {
+// arrange derives the layout and the preview from the state of the prompt. It is called after every update.
+func (d *promptDock) arrange() {
+	b := d.bench
+	if b.ui.tooSmall() {
 		return
 	}
-	b := m.bench
-	if b.promptMode == promptStepping && b.Run == b.recorded {
-		b.promptMode = promptClosed
+	if d.mode == promptStepping && b.Run == b.recorded {
+		d.mode = promptClosed
 	}
 	switch {
-	case m.promptReason() != "" || b.predict != nil:
+	case b.ui.promptReason() != "" || b.quiz.prediction != nil:
 		b.promptRows = 0
-	case b.teaches:
-		m.arrangeSample()
-	case b.promptMode == promptClosed:
+	case d.mode == promptClosed && !b.pinned:
 		b.promptRows = 1
 	default:
-		b.promptRows = m.promptHeight(m.usualPromptRows())
+		b.promptRows = d.height(d.usualRows())
 	}
-	if b.live == nil {
+	if d.live == nil {
 		return
 	}
-	matches, run := b.live.pane.Matches(), b.live.run
-	if !m.atPrompt() {
+	matches, run := d.live.pane.Matches(), d.live.run
+	if !d.isFocused() {
 		matches = nil
 	}
 	if run.Travel.Matches != matches {
@@ -53,69 +52,72 @@ func (m *model) arrangeLive() {
 	}
 }
 
-func (m *model) usualPromptRows() int { return min(m.h/4, max(6, m.h/5)) }
+func (d *promptDock) usualRows() int { return min(d.bench.ui.h/4, max(6, d.bench.ui.h/5)) }
 
-// promptHeight returns the rows of the open prompt with its title: least, or more for long output.
-func (m *model) promptHeight(least int) int {
+// height returns the rows of the open prompt with its title: least, or more for long output.
+func (d *promptDock) height(least int) int {
+	b := d.bench
 	const minOtherRows = 8 // the header, the tabs, a few rows of a pane, the strip and the footer
-	most := max(least, min(m.h-minOtherRows, 2*m.h/3))
-	if m.bench.promptMode == promptStepping {
+	most := max(least, min(b.ui.h-minOtherRows, 2*b.ui.h/3))
+	if d.mode == promptStepping {
 		most = least
 	}
-	return 1 + m.bench.live.pane.Height(m.w-2, least-1, most-1)
+	return 1 + d.live.pane.Height(b.ui.w-2, least-1, most-1)
 }
 
-// promptLines draws the prompt, and places the cursor in it.
-func (m *model) promptLines(r rect) []string {
+// render draws the prompt, and places the cursor in it.
+func (d *promptDock) render(r rect) ([]string, *tea.Cursor) {
+	b := d.bench
 	if r.h == 0 {
-		return nil
+		return nil, nil
 	}
-	l, border := m.bench.live, draw.PaneBorder(m.atPrompt())
+	l, border := d.live, draw.PaneBorder(d.isFocused())
 	title, status := draw.Muted.Render(" "+promptTitle+" "), "try your code: append, select, crash"
-	if m.atPrompt() {
+	if d.isFocused() {
 		title = draw.Focused.Render(draw.HereGlyph + promptTitle + " ")
 	}
 	if l != nil {
 		status = draw.OneLine(l.state.Status)
 	}
 	style := draw.Muted
-	if m.bench.connected() {
-		status, style = draw.OneLine(m.bench.real.commands.Status()), draw.Warning
+	if b.conn.connected {
+		status, style = draw.OneLine(b.conn.commands.Status()), draw.Warning
 	}
 	if status != "" {
 		status = style.Render(" " + draw.Truncate(status, r.w-len(promptTitle)-16) + " ")
 	}
-	if l != nil && l.state.Stale && !m.bench.connected() {
+	if l != nil && l.state.Stale && !b.conn.connected {
 		status = draw.Warning.Render(" stale ·") + status
 	}
 	lines := []string{border.Rule(1) + title + border.Rule(r.w-2-draw.Width(title+status)) + status + border.Rule(1)}
 	if r.h == 1 {
-		return lines
+		return lines, nil
 	}
 	rows, cursor := l.pane.Render(r.w-2, r.h-1)
-	if cursor != nil && m.atPrompt() {
-		cursor.X, cursor.Y = cursor.X+1, cursor.Y+r.y+1
-		m.cursor = cursor
+	lines = append(lines, draw.Indent(rows, " ")...)
+	if cursor == nil || !d.isFocused() {
+		return lines, nil
 	}
-	return append(lines, draw.Indent(rows, " ")...)
+	cursor.X, cursor.Y = cursor.X+1, cursor.Y+r.y+1
+	return lines, cursor
 }
 
-// liveStrip is the line above the open prompt. It describes the preview, or else the current entry.
-func (m *model) liveStrip(w int) string {
-	b := m.bench
+// strip is the line above the open prompt. It describes the preview, or else the current entry.
+func (d *promptDock) strip(w int) string {
+	b := d.bench
 	e, matches := b.Travel.Current(), b.Travel.Matches
 	switch {
 	case b.Kind == runview.Cluster:
-		return " " + b.real.data.Status()
-	case m.filter != nil || b.Kind != runview.Live:
-		return m.strip(w)[1]
+		return " " + b.conn.data.Status()
+	case b.ui.filter != nil || b.Kind != runview.Live:
+		return b.strip(w)[1]
 	case matches != nil:
-		return " " + describePreview(matches, b.live.state.HasTasks)
+		return " " + describePreview(matches, d.live.state.HasTasks)
 	case e == nil:
 		return ""
 	}
 	var where []string
-	if n, _ := slices.BinarySearch(b.live.state.Starts, b.Travel.Pos); n > 0 {
+	if n, _ := slices.BinarySearch(d.live.state.Starts, b.Travel.Pos); n > 0 {
 		where = append(where, "input "+strconv.Itoa(n))
 	}
 	if stepper.HasTask(e) {
@@ -143,10 +145,9 @@ func describePreview(m *journal.Matches, hasTasks bool) string {
 }
 
 // withRunName writes the name of the shown run near the end of a line of titles, if only fill is there.
-func (m *model) withRunName(line, fill string) string {
-	b := m.bench
+func (b *workbench) withRunName(line, fill string) string {
 	name, style := string(b.Kind), draw.Muted
-	if b.Kind == runview.Live && b.live.state.Stale {
+	if b.Kind == runview.Live && b.prompt.live.state.Stale {
 		name, style = "stale", draw.Warning
 	} else if b.Kind == runview.Live {
 		style = draw.Success
@@ -159,11 +160,11 @@ func (m *model) withRunName(line, fill string) string {
 }
 
 // launchProblem returns the error that left the shown live run without a module, or "".
-func (b *bench) launchProblem() string {
-	if b.Kind != runview.Live || len(b.Travel.Modules) > 0 {
+func (d *promptDock) launchProblem() string {
+	if d.bench.Kind != runview.Live || len(d.bench.Travel.Modules) > 0 {
 		return ""
 	}
-	return b.live.state.Problem
+	return d.live.state.Problem
 }
 
 // placeholder says why the panes have nothing to show, or returns "".

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // fakeMain stands for running a Main: what it prints is how often that was.
@@ -29,8 +31,7 @@ func TestRunMain(t *testing.T) {
 	h.press("x").has("run 2").press("o", "g").has("Main · entry 1 of 117").press("o")
 	h.press("2", "enter").has("entry 5 of 77 · task 14 · write", "The check refers to this entry.")
 	h.press("x").has("run 3")
-	h.run(h.saved(h.bench.exercise, []byte("// changed\nfunc Main(\n")))
-	h.draw()
+	h.edit(countsID, "// changed\nfunc Main(\n")
 	h.has("▸2 Verdict", "not yet").press("5").has("entries · o for output").press("o")
 	h.has("output of the graded run", "Grading does not run Main; press x to run it.")
 }
@@ -40,29 +41,20 @@ func TestRunMain(t *testing.T) {
 func TestMainStaysWhenGraded(t *testing.T) {
 	h, n := newHarness(t, 80, 24).open(countsID), 0
 	h.set.runMain = fakeMain(&n)
-	e := h.bench.exercise
-	change := func(text string) []byte {
-		t.Helper()
-		if err := os.WriteFile(h.shop.f.File(e), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return []byte(text)
-	}
-	first := change("// one\nfunc Main(\n")
-	verdict := h.saved(e, first) // which takes its time
+	h.workshop.Session.Edited(h.write(countsID, "// one\nfunc Main(\n"))
+	events := slices.Collect(h.workshop.Session.Settle())
+	verdict := slices.IndexFunc(events, func(ev grading.Event) bool { return ev.Kind == grading.Verdict })
+	h.report(events[:verdict]...) // the grading takes its time
 	h.press("x").has("output of Main", "run 1")
-	h.run(verdict)
-	h.draw()
+	h.report(events[verdict:]...)
 	h.has("▸5 Journal", "output of Main", "run 1", "not yet. Press 2 for the verdict.")
 
-	second := change("// two\nfunc Main(\n")
+	const second = "// two\nfunc Main(\n"
+	h.write(countsID, second)
 	h.press("x").has("run 2")
-	h.run(h.saved(e, second))
-	h.draw()
-	h.has("▸5 Journal", "output of Main", "run 2")
+	h.edit(countsID, second).has("▸5 Journal", "output of Main", "run 2")
 
-	h.run(h.saved(e, change("// three\nfunc Main(\n")))
-	h.draw()
+	h.edit(countsID, "// three\nfunc Main(\n")
 	h.has("▸2 Verdict").press("5").has("entries · o for output")
 	h.press("x").has("run 3").press("c").has("▸2 Verdict").press("5").has("entries · o for output")
 }

@@ -14,20 +14,27 @@ import (
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // harness runs a model without a terminal and without time: commands are done where they arise.
 type harness struct {
 	t *testing.T
 	*model
-	grader *fakeGrader
-	quit   bool
-	copied string
+	workshop *workshopUI
+	grader   *fakeGrader
+	quit     bool
+	copied   string
 }
 
 func newHarness(t *testing.T, w, h int) *harness {
@@ -35,24 +42,98 @@ func newHarness(t *testing.T, w, h int) *harness {
 	f, env := newFolder(t)
 	set := newSettings(env, "vim", false, false)
 	set.later = func(time.Duration, func(time.Time) tea.Msg) tea.Cmd { return nil }
-	s := &shop{f: f}
-	p, err := s.read()
+	grader := &fakeGrader{hold: make(chan struct{})}
+	session := grading.NewSession(t.Context(), grading.Config{Folder: f, Grader: grader, Interactive: true})
+	t.Cleanup(session.Close)
+	ws, err := subject.NewWorkshop(session, env)
 	if err != nil {
 		t.Fatal(err)
 	}
 	m := newModel(set, &jobs{ctx: t.Context()})
-	hs := &harness{t: t, model: m, grader: &fakeGrader{hold: make(chan struct{})}}
-	m.shop, m.grader, m.course, m.progress = s, hs.grader, newCourse(f.Chapters, f.Catalog), p
-	m.start()
+	hs := &harness{t: t, model: m, workshop: newWorkshopUI(m.window, ws, noCluster{}), grader: grader}
 	hs.send(tea.ColorProfileMsg{Profile: colorprofile.ANSI}, tea.WindowSizeMsg{Width: w, Height: h})
 	return hs
 }
 
+// noCluster is a cluster that does not exist, and whose watches end at once.
+type noCluster struct{ clusterview.Cluster }
+
+func (noCluster) Exists() bool                                                  { return false }
+func (noCluster) Watch(context.Context, func(clusterview.Snapshot))             {}
+func (noCluster) WatchModule(context.Context, string, func(clusterview.Sample)) {}
+
+// send delivers messages, and after each the events of the gradings that it has started.
 func (h *harness) send(msgs ...tea.Msg) {
 	for _, msg := range msgs {
-		_, cmd := h.Update(msg)
-		h.run(cmd)
+		h.deliver(msg)
+		h.report(slices.Collect(h.workshop.Session.Settle())...)
 	}
+}
+
+func (h *harness) deliver(msg tea.Msg) {
+	_, cmd := h.Update(msg)
+	h.run(cmd)
+}
+
+// apply makes a change as a message would.
+func (h *harness) apply(change applyMsg) *harness {
+	h.send(change)
+	return h
+}
+
+func (h *harness) report(events ...grading.Event) {
+	for _, ev := range events {
+		h.deliver(applyMsg(func() tea.Cmd { return h.workshop.handle(ev) }))
+	}
+}
+
+// graded reports another verdict on the open exercise's files.
+func (h *harness) graded(v *exercises.Verdict, cause grading.Cause) {
+	ev := grading.Event{Kind: grading.Verdict, Exercise: h.exercise().Exercise, State: h.exercise().Attempt.State}
+	ev.Result.Verdict, ev.Cause, ev.Grading = v, cause, false
+	h.report(ev)
+}
+
+// is reports whether the open screen has the type S.
+func is[S screen](h *harness) bool {
+	_, ok := h.screen.(S)
+	return ok
+}
+
+func (h *harness) exercise() *subject.Exercise { return h.workshop.exercise.exercise }
+func (h *harness) lesson() *lessonScreen       { return h.screen.(*lessonScreen) }
+
+// bench returns the workbench of the open screen, or nil.
+func (h *harness) bench() *workbench {
+	switch s := h.screen.(type) {
+	case *exerciseScreen:
+		return s.workbench
+	case *projectScreen:
+		return s.workbench
+	case *recordingScreen:
+		return s.workbench
+	case *lessonScreen:
+		return s.bench
+	}
+	return nil
+}
+
+// record replaces the recorded run, and shows it.
+func (h *harness) record(t *stepper.Travel, s *stepper.SourceFile, output string) {
+	h.bench().recorded.Load(t, s, output)
+	h.bench().showRecorded()
+}
+
+// openRecording opens the stepper on an empty run.
+func (h *harness) openRecording() *harness {
+	h.window.open(newRecordingScreen(h.window, subject.NewRecording("", "", nil, nil, nil)))
+	return h
+}
+
+func (h *harness) openProject(p Project, files []exercises.File) *projectScreen {
+	s := newProjectScreen(h.window, subject.NewProject(p, files, nil))
+	h.window.open(s)
+	return s
 }
 
 func (h *harness) run(cmd tea.Cmd) {
@@ -68,7 +149,7 @@ func (h *harness) run(cmd tea.Cmd) {
 	case tea.QuitMsg:
 		h.quit = true
 	default:
-		h.send(msg)
+		h.deliver(msg)
 	}
 }
 
@@ -103,20 +184,29 @@ func (h *harness) press(keys ...string) *harness {
 
 // open opens an exercise.
 func (h *harness) open(id string) *harness {
-	h.run(h.openItem(h.course.find("exercise:" + id)))
-	h.draw()
+	return h.apply(func() tea.Cmd { return h.workshop.openItem(h.workshop.Course.Find("exercise:" + id)) })
+}
+
+func (h *harness) write(id, text string) *exercises.Exercise {
+	h.t.Helper()
+	e := h.workshop.Folder.Catalog.Find(id)
+	if err := os.WriteFile(h.workshop.Folder.File(e), []byte(text), 0o644); err != nil {
+		h.t.Fatal(err)
+	}
+	return e
+}
+
+// save writes an exercise's file and has it graded. Unlike edit, it leaves the focus where it is.
+func (h *harness) save(id, text string) *harness {
+	h.workshop.Session.Load(h.write(id, text))
+	h.send(nil)
 	return h
 }
 
-// save writes an exercise's file and tells the model, as the watcher does.
-func (h *harness) save(id, text string) *harness {
-	h.t.Helper()
-	e := h.shop.f.Catalog.Find(id)
-	if err := os.WriteFile(h.shop.f.File(e), []byte(text), 0o644); err != nil {
-		h.t.Fatal(err)
-	}
-	h.set.saved = nil
-	h.send(fileMsg{exercise: e, text: []byte(text)})
+// edit writes an exercise's file and reports a save, as the watcher does.
+func (h *harness) edit(id, text string) *harness {
+	h.workshop.Session.Edited(h.write(id, text))
+	h.send(nil)
 	return h
 }
 
@@ -150,11 +240,14 @@ func (h *harness) fits() {
 
 // scenes are screens worth drawing at every size.
 var scenes = map[string]func(h *harness){
-	"home":       func(*harness) {},
-	"filter":     func(h *harness) { h.press("/", "c", "o") },
-	"help":       func(h *harness) { h.press("?") },
-	"lesson":     func(h *harness) { h.press("enter", "G") },
-	"table":      func(h *harness) { h.run(h.openItem(h.course.find("lesson:hops"))); h.press("pgdown", "right") },
+	"home":   func(*harness) {},
+	"filter": func(h *harness) { h.press("/", "c", "o") },
+	"help":   func(h *harness) { h.press("?") },
+	"lesson": func(h *harness) { h.press("enter", "G") },
+	"table": func(h *harness) {
+		h.run(h.workshop.openItem(h.workshop.Course.Find("lesson:hops")))
+		h.press("pgdown", "right")
+	},
 	"task":       func(h *harness) { h.open(countsID) },
 	"verdict":    func(h *harness) { h.open(countsID).save(countsID, "x").press("2", "j", "j") },
 	"broken":     func(h *harness) { h.open(countsID).save(countsID, "// grader: broken\n").press("2") },
@@ -171,17 +264,17 @@ var scenes = map[string]func(h *harness){
 	"palette":    func(h *harness) { h.open(countsID).press(":", "s", "t") },
 	"predict":    func(h *harness) { predictWords(h).press("a", "enter", "c", "enter", "right") },
 	"trees": func(h *harness) {
-		h.open(countsID).send(gradedMsg{exercise: h.bench.exercise, seq: h.try().seq, verdict: treesVerdict()})
+		h.open(countsID).graded(treesVerdict(), grading.ByLoad)
 		h.press("2", "j")
 	},
 	"wide": func(h *harness) {
 		h.open(countsID)
-		h.bench.record(stepper.NewTravel(wideStory()), stepper.NewSourceFile("main.go", "package main\n\t\t// 漢字\n"), "a\tb\n")
+		h.record(stepper.NewTravel(wideStory()), stepper.NewSourceFile("main.go", "package main\n\t\t// 漢字\n"), "a\tb\n")
 		h.press("4")
 	},
 }
 
-func solution(h *harness) string { return string(h.shop.f.Catalog.Find(countsID).Solution) }
+func solution(h *harness) string { return string(h.workshop.Folder.Catalog.Find(countsID).Solution) }
 
 // At every size, whatever is shown, the window is filled exactly.
 func TestEverySizeFits(t *testing.T) {
@@ -210,24 +303,30 @@ func TestEverySizeFits(t *testing.T) {
 // Parts of the layout stay within the window and do not lie over each other.
 func TestLayout(t *testing.T) {
 	t.Parallel()
-	for _, panes := range [][]paneID{exercisePanes, stepPanes} {
-		for _, a := range []arrangement{{}, {zoom: true}, {asking: true}, {asking: true, below: stepper.MaxExplanation}, {deploys: true}} {
-			for _, focus := range panes {
-				b := newBench("", panes)
-				b.asking, b.deploys = a.asking, a.deploys
-				b.turnTo(focus)
-				b.zoom, b.below = a.zoom, a.below
-				for w := minWidth; w <= 200; w++ {
+	h := newHarness(t, 80, 24)
+	exercise := h.open(countsID).exercise().Panes()
+	// A pane that no layout names shares the box of another one.
+	extra := pane.Pane{ID: "Extra", Beside: pane.Journal}
+	for _, c := range []arrangement{
+		{panes: exercise, tiling: exerciseTiling}, {panes: exercise, tiling: projectTiling},
+		{panes: exercise, tiling: clusterExerciseTiling}, {panes: append(pane.Run(1), extra), tiling: recordingTiling},
+	} {
+		for _, a := range []arrangement{{}, {zoom: true}, {asking: true}, {asking: true, below: stepper.MaxExplanation}} {
+			a.panes, a.tiling = c.panes, c.tiling
+			want := slices.Sorted(slices.Values(a.paneIDs()))
+			for _, focus := range want {
+				a.focus, a.shown, a.turns = focus, map[pane.ID]int{focus: 1}, 1
+				for w := minWidth; w <= 200; w += suite.Size(4, 1) {
 					for h := minHeight; h <= 60; h++ {
-						f := layout(w, h, b.arrangement)
+						f := layout(w, h, a)
 						checkLayout(t, w, h, f, focus)
-						var order []paneID
+						var order []pane.ID
 						for _, p := range f.panes {
 							order = append(order, p.group...)
 						}
 						slices.Sort(order)
-						if !slices.Equal(order, panes) {
-							t.Fatalf("%d × %d: the tabs are %v, want %v", w, h, order, panes)
+						if !slices.Equal(order, want) {
+							t.Fatalf("%d × %d: the tabs are %v, want %v", w, h, order, want)
 						}
 					}
 				}
@@ -236,7 +335,7 @@ func TestLayout(t *testing.T) {
 	}
 }
 
-func checkLayout(t *testing.T, w, h int, f frame, focus paneID) {
+func checkLayout(t *testing.T, w, h int, f frame, focus pane.ID) {
 	t.Helper()
 	rs := append([]rect{f.head, f.tabs, f.strip, f.foot}, f.rules...)
 	shown := false
@@ -244,7 +343,7 @@ func checkLayout(t *testing.T, w, h int, f frame, focus paneID) {
 		rs = append(rs, p.rect)
 		shown = shown || p.id == focus
 		if in := p.inner(); in.w < 20 || in.h < 5 {
-			t.Fatalf("%d × %d: %s has only %d × %d", w, h, paneNames[p.id], in.w, in.h)
+			t.Fatalf("%d × %d: %s has only %d × %d", w, h, string(p.id), in.w, in.h)
 		}
 	}
 	left, right := w, 0
@@ -274,16 +373,16 @@ func checkLayout(t *testing.T, w, h int, f frame, focus paneID) {
 
 // Every pane has a title that 80 columns have room for, and scrolls by keys.
 func TestEveryPane(t *testing.T) {
-	b := newBench("", exercisePanes)
-	b.Travel = stepper.NewTravel(wideStory())
-	tabs := ansi.Strip((&model{bench: b}).tabLine(80))
-	for _, id := range exercisePanes {
-		if !strings.Contains(tabs, b.paneTitle(id)) {
-			t.Errorf("80 columns have no room for %q in %s", b.paneTitle(id), tabs)
+	h := newHarness(t, 80, 24).open(countsID)
+	b := h.bench()
+	b.addClusterPane()
+	for _, p := range b.panes {
+		b.turnTo(p.ID)
+		if tabs := ansi.Strip(b.tabLine(80)); !strings.Contains(tabs, p.Title()) {
+			t.Errorf("80 columns have no room for %q in %s", p.Title(), tabs)
 		}
-		b.focus = id
-		if scrolls, keys := b.scrollOf(id) != nil, b.scope()&onPanes != 0; paneNames[id] == "" || !scrolls || !keys {
-			t.Errorf("pane %d is called %q, and scrolls: %v, by keys: %v", id, paneNames[id], scrolls, keys)
+		if scrolls, keys := b.scrollOf(p.ID) != nil, b.scope()&scope.Panes != 0; !scrolls || !keys {
+			t.Errorf("pane %s scrolls: %v, by keys: %v", p.ID, scrolls, keys)
 		}
 	}
 }
@@ -292,7 +391,7 @@ func TestEveryPane(t *testing.T) {
 func TestAnyKeys(t *testing.T) {
 	var keys []string
 	seen := map[string]bool{"ctrl+z": true, "e": true, "E": true} // they leave the program
-	for _, a := range newKeymap() {
+	for _, a := range allKeys(t) {
 		for _, k := range a.keys {
 			if !seen[k] {
 				seen[k] = true
@@ -320,6 +419,11 @@ func TestAnyKeys(t *testing.T) {
 				pressed = append(pressed, k)
 				h.press(k)
 				h.fits()
+				frame := h.content
+				h.draw()
+				if h.content != frame {
+					t.Fatalf("after %v, drawing changed the state:\n%s\nbecame\n%s", pressed, ansi.Strip(frame), h.text())
+				}
 				if rng.IntN(40) == 0 {
 					h.send(tea.WindowSizeMsg{Width: 50 + rng.IntN(120), Height: 12 + rng.IntN(40)})
 				}
@@ -365,48 +469,32 @@ func TestTravel(t *testing.T) {
 // Progress is read while it changes: the later reading counts.
 func TestLaterProgressCounts(t *testing.T) {
 	h := newHarness(t, 80, 24)
-	old, _ := h.shop.read()
-	later, _ := h.shop.read()
-	later.status = map[string]grade.Status{countsID: workshop.Passed}
-	h.update(later)
-	h.update(old)
-	if h.progress.status[countsID] != workshop.Passed {
+	old, _ := h.workshop.Session.Progress()
+	later, _ := h.workshop.Session.Progress()
+	later.Status = map[string]grade.Status{countsID: workshop.Passed}
+	h.workshop.update(later)
+	h.workshop.update(old)
+	if h.workshop.Progress.Status[countsID] != workshop.Passed {
 		t.Error("an older reading took the place of a later one")
 	}
-}
-
-// A verdict on a save that is not the latest is dropped.
-func TestLatestSaveCounts(t *testing.T) {
-	h := newHarness(t, 80, 24).open(countsID)
-	e := h.bench.exercise
-	first := h.grade(e, []byte("// grader: wait\n"))
-	second := h.grade(e, []byte(solution(h)))
-	h.run(first) // it was called off, and so ends at once
-	h.run(second)
-	h.has("✓ passed")
-	if h.grader.called != 1 {
-		t.Errorf("%d gradings were called off", h.grader.called)
-	}
-	h.send(gradedMsg{exercise: e, seq: 1, verdict: startVerdict()})
-	h.has("✓ passed")
 }
 
 func TestPlayStops(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.press("r")
-	seq := h.bench.Playing
-	if seq == 0 || h.bench.Travel.Pos != 0 {
-		t.Fatalf("playing %d at %d", seq, h.bench.Travel.Pos)
+	seq := h.bench().Playing
+	if seq == 0 || h.bench().Travel.Pos != 0 {
+		t.Fatalf("playing %d at %d", seq, h.bench().Travel.Pos)
 	}
 	h.send(playMsg{seq}, playMsg{seq}, playMsg{seq - 1})
 	h.has("entry 2 of", "playing")
 	h.press("space")
 	h.send(playMsg{seq})
-	if h.bench.Travel.Pos != 2 || h.bench.Playing != 0 {
+	if h.bench().Travel.Pos != 2 || h.bench().Playing != 0 {
 		t.Error("it does not stop")
 	}
 	h.press("r").press("right")
-	if h.bench.Playing != 0 {
+	if h.bench().Playing != 0 {
 		t.Error("a step does not end it")
 	}
 }
@@ -425,17 +513,17 @@ func TestMouse(t *testing.T) {
 		return 0, 0
 	}
 	click(at("5 Journal"))
-	if h.bench.focus != journalPane {
-		t.Errorf("a click on a title focuses %s", paneNames[h.bench.focus])
+	if h.bench().focus != pane.Journal {
+		t.Errorf("a click on a title focuses %s", string(h.bench().focus))
 	}
 	h.press("g")
 	click(at("2 t14"))
-	if h.bench.Travel.Pos != 2 {
-		t.Errorf("a click on an entry goes to %d", h.bench.Travel.Pos)
+	if h.bench().Travel.Pos != 2 {
+		t.Errorf("a click on an entry goes to %d", h.bench().Travel.Pos)
 	}
 	_, strip := at("entry 2 of")
 	click(60, strip-1)
-	if got, all := h.bench.Travel.Pos, len(h.bench.Travel.All); got != all/2 && got != all/2+1 {
+	if got, all := h.bench().Travel.Pos, len(h.bench().Travel.All); got != all/2 && got != all/2+1 {
 		t.Errorf("a click on the middle of the way goes to %d of %d", got, all)
 	}
 	click(0, strip-1)
@@ -443,13 +531,13 @@ func TestMouse(t *testing.T) {
 	click(at("3 Partitions"))
 	h.send(tea.WindowSizeMsg{Width: 80, Height: 24})
 	click(at("6 Source"))
-	if h.bench.focus != sourcePane {
-		t.Errorf("a click on a tab focuses %s", paneNames[h.bench.focus])
+	if h.bench().focus != pane.Source {
+		t.Errorf("a click on a tab focuses %s", string(h.bench().focus))
 	}
-	top := h.bench.Text.Top
+	top := h.bench().Text.Top
 	h.send(tea.MouseWheelMsg{X: 5, Y: 10, Button: tea.MouseWheelDown})
-	if h.bench.Text.Top != top+wheelLines {
-		t.Errorf("the wheel scrolled to %d", h.bench.Text.Top)
+	if h.bench().Text.Top != top+wheelLines {
+		t.Errorf("the wheel scrolled to %d", h.bench().Text.Top)
 	}
 	h.press("W", "/")
 	click(1, 1)
@@ -463,7 +551,7 @@ func TestMouse(t *testing.T) {
 	h.press("esc")
 	click(at("Ask the right task"))
 	click(at("Ask the right task"))
-	if h.screen != lessonScreen || h.lesson.lesson.ID != "routing" {
+	if !is[*lessonScreen](h) || h.lesson().lesson.ID != "routing" {
 		t.Error("a click on what is selected does not open it")
 	}
 }

@@ -4,6 +4,13 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+)
+
+// A screen receives the mouse in these messages.
+type (
+	clickMsg struct{ x, y int }
+	wheelMsg struct{ x, y, lines int }
 )
 
 // wheelLines is how far one notch of the wheel scrolls.
@@ -25,28 +32,10 @@ func (m *model) wheel(at tea.Mouse) tea.Cmd {
 		m.over.by(d)
 	case m.palette.open:
 		m.palette.cursor += d
-	case m.screen == homeScreen:
-		m.home.By(d)
-	case m.hasPanes():
-		if p, ok := m.paneAt(at.X, at.Y); ok {
-			m.scrollOf(p.id).By(d)
-		} else if m.bench.live != nil {
-			m.bench.live.pane.Scroll(-d)
-		}
-	case m.screen == lessonScreen:
-		m.lesson.by(d)
+	default:
+		return m.screen.update(wheelMsg{at.X, at.Y, d})
 	}
 	return nil
-}
-
-// paneAt is the pane at a place of the screen.
-func (m *model) paneAt(x, y int) (placed, bool) {
-	for _, p := range layout(m.w, m.h, m.bench.arrangement).panes {
-		if p.has(x, y) {
-			return p, true
-		}
-	}
-	return placed{}, false
 }
 
 // click focuses and selects; a click on what is selected opens it.
@@ -60,60 +49,59 @@ func (m *model) click(at tea.Mouse) tea.Cmd {
 		m.over, m.filter = nil, nil // what is typed there finds something in it
 	case m.palette.open:
 		m.palette.open = false
-	case m.screen == homeScreen:
-		return m.clickHome(at)
-	case m.scope() == onSample:
-	case m.hasPanes() && layout(m.w, m.h, m.bench.arrangement).prompt.has(at.X, at.Y):
-		return m.openPrompt()
-	case m.hasPanes():
-		if m.atPrompt() {
-			m.bench.promptMode = promptStepping
+	default:
+		return m.screen.update(clickMsg{at.X, at.Y})
+	}
+	return nil
+}
+
+// paneAt is the pane at a place of the screen.
+func (b *workbench) paneAt(x, y int) (placed, bool) {
+	for _, p := range b.layout().panes {
+		if p.has(x, y) {
+			return p, true
 		}
-		m.clickBench(at)
 	}
+	return placed{}, false
+}
+
+func (b *workbench) click(at clickMsg) tea.Cmd {
+	f := b.layout()
+	if f.prompt.has(at.x, at.y) {
+		return b.prompt.open()
+	}
+	if b.prompt.isFocused() {
+		b.prompt.mode = promptStepping
+	}
+	b.clickPanes(f, at)
 	return nil
 }
 
-func (m *model) clickHome(at tea.Mouse) tea.Cmd {
-	r := m.pageBody()
-	row := m.home.Top + at.Y - r.y
-	if !r.has(at.X, at.Y) || row >= len(m.home.rows(m.course)) {
-		return nil
-	}
-	if row == m.home.cursor {
-		return m.do(m.keys.find("enter", onHome))
-	}
-	m.home.cursor = row
-	return nil
-}
-
-func (m *model) clickBench(at tea.Mouse) {
-	b := m.bench
-	f := layout(m.w, m.h, b.arrangement)
-	if f.tabs.h > 0 && f.tabs.has(at.X, at.Y) {
-		if id, ok := b.titleAt(m.tabsOf(b.panes, b.focus), at.X-f.tabs.x, f.tabs.w); ok {
+func (b *workbench) clickPanes(f frame, at clickMsg) {
+	if f.tabs.h > 0 && f.tabs.has(at.x, at.y) {
+		if id, ok := b.titleAt(b.tabsOf(b.paneIDs(), b.focus), at.x-f.tabs.x, f.tabs.w); ok {
 			b.turnTo(id)
 		}
 		return
 	}
-	if r := f.way(); r.has(at.X, at.Y) && m.steps() {
+	if r := f.way(); r.has(at.x, at.y) && b.steps() {
 		b.Playing = 0
-		b.GoTo(b.Travel.PositionAt(at.X, r.w))
+		b.GoTo(b.Travel.PositionAt(at.x, r.w))
 		return
 	}
-	p, ok := m.paneAt(at.X, at.Y)
+	p, ok := b.paneAt(at.x, at.y)
 	if !ok {
 		return
 	}
-	if p.titled && at.Y == p.y {
-		if id, ok := b.titleAt(m.tabsOf(p.group, p.id), at.X-p.x-1, p.w-2); ok {
+	if p.titled && at.y == p.y {
+		if id, ok := b.titleAt(b.tabsOf(p.group, p.id), at.x-p.x-1, p.w-2); ok {
 			b.turnTo(id)
 			return
 		}
 	}
 	b.turnTo(p.id)
-	row := at.Y - p.inner().y
-	if p.id == journalPane && row > 0 && row < p.inner().h && !b.Journal.ShowOutput {
+	row := at.y - p.inner().y
+	if p.id == pane.Journal && row > 0 && row < p.inner().h && !b.Journal.ShowOutput {
 		if list := b.Journal.Positions(b.Travel.Visible); b.Journal.Top+row-1 < len(list) {
 			b.Playing = 0
 			b.GoTo(list[b.Journal.Top+row-1])
@@ -122,7 +110,7 @@ func (m *model) clickBench(at tea.Mouse) {
 }
 
 // titleAt returns the pane whose title is at cell x of a line of titles that has a width.
-func (b *bench) titleAt(ids []paneID, x, width int) (paneID, bool) {
+func (b *workbench) titleAt(ids []pane.ID, x, width int) (pane.ID, bool) {
 	titles, gap := b.tabTitles(ids, width)
 	for i, id := range ids {
 		w := draw.Width(titles[i]) + 1 + gap
@@ -131,5 +119,5 @@ func (b *bench) titleAt(ids []paneID, x, width int) (paneID, bool) {
 		}
 		x -= w
 	}
-	return 0, false
+	return "", false
 }

@@ -3,8 +3,6 @@ package tui
 import (
 	"context"
 	"os/exec"
-
-	tea "charm.land/bubbletea/v2"
 )
 
 // side is the position at which a terminal multiplexer, such as tmux, opens the editor.
@@ -41,19 +39,19 @@ var splitCommands = map[string]map[side][]string{
 }
 
 // openBeside opens the editor in a new pane or window of the terminal multiplexer.
-func (e editor) openBeside(ctx context.Context, file string, line int, where side) tea.Msg {
+func (e editor) openBeside(ctx context.Context, file string, line int, where side) (notice string) {
 	// Validate the editor command first. If it failed in the new pane, that pane would close before the user could read
 	// the error.
 	if _, problem := e.command(file, line); problem != "" {
-		return noticeMsg(problem)
+		return problem
 	}
 	args := append([]string{}, splitCommands[e.beside][where]...)
 	args = append(args, e.at(file, line)...)
 	if err := exec.CommandContext(ctx, args[0], args[1:]...).Run(); err != nil {
-		return noticeMsg(e.beside + " could not open the editor: " + err.Error())
+		return e.beside + " could not open the editor: " + err.Error()
 	}
 	if where == newWindow {
-		return noticeMsg("This window is too small to split, so the editor opened in a new " + e.beside + " window.")
+		return "This window is too small to split, so the editor opened in a new " + e.beside + " window."
 	}
-	return noticeMsg("")
+	return ""
 }

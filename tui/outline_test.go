@@ -8,13 +8,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // openOutline shows an outline on top of the current screen.
 func (h *harness) openOutline(o *valueview.Outline) *harness {
-	h.lay(&overlay{kind: onWhole, title: "X", wide: true, outline: o, find: o.Find})
+	h.lay(&overlay{kind: scope.Whole, title: "X", wide: true, outline: o, find: o.Find})
 	h.draw()
 	return h
 }
@@ -78,20 +79,20 @@ func TestOutlineOfLongThings(t *testing.T) {
 func TestRowSelection(t *testing.T) {
 	h := newHarness(t, 120, 40).open(countsID)
 	h.save(countsID, solution(h)).press("T", "0", "]", "]")
-	e := h.bench.Travel.Current()
-	if e.Kind != journal.Append || h.bench.Partitions.SelectedTask() != e.Task {
-		t.Fatalf("selected is task %d at %+v", h.bench.Partitions.SelectedTask(), e)
+	e := h.bench().Travel.Current()
+	if e.Kind != journal.Append || h.bench().Partitions.SelectedTask() != e.Task {
+		t.Fatalf("selected is task %d at %+v", h.bench().Partitions.SelectedTask(), e)
 	}
 	h.press("up")
-	if got := h.bench.Partitions.SelectedTask(); got != e.Task-1 {
+	if got := h.bench().Partitions.SelectedTask(); got != e.Task-1 {
 		t.Errorf("up selects task %d from %d", got, e.Task)
 	}
 	h.has(draw.EntryGlyph).press("enter").has(fmt.Sprintf("▸ - task %d · ", e.Task-1)).press("esc", "right", "left")
-	if got := h.bench.Partitions.SelectedTask(); got != e.Task {
+	if got := h.bench().Partitions.SelectedTask(); got != e.Task {
 		t.Errorf("after a step task %d is selected, and the entry is on %d", got, e.Task)
 	}
 	h.press("4", "$", "{", "enter").has("Contents of $$counts", "▸ ")
-	w := h.bench.Travel.Current()
+	w := h.bench().Travel.Current()
 	if got := h.over.outline.Selected(); !value.Equal(got.Key, w.Path[0]) {
 		t.Errorf("opened at %q, and written was %v", got.Name(), w.Path)
 	}
@@ -107,7 +108,7 @@ func TestManyPartitions(t *testing.T) {
 	}
 	r.Add(journal.Entry{Kind: journal.Append, Module: "M", Task: 4000, Object: "*e", New: "other"})
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(stepper.NewTravel(r.Entries()), nil, "")
+	h.record(stepper.NewTravel(r.Entries()), nil, "")
 	h.press("3", "enter").has("▸ - task 4000 · 2 records", "- *d · 1 record", `#0   {"id": 4000}`, `#0   "other"`, "row 4001 of")
 	h.press("/").typed("4321").has("· 2 found", `task 4321 › *d › #0 › "id": 4321`).press("enter", "down", "enter").has(`▸         "id": 4321`)
 }

@@ -4,7 +4,10 @@ import (
 	"slices"
 	"strconv"
 
+	tea "charm.land/bubbletea/v2"
+
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -12,13 +15,14 @@ import (
 // overlay is a text that lies over a screen until it is closed.
 type overlay struct {
 	draw.Scroll
-	kind     scope // onHelp, onHints, onSolution, onNotes, onNames, onWhole, onFaults or onFutures
-	title    string
-	text     func(w int) []string
-	wide     bool                         // it takes the whole width
-	outline  *valueview.Outline           // what is shown instead of text
-	commands map[valueview.Caption]string // for a menu: the text that each row puts into the prompt
-	both     *stepper.FaultRunsView
+	kind    scope.Set // Help, Hints, Solution, Notes, Names, Whole, Faults or Futures
+	title   string
+	text    func(w int) []string
+	wide    bool               // it takes the whole width
+	outline *valueview.Outline // what is shown instead of text
+	// leadsTo returns what enter does on the selected row of the outline, or nil if it expands the row. It may be nil.
+	leadsTo func() func() tea.Cmd
+	both    *stepper.FaultRunsView
 
 	// Long lines scroll sideways. prose is how many lines at the top stay in place then, and lead how many cells of all
 	// others; cut says that lines which are seen go on.
@@ -29,10 +33,10 @@ type overlay struct {
 	found string            // that word
 }
 
-func (o *overlay) scope() scope { return onOverlay | o.kind }
+func (o *overlay) scope() scope.Set { return scope.Overlay | o.kind }
 
 // lay puts an overlay over the screen.
-func (m *model) lay(o *overlay) { m.over, m.filter = o, nil }
+func (u *window) lay(o *overlay) { u.over, u.filter = o, nil }
 
 // room is the part of the screen that an overlay of n lines takes. It leaves the last line, with
 // the keys, as it is.
@@ -135,4 +139,18 @@ func lay(screen, over []string, r rect) []string {
 		}
 	}
 	return out
+}
+
+// notesOverlay tells what the learner should know about the folder.
+func notesOverlay(notes []string) *overlay {
+	return &overlay{kind: scope.Notes, title: "Before you continue", text: func(w int) []string {
+		var out []string
+		for i, n := range notes {
+			if i > 0 {
+				out = append(out, "")
+			}
+			out = append(out, draw.Wrap(draw.Sanitize(n), w)...)
+		}
+		return out
+	}}
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
 // This file shows the overview of a project's modules, which "ramaworkshop explain" also prints.
@@ -22,46 +24,39 @@ type overviewView struct {
 	overlay *overlay
 	result  *overviews
 	// updates identifies the save that was last asked for, because each save has a new channel.
-	updates <-chan results
+	updates <-chan subject.Results
 }
 
-// overviewMsg carries the overview of one save.
-type overviewMsg struct {
-	updates <-chan results
-	overviews
-}
-
-func overviewAction() *action {
+func (s *projectScreen) overviewAction() *action {
 	return &action{
-		id: "overview", keys: []string{"O"}, in: onProject, short: "overview", rank: 8,
+		id: "overview", keys: []string{"O"}, in: scope.Project, short: "overview", rank: 8,
 		long: "show the overview of the module: its topologies, and what uses each PState",
-		do: func(m *model) tea.Cmd {
-			v := &m.overview
-			*v = overviewView{overlay: &overlay{kind: onNotes, title: "Overview", wide: true, text: v.lines}}
-			m.lay(v.overlay)
+		do: func() tea.Cmd {
+			v := &s.overview
+			*v = overviewView{overlay: &overlay{kind: scope.Notes, title: "Overview", wide: true, text: v.lines}}
+			s.ui.lay(v.overlay)
 			return nil
 		},
 	}
 }
 
 // followOverview computes the overview in the background when the overlay opens, and after each save while it is open.
-func (m *model) followOverview() tea.Cmd {
-	v := &m.overview
-	if m.over == nil || m.over != v.overlay || v.updates == m.bench.project.updates {
+func (s *projectScreen) followOverview() tea.Cmd {
+	v := &s.overview
+	if s.ui.over == nil || s.ui.over != v.overlay || v.updates == s.project.Updates {
 		return nil
 	}
-	compute, updates := m.bench.project.Overview, m.bench.project.updates
+	compute, updates := s.project.Program.Overview, s.project.Updates
 	v.updates = updates
-	return m.jobs.do(func(ctx context.Context) tea.Msg {
+	return s.ui.background(func(ctx context.Context) applyMsg {
 		modules, err := compute(ctx)
-		return overviewMsg{updates, overviews{modules, err}}
+		return func() tea.Cmd {
+			if v.updates == updates {
+				v.result = &overviews{modules, err}
+			}
+			return nil
+		}
 	})
-}
-
-func (v *overviewView) receive(msg overviewMsg) {
-	if msg.updates == v.updates {
-		v.result = &msg.overviews
-	}
 }
 
 func (v *overviewView) lines(w int) (lines []string) {
@@ -69,7 +64,7 @@ func (v *overviewView) lines(w int) (lines []string) {
 	case v.result == nil:
 		return []string{draw.Muted.Render("Compiling…")}
 	case v.result.err != nil:
-		return draw.Wrap(draw.Sanitize(noOverview+v.result.err.Error()), w)
+		return draw.Wrap(draw.Sanitize(subject.NoOverview+v.result.err.Error()), w)
 	}
 	for i, module := range v.result.modules {
 		if i > 0 {
@@ -78,20 +73,4 @@ func (v *overviewView) lines(w int) (lines []string) {
 		lines = append(lines, module.Lines(w)...)
 	}
 	return lines
-}
-
-const noOverview = "There is no overview: "
-
-// overview prints the overview of the project's modules.
-func (p *plain) overview([]string) error {
-	modules, err := p.project.Overview(p.ctx)
-	if err != nil {
-		p.say("%s%v", noOverview, err)
-	}
-	for _, module := range modules {
-		for _, sentence := range module.Sentences() {
-			p.say("%s", sentence)
-		}
-	}
-	return nil
 }

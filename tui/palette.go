@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
 // palette is the command palette, a searchable list of the available actions.
@@ -12,14 +13,14 @@ type palette struct {
 	input  draw.Input
 	cursor int
 	scroll draw.Scroll
-	from   scope // the group of key bindings that was active when the palette opened
+	from   scope.Set // the group of key bindings that was active when the palette opened
 }
 
 // actions returns the actions that match the typed text, in keymap order.
-func (p *palette) actions(m *model) []*action {
+func (p *palette) actions(k keymap) []*action {
 	var out []*action
 	want := strings.ToLower(p.input.String())
-	for _, a := range m.keys.in(p.from) {
+	for _, a := range k.in(p.from) {
 		if a.id == "palette" || strings.HasPrefix(a.id, "move.") {
 			continue
 		}
@@ -30,13 +31,19 @@ func (p *palette) actions(m *model) []*action {
 	return out
 }
 
+// bound keeps the cursor on an action.
+func (p *palette) bound(k keymap) {
+	if p.open {
+		p.cursor = max(0, min(p.cursor, len(p.actions(k))-1))
+	}
+}
+
 // Render returns the palette's lines and its rectangle on the screen.
-func (p *palette) Render(m *model, w, h int) ([]string, rect) {
+func (p *palette) Render(k keymap, w, h int) ([]string, rect) {
 	r := rect{w: overlayWidth(w), h: max(8, min(h-4, 20))}
 	r.x, r.y = (w-r.w)/2, 1
 	inner, body := r.w-4, r.h-4
-	as := p.actions(m)
-	p.cursor = max(0, min(p.cursor, len(as)-1))
+	as := p.actions(k)
 	p.scroll.Reveal(p.cursor, body)
 	p.scroll.Clamp(len(as), body)
 	lines := []string{p.input.Render("> ", inner), draw.Border.Render(draw.Rule(inner))}
@@ -44,17 +51,17 @@ func (p *palette) Render(m *model, w, h int) ([]string, rect) {
 		lines = append(lines, "No matching commands.")
 	}
 	for i := p.scroll.Top; i < min(p.scroll.Top+body, len(as)); i++ {
-		lines = append(lines, paletteRow(m, as[i], inner, i == p.cursor))
+		lines = append(lines, paletteRow(as[i], inner, i == p.cursor))
 	}
 	return draw.Frame("Commands", lines, r.w, r.h), r
 }
 
-func paletteRow(m *model, a *action, w int, selected bool) string {
+func paletteRow(a *action, w int, selected bool) string {
 	mark, text := "  ", a.long
 	if selected {
 		mark, text = draw.Current.Render(draw.HereGlyph)+" ", draw.Selected.Render(text)
 	}
-	if why := a.reason(m); why != "" {
+	if why := a.reason(); why != "" {
 		if !selected {
 			text = draw.Muted.Render(text)
 		}

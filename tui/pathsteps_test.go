@@ -33,7 +33,7 @@ func TestStepsOfPaths(t *testing.T) {
 		Kind: journal.Unchanged, Module: "M", Object: "$$p", At: "main.go:4:1",
 		Steps: []path.Step{{Nav: `Must("x")`}, {Nav: "TermVal(1)"}},
 	})
-	h.bench.record(stepper.NewTravel(r.Entries()), nil, "")
+	h.record(stepper.NewTravel(r.Entries()), nil, "")
 	h.press("4").has(`Must("x") → nothing`, `wrote nothing to $$p on task 0: Must("x") found nothing`)
 	h.press("left").has("MapVals → 3 values: 1, 2, 4", "Pred(even) → 2 of 3 match: 2, 4", "None → 2 values removed")
 	h.press("5", "enter").has("- MapVals → 3 values", "0: 1", "None → 2 values removed").press("esc")

@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,12 +12,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // TestLookingAheadKeepsThePlace checks that the learner can peek at a later exercise without losing their place in the
 // course. The suggested next step changes only when they press the n key or save an answer.
 func TestLookingAheadKeepsThePlace(t *testing.T) {
-	next := func(h *harness) string { return h.course.items[h.course.next(h.progress)].id() }
+	next := func(h *harness) string {
+		return h.workshop.Course.Items[h.workshop.Course.Next(h.workshop.Progress)].ID()
+	}
 	h := newHarness(t, 80, 24)
 	first := next(h)
 	h.press("/").typed("counts").press("enter", "enter", "b")
@@ -34,17 +39,16 @@ func TestLookingAheadKeepsThePlace(t *testing.T) {
 		t.Errorf("who reads on stays at %s", first)
 	}
 	h.open(countsID)
-	e := h.bench.exercise
-	h.run(h.model.saved(e, []byte("package main\n")))
+	h.edit(countsID, "package main\n")
 	if next(h) != "exercise:"+countsID {
 		t.Errorf("who has saved is at %s", next(h))
 	}
 	if h.open("predict-tasks").press("b"); next(h) != "exercise:"+countsID {
 		t.Errorf("after a look back %s is next", next(h))
 	}
-	p, err := h.shop.read()
-	if err != nil || p.place != "exercise:"+countsID {
-		t.Errorf("the folder has %q, %v", p.place, err)
+	p, err := h.workshop.Session.Progress()
+	if err != nil || p.Place != "exercise:"+countsID {
+		t.Errorf("the folder has %q, %v", p.Place, err)
 	}
 }
 
@@ -58,8 +62,11 @@ func TestAddAndRemoveMain(t *testing.T) {
 	h.press("F").has("Press x to run Main, then").press("1", "x").has("run 1")
 	h.open(countsID)
 	h.save(countsID, "package main\n\n// func Main(\n").press("x").has("This file has no Main to run")
-	h.try().beside = []exercises.File{{Name: "b.go", Text: []byte("package main\nfunc main() {}\n")}}
-	h.press("x").has("run 2")
+	beside := filepath.Join(filepath.Dir(h.exercise().Prompt().File), "b.go")
+	if err := os.WriteFile(beside, []byte("package main\nfunc main() {}\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	h.press("c", "x").has("run 2")
 }
 
 // TestPassBehindAnOverlay checks the "passed" notice while a hint or the help screen is open. The keys that the notice
@@ -70,12 +77,12 @@ func TestPassBehindAnOverlay(t *testing.T) {
 		{"?", "✓ passed. Press esc to close this view. Press n to continue."},
 	} {
 		h := newHarness(t, 80, 24).open(countsID).press(c.key)
-		at := h.bench.item
+		at := h.exercise().Item
 		h.save(countsID, solution(h)).has(c.want)
 		if c.key == "?" {
 			h.press("esc")
 		}
-		if h.press("n"); h.screen == benchScreen && h.bench.item == at {
+		if h.press("n"); is[*exerciseScreen](h) && h.exercise().Item == at {
 			t.Errorf("%s: n does not go on:\n%s", c.key, h.text())
 		}
 	}
@@ -99,13 +106,13 @@ func TestGradedRunStartsAtFirstLaunch(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	v := &exercises.Verdict{Journal: twoLaunches()}
 	v.Status, v.Checks = grade.Passed, []grade.Check{{Name: "a", Status: grade.Passed}}
-	h.send(gradedMsg{exercise: h.bench.exercise, seq: h.try().seq, verdict: v})
+	h.graded(v, grading.ByLoad)
 	h.press("1").has("Recorded a run of the start file: 4 entries.", "switch among 2 launches with m.")
 	h.press("3").has("first", "Summary: 1 record", "m next launch").press("m").has("entry 3 of 4").press("right").has("second")
 	h.press("m").has("entry 1 of 4")
 	v.Status = grade.NotYet
-	h.try().finish(v, nil)
-	if h.bench.take(h.try()); !h.bench.Travel.AtEnd() {
+	h.graded(v, grading.ByLoad)
+	if !h.bench().Travel.AtEnd() {
 		t.Error("a run that is not right yet does not rest at its end, where it is wrong")
 	}
 }
@@ -114,7 +121,7 @@ func TestGradedRunStartsAtFirstLaunch(t *testing.T) {
 // such as search results.
 func TestJournalStaysWithItsEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("5", "$")
-	at := strconv.Itoa(h.bench.Travel.Pos) + " "
+	at := strconv.Itoa(h.bench().Travel.Pos) + " "
 	for _, keys := range [][]string{{"/", "l", "a", "u", "n", "c", "h", "enter", "esc"}, {"o", "o"}} {
 		if h.press(keys...); !strings.Contains(h.text(), draw.HereGlyph+" "+at) {
 			t.Errorf("%v: the entry is not in\n%s", keys, h.text())
@@ -126,10 +133,10 @@ func TestJournalStaysWithItsEntry(t *testing.T) {
 // that scrolls right. If all lines fit, the pane must not scroll.
 func TestLongLinesOfPanes(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.Source = stepper.NewSourceFile("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")
+	h.bench().Source = stepper.NewSourceFile("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")
 	h.press("6").has("short", "L scroll right").press("L", "L", "L", "L").has("xend").press("L").has("Cannot scroll further right.", "xend")
 	h.press("H", "H", "H").has("short")
-	h.bench.Source = stepper.NewSourceFile("main.go", "short\nlines\n")
+	h.bench().Source = stepper.NewSourceFile("main.go", "short\nlines\n")
 	h.draw()
 	h.press("L").has("Cannot scroll further right.", "short", "lines")
 }

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -140,16 +139,5 @@ func TestPlainEndOfContext(t *testing.T) {
 	err := Run(ctx, Options{Folder: f, Grader: &fakeGrader{}, Env: env, In: in, Out: io.Discard, Plain: true})
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
-	}
-}
-
-// Plain mode describes the differences of a failed check in sentences.
-func TestPlainDifferences(t *testing.T) {
-	var out strings.Builder
-	p := &plain{out: &out}
-	c := grade.Check{Name: "a", Status: grade.NotYet, Want: `{"a": {"b": 1}}`, Got: `{"a": {"c": 1}}`}
-	p.checkWords(checks{Check: c}, attemptAt("", nil, c))
-	if s := out.String(); !strings.Contains(s, "\n  At \"a\", \"b\": missing, want 1.\n") {
-		t.Errorf("got %s", s)
 	}
 }

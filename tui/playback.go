@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -28,27 +29,27 @@ func (p speed) String() string {
 	return stepper.CountEntries(p.entries*int(time.Second/p.interval)) + "/s"
 }
 
-func (m *model) pace() speed { return speeds[defaultSpeed+m.faster] }
+func (u *window) pace() speed { return speeds[defaultSpeed+u.faster] }
 
 // paceKeys returns the actions that change the playback speed.
-func paceKeys() []*action {
+func (b *workbench) paceKeys() []*action {
 	change := func(id string, d int, atLimit string, keys ...string) *action {
 		return &action{
-			id: "play." + id, keys: keys, in: onStepper, long: "play " + id,
-			why: func(m *model) string {
-				if m.set.noMotion {
+			id: "play." + id, keys: keys, in: scope.Stepper, long: "play " + id,
+			why: func() string {
+				if b.ui.set.noMotion {
 					return "Playback is unavailable because animation is turned off."
 				}
-				if i := defaultSpeed + m.faster + d; i < 0 || i >= len(speeds) {
-					return atLimit + m.pace().String() + "."
+				if i := defaultSpeed + b.ui.faster + d; i < 0 || i >= len(speeds) {
+					return atLimit + b.ui.pace().String() + "."
 				}
-				return noJournal(m)
+				return b.noJournal()
 			},
-			do: func(m *model) tea.Cmd {
-				m.faster += d
-				m.notice = "Playback speed: " + m.pace().String() + "."
-				if m.bench.Playing == 0 {
-					m.notice += " Press r to play."
+			do: func() tea.Cmd {
+				b.ui.faster += d
+				b.ui.notice = "Playback speed: " + b.ui.pace().String() + "."
+				if b.Playing == 0 {
+					b.ui.notice += " Press r to play."
 				}
 				return nil
 			},
@@ -60,8 +61,52 @@ func paceKeys() []*action {
 	}
 }
 
-func (m *model) nextTick(seq int) tea.Cmd {
-	return m.set.later(m.pace().interval, func(time.Time) tea.Msg { return playMsg{seq} })
+// play starts or stops automatic playback of the journal.
+func (b *workbench) play() tea.Cmd {
+	if b.Playing != 0 {
+		b.Playing = 0
+		return nil
+	}
+	if b.ui.set.noMotion {
+		b.GoTo(b.Travel.Limit)
+		b.ui.notice = "Jumped to the last entry because animation is turned off."
+		return nil
+	}
+	if b.Travel.AtEnd() {
+		b.GoTo(0)
+	}
+	return b.ui.nextTick(b.ui.startPlayback(b.Run), b.ui.pace().interval)
+}
+
+// playOn advances playback by one tick, and schedules the next tick. seq identifies the playback that scheduled this
+// tick. If that playback has since stopped, the tick is ignored.
+func (b *workbench) playOn(seq int) tea.Cmd {
+	if b.Playing != seq {
+		return nil
+	}
+	if b.Kind == runview.Live && b.prompt.live.playing == seq {
+		return b.prompt.playInput()
+	}
+	b.GoTo(b.Travel.Pos + b.ui.pace().entries)
+	if b.Travel.AtEnd() {
+		b.Playing = 0
+		return nil
+	}
+	return b.ui.nextTick(seq, b.ui.pace().interval)
+}
+
+// playMsg advances the playback with a number.
+type playMsg struct{ seq int }
+
+// startPlayback gives a run a new playback, and returns its number.
+func (u *window) startPlayback(r *runview.Run) int {
+	u.playbacks++
+	r.Playing = u.playbacks
+	return r.Playing
+}
+
+func (u *window) nextTick(seq int, after time.Duration) tea.Cmd {
+	return u.set.later(after, func(time.Time) tea.Msg { return playMsg{seq} })
 }
 
 // Timing of the animation that moves messages between tasks. Fast playback uses fewer than maxFrames frames.
@@ -73,89 +118,22 @@ const (
 // flyMsg triggers the next animation frame.
 type flyMsg struct{ seq int }
 
-// fly runs the animation that shows messages traveling between tasks. It is called after every UI update. The animation
-// starts when the stepper moves forward, and a key press cancels it.
-func (m *model) fly(msg tea.Msg) tea.Cmd {
-	b := m.bench
-	if b == nil {
-		return nil
-	}
-	f := &b.Partitions.Animation
+// fly runs the animation that shows messages traveling between the tasks of a run. It is called after every message.
+// The animation starts when the stepper moves forward, has at most the given number of frames, and a key press cancels
+// it.
+func (u *window) fly(r *runview.Run, msg tea.Msg, frames int) tea.Cmd {
+	f := &r.Partitions.Animation
 	if next, ok := msg.(flyMsg); ok {
 		if !f.Advance(next.seq) {
 			return nil
 		}
-		return m.nextFrame(f.Seq)
-	}
-	_, key := msg.(tea.KeyPressMsg)
-	from, forward := f.Follow(b.Travel, key)
-	if !forward || m.set.noMotion || !m.sees(partitionsPane) && m.screen != tourScreen {
-		return nil
-	}
-	frames := maxFrames
-	if b.Playing != 0 && m.screen != tourScreen {
-		frames = min(frames, int(m.pace().interval/frameTime))
-	}
-	if !f.Start(from, frames) {
-		return nil
-	}
-	return m.nextFrame(f.Seq)
-}
-
-func (m *model) nextFrame(seq int) tea.Cmd {
-	return m.set.later(frameTime, func(time.Time) tea.Msg { return flyMsg{seq} })
-}
-
-// sees reports whether the given pane is visible.
-func (m *model) sees(id paneID) bool {
-	if !m.hasPanes() || m.tooSmall() {
-		return false
-	}
-	for _, p := range layout(m.w, m.h, m.bench.arrangement).panes {
-		if p.id == id {
-			return true
+	} else {
+		_, key := msg.(tea.KeyPressMsg)
+		from, forward := f.Follow(r.Travel, key)
+		if !forward || u.set.noMotion || frames == 0 || !f.Start(from, frames) {
+			return nil
 		}
 	}
-	return false
-}
-
-// play starts or stops automatic playback of the journal.
-func (m *model) play() tea.Cmd {
-	b := m.bench
-	if b.Playing != 0 {
-		b.Playing = 0
-		return nil
-	}
-	if m.set.noMotion {
-		b.GoTo(b.Travel.Limit)
-		m.notice = "Jumped to the last entry because animation is turned off."
-		return nil
-	}
-	if b.Travel.AtEnd() {
-		b.GoTo(0)
-	}
-	m.runs++
-	b.Playing = m.runs
-	return m.nextTick(m.runs)
-}
-
-// playOn advances playback by one tick, and schedules the next tick. seq identifies the playback that scheduled this
-// tick. If that playback has since stopped, the tick is ignored.
-func (m *model) playOn(seq int) tea.Cmd {
-	b := m.bench
-	if b == nil || b.Playing != seq {
-		return nil
-	}
-	if m.screen == tourScreen {
-		return m.playTour()
-	}
-	if b.Kind == runview.Live && b.live.playing == seq {
-		return m.playInput()
-	}
-	b.GoTo(b.Travel.Pos + m.pace().entries)
-	if b.Travel.AtEnd() {
-		b.Playing = 0
-		return nil
-	}
-	return m.nextTick(seq)
+	seq := f.Seq
+	return u.set.later(frameTime, func(time.Time) tea.Msg { return flyMsg{seq} })
 }

@@ -37,11 +37,11 @@ func TestMessageAnimation(t *testing.T) {
 		ticks = append(ticks, d)
 		return nil
 	}
-	h.screen, h.bench = benchScreen, newBench("", stepPanes)
-	h.bench.record(stepper.NewTravel(messageRun()), stepper.NewSourceFile("main.go", "package main\n"), "")
-	h.bench.GoTo(3)
+	h.openRecording()
+	h.record(stepper.NewTravel(messageRun()), stepper.NewSourceFile("main.go", "package main\n"), "")
+	h.bench().GoTo(3)
 	h.press("T")
-	f := &h.bench.Partitions.Animation
+	f := &h.bench().Partitions.Animation
 	// lane returns the label of the task row on which the animated message is drawn, or "" once the message has
 	// arrived.
 	lane := func() string {
@@ -98,7 +98,7 @@ func TestPace(t *testing.T) {
 	var every time.Duration
 	h.set.later = func(d time.Duration, _ func(time.Time) tea.Msg) tea.Cmd { every = d; return nil }
 	h.press("3", "r").has("playing, 5 entries/s").press("+").has("Playback speed: 10 entries/s.")
-	h.send(playMsg{h.bench.Playing})
+	h.send(playMsg{h.bench().Playing})
 	if every != 100*time.Millisecond {
 		t.Errorf("a step takes %v", every)
 	}
@@ -111,8 +111,8 @@ func TestPace(t *testing.T) {
 	}
 	h.has("Already at the minimum speed: 1 entry/s.").press("r", "0")
 	h.faster = len(speeds) - 1 - defaultSpeed
-	h.press("r").send(playMsg{h.bench.Playing})
-	if !h.bench.Travel.AtEnd() {
-		t.Errorf("it is at %d", h.bench.Travel.Pos)
+	h.press("r").send(playMsg{h.bench().Playing})
+	if !h.bench().Travel.AtEnd() {
+		t.Errorf("it is at %d", h.bench().Travel.Pos)
 	}
 }

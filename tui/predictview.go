@@ -6,60 +6,70 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-func (m *model) predicting() bool { return m.screen == benchScreen && m.bench.predict != nil }
+// quiz lets the learner predict what a run prints.
+type quiz struct {
+	bench      *workbench
+	prediction *stepper.Prediction // nil while nothing is predicted
+	answer     draw.Input          // what is typed as the next print
+}
 
-// predictReason says why nothing can be predicted.
-func (m *model) predictReason() string {
-	b := m.bench
-	switch a := m.try(); {
-	case b.main != 0:
+// reason says why nothing can be predicted.
+func (q *quiz) reason() string {
+	b := q.bench
+	switch {
+	case b.job != nil:
 		return "Main is running. Press esc to stop it."
-	case a != nil && a.grading:
+	case b.describe().Grading:
 		return "Wait for grading to finish."
-	case m.predictsMain():
+	case b.predictsMain():
 		return ""
 	}
-	return noJournal(m)
+	return b.noJournal()
 }
 
 // predictsMain reports whether it is a run of Main that is to be predicted: what is graded prints
 // little of interest.
-func (m *model) predictsMain() bool {
-	b := m.bench
-	return b.exercise != nil && b.Kind != runview.Main && m.set.stepMain != nil && m.hasMain()
+func (b *workbench) predictsMain() bool {
+	d := b.describe()
+	return d.NeedsMain && d.HasMain && b.ui.set.stepMain != nil
 }
 
-// startPredict begins to predict the run, or runs Main for it.
-func (m *model) startPredict() tea.Cmd {
-	if m.predictsMain() {
-		cmd := m.startMain(m.set.stepMain)
-		m.bench.predicts = true
-		return cmd
+// start begins to predict the run, or runs Main for it.
+func (q *quiz) start() tea.Cmd {
+	b := q.bench
+	if b.predictsMain() {
+		return b.runProgram(b.ui.set.stepMain, func(ran Ran, stopped bool) {
+			b.storeMain(ran)
+			if err := q.begin(); err != nil {
+				b.showOutput(stopped)
+				b.ui.notice = draw.ErrorNotice(err)
+				if b.Failed {
+					b.ui.notice = "Main failed before it printed anything, so there is nothing to predict."
+				}
+			}
+		})
 	}
-	if err := m.bench.startPredict(); err != nil {
-		m.notice = draw.Capitalize(err.Error()) + "."
-		return nil
+	if err := q.begin(); err != nil {
+		b.ui.notice = draw.ErrorNotice(err)
 	}
-	m.notice = predictHello
 	return nil
 }
 
-const predictHello = "Type the next line of output. Press → to step toward the next print."
-
-// startPredict begins where the stepper is.
-func (b *bench) startPredict() error {
+// begin begins where the stepper is.
+func (q *quiz) begin() error {
+	b := q.bench
 	b.Playing = 0
 	p, err := stepper.NewPrediction(b.Travel, b.Repeat)
 	if err != nil {
 		return err
 	}
-	b.predict, b.answer, b.below, b.asking = p, draw.Input{}, 0, true
+	q.prediction, q.answer, b.below, b.asking = p, draw.Input{}, 0, true
 	b.Journal.ShowOutput, b.Journal.Filter, b.zoom = false, "", false
+	b.ui.notice = "Type the next line of output. Press → to step toward the next print."
 	b.showSource()
 	if b.Moved(); b.Travel.Pos == 0 {
 		b.Text.Top = b.Source.BodyStart()
@@ -67,67 +77,68 @@ func (b *bench) startPredict() error {
 	return nil
 }
 
-// predicted takes what the learner says.
-func (m *model) predicted(said string) {
-	b := m.bench
-	b.predict.Answer(said)
-	b.answer = draw.Input{}
-	b.below = len(b.told(m.w))
+// submit takes what the learner says.
+func (q *quiz) submit(said string) {
+	b := q.bench
+	q.prediction.Answer(said)
+	q.answer = draw.Input{}
+	b.below = len(q.told(b.ui.w))
 	b.Moved()
-	if !b.predict.Done {
+	if !q.prediction.Done {
 		return
 	}
 	sign, say := "✓ ", "There is no more output. "
-	if !b.predict.Last.Correct {
+	if !q.prediction.Last.Correct {
 		sign = "✗ "
 	}
-	if e := b.predict.Last.Entry; e != nil { // the journal ends here
+	if e := q.prediction.Last.Entry; e != nil { // the journal ends here
 		say = "The program printed " + draw.Truncate(draw.OneLine(e.Text), valueview.SentenceWidth) + ". "
 	}
 	say = sign + say
-	m.notice = say + m.closePredict()
+	b.ui.notice = say + q.close()
 }
 
-// endPredict ends predicting before the run does.
-func (m *model) endPredict() { m.notice = m.closePredict() }
+// end ends predicting before the run does.
+func (q *quiz) end() { q.bench.ui.notice = q.close() }
 
-func (m *model) closePredict() (say string) {
-	b := m.bench
-	say = b.predict.Summary() + " Press w to try again."
+func (q *quiz) close() (say string) {
+	b := q.bench
+	say = q.prediction.Summary() + " Press w to try again."
 	if b.Failed {
 		say += " Main failed: press 5 and then o to see the error."
 	}
-	b.predict.End()
-	b.predict, b.below, b.asking = nil, 0, false
+	q.prediction.End()
+	q.prediction, b.below, b.asking = nil, 0, false
 	return say
 }
 
-// predictStrip is what is under the panes: what came of the last answer, where the run is, and the
+// strip is what is under the panes: what came of the last answer, where the run is, and the
 // next question.
-func (m *model) predictStrip(w int) []string {
-	b := m.bench
+func (q *quiz) strip(w int) []string {
+	b := q.bench
 	var lines []string
-	for _, l := range b.told(w) {
+	for _, l := range q.told(w) {
 		lines = append(lines, draw.Fit(" "+l, w))
 	}
 	at := draw.Muted.Render(b.Travel.Status())
 	if e := b.Travel.Current(); e != nil {
 		at += "  " + b.Travel.Describer().Describe(e)
 	}
-	if m.notice != "" {
-		at = draw.Notice.Render(m.notice)
+	if b.ui.notice != "" {
+		at = draw.Notice.Render(b.ui.notice)
 	}
 	score := ""
-	if b.predict.Asked > 0 {
-		score = "  " + b.predict.Score() + " correct "
+	if q.prediction.Asked > 0 {
+		score = "  " + q.prediction.Score() + " correct "
 	}
 	return append(lines, draw.Justify(" "+at, draw.Title.Render(score), w),
-		draw.Fit(" "+b.answer.Render("What is printed next? ", w-2), w))
+		draw.Fit(" "+q.answer.Render("What is printed next? ", w-2), w))
 }
 
 // told says what came of the last answer: for a wrong one, what printed and why.
-func (b *bench) told(w int) []string {
-	g := b.predict.Last
+func (q *quiz) told(w int) []string {
+	b := q.bench
+	g := q.prediction.Last
 	if g == nil || g.Entry == nil {
 		return nil
 	}

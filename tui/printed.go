@@ -7,12 +7,20 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/colorprofile"
-	"github.com/charmbracelet/x/term"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/costview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/plain"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -20,13 +28,11 @@ import (
 // terminal that has them and NO_COLOR does not forbid them. plain writes it as for a screen reader.
 func PrintMarkdown(w io.Writer, text string, plainly bool) error {
 	if plainly {
-		p := &plain{out: w}
-		p.text(text)
-		return p.err
+		return plain.PrintMarkdown(w, text)
 	}
 	out := printer(w)
 	md := markdown.Renderer{Backticks: out.Profile <= colorprofile.ASCII}
-	for _, l := range md.Render(text, printWidth(w)) {
+	for _, l := range md.Render(text, draw.PrintWidth(w)) {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err
 		}
@@ -38,7 +44,7 @@ func PrintMarkdown(w io.Writer, text string, plainly bool) error {
 func PrintOverview(w io.Writer, m *overview.Module, plainly bool) error {
 	lines := m.Sentences()
 	if !plainly {
-		lines = m.Lines(printWidth(w))
+		lines = m.Lines(draw.PrintWidth(w))
 	}
 	_, err := fmt.Fprintln(w, strings.Join(lines, "\n"))
 	return err
@@ -55,23 +61,10 @@ func PrintDiff(w io.Writer, from, to string) error {
 	return nil
 }
 
-// printedComparison shows nested values as two trees if they fit in some cells, and other values on two lines. plainly
-// says in words where they differ.
-func printedComparison(want, got string, cells int, plainly bool) []string {
-	if plainly {
-		return valueview.DescribeComparison(want, got)
-	}
-	a, b, ok := valueview.AsTrees(want, got, cells)
-	if !ok || cells < valueview.MinSideBySide {
-		return []string{"want " + valueview.Flatten(want), "got  " + valueview.Flatten(got)}
-	}
-	return valueview.SideBySide(a, b, cells)
-}
-
 func printer(w io.Writer) *inkWriter {
 	env := os.Environ()
 	out := colorprofile.NewWriter(w, env)
-	if environment(env).noColor() && out.Profile > colorprofile.ASCII {
+	if environ.Env(env).NoColor() && out.Profile > colorprofile.ASCII {
 		out.Profile = colorprofile.ASCII
 	}
 	return &inkWriter{Writer: out}
@@ -86,7 +79,7 @@ type inkWriter struct {
 
 func (w *inkWriter) Write(b []byte) (int, error) {
 	if w.theme == nil {
-		w.theme = draw.NewTheme(w.Profile, draw.ParseBackground(environment(os.Environ()).get("COLORFGBG")))
+		w.theme = draw.NewTheme(w.Profile, draw.ParseBackground(environ.Env(os.Environ()).Get("COLORFGBG")))
 	}
 	if _, err := w.WriteString(w.theme.Apply(string(b))); err != nil {
 		return 0, err
@@ -94,14 +87,30 @@ func (w *inkWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func printWidth(w io.Writer) int {
-	if f, ok := w.(term.File); ok {
-		if width, _, err := term.GetSize(f.Fd()); err == nil {
-			return width
-		}
-	}
-	return draw.ProseWidth
-}
-
 // TooWide returns the lines of a Markdown text that do not fit on an 80-column screen.
 func TooWide(text string) []string { return markdown.OverwideLines(text) }
+
+// CheckLines returns the indented lines that follow the name of a failed check when it is printed to w. place is the
+// check's At as it is shown, and source the text of its file. plainly describes differences in words.
+func CheckLines(w io.Writer, c grade.Check, place, source string, plainly bool) []string {
+	return verdictview.PrintedCheck(c, place, source, draw.PrintWidth(w), plainly)
+}
+
+// Excerpt returns the source around a position such as "main.go:12:3" with a caret below it, or nil if text does not
+// have that position.
+func Excerpt(text, at string) []string { return stepper.Excerpt(text, at, verdictview.ExcerptWidth) }
+
+// HistoryLines wraps the history of a check to w cells. It returns nil for "".
+func HistoryLines(history string, w int) []string { return verdictview.HistoryLines(history, w) }
+
+// StatusGlyph returns the glyph that is shown next to the name of a status.
+func StatusGlyph(s grade.Status) string { return verdictview.StatusSign(s).Glyph }
+
+// CostLines returns a cost report as plain text of at most 76 columns. formatPos formats a source position for display.
+// If perStatement is true, the table also lists the cost of each statement.
+func CostLines(r *cost.Report, formatPos func(at string) string, perStatement bool) []string {
+	return costview.Lines(r, formatPos, perStatement)
+}
+
+// Commands returns the commands that solve a cluster exercise, indented.
+func Commands(e *exercises.Exercise) string { return subject.Commands(e) }

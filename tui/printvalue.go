@@ -11,7 +11,7 @@ import (
 // PrintValue prints a value on one line if it fits, and otherwise as a tree. A long tree is abbreviated unless
 // unabridged is true.
 func PrintValue(w io.Writer, v any, unabridged bool) error {
-	out, cells := printer(w), printWidth(w)
+	out, cells := printer(w), draw.PrintWidth(w)
 	if line := valueview.Format(v); draw.Width(line) <= cells || valueview.IsLeaf(v) {
 		_, err := fmt.Fprintln(out, line)
 		return err

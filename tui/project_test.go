@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -107,23 +108,27 @@ func TestWorkbenchKeys(t *testing.T) {
 	f.text.Store("deposit()")
 	o := f.options(nil, nil)
 	files, _ := o.Read()
-	stages := []results{{}}
-	o.examine(t.Context(), func(r results) bool { stages = append(stages, r); return true })
-	for _, r := range []results{stages[0], stages[len(stages)-1]} {
-		for _, pane := range projectPanes {
+	stages := []subject.Results{{}}
+	o.Examine(t.Context(), func(r subject.Results) bool { stages = append(stages, r); return true })
+	for _, r := range []subject.Results{stages[0], stages[len(stages)-1]} {
+		for _, p := range subject.NewProject(o.Project, files, nil).Panes() {
 			open := func() *model {
 				m := newModel(newSettings(o.Env, "vi", true, false), &jobs{ctx: t.Context()})
-				m.progress, m.screen, m.bench = &progress{}, benchScreen, newProjectBench(&project{Project: o.Project}, files)
-				if m.examine(); r.ran != nil {
-					m.showResults(resultsMsg{r, m.bench.project.updates})
+				s := newProjectScreen(m.window, subject.NewProject(o.Project, files, nil))
+				m.open(s)
+				if s.examine(); r.Ran != nil {
+					s.showResults(r)
 				}
-				m.bench.turnTo(pane)
+				s.turnTo(p.ID)
 				return m
 			}
-			for _, a := range newKeymap().in(open().scope()) {
+			first := open()
+			for i, a := range first.keys.in(first.scope()) {
 				m := open()
-				if m.do(a); len(m.render()) != m.h {
-					t.Errorf("after %s in %s, the screen has the wrong height", a.id, paneNames[pane])
+				m.do(m.keys.in(m.scope())[i])
+				m.refresh(nil)
+				if strings.Count(m.content, "\n")+1 != m.h {
+					t.Errorf("after %s in %s, the screen has the wrong height", a.id, p.ID)
 				}
 			}
 		}
@@ -180,7 +185,7 @@ func TestWorkbenchOpensFindingAtItsLine(t *testing.T) {
 		Got:     tuitest.Journal(4, entries...), Want: tuitest.Journal(1, entries...),
 	}
 	for _, width := range []int{80, 120} {
-		v := stepper.NewFaultRunsView(f.comparison())
+		v := stepper.NewFaultRunsView(f.Comparison())
 		v.Render(width, 24)
 		if n := v.SelectedPosition(); n == 0 || f.Got[n-1].New != entries[50].New {
 			t.Errorf("at width %d, the comparison opens at entry %d", width, n)
@@ -189,7 +194,8 @@ func TestWorkbenchOpensFindingAtItsLine(t *testing.T) {
 }
 
 func TestWorkbenchHelpOmitsTheCourse(t *testing.T) {
-	help := strings.ToLower(tuitest.PlainLines(helpLines(newKeymap(), onProject|onReview|onStepper|onScreen, 200)))
+	p := places(t)["project Verdict"]
+	help := strings.ToLower(tuitest.PlainLines(helpLines(p.keymap, p.scope, 200)))
 	for _, word := range []string{"exercise", "your progress", "grade", "not started"} {
 		if strings.Contains(help, word) {
 			t.Errorf("the help mentions %q:\n%s", word, help)

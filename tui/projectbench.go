@@ -2,191 +2,138 @@ package tui
 
 import (
 	"context"
-	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
-// projectPanes have the same numbers as in an exercise. The first one shows the output of Main instead of a task.
-var projectPanes = slices.Concat([]paneID{taskPane, verdictPane}, stepPanes, []paneID{costPane})
-
-func newProjectBench(p *project, files []exercises.File) *bench {
-	b := newBench(draw.OneLine(p.File), projectPanes)
-	b.project, b.reviews, b.file = p, true, p.File
-	b.versions = versions{ran: files, saved: files, read: p.read, reportsErrors: true}
-	b.Source = newSource(files[0].Name, string(files[0].Text), files)
-	b.Text.Top = b.Source.BodyStart()
-	b.turnTo(verdictPane)
-	return b
+// projectScreen is the workbench of a program of the user's own.
+type projectScreen struct {
+	*workbench
+	project  *subject.Project
+	overview overviewView
 }
 
-type (
-	// resultsMsg carries an update of a project. The channel identifies the save.
-	resultsMsg struct {
-		results
-		from <-chan results
+func newProjectScreen(u *window, p *subject.Project) *projectScreen {
+	s := &projectScreen{workbench: newWorkbench(u, p, projectTiling), project: p}
+	s.turnTo(pane.Verdict)
+	return s
+}
+
+func (s *projectScreen) start() tea.Cmd {
+	return tea.Batch(s.examine(), s.watchFiles(&s.project.Versions, s.examine))
+}
+
+func (s *projectScreen) keys() keymap {
+	return append(under("Your own file", append(s.editKeys(func() {}), s.projectKeys()...)...), s.workbench.keys()...)
+}
+
+func (s *projectScreen) arrange(msg tea.Msg) tea.Cmd {
+	return tea.Batch(s.workbench.arrange(msg), s.followOverview())
+}
+
+func (s *projectScreen) likely() string {
+	if !s.stepping() {
+		return "finding.open"
 	}
-	// findingMsg carries the runs of a finding. seq is the value of bench.main.
-	findingMsg struct {
-		seq  int
-		runs *FindingRuns
-		err  error
-	}
-)
+	return s.workbench.likely()
+}
 
 // examine runs and reviews the saved files. The panes keep the previous run until the new one has ended.
-func (m *model) examine() tea.Cmd {
-	b := m.bench
-	b.stopMain()
-	b.versions.ran, b.review, m.notice = b.versions.saved, reviewView{}, ""
-	work := b.project.restart(m.jobs.ctx, b.versions.saved)
-	return tea.Batch(m.jobs.do(func(context.Context) tea.Msg { work(); return nil }), m.nextResults(b.project.updates))
+func (s *projectScreen) examine() tea.Cmd {
+	s.stopJob()
+	s.ui.notice = ""
+	work := s.project.Restart(s.ctx)
+	return tea.Batch(s.ui.background(func(context.Context) applyMsg { work(); return nil }),
+		s.nextResults(s.project.Updates))
 }
 
-func (m *model) nextResults(from <-chan results) tea.Cmd {
-	return m.jobs.do(func(ctx context.Context) tea.Msg {
+// nextResults shows the results for one save, which the channel identifies.
+func (s *projectScreen) nextResults(from <-chan subject.Results) tea.Cmd {
+	return s.ui.background(func(ctx context.Context) applyMsg {
 		select {
 		case r, ok := <-from:
-			if ok {
-				return resultsMsg{r, from}
+			return func() tea.Cmd {
+				if !ok || from != s.project.Updates {
+					return nil
+				}
+				s.showResults(r)
+				return s.nextResults(from)
 			}
 		case <-ctx.Done():
+			return nil
 		}
-		return nil
 	})
 }
 
-func (m *model) showResults(msg resultsMsg) tea.Cmd {
-	b := m.bench
-	p := b.project
-	if msg.from != p.updates {
-		return nil
+func (s *projectScreen) showResults(r subject.Results) {
+	if first := s.project.Update(r); !first {
+		return
 	}
-	defer b.keepLive()()
-	if ran := msg.ran; p.ran == nil {
-		if m.over != nil && m.over.kind&(onFaults|onFutures) != 0 { // they refer to the previous run
-			m.over = nil
-		}
-		b.stopMain()
-		shown := p.source.FileAt(b.Source.Name + ":1:1") // until an entry has a position
-		b.record(stepper.NewTravel(ran.Journal), shown, ran.FullOutput())
-		b.Again, b.Failed = ran.Again, ran.Wrong != ""
-		b.SetRepeat(ran.Repeat)
-		b.Partitions.Summarize(b.Travel)
+	if o := s.ui.over; o != nil && o.kind&(scope.Faults|scope.Futures) != 0 { // they refer to the previous run
+		s.ui.over = nil
 	}
-	p.results, b.LineReport = msg.results, msg.cost
-	return m.nextResults(msg.from)
+	s.stopJob()
+	if s.Run == s.recorded {
+		s.showRecorded()
+	}
 }
 
-func projectKeys() []*action {
+func (s *projectScreen) projectKeys() []*action {
 	return []*action{
 		{
-			id: "finding.open", keys: []string{"enter"}, in: onReview, short: "open", rank: 1,
+			id: "finding.open", keys: []string{"enter"}, in: scope.Review, short: "open", rank: 1,
 			long: "in the Verdict pane: open a finding's run beside the correct run",
-			why: func(m *model) string {
-				if it := m.bench.selectedItem(); it.Replay == nil && it.At == "" {
+			why: func() string {
+				if it := s.project.Selected(); it.Replay == nil && it.At == "" {
 					return "There is no run or line to open here. Press e to edit the file."
 				}
 				return ""
 			},
-			do: (*model).openFinding,
+			do: s.openFinding,
 		},
 		{
-			id: "finding.lesson", keys: []string{"l"}, in: onProject, short: "lesson", rank: 6,
+			id: "finding.lesson", keys: []string{"l"}, in: scope.Project, short: "lesson", rank: 6,
 			long: "read the lesson that explains the selected finding",
-			why: func(m *model) string {
-				if m.bench.selectedItem().lesson() == nil {
+			why: func() string {
+				if s.project.Selected().FindLesson() == nil {
 					return "Select a finding in the Verdict pane first."
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd {
-				l := m.bench.selectedItem().lesson()
-				m.lay(&overlay{kind: onNotes, title: "Lesson " + l.ID, text: func(w int) []string {
-					return m.lesson.md.Render(l.Text, w)
+			do: func() tea.Cmd {
+				l := s.project.Selected().FindLesson()
+				md := s.ui.markdown()
+				s.ui.lay(&overlay{kind: scope.Notes, title: "Lesson " + l.ID, text: func(w int) []string {
+					return md.Render(l.Text, w)
 				}})
 				return nil
 			},
 		},
 		{
-			id: "project.check", keys: []string{"c", "x"}, in: onProject, short: "rerun", rank: 7,
-			long: "run and review the file again", do: (*model).examine,
+			id: "project.check", keys: []string{"c", "x"}, in: scope.Project, short: "rerun", rank: 7,
+			long: "run and review the file again", do: s.examine,
 		},
-		overviewAction(),
+		s.overviewAction(),
 	}
 }
 
-func (it reviewItem) lesson() *lessons.Lesson { return lessons.Find(lessons.All(), it.Lesson) }
-
-// selectedItem returns the zero value if the review has no items.
-func (b *bench) selectedItem() reviewItem {
-	if items := b.project.items(); b.review.cursor < len(items) {
-		return items[b.review.cursor]
-	}
-	return reviewItem{}
-}
-
-// editTarget returns the file and the line at which the editor opens.
-func (m *model) editTarget() (file string, line int) {
-	b := m.bench
-	if b.project == nil {
-		return b.editTarget(m.try())
-	}
-	if b.focus == verdictPane {
-		at := b.selectedItem().At
-		s := b.project.source.FileAt(at)
-		return b.pathOf(s), s.LineAt(at)
-	}
-	return b.pathOf(b.Source), b.line(nil)
-}
-
-func (m *model) openFinding() tea.Cmd {
-	b, it := m.bench, m.bench.selectedItem()
+func (s *projectScreen) openFinding() tea.Cmd {
+	it := s.project.Selected()
 	if it.Replay == nil {
-		b.markLine(it.At)
+		s.markLine(it.At)
 		return nil
 	}
-	b.stopMain()
-	ctx, cancel := context.WithCancel(m.jobs.ctx)
-	m.runs++
-	b.main, b.cancelMain = m.runs, cancel
-	m.notice = draw.BusyGlyph + " Recording the run of this finding. Press esc to stop."
-	msg, replay := findingMsg{seq: m.runs}, b.project.Replay
-	return m.jobs.do(func(context.Context) tea.Msg {
-		defer cancel()
-		msg.runs, msg.err = replay(ctx, it.number, it.Finding)
-		return msg
+	s.ui.notice = draw.BusyGlyph + " Recording the run of this finding. Press esc to stop."
+	return s.startJob(func(ctx context.Context) applyMsg {
+		runs, err := s.project.Program.Replay(ctx, it.Number, it.Finding)
+		if err != nil {
+			return s.ui.notify("The run could not be recorded: " + draw.OneLine(err.Error()))
+		}
+		return func() tea.Cmd { s.showFinding(runs); return nil }
 	})
-}
-
-func (m *model) recordedFinding(msg findingMsg) {
-	b := m.bench
-	if b.main != msg.seq {
-		return
-	}
-	if b.main, m.notice = 0, ""; msg.err != nil {
-		m.notice = "The run could not be recorded: " + draw.OneLine(msg.err.Error())
-	} else {
-		m.showFinding(msg.runs)
-	}
-}
-
-// showFinding loads a finding's run into the panes, and opens its comparison with the correct run.
-func (m *model) showFinding(f *FindingRuns) {
-	b := m.bench
-	m.switchRun(Ran{Journal: f.Got}, f.position())
-	if e := b.Travel.Current(); e == nil || e.At == "" {
-		b.ShowFile(f.At)
-	}
-	if b.Futures = f.comparison(); b.Futures != nil {
-		m.openComparison()
-		return
-	}
-	b.turnTo(sourcePane)
-	m.notice = draw.OneLine(f.Text)
 }

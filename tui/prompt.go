@@ -13,6 +13,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 )
 
@@ -62,7 +63,7 @@ func NewPrompt(o PromptOptions) (p *Prompt, ok bool) {
 func (p *Prompt) Read(ctx context.Context) (string, error) {
 	m := prompt.NewEditor(prompt.EditorOptions{
 		Whole: p.o.Whole, Complete: p.o.Complete, Typed: p.o.Typed, Width: p.o.Width, Height: p.o.Height,
-		Theme: draw.NewTheme(p.o.Profile, draw.ParseBackground(environment(p.o.Env).get("COLORFGBG"))),
+		Theme: draw.NewTheme(p.o.Profile, draw.ParseBackground(environ.Env(p.o.Env).Get("COLORFGBG"))),
 		Suspend: func() tea.Cmd {
 			if !hasShell() {
 				return nil

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
 // This file shows the Names page, which maps the names of the Go DSL to their equivalents in Rama's own APIs.
@@ -15,39 +16,39 @@ import (
 const namesTitle = "Names in Rama"
 
 // namesAction returns the action that opens the Names page from any screen.
-func namesAction() *action {
+func (u *window) namesAction() *action {
 	return &action{
-		id: "names", keys: []string{"W"}, in: onScreen, short: "Rama names", rank: 7,
+		id: "names", keys: []string{"W"}, in: scope.Screen, short: "Rama names", rank: 7,
 		long: "show the equivalent names in Rama's Clojure and Java APIs",
-		do: func(m *model) tea.Cmd {
-			word := ""
-			if m.screen == homeScreen && len(namesWith(m.home.filter)) > 0 {
-				word = m.home.filter
+		do: func() tea.Cmd {
+			word := u.screen.searched()
+			if len(namesWith(word)) == 0 {
+				word = ""
 			}
-			m.openNames(word)
+			u.openNames(word)
 			return nil
 		},
 	}
 }
 
 // openNames opens the table that maps Go DSL names to Rama's names, filtered by the given search word.
-func (m *model) openNames(word string) {
-	m.lay(&overlay{kind: onNames, wide: true})
-	md := &markdown.Renderer{Backticks: m.set.plainCode, Wide: true}
-	m.over.find = func(word string) {
-		m.over.title, m.over.found = namesTitle+" · / to search", word
+func (u *window) openNames(word string) {
+	u.lay(&overlay{kind: scope.Names, wide: true})
+	md := &markdown.Renderer{Backticks: u.display.Backticks, Wide: true}
+	u.over.find = func(word string) {
+		u.over.title, u.over.found = namesTitle+" · / to search", word
 		text := markdown.StripTitle(lessons.Names())
 		if word != "" {
-			m.over.title = namesTitle + " · matching “" + word + "”"
+			u.over.title = namesTitle + " · matching “" + word + "”"
 			text = lessons.NamesText(namesWith(word))
 		}
 		if text == "" {
 			text = "No matching names."
 		}
-		m.over.text = func(w int) []string { return md.Render(text, w) }
-		m.over.Scroll = draw.Scroll{}
+		u.over.text = func(w int) []string { return md.Render(text, w) }
+		u.over.Scroll = draw.Scroll{}
 	}
-	m.over.find(word)
+	u.over.find(word)
 }
 
 // namesWith searches the tables that map Go DSL names to Rama's names, and returns only the rows that contain word. If

@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -31,10 +32,10 @@ func realConsoles() ConsoleOptions {
 	return ConsoleOptions{
 		Read: func(file string) ([]exercises.File, error) {
 			text, err := os.ReadFile(file)
-			return []exercises.File{{Name: fileName, Text: text}}, err
+			return []exercises.File{{Name: verdictview.FileName, Text: text}}, err
 		},
 		Cluster: func(string) string { return "" }, Help: func(string) string { return "" },
-		start: func(ctx context.Context, o live.Options) (prompt.Console, error) {
+		Start: func(ctx context.Context, o live.Options) (prompt.Console, error) {
 			o.ReplayLimit = suite.Patience
 			return live.Open(ctx, o)
 		},
@@ -43,7 +44,7 @@ func realConsoles() ConsoleOptions {
 
 func fakeConsoles() ConsoleOptions {
 	c := realConsoles()
-	c.start = func(_ context.Context, o live.Options) (prompt.Console, error) {
+	c.Start = func(_ context.Context, o live.Options) (prompt.Console, error) {
 		o.Emit(live.Output{Kind: live.Note, Text: "Loaded from main.go: Counts."})
 		return &fakeConsole{output: o.Emit, o: o, entries: mendedVerdict().Journal}, nil
 	}

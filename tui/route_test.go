@@ -17,19 +17,19 @@ func TestRouteDecidesWhatComesNext(t *testing.T) {
 	h := newHarness(t, 80, 24)
 	for _, id := range []string{"half-day", "two-day"} {
 		h.press("r").has("ramaworkshop · " + id)
-		c, p := h.course, h.progress
+		c, p := h.workshop.Course, h.workshop.Progress
 		var got, want []int
-		for n := range c.items {
-			if c.onRoute(n) {
+		for n := range c.Items {
+			if c.OnRoute(n) {
 				want = append(want, n)
 			}
 		}
-		for n := c.next(p); n >= 0 && len(got) <= len(want); n = c.after(n, p) {
-			if got = append(got, n); c.items[n].exercise != nil {
-				p.status[c.items[n].exercise.ID] = workshop.Passed
+		for n := c.Next(p); n >= 0 && len(got) <= len(want); n = c.After(n, p) {
+			if got = append(got, n); c.Items[n].Exercise != nil {
+				p.Status[c.Items[n].Exercise.ID] = workshop.Passed
 			}
 		}
-		if !slices.Equal(got, want) || len(want) == len(c.items) {
+		if !slices.Equal(got, want) || len(want) == len(c.Items) {
 			t.Errorf("%s: visited %v, want %v", id, got, want)
 		}
 		if strings.Contains(h.text(), "On your own") {
@@ -42,7 +42,7 @@ func TestRouteDecidesWhatComesNext(t *testing.T) {
 func TestHeldSolution(t *testing.T) {
 	h := newHarness(t, 120, 36)
 	hold := func(on bool) {
-		if err := h.shop.f.HoldSolutions([]*exercises.Exercise{h.shop.f.Catalog.Find(countsID)}, on); err != nil {
+		if err := h.workshop.Folder.HoldSolutions([]*exercises.Exercise{h.workshop.Folder.Catalog.Find(countsID)}, on); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -51,10 +51,9 @@ func TestHeldSolution(t *testing.T) {
 	if h.press("s"); h.over != nil || strings.Contains(h.text(), "s solution") {
 		t.Errorf("the solution is shown or offered:\n%s", h.text())
 	}
-	var out strings.Builder
-	p := &plain{shop: h.shop, course: h.course, progress: h.progress, item: h.bench.item, out: &out, hinted: true}
-	if _ = p.solution(nil); !strings.Contains(out.String(), "is held back") || strings.Contains(out.String(), "Diff") {
-		t.Errorf("plain mode printed %q", out.String())
+	out := transcript(t, h.workshop.Folder, h.set.env, "open "+countsID, "solution", "solution")
+	if !strings.Contains(out, "is held back") || strings.Contains(out, "Diff") {
+		t.Errorf("plain mode printed %q", out)
 	}
 	hold(false) // release the solution, as a command in another terminal would
 	h.press("s").has("Solution: ")
@@ -63,11 +62,11 @@ func TestHeldSolution(t *testing.T) {
 func TestPreviewCutsNoDiagram(t *testing.T) {
 	h := newHarness(t, 120, 36)
 	h.press("down", "down").has("│ query topol. │")
-	for n := range h.course.items {
-		h.home.turnTo(h.course, n)
-		for _, l := range h.home.preview(62, 200, h.course, h.taskText) {
+	for n := range h.workshop.Course.Items {
+		h.workshop.home.turnTo(h.workshop.Course, n)
+		for _, l := range h.workshop.home.preview(62, 200, h.workshop.Course, h.workshop.TaskText) {
 			if strings.HasSuffix(strings.TrimSpace(ansi.Strip(l)), "›") {
-				t.Errorf("%s: %q is cut", h.course.items[n].id(), l)
+				t.Errorf("%s: %q is cut", h.workshop.Course.Items[n].ID(), l)
 			}
 		}
 	}

@@ -1,27 +1,28 @@
 package tui
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
-	"github.com/charmbracelet/x/ansi"
-	"github.com/charmbracelet/x/term"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/plain"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // Options of Run.
@@ -115,16 +116,23 @@ type StepOptions struct {
 	Profile       colorprofile.Profile
 }
 
-func (o StepOptions) source() *stepper.SourceFile {
-	return newSource(o.Source.Name, o.Source.Text, o.Ran)
-}
-
-// start returns the position at which the stepper opens.
-func (o StepOptions) start() int {
-	if o.Predict {
-		return 0
+// recording returns the run at the position at which the stepper opens.
+func (o StepOptions) recording(env environ.Env) *subject.Recording {
+	recording := subject.NewRecording(o.Title, o.File, o.Ran, o.Reread, env)
+	r := recording.Recorded()
+	r.Load(stepper.NewTravelFrom(o.Before, o.Entries), runview.NewSource(o.Source.Name, o.Source.Text, o.Ran), "")
+	r.Again, r.Source = o.Again, r.Source.First()
+	r.SetRepeat(o.Repeat)
+	if o.Repeat == nil {
+		r.Travel.Truncated = o.Note
 	}
-	return o.Repeat.FirstFault(o.Entries)
+	start := o.Repeat.FirstFault(o.Entries)
+	if o.Predict {
+		start = 0
+	}
+	r.GoTo(start)
+	r.Text.Top = r.Source.BodyStart()
+	return recording
 }
 
 // Source is a program's file.
@@ -140,31 +148,31 @@ func Run(ctx context.Context, o Options) error {
 	set.console, set.enough, set.translate = o.Console, o.Enough, program.Clojure
 	set.onFrame = o.OnFrame
 	t := terminal{o.In, o.Out, set.env, o.Plain, o.Width, o.Height, o.Profile}
-	s := &shop{f: o.Folder}
-	p, err := s.read()
-	if err != nil {
-		return err
+	cluster := o.Cluster
+	if cluster == nil {
+		cluster = clusterview.Real{Target: clustercmd.Target{Dir: o.Folder.Dir}}
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	j := &jobs{ctx: ctx}
-	c := newCourse(o.Folder.Chapters, o.Folder.Catalog)
-	c.route = p.route
-	if len(c.items) == 0 {
-		return errors.New("there are no lessons")
+	session := grading.NewSession(ctx, grading.Config{
+		Folder: o.Folder, Grader: o.Grader, Interactive: true, ClusterChanges: cluster.Changes,
+	})
+	defer session.Close()
+	ws, err := subject.NewWorkshop(session, set.env)
+	if err != nil {
+		return err
 	}
 	if t.isPlain() {
-		return runPlain(ctx, t, &plain{set: set, shop: s, grader: o.Grader, course: c, progress: p})
+		return plain.Workshop(ctx, t.plainOptions(set), ws)
 	}
-	m := newModel(set, j)
-	m.shop, m.grader, m.course, m.progress = s, o.Grader, c, p
-	if m.cluster = o.Cluster; m.cluster == nil {
-		m.cluster = clusterview.Real{Target: clustercmd.Target{Dir: o.Folder.Dir}}
+	m := newModel(set, &jobs{ctx: ctx})
+	w := newWorkshopUI(m.window, ws, cluster)
+	var tour tea.Cmd
+	routeHasTour := ws.Progress.Route != nil && ws.Progress.Route.Tour
+	if o.OfferTour && course.IsNewcomer(o.Folder, ws.Progress) && (o.Folder.Created || routeHasTour) {
+		tour = w.tour.open()
 	}
-	m.start()
-	if o.OfferTour && isNewcomer(s, p) && (o.Folder.Created || p.route != nil && p.route.Tour) {
-		m.openTour()
-	}
+	m.start = func() tea.Cmd { return tea.Batch(w.start(), tour) }
 	return t.run(ctx, m, cancel)
 }
 
@@ -173,185 +181,44 @@ func Step(ctx context.Context, o StepOptions) error {
 	set := newSettings(o.Env, "", o.NoMotion, o.NoMouse)
 	set.tty, set.console, set.enough, set.translate = o.In, o.Console, o.Enough, program.Clojure
 	t := terminal{o.In, o.Out, set.env, o.Plain, o.Width, o.Height, o.Profile}
+	recording := o.recording(set.env)
 	if t.isPlain() {
-		return stepPlain(ctx, t, set, o)
+		opening := plain.Opening{Note: o.Note, Predict: o.Predict, Finding: o.Finding}
+		return plain.Recording(ctx, t.plainOptions(set), recording, opening)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	m := newModel(set, &jobs{ctx: ctx})
-	m.progress = &progress{}
-	m.screen, m.bench = benchScreen, newBench(o.Title, stepPanes)
-	m.bench.record(stepper.NewTravelFrom(o.Before, o.Entries), o.source(), "")
-	m.bench.Again, m.bench.file, m.notice = o.Again, o.File, o.Note
-	m.bench.versions = versions{ran: o.Ran, read: o.Reread}
-	m.bench.SetRepeat(o.Repeat)
-	if o.Repeat == nil {
-		m.bench.Travel.Truncated = o.Note
-	}
-	m.bench.Source = m.bench.Source.First()
-	m.bench.GoTo(o.start())
-	m.bench.Text.Top = m.bench.Source.BodyStart()
-	if len(m.bench.Travel.Modules) == 0 {
-		m.bench.showSource()
+	s := newRecordingScreen(m.window, recording)
+	m.open(s)
+	m.start, m.notice = s.start, o.Note
+	if len(s.Travel.Modules) == 0 {
+		s.showSource()
 	}
 	if o.Finding != nil {
-		m.showFinding(o.Finding)
+		s.showFinding(o.Finding)
 	}
 	if o.Predict {
-		if err := m.bench.startPredict(); err != nil {
+		if err := s.quiz.begin(); err != nil {
 			return err
 		}
-		m.notice = predictHello
 	}
 	return t.run(ctx, m, cancel)
 }
 
-// terminal is what a program runs in.
-type terminal struct {
-	in            io.Reader
-	out           io.Writer
-	env           environment
-	plain         bool
-	width, height int
-	profile       colorprofile.Profile
-}
-
-// isPlain reports whether lines are all that should, or can, be shown.
-func (t terminal) isPlain() bool {
-	if t.plain || t.env.get("TERM") == "dumb" {
-		return true
-	}
-	return t.width == 0 && !(isTerminal(t.out, os.Stdout) && isTerminal(t.in, os.Stdin))
-}
-
-// isTerminal reports whether a stream, or what stands for it, is a terminal.
-func isTerminal(stream any, own *os.File) bool {
-	f := fileOf(stream, own)
-	return f != nil && term.IsTerminal(f.Fd())
-}
-
-// fileOf is the file that a stream is, nil for none; without a stream it is the program's own.
-func fileOf(stream any, own *os.File) term.File {
-	if stream == nil {
-		return own
-	}
-	f, _ := stream.(term.File)
-	return f
-}
-
-// framesPerSecond limits the redraw rate. Half of the library's default is enough for text.
-const framesPerSecond = 30
-
-// run runs the model in the terminal and waits for what it has started.
-func (t terminal) run(ctx context.Context, m *model, cancel context.CancelFunc) error {
-	if t.width > 0 {
-		m.w, m.h = t.width, t.height
-	}
-	switch {
-	case t.profile != colorprofile.Unknown:
-		m.setProfile(t.profile)
-	case t.env.noColor():
-		m.setProfile(colorprofile.ASCII)
-	}
-	err := t.show(ctx, tea.NewProgram(m, t.options(ctx)...))
-	cancel()
-	m.jobs.wait()
-	if m.set.saved != nil {
-		for range m.set.saved { // the watcher closes it when it has ended
-		}
-	}
-	if errors.Is(err, tea.ErrProgramPanic) {
-		return fmt.Errorf("internal error in the terminal UI: %w", err)
-	}
-	return err
-}
-
-// options are those of every program in the terminal.
-func (t terminal) options(ctx context.Context) []tea.ProgramOption {
-	opts := []tea.ProgramOption{
-		tea.WithContext(ctx), tea.WithEnvironment(t.env), tea.WithFPS(framesPerSecond),
-		tea.WithoutSignalHandler(), // whoever made the context knows the signals
-		tea.WithFilter(func(m tea.Model, msg tea.Msg) tea.Msg {
-			followWidthMode(msg)
-			return assumeSize(m, msg)
-		}),
-	}
-	if t.in != nil {
-		opts = append(opts, tea.WithInput(t.in))
-	}
-	if t.out != nil {
-		opts = append(opts, tea.WithOutput(t.out))
-	}
-	if t.width > 0 {
-		opts = append(opts, tea.WithWindowSize(t.width, t.height))
-	}
-	switch {
-	case t.profile != colorprofile.Unknown:
-		opts = append(opts, tea.WithColorProfile(t.profile))
-	case t.env.noColor():
-		opts = append(opts, tea.WithColorProfile(colorprofile.ASCII))
-	}
-	return opts
-}
-
-// followWidthMode measures text as Bubble Tea does, which turns on Unicode mode if the terminal has it.
-func followWidthMode(msg tea.Msg) {
-	report, ok := msg.(tea.ModeReportMsg)
-	if ok && report.Mode == ansi.ModeUnicodeCore && (report.Value.IsSet() || report.Value == ansi.ModeReset) {
-		draw.MeasureGraphemes()
-	}
-}
-
-// assumeSize replaces a width or height of 0, which a serial console reports, with that of a classic terminal.
-func assumeSize(_ tea.Model, msg tea.Msg) tea.Msg {
-	if size, ok := msg.(tea.WindowSizeMsg); ok {
-		return tea.WindowSizeMsg{Width: cmp.Or(size.Width, 80), Height: cmp.Or(size.Height, 24)}
-	}
-	return msg
-}
-
-// show runs the program until it ends, or until its context does.
-func (t terminal) show(ctx context.Context, p *tea.Program) error {
-	var err error
-	done := make(chan struct{})
-	at := lending{tty: t.in}
-	at.given()
-	go func() { // which may end while the terminal is lent
-		defer close(done)
-		_, err = p.Run()
-	}()
-	select {
-	case <-done:
-	case <-ctx.Done():
-		select {
-		case <-done:
-		case <-time.After(2 * toEnd): // it hangs, or the terminal takes nothing more
-			at.mended()
-			return context.Cause(ctx)
-		}
-	}
-	if ctx.Err() != nil && !errors.Is(err, tea.ErrProgramPanic) {
-		return context.Cause(ctx)
-	}
-	return err
-}
-
 // settings are what the program knows about its surroundings.
 type settings struct {
-	env      environment
+	env      environ.Env
 	editor   editor
 	noMotion bool
 	noMouse  bool
 
-	plainCode bool // there are no colours: code in text needs marks
-	links     bool // the terminal may be given links
-	saved     <-chan workshop.Saved
-	runMain   mainRunner // nil when it cannot be run
-	stepMain  mainRunner
+	runMain   subject.Runner // nil when it cannot be run
+	stepMain  subject.Runner
 	enough    error
 	console   ConsoleOptions
 	onFrame   func(text string)
-	translate translator // nil in tests that do not translate
+	translate runview.Translator // nil in tests that do not translate
 
 	// later is tea.Tick; tests have no time.
 	later func(d time.Duration, f func(time.Time) tea.Msg) tea.Cmd
@@ -364,30 +231,8 @@ func newSettings(env []string, editor string, noMotion, noMouse bool) settings {
 	if env == nil {
 		env = os.Environ()
 	}
-	e := environment(env)
+	e := environ.Env(env)
 	return settings{
-		env: e, editor: newEditor(editor, e), noMotion: noMotion, noMouse: noMouse, links: e.links(), later: tea.Tick,
-	}
-}
-
-// setProfile follows what the terminal can show.
-func (m *model) setProfile(p colorprofile.Profile) {
-	m.profile, m.theme = p, draw.NewTheme(p, m.ground)
-	m.set.plainCode = p <= colorprofile.ASCII
-	m.set.links = m.set.env.links() && p > colorprofile.NoTTY
-	m.home.md.SetBackticks(m.set.plainCode)
-	m.lesson.md.SetBackticks(m.set.plainCode)
-	if m.bench != nil {
-		m.bench.task.md.SetBackticks(m.set.plainCode)
-	}
-}
-
-// start selects what comes next.
-func (m *model) start() {
-	m.home.turnTo(m.course, m.course.next(m.progress))
-	if m.shop.f.Created {
-		m.notice = "Welcome! Your files are in " + m.set.env.tilde(m.shop.f.Dir) + ". Press enter to start."
-	} else if isNewcomer(m.shop, m.progress) && m.tour.index == 0 {
-		m.notice = "Welcome! Press T for the five-minute tour, or enter to start the course."
+		env: e, editor: newEditor(editor, e), noMotion: noMotion, noMouse: noMouse, later: tea.Tick,
 	}
 }

@@ -6,68 +6,76 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
-// A running sample has a bench whose first pane is the lesson. While that pane has the focus, the screen counts as
-// lessonScreen, so that the lesson's keys work.
-
-var lessonPanes = append([]paneID{taskPane}, stepPanes...)
-
 // runsSelected reports whether the panes show the selected sample.
-func (m *model) runsSelected() bool {
-	b, s := m.bench, &m.lesson.samples
-	return b != nil && b.live.sample != nil && b.live.sample.Name == s.lesson.Samples[s.selected].Name
+func (s *lessonScreen) runsSelected() bool {
+	if s.bench == nil {
+		return false
+	}
+	running := s.bench.prompt.live.Sample
+	return running != nil && running.Name == s.lesson.Samples[s.samples.Selected].Name
 }
 
 // runSample starts the selected sample from scratch. In a lesson without samples, it starts an empty run.
-func (m *model) runSample() tea.Cmd {
-	v := &m.lesson
-	var source liveSource
-	if len(v.lesson.Samples) > 0 {
-		source.sample = v.samples.sample(v.samples.selected)
-	}
-	m.closeSample()
-	b := newBench(v.lesson.Title, lessonPanes)
-	l, cmd := m.startLive(source)
-	m.bench, b.item, b.teaches, b.live, b.Run = b, v.item, true, l, l.run
-	m.arrangeLive()
-	m.revealSample()
+func (s *lessonScreen) runSample() tea.Cmd {
+	s.closeSample()
+	text := pane.Pane{Scroll: &s.Scroll, Render: func(w, h int, _ *runview.Run) []string { return s.Render(w, h) }}
+	b := newWorkbench(s.ui, subject.NewSample(s.samples.Samples, text), sampleTiling)
+	cmd := b.prompt.start()
+	b.pinned, b.Run, b.back = true, b.prompt.live.run, func() { b.turnTo(pane.Task) }
+	s.bench = b
+	s.ui.bindKeys()
+	s.arrangeSample()
+	s.revealSample()
 	return cmd
 }
 
 // rerunSample runs a changed sample. If it is running already, it keeps the inputs and marks the changed results.
-func (m *model) rerunSample() tea.Cmd {
-	if !m.runsSelected() || m.bench.live.pane.Exited() || m.bench.live.state.Steps == nil {
-		return m.runSample()
+func (s *lessonScreen) rerunSample() tea.Cmd {
+	if !s.runsSelected() || s.bench.prompt.live.pane.Exited() || s.bench.prompt.live.state.Steps == nil {
+		return s.runSample()
 	}
-	m.bench.live.pane.SetSample(m.lesson.samples.sample(m.lesson.samples.selected))
+	s.bench.prompt.live.pane.SetSample(s.samples.Sample(s.samples.Selected))
 	return nil
 }
 
 // closeSample returns to the lesson's text, and reports whether a sample was running.
-func (m *model) closeSample() bool {
-	if m.bench == nil || !m.bench.teaches {
+func (s *lessonScreen) closeSample() bool {
+	if s.bench == nil {
 		return false
 	}
-	m.bench.live.pane.Close()
-	m.screen, m.bench = lessonScreen, nil
-	m.lesson.setAlone(false)
+	s.bench.close()
+	s.bench = nil
+	s.ui.bindKeys()
+	s.setAlone(false)
 	return true
 }
 
-func (v *lessonView) setAlone(alone bool) {
-	if alone && !v.alone {
-		v.textTop, v.Top, v.paged = v.Top, 0, false
-	} else if !alone && v.alone {
-		v.Top, v.paged = v.textTop, true
+// openPrompt focuses the prompt of the running sample, and starts the selected one if necessary.
+func (s *lessonScreen) openPrompt() (cmd tea.Cmd) {
+	if s.bench == nil || s.bench.prompt.live.pane.Exited() {
+		cmd = s.runSample()
 	}
-	v.alone = alone
+	s.bench.prompt.focus()
+	return cmd
+}
+
+func (s *lessonScreen) focusDigit(key string, id pane.ID) tea.Cmd {
+	if s.bench == nil {
+		s.ui.notice = "The panes show a running sample. Press x to run one, or 8 for the prompt."
+		return nil
+	}
+	return s.bench.focusDigit(key, id)
 }
 
 // arrangeSample divides the window among the lesson, the run and the prompt.
-func (m *model) arrangeSample() {
+func (s *lessonScreen) arrangeSample() {
 	const (
 		otherRows     = 3  // the header, the strip and the footer
 		boxRows       = 12 // the tabs, and two rows of boxes
@@ -75,92 +83,64 @@ func (m *model) arrangeSample() {
 		minPromptRows = 4
 		minSampleRows = 3
 	)
-	b, v := m.bench, &m.lesson
-	m.screen = benchScreen
-	if b.focus == taskPane {
-		m.screen, b.zoom = lessonScreen, false
-	}
-	narrow := m.w < columnsWidth || m.h < columnsHeight
-	v.setAlone(narrow && b.live.sample != nil)
-	if !narrow {
-		b.promptRows = m.promptHeight(m.usualPromptRows())
+	b, v := s.bench, &s.lessonView
+	if b == nil {
 		return
 	}
-	b.promptRows = m.promptHeight(minPromptRows)
-	room, wanted := m.h-otherRows-b.promptRows, len(v.lines(m.w-2))
-	switch best := b.live.bestPane(); {
+	b.prompt.arrange()
+	if b.focus == pane.Task {
+		b.zoom = false
+	}
+	narrow := s.ui.w < columnsWidth || s.ui.h < columnsHeight
+	v.setAlone(narrow && b.prompt.live.Sample != nil)
+	if !narrow || b.promptRows == 0 {
+		return
+	}
+	b.promptRows = b.prompt.height(minPromptRows)
+	room, wanted := s.ui.h-otherRows-b.promptRows, len(v.lines(s.ui.w-2))
+	switch best := b.prompt.live.bestPane(); {
 	case v.samples.editing:
-		b.promptRows, b.lessonRows = minPromptRows, wanted
-	case b.live.state.Stale && !b.stepping(): // the error refers to the code
-		b.lessonRows = min(wanted, room)
-	case best == partitionsPane:
-		b.lessonRows = min(wanted, max(minSampleRows, room-boxRows))
-	case best == pstatesPane || b.stepping():
-		b.lessonRows = min(wanted, max(minSampleRows, min(room/2, room-dataRows)))
+		b.promptRows, b.pinnedRows = minPromptRows, wanted
+	case b.prompt.live.state.Stale && !b.stepping(): // the error refers to the code
+		b.pinnedRows = min(wanted, room)
+	case best == pane.Partitions:
+		b.pinnedRows = min(wanted, max(minSampleRows, room-boxRows))
+	case best == pane.PStates || b.stepping():
+		b.pinnedRows = min(wanted, max(minSampleRows, min(room/2, room-dataRows)))
 	default: // the run has only output, so the prompt gets the space that the sample leaves
-		b.lessonRows = min(wanted, room)
-		b.promptRows += room - b.lessonRows
+		b.pinnedRows = min(wanted, room)
+		b.promptRows += room - b.pinnedRows
 	}
-}
-
-// scrollOf returns the scroll position of a pane.
-func (m *model) scrollOf(id paneID) *draw.Scroll {
-	if m.bench.teaches && id == taskPane {
-		return &m.lesson.Scroll
-	}
-	return m.bench.scrollOf(id)
 }
 
 // revealSample scrolls to the selected sample, unless all of it is visible.
-func (m *model) revealSample() {
-	r, v := m.pageBody(), &m.lesson
+func (s *lessonScreen) revealSample() {
+	r, v := s.body(), &s.lessonView
 	if _, places := v.compose(r.w, !v.notesOpen); len(places) > 0 {
-		if at := places[v.samples.selected]; at.from < v.Top || at.to+len(v.afterSample(r.w)) > v.Top+r.h {
+		if at := places[v.samples.Selected]; at.from < v.Top || at.to+len(v.afterSample(r.w)) > v.Top+r.h {
 			v.Top, v.paged = at.from, !v.alone
 		}
 	}
 }
 
-// lessonLines draws the visible part of the lesson. It selects the nearest sample if the selected one is out of sight,
-// and follows the cursor and the running line.
-func (m *model) lessonLines() []string {
-	r, v, s := m.pageBody(), &m.lesson, &m.lesson.samples
-	if len(v.lesson.Samples) == 0 {
-		return v.Render(r.w, r.h)
+// runningLine returns the line of the selected sample that the panes show, counting from 1, or 0.
+func (s *lessonScreen) runningLine() int {
+	if !s.runsSelected() || s.bench.prompt.live.state.Stale {
+		return 0
 	}
-	previous := s.current
-	s.current = 0
-	if m.runsSelected() && !m.bench.live.state.Stale {
-		if e := m.bench.Travel.Current(); e != nil && strings.HasPrefix(e.At, live.SampleFile+":") {
-			at, _ := stepper.ParseLocation(e.At)
-			s.current = at.Line - strings.Count(m.bench.live.sample.Before, "\n")
-		}
+	e := s.bench.Travel.Current()
+	if e == nil || !strings.HasPrefix(e.At, live.SampleFile+":") {
+		return 0
 	}
-	lines, places := v.compose(r.w, !v.notesOpen)
-	if !v.paged {
-		v.Clamp(len(lines), r.h)
-	}
-	if s.focus != nil && (s.editing || v.alone && s.current != previous) {
-		row := places[s.selected].from + s.focus.Y
-		v.Top = max(0, row-r.h+1, min(v.Top, row-1))
-		if s.editing {
-			m.cursor = tea.NewCursor(r.x+s.focus.X, r.y+row-v.Top)
-		}
-	}
-	distance := func(at span) int { return max(0, at.from-(v.Top+r.h-1), v.Top-(at.to-1)) }
-	for i, at := range places {
-		if !v.alone && distance(at) < distance(places[s.selected]) {
-			s.selected, s.current = i, 0
-		}
-	}
-	return v.Render(r.w, r.h)
+	at, _ := stepper.ParseLocation(e.At)
+	return at.Line - strings.Count(s.bench.prompt.live.Sample.Before, "\n")
 }
 
-// lessonSideways handles an arrow key: it steps through a running sample, or else scrolls by d cells.
-func (m *model) lessonSideways(key string, d int) tea.Cmd {
-	if m.bench != nil {
-		return m.do(m.keys.find(key, onStepper))
+// sideways handles an arrow key: it steps through a running sample, or else scrolls by d cells.
+func (s *lessonScreen) sideways(key string, d int) tea.Cmd {
+	if s.bench != nil {
+		return s.ui.do(s.ui.keys.find(key, scope.Stepper))
 	}
-	m.lesson.Left = max(0, min(m.lesson.Left+d, m.lessonWidest()))
+	s.Left = max(0, min(s.Left+d, s.widest(s.body().w)))
 	return nil
 }

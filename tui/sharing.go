@@ -7,12 +7,14 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// sharingBadge returns the header badge that indicates progress sharing, or "" if sharing is off.
-func (m *model) sharingBadge() string {
-	s := m.progress.sharing
+// sharingBadge returns the header badge that indicates progress sharing, or "" if sharing is off. hint follows the
+// word.
+func (w *workshopUI) sharingBadge(hint string) string {
+	s := w.Progress.Sharing
 	if !s.On() {
 		return ""
 	}
@@ -20,31 +22,24 @@ func (m *model) sharingBadge() string {
 	if s.Problem != "" {
 		badge = draw.Warning.Render("sharing failed")
 	}
-	if m.screen == homeScreen && m.w >= previewWidth {
-		badge += draw.Muted.Render(" (X stops)")
-	}
-	return badge + draw.Muted.Render(" · ")
-}
-
-// warnAboutSharing shows a notice if progress sharing has just started to fail. The notice does not take the focus.
-func (m *model) warnAboutSharing(p *progress) {
-	if p != nil && p.shareWarning != "" {
-		m.notice = p.shareWarning
-	}
+	return badge + draw.Muted.Render(hint+" · ")
 }
 
 // sharingPoll is how often the UI looks for the result of a periodic export, which runs in the background.
 const sharingPoll = time.Second
 
 // watchSharing rereads the progress whenever the state of sharing changes.
-func (m *model) watchSharing() tea.Cmd {
-	known := m.progress.sharing
-	return m.jobs.do(func(ctx context.Context) tea.Msg {
+func (w *workshopUI) watchSharing() tea.Cmd {
+	known := w.Progress.Sharing
+	return w.ui.background(func(ctx context.Context) applyMsg {
 		for {
-			if m.shop.f.Sharing() != known {
+			if w.Folder.Sharing() != known {
 				// Retry after an error, which the learner's next action reports if it persists.
-				if p, err := m.shop.do(func(*workshop.Folder) error { return nil }); err == nil {
-					return changedMsg{p, nil, (*model).watchSharing}
+				if p, err := w.Session.Progress(); err == nil {
+					return func() tea.Cmd {
+						w.update(p)
+						return w.watchSharing()
+					}
 				}
 			}
 			select {
@@ -56,37 +51,25 @@ func (m *model) watchSharing() tea.Cmd {
 	})
 }
 
-func stopSharingAction() *action {
+func (w *workshopUI) stopSharingAction() *action {
 	return &action{
-		id: "home.unshare", keys: []string{"X"}, in: onHome, long: "stop sharing your progress with the teacher",
+		id: "home.unshare", keys: []string{"X"}, in: scope.Home, long: "stop sharing your progress with the teacher",
 		// This action is always available, even if sharing appears to be off. A command in another terminal may have
 		// just turned sharing on.
-		do: func(m *model) tea.Cmd {
+		do: func() tea.Cmd {
 			var remove func() error
-			return m.change(func(f *workshop.Folder) (err error) {
+			return w.change(func(f *workshop.Folder) (err error) {
 				remove, err = f.StopSharing()
 				return err
-			}, func(m *model) tea.Cmd {
-				m.notice = `Your progress is not shared. To share it, run "ramaworkshop progress share URL|DIR".`
-				return m.jobs.do(func(context.Context) tea.Msg {
+			}, func() tea.Cmd {
+				w.ui.notice = `Your progress is not shared. To share it, run "ramaworkshop progress share URL|DIR".`
+				return w.ui.background(func(context.Context) applyMsg {
 					if err := remove(); err != nil {
-						return noticeMsg(draw.OneLine(err.Error()) + ".")
+						return w.ui.notify(draw.OneLine(err.Error()) + ".")
 					}
 					return nil
 				})
 			})
 		},
-	}
-}
-
-// saySharing prints a reminder if progress sharing is on.
-func (p *plain) saySharing() {
-	s := p.progress.sharing
-	if p.progress.shareWarning == "" {
-		// Report each problem only once. A new problem would have set shareWarning.
-		s.Problem = ""
-	}
-	if s.On() {
-		p.say(`%s To stop, run "ramaworkshop progress share --stop".`, s)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/shell"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 )
 
 // installed reports whether a command can be started.
@@ -17,7 +19,7 @@ func installed(command string) bool {
 
 // commandWords splits the value of a variable such as $EDITOR into a program and its arguments, by shell rules. It also
 // accepts an unquoted program path that contains spaces, because such settings are common.
-func commandWords(command string, env environment) []string {
+func commandWords(command string, env environ.Env) []string {
 	command = strings.TrimSpace(command)
 	if command == "" {
 		return nil
@@ -37,12 +39,12 @@ func commandWords(command string, env environment) []string {
 	return words
 }
 
-func shellWords(s string, env environment) []string {
+func shellWords(s string, env environ.Env) []string {
 	if runtime.GOOS == "windows" {
 		// Escape backslashes, because they are path separators on Windows.
 		s = strings.ReplaceAll(s, `\`, `\\`)
 	}
-	words, err := shell.Fields(s, env.get)
+	words, err := shell.Fields(s, env.Get)
 	if err != nil { // for example, an unclosed quote
 		return strings.Fields(s)
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 )
 
 // TestEditorCommand checks the parsing of the editor command. The command may contain quotes, escapes and variables, or
@@ -37,7 +39,7 @@ func TestEditorCommand(t *testing.T) {
 		`emacsclient -a "" -t`:                 {"emacsclient", "-a", "", "-t"},
 		`vim -c 'set tw=80'`:                   {"vim", "-c", "set tw=80"},
 	} {
-		e := newEditor("", environment{"HOME=" + home, "VISUAL= ", "EDITOR=" + value})
+		e := newEditor("", environ.Env{"HOME=" + home, "VISUAL= ", "EDITOR=" + value})
 		if !slices.Equal(e.args, want) {
 			t.Errorf("%s: got %q, want %q", value, e.args, want)
 		}
@@ -48,7 +50,7 @@ func TestEditorCommand(t *testing.T) {
 	if name, found := EditorFor([]string{"EDITOR=nosuch-editor -w"}); name != "nosuch-editor" || found {
 		t.Error(name, found)
 	}
-	missing := newEditor("", environment{"EDITOR=nosuch-editor", "TMUX=somewhere"})
+	missing := newEditor("", environ.Env{"EDITOR=nosuch-editor", "TMUX=somewhere"})
 	if msg := missing.openBeside(t.Context(), "f.go", 7, atRight); !strings.HasPrefix(fmt.Sprint(msg), "nosuch-editor is not installed") {
 		t.Error(msg)
 	}

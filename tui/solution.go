@@ -1,51 +1,94 @@
 package tui
 
 import (
+	"errors"
+
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// offerSolution returns a sentence that tells the learner how to see the open exercise's solution. If the solution is
-// held back, the sentence says so instead.
-func (m *model) offerSolution() string {
-	if m.progress.holds(m.bench.exercise) {
+// solutionView holds the solution's overlays, one for each language, and its translation.
+type solutionView struct {
+	inGo, inClojure *overlay
+	translation     *translation
+}
+
+// offersSolution reports whether the footer has the key. It works anyway, so that it notices a release.
+func (s *exerciseScreen) offersSolution() bool {
+	return !s.workshop.Progress.Holds(s.exercise.Exercise)
+}
+
+// solutionOffer returns a sentence that tells the learner how to see the solution, or that it is held back.
+func (s *exerciseScreen) solutionOffer() string {
+	if !s.offersSolution() {
 		return "The solution is held back."
 	}
 	return "Press s to see the solution."
 }
 
-// solution shows the solution. If the learner has not passed and has unread hints, it first asks for confirmation.
-func (m *model) solution() tea.Cmd {
-	b := m.bench
-	left := len(b.exercise.Hints) - m.progress.hints[b.exercise.ID]
-	if left > 0 && !b.askedSolution && m.progress.status[b.exercise.ID] != workshop.Passed &&
-		!m.progress.holds(b.exercise) {
-		b.askedSolution = true
-		m.notice = "You have " + plural.Count(left, "hint") + " left. Press h for a hint, or s again to see the solution."
+// showSolution shows the solution. If the learner has not passed and has unread hints, it first asks for confirmation.
+func (s *exerciseScreen) showSolution() tea.Cmd {
+	w, e := s.workshop, s.exercise.Exercise
+	left := len(e.Hints) - w.Progress.Hints[e.ID]
+	if left > 0 && !s.askedSolution && w.Progress.Status[e.ID] != workshop.Passed && s.offersSolution() {
+		s.askedSolution = true
+		s.ui.notice = "You have " + plural.Count(left, "hint") + " left. Press h for a hint, or s again to see the solution."
 		return nil
 	}
-	return m.readSolution(b.exercise)
+	var text []byte
+	return w.change(func(f *workshop.Folder) (err error) {
+		// The solution may have been held back or released by a command since the progress was read.
+		if _, err := f.Solution(e); err != nil {
+			return errors.New(draw.ErrorNotice(err))
+		}
+		text, err = f.Read(e)
+		return err
+	}, func() tea.Cmd {
+		if w.exercise == s {
+			s.solution.inGo = solutionOverlay(e, text)
+			s.solution.inClojure = &overlay{
+				kind: scope.Solution, title: s.solution.inGo.title + " · in Clojure", wide: true, text: s.solution.clojureLines,
+			}
+			s.ui.lay(s.solution.inGo)
+		}
+		return nil
+	})
 }
 
-func (m *model) showSolution(msg solutionMsg) {
-	m.update(msg.progress)
-	if msg.err != nil {
-		m.notice = draw.OneLine(msg.err.Error())
-		return
+// followSolution shows an open solution in the language that the learner has chosen. It translates it in advance, so
+// that switching to Clojure is immediate.
+func (s *exerciseScreen) followSolution() tea.Cmd {
+	u, e := s.ui, s.exercise.Exercise
+	if u.over == nil || u.over.kind != scope.Solution {
+		return nil
 	}
-	if m.bench != nil && m.bench.exercise == msg.exercise {
-		m.lay(solutionOverlay(msg.exercise, msg.text))
+	u.over = s.solution.inGo
+	if u.inClojure {
+		u.over = s.solution.inClojure
 	}
+	return u.translate(&s.solution.translation, e, func() []exercises.File { return subject.SolutionFiles(e) })
+}
+
+func (v *solutionView) clojureLines(w int) (lines []string) {
+	if status := v.translation.status(w); status != nil {
+		return status
+	}
+	for _, l := range v.translation.lines {
+		lines = append(lines, draw.HighlightClojure(l.Text))
+	}
+	return lines
 }
 
 // solutionOverlay shows a diff from the learner's file to the solution.
 func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
-	o := &overlay{kind: onSolution, title: "Solution: " + e.Title, wide: true}
+	o := &overlay{kind: scope.Solution, title: "Solution: " + e.Title, wide: true}
 	commandLines := func(w int) []string { return nil }
 	if e.Commands != "" {
 		commandLines = func(w int) []string {

@@ -45,12 +45,12 @@ type starter func(start func() error) (resumeSignals func(), err error)
 
 // edit returns a command that runs the learner's editor in the terminal. When the editor exits, the "done" callback
 // receives an error text for the learner, or "" on success. The callback's result is sent to the UI.
-func (m *model) edit(file string, line int, done func(problem string) tea.Msg) tea.Cmd {
-	cmd, problem := m.set.editor.command(file, line)
+func (u *window) edit(file string, line int, done func(problem string) tea.Msg) tea.Cmd {
+	cmd, problem := u.set.editor.command(file, line)
 	if problem != "" {
 		return func() tea.Msg { return done(problem) }
 	}
-	e := &editorExec{Cmd: cmd, lending: lending{ctx: m.jobs.ctx, tty: m.set.tty}, start: m.set.lend}
+	e := &editorExec{Cmd: cmd, lending: lending{ctx: u.jobs.ctx, tty: u.set.tty}, start: u.set.lend}
 	return tea.Exec(e, func(err error) tea.Msg {
 		if e.resumeSignals != nil {
 			// Resume signal handling only now that the workshop has the terminal again. Otherwise, a ctrl+c meant for
@@ -124,12 +124,12 @@ func (e *editorExec) SetStdout(w io.Writer) { e.Stdout = w }
 func (e *editorExec) SetStderr(w io.Writer) { e.Stderr = w }
 
 // pause suspends the program and returns to the shell.
-func (m *model) pause() tea.Cmd {
+func (u *window) pause() tea.Cmd {
 	if !hasShell() {
-		m.notice = "Cannot suspend: this window has no shell to return to. Press q to quit."
+		u.notice = "Cannot suspend: this window has no shell to return to. Press q to quit."
 		return nil
 	}
-	return toShell(m.jobs.ctx, m.set.tty)
+	return toShell(u.jobs.ctx, u.set.tty)
 }
 
 func toShell(ctx context.Context, tty any) tea.Cmd {

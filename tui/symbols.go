@@ -3,39 +3,14 @@ package tui
 import (
 	"charm.land/lipgloss/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// sign is a symbol with a text label, so that its meaning is clear even without colour.
-type sign struct {
+// legend explains the glyphs that the panes draw without a label. It appears on the help screen.
+var legend = []struct {
 	glyph, word string
 	style       lipgloss.Style
-}
-
-func (s sign) String() string { return s.style.Render(s.glyph + " " + s.word) }
-
-var statusSigns = map[grade.Status]sign{
-	workshop.Passed:     {"✓", "passed", draw.Success},
-	workshop.NotYet:     {"•", "not yet", draw.Warning},
-	workshop.NotStarted: {"○", "not started", draw.Muted},
-	workshop.Skipped:    {"↷", "skipped", draw.Muted},
-	grade.CouldNotJudge: {"?", "could not be graded", draw.Unknown},
-}
-
-func statusSign(s grade.Status) sign {
-	if g, ok := statusSigns[s]; ok {
-		return g
-	}
-	return statusSigns[workshop.NotStarted]
-}
-
-// StatusGlyph returns the glyph that is shown next to the name of a status.
-func StatusGlyph(s grade.Status) string { return statusSign(s).glyph }
-
-// legend explains the glyphs that the panes draw without a label. It appears on the help screen.
-var legend = []sign{
+}{
 	{draw.HereGlyph, "the selected row, or where the current journal entry happened", draw.Current},
 	{draw.EntryGlyph, "where the current entry happened, if a different row is selected", draw.Current},
 	{"▲ ▼ └▶", "a message to this task", draw.Arrow},
@@ -56,9 +31,4 @@ var legend = []sign{
 	{draw.MoreGlyph, "the line continues to the right", draw.Muted},
 	{draw.BelowGlyph, "more below (j or page down)", draw.Key},
 	{draw.AboveGlyph, "more above (k or page up)", draw.Key},
-}
-
-// statusOrder is the order of the statuses on the help screen.
-var statusOrder = []grade.Status{
-	workshop.Passed, workshop.NotYet, workshop.NotStarted, workshop.Skipped, grade.CouldNotJudge,
 }

@@ -6,27 +6,31 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // TestTaskNamesTheFolder checks that the shell commands in an exercise's instructions use the actual path of the
 // workshop folder, properly quoted.
 func TestTaskNamesTheFolder(t *testing.T) {
-	env := environment{"HOME=/home/ann"}
+	env := environ.Env{"HOME=/home/ann"}
 	for dir, want := range map[string]string{
 		"/home/ann/ramaworkshop": "cd ~/ramaworkshop",
 		"/home/ann/learning":     "cd ~/learning",
 		"/srv/course":            "cd /srv/course",
 		"/home/ann/my course":    "cd '/home/ann/my course'",
 	} {
-		if got := inFolder(&exercises.Exercise{Task: "cd ~/ramaworkshop"}, dir, env); got != want {
+		w := subject.Workshop{Folder: &workshop.Folder{Dir: dir}, Env: env}
+		if got := w.TaskText(&exercises.Exercise{Task: "cd ~/ramaworkshop"}); got != want {
 			t.Errorf("in %s: %s, want %s", dir, got, want)
 		}
 	}
 	h := newHarness(t, 120, 36)
-	h.shop.f.Dir = "/srv/course"
+	h.workshop.Folder.Dir = "/srv/course"
 	h.open("three-nodes").has("cd /srv/course", "ramaworkshop cluster --help")
-	if h.press("esc").has("cd /srv/course"); h.screen != homeScreen {
+	if h.press("esc").has("cd /srv/course"); !is[*homeScreen](h) {
 		t.Error("the preview of the home screen was not tested")
 	}
 }
@@ -40,9 +44,9 @@ func TestTasksFitTheirPane(t *testing.T) {
 		return strings.Join(strings.Fields(s), " ")
 	}
 	h := newHarness(t, 120, 36)
-	for _, e := range h.shop.f.Catalog.Exercises {
+	for _, e := range h.workshop.Folder.Catalog.Exercises {
 		h.open(e.ID)
-		w := h.focused().w - 2
+		w := h.bench().focused().w - 2
 		for _, p := range markdown.Split(e.Task) {
 			if !p.Fenced {
 				continue

@@ -1,18 +1,23 @@
 package tui
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+)
 
 // A tiling divides a large window into boxes. It is either a single box that shows its panes as tabs, or a split into
 // two smaller tilings.
 type tiling struct {
-	tabs    []paneID
+	tabs    []pane.ID
 	parts   []tiling
 	stacked bool // if set, the parts are stacked vertically instead of side by side
 	share   int  // the first part's share of the space, in percent
 }
 
 // tabs returns a tiling with a single box, which shows the given panes as tabs.
-func tabs(panes ...paneID) tiling { return tiling{tabs: panes} }
+func tabs(panes ...pane.ID) tiling { return tiling{tabs: panes} }
 
 func sideBySide(share int, left, right tiling) tiling {
 	return tiling{parts: []tiling{left, right}, share: share}
@@ -23,54 +28,77 @@ func stacked(share int, top, bottom tiling) tiling {
 }
 
 // stepping reports whether the learner is stepping through a run.
-func (a arrangement) stepping() bool { return a.asking || slices.Contains(stepPanes, a.focus) }
+func (a arrangement) stepping() bool { return a.asking || slices.Contains(pane.OfRun, a.focus) }
 
-// tiling chooses the layout for a window of w by h cells. The layout does not depend on the focus or on the contents
+// boxes chooses the layout for a window of w by h cells. The layout does not depend on the focus or on the contents
 // of the panes, so the panes stay where they are. Texts are on the left, and the run is on the right.
-func (a arrangement) tiling(w, h int) tiling {
-	short, large := h < stackedHeight, w >= wideWidth && h >= tallHeight
-	data, source := tabs(partitionsPane, pstatesPane, journalPane), tabs(sourcePane)
-	// The Cost pane never shares a box with the Source pane, which shows the cost of each line beside it.
-	reports := tabs(verdictPane, clusterPane, costPane)
-	texts := tabs(taskPane, verdictPane, clusterPane, costPane)
-	wholeRun := stacked(58, sideBySide(65, tabs(partitionsPane), tabs(pstatesPane)),
-		sideBySide(38, tabs(journalPane), source))
-	switch {
-	case a.asking:
-		return sideBySide(45, tabs(taskPane, verdictPane, partitionsPane, pstatesPane, journalPane),
-			tabs(sourcePane, clusterPane, costPane))
-	case a.teaches:
-		return sideBySide((100*min(lessonWidth, w-minRunWidth)+w-1)/w, tabs(taskPane), tabs(stepPanes...))
-	case a.deploys && a.has(clusterPane):
-		left := stacked(42, tabs(taskPane, verdictPane), tabs(stepPanes...))
-		if h >= tallHeight {
-			left = stacked(55, stacked(55, tabs(taskPane), tabs(verdictPane)), tabs(stepPanes...))
-		}
-		if short {
-			left = tabs(taskPane, verdictPane, partitionsPane, pstatesPane, journalPane, sourcePane)
-		}
-		return sideBySide(max(59, (100*commandsWidth+w-1)/w), left, tabs(clusterPane, costPane))
-	case !a.has(taskPane) && a.has(clusterPane):
-		return sideBySide(66, data, tabs(clusterPane))
-	case !a.has(taskPane) && short:
-		return sideBySide(50, data, source)
-	case !a.has(taskPane):
-		return wholeRun
-	case short:
-		return sideBySide(45, texts, tabs(stepPanes...))
-	case a.reviews:
-		texts = stacked(25, tabs(taskPane), reports)
-	case h >= tallHeight:
-		texts = stacked(50, tabs(taskPane), reports)
+func (a arrangement) boxes(w, h int) tiling {
+	if a.asking {
+		return sideBySide(45, tabs(pane.Task, pane.Verdict, pane.Partitions, pane.PStates, pane.Journal),
+			tabs(pane.Source, pane.Cluster, pane.Cost))
 	}
-	if large {
+	return a.tiling(a, w, h)
+}
+
+// Parts that several layouts share. The Cost pane never shares a box with the Source pane, which shows the cost of each
+// line beside it.
+var (
+	dataBox    = tabs(pane.Partitions, pane.PStates, pane.Journal)
+	sourceBox  = tabs(pane.Source)
+	reportsBox = tabs(pane.Verdict, pane.Cluster, pane.Cost)
+	textsBox   = tabs(pane.Task, pane.Verdict, pane.Cluster, pane.Cost)
+	wholeRun   = stacked(58, sideBySide(65, tabs(pane.Partitions), tabs(pane.PStates)),
+		sideBySide(38, tabs(pane.Journal), sourceBox))
+)
+
+func exerciseTiling(a arrangement, w, h int) tiling {
+	if h >= tallHeight {
+		return a.besideRun(stacked(50, tabs(pane.Task), reportsBox), w, h)
+	}
+	return a.besideRun(textsBox, w, h)
+}
+
+// projectTiling shows the output and the verdict together.
+func projectTiling(a arrangement, w, h int) tiling {
+	return a.besideRun(stacked(27, tabs(pane.Task), reportsBox), w, h)
+}
+
+func (a arrangement) besideRun(texts tiling, w, h int) tiling {
+	switch {
+	case h < stackedHeight:
+		return sideBySide(45, textsBox, tabs(pane.OfRun...))
+	case w >= wideWidth && h >= tallHeight:
 		return sideBySide(34, texts, wholeRun)
 	}
 	dataShare := 58
 	if a.promptRows > 1 { // the boxes keep their height
 		dataShare = 68
 	}
-	return sideBySide(max(42, min(50, (100*verdictWidth+w-1)/w)), texts, stacked(dataShare, data, source))
+	return sideBySide(max(42, min(50, (100*verdictWidth+w-1)/w)), texts, stacked(dataShare, dataBox, sourceBox))
+}
+
+// clusterExerciseTiling gives the cluster a column, and the task room for long commands.
+func clusterExerciseTiling(_ arrangement, w, h int) tiling {
+	left := stacked(42, tabs(pane.Task, pane.Verdict), tabs(pane.OfRun...))
+	if h >= tallHeight {
+		left = stacked(55, stacked(55, tabs(pane.Task), tabs(pane.Verdict)), tabs(pane.OfRun...))
+	} else if h < stackedHeight {
+		left = tabs(pane.Task, pane.Verdict, pane.Partitions, pane.PStates, pane.Journal, pane.Source)
+	}
+	return sideBySide(max(59, (100*commandsWidth+w-1)/w), left, tabs(pane.Cluster, pane.Cost))
+}
+
+func sampleTiling(_ arrangement, w, _ int) tiling {
+	return sideBySide((100*min(lessonWidth, w-minRunWidth)+w-1)/w, tabs(pane.Task), tabs(pane.OfRun...))
+}
+
+func inspectTiling(arrangement, int, int) tiling { return sideBySide(66, dataBox, tabs(pane.Cluster)) }
+
+func recordingTiling(_ arrangement, _, h int) tiling {
+	if h < stackedHeight {
+		return sideBySide(50, dataBox, sourceBox)
+	}
+	return wholeRun
 }
 
 // tile divides the rectangle r among the panes of the tiling t. It returns the panes with their rectangles, ordered
@@ -94,16 +122,17 @@ func (a arrangement) tile(t tiling, r rect) []placed {
 
 // place chooses the visible pane among a group of tabs. This is normally the most recently focused pane. While the
 // learner steps through a run, the stepper's panes take precedence.
-func (a arrangement) place(group []paneID) placed {
-	rank := func(id paneID) int {
-		if id == a.focus || a.stepping() && slices.Contains(stepPanes, id) {
+func (a arrangement) place(group []pane.ID) placed {
+	rank := func(id pane.ID) int {
+		if id == a.focus || a.stepping() && slices.Contains(pane.OfRun, id) {
 			return a.shown[id] + a.turns + 1
 		}
 		return a.shown[id]
 	}
 	p := placed{titled: true}
-	for _, id := range group {
-		if !a.has(id) {
+	for _, tab := range a.panes {
+		id := tab.ID
+		if !slices.Contains(group, cmp.Or(tab.Beside, id)) {
 			continue
 		}
 		if len(p.group) == 0 || rank(id) > rank(p.id) {

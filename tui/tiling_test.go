@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 )
 
 // TestPanesStayInPlace checks that neither the focus, nor a verdict, nor stepping moves or resizes a box.
@@ -16,13 +17,13 @@ func TestPanesStayInPlace(t *testing.T) {
 	for _, size := range [][2]int{{112, 20}, {120, 36}, {130, 50}, {200, 50}} {
 		h := newHarness(t, size[0], size[1]).open(countsID)
 		boxes := func() (rs []rect) {
-			for _, p := range layout(h.w, h.h, h.bench.arrangement).panes {
+			for _, p := range layout(h.w, h.h, h.bench().arrangement).panes {
 				rs = append(rs, p.rect)
 			}
 			return rs
 		}
 		want := boxes()
-		if h.h >= stackedHeight && !(h.sees(taskPane) && h.sees(partitionsPane) && h.sees(sourcePane)) {
+		if h.h >= stackedHeight && !(h.bench().sees(pane.Task) && h.bench().sees(pane.Partitions) && h.bench().sees(pane.Source)) {
 			t.Errorf("%v: the exercise, the tasks and the source must be visible at first:\n%s", size, h.text())
 		}
 		h.save(countsID, solution(h))
@@ -39,8 +40,8 @@ func TestPanesStayInPlace(t *testing.T) {
 func TestVerdictComesIntoView(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 120, 36).open(countsID).press("3")
-	h.run(h.saved(h.bench.exercise, []byte("package main // changed\n")))
-	if !h.sees(verdictPane) || h.bench.focus != partitionsPane {
+	h.edit(countsID, "package main // changed\n")
+	if !h.bench().sees(pane.Verdict) || h.bench().focus != pane.Partitions {
 		t.Errorf("got\n%s", h.text())
 	}
 }
@@ -59,10 +60,10 @@ func TestFocusAndFooter(t *testing.T) {
 	t.Parallel()
 	// This text follows the exercise's description.
 	h := newHarness(t, 120, 36).open(countsID).has("File   ")
-	for range h.bench.panes {
+	for range h.bench().panes {
 		_, title, _ := strings.Cut(h.text(), "┏")
 		title, _, _ = strings.Cut(title, "┓")
-		if strings.Count(h.text(), "┏") != 1 || !strings.Contains(title, "▸"+h.bench.paneTitle(h.bench.focus)) {
+		if strings.Count(h.text(), "┏") != 1 || !strings.Contains(title, "▸"+h.bench().find(h.bench().focus).Title()) {
 			t.Errorf("the heavy border is not that of the focused pane:\n%s", h.text())
 		}
 		if keys := strings.Split(h.footer(), "  "); len(keys) != 7 {
@@ -75,7 +76,7 @@ func TestFocusAndFooter(t *testing.T) {
 func TestSummaryUntilTheFirstStep(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.save(countsID, string(h.bench.exercise.Solution)).press("3").has("Summary: ", "┌ task 0 ")
+	h.save(countsID, string(h.exercise().Exercise.Solution)).press("3").has("Summary: ", "┌ task 0 ")
 	h.press("T").has("Summary: ", "written on task")
 	h.press("left").has("entry 116 of 117", "queue")
 }
@@ -84,16 +85,16 @@ func TestSkippedChapters(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24)
 	var first []*exercises.Exercise
-	for _, it := range h.course.items {
-		if it.chapter == 0 && it.exercise != nil {
-			first = append(first, it.exercise)
+	for _, it := range h.workshop.Course.Items {
+		if it.Chapter == 0 && it.Exercise != nil {
+			first = append(first, it.Exercise)
 		}
 	}
 	h.open(first[0].ID).press("S", "esc").has("↷ 1 skipped · 0 of")
 	for _, e := range first[1:] {
 		h.open(e.ID).press("S")
 	}
-	if got := chapterTally(h.course, h.progress, 0); !strings.Contains(got, "↷ skipped") {
+	if got := chapterTally(h.workshop.Course, h.workshop.Progress, 0); !strings.Contains(got, "↷ skipped") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -102,8 +103,8 @@ func TestHintsKeepJoiners(t *testing.T) {
 	t.Parallel()
 	const hint = "می\u200cخواهم क्\u200dष 👩\u200d💻"
 	h := newHarness(t, 80, 24).open(countsID)
-	e := *h.bench.exercise
+	e := *h.exercise().Exercise
 	e.Hints = []string{hint}
-	h.bench.exercise = &e
+	h.exercise().Exercise = &e
 	h.press("h").has(hint).fits()
 }

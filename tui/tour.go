@@ -1,7 +1,9 @@
 package tui
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -9,9 +11,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/plain"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // Tour runs the five-minute tour. It uses only the options that describe the terminal, and needs no workshop folder.
@@ -20,218 +23,183 @@ func Tour(ctx context.Context, o Options) error {
 	set.tty = o.In
 	t := terminal{o.In, o.Out, set.env, o.Plain, o.Width, o.Height, o.Profile}
 	if t.isPlain() {
-		p := &plain{set: set}
-		defer p.attach(ctx, t)()
-		return p.tour()
+		return plain.Tour(ctx, t.plainOptions(set))
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	m := newModel(set, &jobs{ctx: ctx})
-	m.progress = &progress{}
-	m.openTour()
-	if err := t.run(ctx, m, cancel); err != nil {
-		return err
-	}
-	return m.tour.err
+	var stopped error
+	s := newTourScreen(m.window, func(err error) tea.Cmd {
+		stopped = err
+		return tea.Quit
+	})
+	record := s.open()
+	m.start = func() tea.Cmd { return record }
+	return cmp.Or(t.run(ctx, m, cancel), stopped)
 }
 
-// tourView is the state of the tour. The model's bench holds the panes and the position in the run.
-type tourView struct {
-	index int
-	runs  [tour.Replicated + 1][]*journal.Entry // nil until recorded
-	keys  *valueview.KeyColors                  // the colours of the run that was shown last
-	name  *draw.Input                           // the learner's name
-	own   []*journal.Entry                      // the run with that name; nil until recorded
-	err   error
-	md    markdown.Renderer
+// tourScreen shows the tour.
+type tourScreen struct {
+	basicScreen
+	tour *subject.Tour
+	name *draw.Input // the learner's name
+	md   markdown.Renderer
+	// leave ends the tour. err is nil unless a run has failed.
+	leave func(err error) tea.Cmd
 }
 
-func (v *tourView) step() tour.Step { return tour.Steps[v.index] }
-
-type tourRunMsg struct {
-	version tour.Version
-	entries []*journal.Entry
-	err     error
+func newTourScreen(u *window, leave func(error) tea.Cmd) *tourScreen {
+	return &tourScreen{basicScreen: basicScreen{u}, tour: subject.NewTour(), leave: leave}
 }
 
-// tourNameMsg carries the run with the learner's name.
-type tourNameMsg struct {
-	name    string
-	entries []*journal.Entry
-	err     error
+// open shows the first step, and records the missing runs in the background.
+func (s *tourScreen) open() tea.Cmd {
+	s.ui.open(s)
+	s.ui.notice = ""
+	s.tour.GoTo(0)
+	return s.record()
 }
 
-// appendName shows the next step, and records its run.
-func (m *model) appendName() tea.Cmd {
-	name := m.tour.name.String()
-	m.tour.own = nil
-	return tea.Batch(m.showTourStep(m.tour.index+1), m.jobs.do(func(ctx context.Context) tea.Msg {
-		entries, err := tour.RecordName(ctx, name)
-		return tourNameMsg{name, entries, err}
-	}))
+func (s *tourScreen) isOpen() bool     { return s.ui.screen == screen(s) }
+func (s *tourScreen) likely() string   { return "tour.next" }
+func (s *tourScreen) scope() scope.Set { return s.tour.Keys() }
+
+func (s *tourScreen) keys() keymap {
+	table := tableAction(scope.Tour, func() tea.Cmd { s.tour.Recorded().Partitions.ToggleTable(); return nil })
+	table.short = "" // the pane names the key if the window is too small for all boxes
+	return append(under("Tour", s.tourKeys()...), under("Panes", table)...)
 }
 
-func (m *model) appendedName(msg tourNameMsg) tea.Cmd {
-	if m.screen != tourScreen || msg.name != m.tour.name.String() {
+func (s *tourScreen) typing() func(tea.Msg) tea.Cmd {
+	if !s.tour.Step().AsksName {
 		return nil
 	}
-	m.tour.own, m.tour.err = msg.entries, msg.err
-	switch {
-	case msg.err != nil:
-		return m.closeTour()
-	case m.tour.step().OwnRun:
-		return m.showTourStep(m.tour.index)
-	}
-	return nil
+	return s.ui.typeInto(s.name, func() {})
 }
+
+func (s *tourScreen) arrange(msg tea.Msg) tea.Cmd { return s.ui.fly(s.tour.Recorded(), msg, maxFrames) }
 
 // tourInterval is the time for which playback shows each entry.
 const tourInterval = 900 * time.Millisecond
 
-// isNewcomer reports whether the learner has opened nothing in the built-in course yet.
-func isNewcomer(s *shop, p *progress) bool {
-	for _, status := range p.status {
-		if settled(status) {
-			return false
-		}
-	}
-	return p.place == "" && len(s.f.Routes()) > 0
-}
-
-// openTour shows the first step, which needs no run.
-func (m *model) openTour() {
-	m.screen, m.notice, m.tour.err = tourScreen, "", nil
-	m.showTourStep(0)
-}
-
-// recordTour records the next missing run in the background.
-func (m *model) recordTour() tea.Cmd {
-	for v, entries := range m.tour.runs {
-		if entries == nil && m.screen == tourScreen {
-			return m.jobs.do(func(ctx context.Context) tea.Msg {
-				entries, err := tour.Version(v).Record(ctx)
-				return tourRunMsg{tour.Version(v), entries, err}
-			})
-		}
-	}
-	return nil
-}
-
-func (m *model) recordedTour(msg tourRunMsg) tea.Cmd {
-	if m.screen != tourScreen || m.tour.runs[msg.version] != nil {
+// update advances playback by one entry.
+func (s *tourScreen) update(msg tea.Msg) tea.Cmd {
+	r := s.tour.Recorded()
+	if tick, ok := msg.(playMsg); !ok || tick.seq != r.Playing {
 		return nil
 	}
-	if m.tour.err = msg.err; msg.err != nil {
-		return m.closeTour()
+	r.GoTo(tour.Seek(r.Travel.All, r.Travel.Pos, 1))
+	if r.Travel.Pos >= s.tour.Step().To(r.Travel.All) {
+		r.Playing = 0
+		return nil
 	}
-	if m.tour.runs[msg.version] = msg.entries; m.tour.step().Version == msg.version && !m.tour.step().OwnRun {
-		return tea.Batch(m.showTourStep(m.tour.index), m.recordTour())
-	}
-	return m.recordTour()
+	return s.ui.nextTick(r.Playing, tourInterval)
 }
 
-func (m *model) showTourStep(index int) tea.Cmd {
+// record records the next missing run.
+func (s *tourScreen) record() tea.Cmd {
+	v := tour.Version(slices.IndexFunc(s.tour.Runs[:], func(entries []*journal.Entry) bool { return entries == nil }))
+	if v < 0 {
+		return nil
+	}
+	return s.ui.background(func(ctx context.Context) applyMsg {
+		entries, err := v.Record(ctx)
+		return func() tea.Cmd {
+			switch {
+			case !s.isOpen() || s.tour.Runs[v] != nil:
+				return nil
+			case err != nil:
+				return s.leave(err)
+			}
+			s.tour.Runs[v] = entries
+			if step := s.tour.Step(); step.Version == v && !step.OwnRun {
+				return tea.Batch(s.showStep(s.tour.Index), s.record())
+			}
+			return s.record()
+		}
+	})
+}
+
+// appendName shows the next step, and records its run.
+func (s *tourScreen) appendName() tea.Cmd {
+	name := s.name.String()
+	s.tour.Own = nil
+	return tea.Batch(s.showStep(s.tour.Index+1), s.ui.background(func(ctx context.Context) applyMsg {
+		entries, err := tour.RecordName(ctx, name)
+		return func() tea.Cmd {
+			switch {
+			case !s.isOpen() || name != s.name.String():
+				return nil
+			case err != nil:
+				return s.leave(err)
+			}
+			s.tour.Own = entries
+			if s.tour.Step().OwnRun {
+				return s.showStep(s.tour.Index)
+			}
+			return nil
+		}
+	}))
+}
+
+func (s *tourScreen) showStep(index int) tea.Cmd {
 	if index == len(tour.Steps) {
-		return m.closeTour()
+		return s.leave(nil)
 	}
-	if tour.Steps[index].AsksName && index != m.tour.index {
-		m.tour.name = draw.NewInput(tour.SuggestedName)
+	if tour.Steps[index].AsksName && index != s.tour.Index {
+		s.name = draw.NewInput(tour.SuggestedName)
 	}
-	m.tour.index = index
-	s, b := m.tour.step(), newBench("Tour", stepPanes)
-	m.bench, b.Source, b.Text.Notes = b, stepper.NewSourceFile(tour.FileName, s.Version.Source()), s.Notes
-	b.Partitions.HideReplicas = true
-	entries := m.tour.runs[s.Version]
-	if s.OwnRun {
-		entries = m.tour.own
-	}
-	if entries == nil || s.From == nil {
-		return nil
-	}
-	b.Travel = stepper.NewTravel(entries)
-	b.Travel.Live = s.AsksName || s.OwnRun
-	b.Travel.Keys.Inherit(m.tour.keys)
-	if !s.OwnRun { // it lacks the keys of the other runs
-		m.tour.keys = b.Travel.Keys
-	}
-	if b.GoTo(s.From(entries)); s.To == nil || m.set.noMotion {
-		return nil
-	}
-	m.runs++
-	b.Playing = m.runs
-	return m.nextTourTick(b.Playing)
-}
-
-func (m *model) nextTourTick(seq int) tea.Cmd {
-	return m.set.later(tourInterval, func(time.Time) tea.Msg { return playMsg{seq} })
-}
-
-// playTour advances playback by one entry.
-func (m *model) playTour() tea.Cmd {
-	b := m.bench
-	if b.GoTo(tour.Seek(b.Travel.All, b.Travel.Pos, 1)); b.Travel.Pos >= m.tour.step().To(b.Travel.All) {
-		b.Playing = 0
-		return nil
-	}
-	return m.nextTourTick(b.Playing)
-}
-
-// closeTour returns to the chapters, or quits if the tour runs by itself.
-func (m *model) closeTour() tea.Cmd {
-	if m.shop == nil {
-		return tea.Quit
-	}
-	m.goHome()
-	if m.start(); m.tour.err != nil {
-		m.notice = "The tour stopped: " + m.tour.err.Error()
+	s.tour.GoTo(index)
+	if r := s.tour.Recorded(); !r.Travel.IsEmpty() && s.tour.Step().To != nil && !s.ui.set.noMotion {
+		return s.ui.nextTick(s.ui.startPlayback(r), tourInterval)
 	}
 	return nil
 }
 
-func tourKeys() []*action {
+func (s *tourScreen) tourKeys() []*action {
 	step := func(id, short, long string, d int, key string) *action {
 		return &action{
-			id: id, keys: []string{key}, in: onTour, short: short, rank: 2, long: long,
-			why: func(m *model) string {
-				if m.bench.Travel.IsEmpty() {
+			id: id, keys: []string{key}, in: scope.Tour, short: short, rank: 2, long: long,
+			why: func() string {
+				if s.tour.Recorded().Travel.IsEmpty() {
 					return "The program has not run yet."
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd {
-				b := m.bench
-				b.Playing = 0
-				b.GoTo(tour.Seek(b.Travel.All, b.Travel.Pos, d))
+			do: func() tea.Cmd {
+				r := s.tour.Recorded()
+				r.Playing = 0
+				r.GoTo(tour.Seek(r.Travel.All, r.Travel.Pos, d))
 				return nil
 			},
 		}
 	}
 	return []*action{
 		{
-			id: "tour.next", keys: []string{"enter", "space", "n"}, in: onTour, short: "continue", rank: 1,
+			id: "tour.next", keys: []string{"enter", "space", "n"}, in: scope.Tour, short: "continue", rank: 1,
 			long: "go to the next screen of the tour",
-			do:   func(m *model) tea.Cmd { return m.showTourStep(m.tour.index + 1) },
+			do:   func() tea.Cmd { return s.showStep(s.tour.Index + 1) },
 		},
 		{
-			id: "tour.append", keys: []string{"enter"}, in: onTourName, short: "append", rank: 1,
-			long: "append the name that you have typed, or the suggested one", do: (*model).appendName,
+			id: "tour.append", keys: []string{"enter"}, in: scope.TourName, short: "append", rank: 1,
+			long: "append the name that you have typed, or the suggested one", do: s.appendName,
 		},
 		step("tour.back", "back", "step backward through the run", -1, "left"),
 		step("tour.on", "step", "step forward through the run", 1, "right"),
 		{
-			id: "tour.skip", keys: []string{"esc"}, in: onTour | onTourName, short: "skip the tour", rank: 3,
-			long: "skip the tour", do: (*model).closeTour,
+			id: "tour.skip", keys: []string{"esc"}, in: scope.Tour | scope.TourName, short: "skip the tour", rank: 3,
+			long: "skip the tour", do: func() tea.Cmd { return s.leave(nil) },
 		},
 		{
-			id: "tour.previous", keys: []string{"p"}, in: onTour, short: "previous", rank: 4,
+			id: "tour.previous", keys: []string{"p"}, in: scope.Tour, short: "previous", rank: 4,
 			long: "go to the previous screen of the tour",
-			why: func(m *model) string {
-				if m.tour.index == 0 {
+			why: func() string {
+				if s.tour.Index == 0 {
 					return "This is the first screen of the tour."
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd { return m.showTourStep(m.tour.index - 1) },
+			do: func() tea.Cmd { return s.showStep(s.tour.Index - 1) },
 		},
 	}
 }

@@ -19,14 +19,14 @@ import (
 func TestTourScreens(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24)
-	before, _ := h.shop.f.Progress()
+	before, _ := h.workshop.Folder.Progress()
 	for _, size := range [][2]int{{80, 24}, {120, 36}, {minWidth, minHeight}, {80, 50}, {200, 20}} {
 		h.send(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
 		h.press("T")
 		var screens strings.Builder
 		for _, s := range tour.Steps {
-			for h.bench.Playing != 0 {
-				h.send(playMsg{h.bench.Playing})
+			for h.workshop.tour.tour.Recorded().Playing != 0 {
+				h.send(playMsg{h.workshop.tour.tour.Recorded().Playing})
 				h.fits()
 			}
 			if s.Backward {
@@ -45,7 +45,7 @@ func TestTourScreens(t *testing.T) {
 			compareGolden(t, fmt.Sprintf("tour-%dx%d", size[0], size[1]), screens.String())
 		}
 	}
-	if after, err := h.shop.f.Progress(); err != nil || !reflect.DeepEqual(before, after) || h.shop.f.Place() != "" {
+	if after, err := h.workshop.Folder.Progress(); err != nil || !reflect.DeepEqual(before, after) || h.workshop.Folder.Place() != "" {
 		t.Errorf("the tour changed the progress: %+v, %v", after, err)
 	}
 }
@@ -58,10 +58,10 @@ func TestKeysKeepTheirColors(t *testing.T) {
 	colors := map[string]string{}
 	for _, s := range tour.Steps {
 		for _, key := range []string{"ada", "bob", "eve", "kim"} {
-			if h.bench.Travel.IsEmpty() || s.OwnRun && key != "ada" {
+			if h.workshop.tour.tour.Recorded().Travel.IsEmpty() || s.OwnRun && key != "ada" {
 				continue
 			}
-			got := h.bench.Travel.Keys.Format(key)
+			got := h.workshop.tour.tour.Recorded().Travel.Keys.Format(key)
 			if want, ok := colors[key]; ok && got != want || !strings.Contains(got, "\x1b[") {
 				t.Errorf("%s: got %q, want %q", s.Title, got, want)
 			}
@@ -87,7 +87,7 @@ func TestFirstStartOffersTour(t *testing.T) {
 func TestTourReportsFailure(t *testing.T) {
 	h := newHarness(t, 80, 24)
 	for _, name := range []string{"TMPDIR", "TMP"} {
-		t.Setenv(name, filepath.Join(h.shop.f.Dir, "missing"))
+		t.Setenv(name, filepath.Join(h.workshop.Folder.Dir, "missing"))
 	}
 	h.press("T").has("exercises passed", "The tour stopped: cannot run")
 }
@@ -112,8 +112,8 @@ func TestTourAppendsName(t *testing.T) {
 	for _, name := range []string{"Tqpn", `a"}); x`, "*a"} {
 		h.send(tea.KeyPressMsg{Code: rune(name[0]), Text: name[:1]}, tea.PasteMsg{Content: name[1:]})
 		h.press("enter")
-		for h.bench.Playing != 0 {
-			h.send(playMsg{h.bench.Playing})
+		for h.workshop.tour.tour.Recorded().Playing != 0 {
+			h.send(playMsg{h.workshop.tour.tour.Recorded().Playing})
 		}
 		h.has(strconv.Quote(name)+":", fmt.Sprintf("task %d,", value.TaskOf(name, 4))).press("p")
 	}

@@ -6,75 +6,76 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
 )
 
-// renderTour draws the text of a step, the panes, the current entry and the next instruction.
-func (m *model) renderTour() []string {
-	s, t := m.tour.step(), m.bench.Travel
-	top := []string{draw.Justify(" "+draw.Title.Render(s.Title),
-		draw.Muted.Render(fmt.Sprintf("tour · %d of %d ", m.tour.index+1, len(tour.Steps))), m.w)}
-	text := m.tour.md.Render(s.TextFor(t.All), m.w-2)
-	for _, l := range draw.Box(text, m.w-2, max(3, len(text))) {
+// render draws the text of a step, the panes, the current entry and the next instruction.
+func (s *tourScreen) render() picture {
+	step, t := s.tour.Step(), s.tour.Recorded().Travel
+	top := []string{draw.Justify(" "+draw.Title.Render(step.Title),
+		draw.Muted.Render(fmt.Sprintf("tour · %d of %d ", s.tour.Index+1, len(tour.Steps))), s.ui.w)}
+	text := s.md.Render(step.TextFor(t.All), s.ui.w-2)
+	for _, l := range draw.Box(text, s.ui.w-2, max(3, len(text))) {
 		top = append(top, " "+l)
 	}
-	prompt := "Press enter to " + s.Next + "."
-	if s.Backward {
-		prompt = "Press ← a few times, and then enter to " + s.Next + "."
-	} else if s.To != nil && m.set.noMotion {
-		prompt = "Press → a few times, and then enter to " + s.Next + "."
+	prompt := "Press enter to " + step.Next + "."
+	if step.Backward {
+		prompt = "Press ← a few times, and then enter to " + step.Next + "."
+	} else if step.To != nil && s.ui.set.noMotion {
+		prompt = "Press → a few times, and then enter to " + step.Next + "."
 	}
-	bar, entry := draw.Border.Render(draw.Rule(m.w)), ""
+	bar, entry := draw.Border.Render(draw.Rule(s.ui.w)), ""
 	if e := t.Current(); e != nil {
-		bar, entry = t.ProgressBar(m.w), t.Describer().Describe(e)
-	} else if s.From != nil {
+		bar, entry = t.ProgressBar(s.ui.w), t.Describer().Describe(e)
+	} else if step.From != nil {
 		entry = draw.BusyGlyph + " Running the program…"
 	}
-	if s.AsksName {
-		prompt = "Type your name, and press enter to " + s.Next + "."
-		entry = draw.Key.Render("> ") + tour.Input(`"`+m.tour.name.Render("", m.w/2)+`"`)
+	if step.AsksName {
+		prompt = "Type your name, and press enter to " + step.Next + "."
+		entry = draw.Key.Render("> ") + tour.Input(`"`+s.name.Render("", s.ui.w/2)+`"`)
 	}
 	bottom := []string{bar, " " + entry, " " + draw.Notice.Render(prompt), ""}
-	h := m.h - len(top) - len(bottom)
-	return slices.Concat(top, draw.Box(m.tourPanes(h), m.w, h), bottom)
+	h := s.ui.h - len(top) - len(bottom)
+	return picture{lines: slices.Concat(top, draw.Box(s.tourPanes(h), s.ui.w, h), bottom)}
 }
 
 // tourPanes draws the source, the tasks and their replicas in h lines, or only the step's subject if they do not fit.
-func (m *model) tourPanes(h int) []string {
+func (s *tourScreen) tourPanes(h int) []string {
 	const tasksHeight = 15 // a title, two rows of boxes with the arrows between them, and any replicas
-	s, t := m.tour.step(), m.bench.Travel
-	code := tour.LastLine - tour.FirstLine + 2 + len(s.Notes)
+	step, t := s.tour.Step(), s.tour.Recorded().Travel
+	code := tour.LastLine - tour.FirstLine + 2 + len(step.Notes)
 	var replicas []string
 	if module := t.Module(""); module != nil {
-		replicas = clusterview.Replicas(module, m.w-2)
+		replicas = clusterview.Replicas(module, s.ui.w-2)
 	}
 	var lines []string
 	switch {
 	case !t.IsEmpty() && h >= code+tasksHeight:
-		lines = m.tourPane(sourcePane, m.w, code)
-	case t.IsEmpty() || s.Focus == tour.Code:
-		return m.tourPane(sourcePane, m.w, min(code, h))
+		lines = s.tourPane(pane.Source, s.ui.w, code)
+	case t.IsEmpty() || step.Focus == tour.Code:
+		return s.tourPane(pane.Source, s.ui.w, min(code, h))
 	}
-	if s.Focus != tour.Replicas && h < tasksHeight {
+	if step.Focus != tour.Replicas && h < tasksHeight {
 		replicas = nil
 	}
-	lines = append(lines, m.tourPane(partitionsPane, m.w, max(1, h-len(lines)-len(replicas)))...)
+	lines = append(lines, s.tourPane(pane.Partitions, s.ui.w, max(1, h-len(lines)-len(replicas)))...)
 	return append(lines, draw.Indent(replicas, " ")...)
 }
 
 // tourPane draws a pane below its title, in at most w by h cells.
-func (m *model) tourPane(id paneID, w, h int) []string {
-	b := m.bench
+func (s *tourScreen) tourPane(id pane.ID, w, h int) []string {
+	r := s.tour.Recorded()
 	var body []string
 	switch id {
-	case sourcePane:
+	case pane.Source:
 		// Draw the whole file and keep the end of the module, so that the pane does not scroll to Main.
-		end := tour.LastLine + len(b.Text.Notes)
-		body = b.Text.Render(w-2, far, b.Source, b.Travel)[end-(h-1) : end]
-	case partitionsPane:
-		body = b.Partitions.Render(w-2, h-1, b.Travel)
+		end := tour.LastLine + len(r.Text.Notes)
+		body = r.Text.Render(w-2, far, r.Source, r.Travel)[end-(h-1) : end]
+	case pane.Partitions:
+		body = r.Partitions.Render(w-2, h-1, r.Travel)
 	}
-	name := paneNames[id]
+	name := string(id)
 	title := draw.Border.Render("─ ") + draw.Title.Render(name)
 	lines := []string{title + draw.Border.Render(" "+draw.Rule(w-len(name)-3))}
 	for _, l := range draw.Box(body, w-2, min(len(body), h-1)) {

@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // wrongAnswer is a wrong answer of an exercise.
@@ -97,8 +98,7 @@ func TestNoRun(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	v := &exercises.Verdict{ID: countsID}
 	v.Status, v.Checks = grade.NotYet, []grade.Check{{Name: "a", Status: grade.NotYet, Finding: "Because."}}
-	h.attempt(h.bench.exercise).finish(v, nil)
-	h.take(h.bench.exercise, h.try())
+	h.graded(v, grading.ByLoad)
 	if h.press("1"); strings.Contains(h.text(), "4 PStates") {
 		t.Errorf("an empty pane has a tab:\n%s", h.text())
 	}
@@ -116,10 +116,10 @@ func TestNoRun(t *testing.T) {
 	for _, key := range []string{"left", "}", "r"} {
 		h.press(key).has(say)
 	}
-	h.bench.Kind = runview.Main
+	h.bench().Kind = runview.Main
 	h.press("3").has("Main launched no module, so there is nothing to step through.")
-	h.attempt(h.bench.exercise).grading = true
-	h.bench.Kind = runview.Graded
+	h.exercise().Attempt.Grading = true
+	h.bench().Kind = runview.Graded
 	h.press("4").has("◌ grading")
 }
 

@@ -4,21 +4,31 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // attemptAt is an attempt whose verdict has some checks.
-func attemptAt(text string, entries []*journal.Entry, cs ...grade.Check) *attempt {
+func attemptAt(text string, entries []*journal.Entry, cs ...grade.Check) *verdictview.Attempt {
 	v := &exercises.Verdict{Journal: entries}
 	v.Status, v.Checks = grade.NotYet, cs
-	a := &attempt{text: []byte(text)}
-	a.finish(v, nil)
+	return attemptOf([]byte(text), v)
+}
+
+func attemptOf(text []byte, v *exercises.Verdict) *verdictview.Attempt {
+	a, ev := &verdictview.Attempt{}, grading.Event{Kind: grading.Verdict}
+	ev.Result = grading.Result{Files: grading.Files{Text: text}, Verdict: v}
+	a.Update(ev)
 	return a
 }
 
@@ -28,7 +38,7 @@ func TestVerdictOrder(t *testing.T) {
 		grade.Check{Name: "first", Status: grade.Passed},
 		grade.Check{Name: "second", Status: grade.NotYet, Finding: "Because.", At: "main.go:3:2"},
 		grade.Check{Name: "third", Status: grade.NotYet, Finding: "Because.", At: "main.go:3:2"})
-	var v verdictView
+	var v verdictview.View
 	want := `▸ • not yet  second
     Because.
     main.go:3:2  func wrong() {
@@ -40,11 +50,11 @@ func TestVerdictOrder(t *testing.T) {
 	if got := tuitest.PlainLines(v.Render(60, 10, a, "")); got != want {
 		t.Errorf("got\n%s", got)
 	}
-	if a.summary(); !strings.Contains(tuitest.PlainLines([]string{a.summary()}), "1 of 3 checks passed") {
-		t.Errorf("got %q", a.summary())
+	if a.Summary(); !strings.Contains(tuitest.PlainLines([]string{a.Summary()}), "1 of 3 checks passed") {
+		t.Errorf("got %q", a.Summary())
 	}
 	one := attemptAt("", nil, grade.Check{Name: "first", Status: grade.NotYet, Code: "x"})
-	if got := tuitest.PlainLines([]string{one.summary()}); got != "• not yet · 0 of 1 check passed" {
+	if got := tuitest.PlainLines([]string{one.Summary()}); got != "• not yet · 0 of 1 check passed" {
 		t.Errorf("got %q", got)
 	}
 }
@@ -57,7 +67,7 @@ func TestCheckOfAnError(t *testing.T) {
 	a := attemptAt("x", r.Entries(), grade.Check{Name: "a", Status: grade.NotYet, At: "main.go:1:1"},
 		grade.Check{Name: "b", Status: grade.NotYet, At: "main.go:2:1"})
 	for i, want := range []int64{2, 0} {
-		if got := a.event(a.checks()[i]); got != want {
+		if got := a.Event(a.Checks()[i]); got != want {
 			t.Errorf("check %d is about entry %d, want %d", i, got, want)
 		}
 	}
@@ -70,7 +80,7 @@ func TestCheckLeadsToTheLine(t *testing.T) {
 	h.save(countsID, text).press("2").has("does not compile", "main.go:12:3", "\n     // a line", "\n       ^")
 	h.press("3").has("No run recorded: the file").press("2")
 	h.press("enter").has("▸6 Source", "▸ 12  // a line", "The check refers to this line.")
-	if n := h.bench.line(h.try()); n != 12 {
+	if _, n := h.exercise().EditTarget(h.bench().Run, h.bench().focus); n != 12 {
 		t.Errorf("e would open line %d", n)
 	}
 	h.press("2").save(countsID, solution(h)).press("enter").has("This check applies to the whole run.")
@@ -79,12 +89,7 @@ func TestCheckLeadsToTheLine(t *testing.T) {
 // The same verdict again is told: otherwise nothing would move.
 func TestSameVerdict(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	e := h.bench.exercise
-	save := func(text string) *harness {
-		h.run(h.saved(e, []byte(text)))
-		h.draw()
-		return h
-	}
+	save := func(text string) *harness { return h.edit(countsID, text) }
 	save("// one\n").has("Graded again: the verdict has not changed.")
 	h.press("c").has("Graded again: the verdict has not changed.")
 	save(solution(h)).has("✓ passed. Press n to continue.")
@@ -94,15 +99,26 @@ func TestSameVerdict(t *testing.T) {
 // A grading that takes long says for how long, and when it will be stopped.
 func TestLongGrading(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("2")
-	e := h.bench.exercise
-	h.grade(e, []byte("// grader: wait\n"))
-	seq := h.attempt(e).seq
-	h.send(secondMsg{e, seq - 1}, secondMsg{e, seq})
+	var ticks []tea.Msg
+	h.set.later = func(d time.Duration, f func(time.Time) tea.Msg) tea.Cmd {
+		if d == time.Second {
+			ticks = append(ticks, f(time.Time{}))
+		}
+		return nil
+	}
+	ev := grading.Event{Kind: grading.Started, Exercise: h.exercise().Exercise, State: h.exercise().Attempt.State}
+	ev.Grading = true
+	for range 2 { // the timer of the first grading must not count
+		ev.Seq++
+		h.report(ev)
+	}
+	h.send(ticks[0], ticks[1])
 	h.has("◌ grading · 1 s")
-	h.send(secondMsg{e, seq})
+	h.send(ticks[2])
 	h.has("◌ grading · 2 s", "limit is 10s")
-	h.send(gradedMsg{exercise: e, seq: seq, verdict: startVerdict()}, secondMsg{e, seq})
-	if h.attempt(e).seconds != 0 {
+	h.graded(startVerdict(), grading.BySave)
+	h.send(ticks[3])
+	if h.exercise().Attempt.Seconds != 0 || len(ticks) != 4 {
 		t.Error("it goes on counting")
 	}
 }
@@ -110,17 +126,17 @@ func TestLongGrading(t *testing.T) {
 // After the last exercise there is nothing to go on to.
 func TestTheEnd(t *testing.T) {
 	h := newHarness(t, 80, 24)
-	all := h.shop.f.Catalog.Exercises
+	all := h.workshop.Folder.Catalog.Exercises
 	for _, e := range all {
-		if err := h.shop.f.Skip(e); err != nil {
+		if err := h.workshop.Folder.Skip(e); err != nil {
 			t.Fatal(err)
 		}
 	}
-	p, err := h.shop.read()
+	p, err := h.workshop.Session.Progress()
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.update(p)
+	h.workshop.update(p)
 	last := all[len(all)-1]
 	h.open(last.ID).save(last.ID, solution(h)).has("✓ passed. Press n to continue.")
 	h.press("n").has("Moving to Rama").press("n").has("Course summary", fmt.Sprintf("passed 1 of %d", len(all)))
@@ -130,7 +146,7 @@ func TestTheEnd(t *testing.T) {
 	if strings.Contains(h.text(), "← next") {
 		t.Errorf("something is next in\n%s", h.text())
 	}
-	if h.progress.status[last.ID] != workshop.Passed {
+	if h.workshop.Progress.Status[last.ID] != workshop.Passed {
 		t.Error("the last is not passed")
 	}
 	// One in the middle is not the last, though nothing else is open.
@@ -140,17 +156,17 @@ func TestTheEnd(t *testing.T) {
 // A route can end with an exercise, so that not even a lesson follows.
 func TestTheLastExercise(t *testing.T) {
 	h := newHarness(t, 80, 24).press("r", "r").has("ramaworkshop · two-day")
-	for _, e := range h.shop.f.Catalog.Exercises {
-		if err := h.shop.f.Skip(e); err != nil {
+	for _, e := range h.workshop.Folder.Catalog.Exercises {
+		if err := h.workshop.Folder.Skip(e); err != nil {
 			t.Fatal(err)
 		}
 	}
-	p, err := h.shop.read()
+	p, err := h.workshop.Session.Progress()
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.update(p)
-	last := h.course.items[h.course.neighbour(len(h.course.items), -1)].exercise
+	h.workshop.update(p)
+	last := h.workshop.Course.Items[h.workshop.Course.Neighbour(len(h.workshop.Course.Items), -1)].Exercise
 	if last == nil {
 		t.Fatal("the route ends with a lesson")
 	}

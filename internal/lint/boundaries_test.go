@@ -27,9 +27,10 @@ var forbiddenImports = []struct{ from, to, why string }{
 // tuiLayers lists the packages of the terminal UI from the bottom up. A package must not import a package that comes
 // later in the list.
 var tuiLayers = []string{
-	"tui/internal/tuitest", "tui/internal/draw", "tui/internal/markdown", "tui/internal/valueview",
-	"tui/internal/stepper", "tui/internal/runview", "tui/internal/prompt",
-	"tui/internal/clusterview", "tui/internal/tour", "tui/internal/classview", "tui",
+	"tui/internal/tuitest", "tui/internal/scope", "tui/internal/environ", "tui/internal/draw", "tui/internal/markdown",
+	"tui/internal/course", "tui/internal/valueview", "tui/internal/stepper", "tui/internal/runview", "tui/internal/pane",
+	"tui/internal/costview", "tui/internal/verdictview", "tui/internal/tour", "tui/internal/subject",
+	"tui/internal/prompt", "tui/internal/clusterview", "tui/internal/classview", "tui/internal/plain", "tui",
 }
 
 // importGraph maps each package's directory to the imports of its non-test files.

@@ -30,10 +30,7 @@ func findGradingCalls(f *ast.File) (found []ast.Node) {
 }
 
 // mayGrade lists the packages that may watch a workshop folder and store results.
-var mayGrade = []string{
-	"workshop/grading", "bench",
-	"tui", // until the screen uses grading.Session
-}
+var mayGrade = []string{"workshop/grading", "bench"}
 
 func TestOnlyGradingWatchesAndStores(t *testing.T) {
 	t.Parallel()

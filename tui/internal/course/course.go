@@ -1,0 +1,277 @@
+// Package course orders the lessons and exercises, and finds the next one for a learner.
+package course
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
+)
+
+// Item is a place in the course: a lesson, or an exercise.
+type Item struct {
+	Chapter  int
+	Lesson   *lessons.Lesson
+	Exercise *exercises.Exercise
+}
+
+// ID names an item in the file that keeps the place.
+func (i Item) ID() string {
+	if i.Exercise != nil {
+		return "exercise:" + i.Exercise.ID
+	}
+	return "lesson:" + i.Lesson.ID
+}
+
+// Title returns the title of the lesson or exercise.
+func (i Item) Title() string {
+	if i.Exercise != nil {
+		return i.Exercise.Title
+	}
+	return i.Lesson.Title
+}
+
+// Course is the lessons and exercises in the order in which they are taken.
+type Course struct {
+	Chapters []*lessons.Chapter
+	Items    []Item
+	// Route selects the items that are listed and that come next. The others can still be found and opened.
+	Route *lessons.Route
+	texts []string // of the items, as they are read; nil until something is looked for
+}
+
+// TextOf is the text of an item without its title, in one line as it is read.
+func (c *Course) TextOf(n int) string {
+	if c.texts == nil {
+		c.texts = make([]string, len(c.Items))
+		for i, it := range c.Items {
+			c.texts[i] = markdown.PlainText(markdown.StripTitle(it.Text(c.Route)))
+		}
+	}
+	return c.texts[n]
+}
+
+// New puts every exercise after the lesson that names it; those that no lesson names come
+// at the end of their chapter.
+func New(chapters []*lessons.Chapter, catalog *exercises.Catalog) *Course {
+	c := &Course{Chapters: chapters}
+	named := map[string]bool{}
+	for _, ch := range chapters {
+		for _, l := range ch.Lessons {
+			for _, id := range l.Exercises {
+				named[id] = true
+			}
+		}
+	}
+	for _, ch := range lessons.StudyOrder(chapters) {
+		n := slices.Index(chapters, ch)
+		for _, l := range ch.Lessons {
+			c.Items = append(c.Items, Item{Chapter: n, Lesson: l})
+			for _, id := range l.Exercises {
+				if e := catalog.Find(id); e != nil {
+					c.Items = append(c.Items, Item{Chapter: n, Exercise: e})
+				}
+			}
+		}
+		for _, e := range catalog.Exercises {
+			if e.Chapter == ch.ID && !named[e.ID] {
+				c.Items = append(c.Items, Item{Chapter: n, Exercise: e})
+			}
+		}
+	}
+	return c
+}
+
+// OnRoute reports whether an item is on the chosen route.
+func (c *Course) OnRoute(n int) bool {
+	it := c.Items[n]
+	if it.Exercise != nil {
+		return c.Route.HasExercise(it.Exercise.Chapter, it.Exercise.ID)
+	}
+	return c.Route.HasLesson(it.Lesson.Chapter, it.Lesson.ID)
+}
+
+// Neighbour returns the nearest item of the route after (d = 1) or before (d = -1) an item, or -1.
+func (c *Course) Neighbour(at, d int) int {
+	for n := at + d; n >= 0 && n < len(c.Items); n += d {
+		if c.OnRoute(n) {
+			return n
+		}
+	}
+	return -1
+}
+
+// Find returns the index of the item with an ID, or -1.
+func (c *Course) Find(id string) int {
+	for n, i := range c.Items {
+		if i.ID() == id {
+			return n
+		}
+	}
+	return -1
+}
+
+// LessonOf returns the lesson that an item belongs to, nil when there is none before it.
+func (c *Course) LessonOf(n int) *lessons.Lesson {
+	for ; n >= 0; n-- {
+		if l := c.Items[n].Lesson; l != nil {
+			return l
+		}
+	}
+	return nil
+}
+
+// Next is the item that is taken up next: where the learner was, or, when that is done with, what is
+// open behind it. When nothing is open it is where they were.
+func (c *Course) Next(p *grading.Progress) int {
+	at := c.Find(p.Place)
+	if at >= 0 && c.OnRoute(at) && c.resumes(at, p) {
+		return at
+	}
+	if n := c.After(at, p); n >= 0 {
+		return n
+	}
+	if at < 0 || !c.OnRoute(at) {
+		return c.Neighbour(len(c.Items), -1)
+	}
+	return at
+}
+
+// OnWay reports whether an item is reached with nothing passed over that is open. Others are only looked at until they
+// are worked on: who opens one does not lose the place.
+func (c *Course) OnWay(n int, p *grading.Progress) bool {
+	next := c.Next(p)
+	for i := next; i < n; i++ {
+		if c.open(i, p) {
+			return false
+		}
+	}
+	return n >= next
+}
+
+// resumes reports whether an item is not done with: an exercise that is open, or a lesson that leads to one.
+func (c *Course) resumes(at int, p *grading.Progress) bool {
+	for ; at < len(c.Items); at++ {
+		if c.Items[at].Exercise != nil && c.OnRoute(at) {
+			return c.open(at, p)
+		}
+	}
+	return true // a lesson behind all exercises
+}
+
+// open reports whether an item is an exercise of the route that is neither passed nor skipped.
+func (c *Course) open(n int, p *grading.Progress) bool {
+	e := c.Items[n].Exercise
+	return e != nil && !Settled(p.Status[e.ID]) && c.OnRoute(n)
+}
+
+// After is what follows an item for who is done with it, -1 for nothing. That is the first exercise behind it
+// that is open, else the first that is open at all, with the lessons that lead to it. Behind a lesson the next
+// one is read, too.
+func (c *Course) After(at int, p *grading.Progress) int {
+	lesson := at >= 0 && c.Items[at].Exercise == nil
+	behind := func(n int) bool { return c.open(n, p) || lesson && c.Items[n].Exercise == nil && c.OnRoute(n) }
+	for n := at + 1; n < len(c.Items); n++ {
+		if behind(n) {
+			if at >= 0 && c.AllLessons(at+1, n) {
+				return c.Neighbour(at, 1)
+			}
+			return c.lead(n, at < 0)
+		}
+	}
+	// Nothing later is open. Pass over a postponed chapter, which the learner has therefore already taken.
+	rest := c.Neighbour(at, 1)
+	for at >= 0 && rest >= 0 && c.Items[rest].Chapter < c.Items[at].Chapter {
+		rest = c.Neighbour(rest, 1)
+	}
+	if rest >= 0 && c.AllLessons(rest, len(c.Items)) {
+		return rest
+	}
+	for n := range at {
+		if c.open(n, p) {
+			return c.lead(n, false)
+		}
+	}
+	return -1
+}
+
+// lead is the first of the lessons right before an item: of all, or of those in its chapter.
+func (c *Course) lead(n int, all bool) int {
+	first := n
+	for i := c.Neighbour(n, -1); i >= 0 && c.Items[i].Exercise == nil; i = c.Neighbour(i, -1) {
+		if !all && c.Items[i].Chapter != c.Items[n].Chapter {
+			break
+		}
+		first = i
+	}
+	return first
+}
+
+// AllLessons reports whether the route has only lessons from one item up to another.
+func (c *Course) AllLessons(from, to int) bool {
+	for n := from; n < to; n++ {
+		if c.Items[n].Exercise != nil && c.OnRoute(n) {
+			return false
+		}
+	}
+	return true
+}
+
+// Over reports whether nothing is left to take up: every exercise is passed or skipped.
+func (c *Course) Over(p *grading.Progress) bool {
+	for n := range c.Items {
+		if c.open(n, p) {
+			return false
+		}
+	}
+	return true
+}
+
+// Settled reports whether nothing is left to do about an exercise.
+func Settled(s grade.Status) bool { return s == workshop.Passed || s == workshop.Skipped }
+
+// Tally counts the exercises of a chapter, or of all with -1, and those that are passed.
+func (c *Course) Tally(p *grading.Progress, chapter int) (passed, all int) {
+	for n, i := range c.Items {
+		if i.Exercise == nil || !c.OnRoute(n) || chapter >= 0 && i.Chapter != chapter {
+			continue
+		}
+		all++
+		if p.Status[i.Exercise.ID] == workshop.Passed {
+			passed++
+		}
+	}
+	return passed, all
+}
+
+// Text returns an exercise's instructions or a lesson's text. A lesson's text depends on the learner's route through
+// the course.
+func (i Item) Text(route *lessons.Route) string {
+	if i.Exercise != nil {
+		return i.Exercise.Task
+	}
+	return i.Lesson.On(route).Text
+}
+
+// IsNewcomer reports whether the learner has opened nothing in the built-in course yet.
+func IsNewcomer(f *workshop.Folder, p *grading.Progress) bool {
+	for _, status := range p.Status {
+		if Settled(status) {
+			return false
+		}
+	}
+	return p.Place == "" && len(f.Routes()) > 0
+}
+
+// SetRoute selects a route, and reports whether it differs from the current one.
+func (c *Course) SetRoute(r *lessons.Route) bool {
+	if c.Route == r {
+		return false
+	}
+	c.Route, c.texts = r, nil
+	return true
+}

@@ -1,0 +1,47 @@
+package course
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
+)
+
+// closingLesson is the ID of the last lesson of the built-in course.
+const closingLesson = "moving-to-rama"
+
+// Summary returns the Markdown text of the course's final screen: what the learner has completed, and what to do next.
+func (c *Course) Summary(p *grading.Progress) string {
+	skipped := make([]int, len(c.Chapters))
+	var firstSkipped string
+	for n, it := range c.Items {
+		if it.Exercise != nil && c.OnRoute(n) && p.Status[it.Exercise.ID] == workshop.Skipped {
+			if skipped[it.Chapter]++; firstSkipped == "" {
+				firstSkipped = it.Exercise.ID
+			}
+		}
+	}
+	var b strings.Builder
+	passed, all := c.Tally(p, -1)
+	fmt.Fprintf(&b, "You have passed %d of %d exercises.\n\n| chapter | passed | skipped |\n|---|---|---|\n", passed, all)
+	for n, ch := range c.Chapters {
+		if passed, all := c.Tally(p, n); all > 0 {
+			fmt.Fprintf(&b, "| %s | %d of %d | %d |\n", strings.ReplaceAll(ch.Title, "|", `\|`), passed, all, skipped[n])
+		}
+	}
+	b.WriteString("\n## Next steps\n\n")
+	if firstSkipped != "" {
+		fmt.Fprintf(&b, "- Return to the exercises that you skipped. The first is `%s`.\n", firstSkipped)
+	}
+	if c.Route != nil {
+		b.WriteString("- This route is only a part of the course. `ramaworkshop route full` selects all of it.\n")
+	}
+	b.WriteString("- Write your own module, and test it with `ramaworkshop run FILE.go --faults 'stop; lose; rerun'`. " +
+		"To turn it into a program, see the project's `docs/modules/program.md`.\n")
+	if lessons.Find(c.Chapters, closingLesson) != nil {
+		b.WriteString("- To continue in Clojure or Java, see `ramaworkshop lesson " + closingLesson + "`.\n")
+	}
+	return b.String()
+}

@@ -1,0 +1,76 @@
+package plain
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
+)
+
+// plainCommands holds the running cluster commands of plain mode. They send their output to the prompt's goroutine.
+type plainCommands struct {
+	output  chan live.Output
+	running []plainCommand
+}
+
+type plainCommand struct {
+	cancel context.CancelFunc
+	done   chan struct{}
+}
+
+// runClusterCommand runs a command of a real cluster. It waits for the command, unless that ends with "&" or is slow.
+func (p *plain) runClusterCommand(text string) {
+	if p.cluster.output == nil {
+		p.cluster.output = make(chan live.Output)
+	}
+	ctx, cancel := context.WithCancel(p.ctx)
+	c, runner, output := plainCommand{cancel, make(chan struct{})}, p.subject.Prompt().Commands, p.cluster.output
+	p.cluster.running = append(p.cluster.running, c)
+	go func() {
+		defer close(c.done)
+		if err := runner.Run(ctx, text, func(o live.Output) { output <- o }); err != nil {
+			output <- live.Output{Kind: live.Problem, Text: err.Error()}
+		}
+	}()
+	if !strings.HasSuffix(text, "&") {
+		p.awaitCommand(c, time.After(plainInputLimit))
+	}
+}
+
+func (p *plain) awaitCommand(c plainCommand, timeout <-chan time.Time) {
+	for {
+		select {
+		case o := <-p.cluster.output:
+			p.sayOutput(o)
+		case <-c.done:
+			return
+		case <-timeout:
+			p.say(`The command continues in the background, as if it ended with "&". Leaving the prompt interrupts it.`)
+			return
+		}
+	}
+}
+
+// stopClusterCommands interrupts the commands that are still running, and prints their outcome.
+func (p *plain) stopClusterCommands() {
+	for _, c := range p.cluster.running {
+		c.cancel()
+		p.awaitCommand(c, nil)
+	}
+	p.cluster.running = nil
+}
+
+// Cluster runs the prompt of a real cluster until the user leaves it.
+func Cluster(ctx context.Context, o Options, c *subject.Cluster) error {
+	p := newPlain(o, c)
+	defer p.attach(ctx, p.In, p.Out)()
+	defer p.closeLive()
+	if !p.startLive(c.Prompt().Source) {
+		return errors.New("the prompt could not start")
+	}
+	return cmp.Or(p.prompt(nil), p.err, context.Cause(ctx))
+}

@@ -1,0 +1,168 @@
+package plain
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// plainRun is the live run of plain mode.
+type plainRun struct {
+	prompt.Console
+	subject.Source
+	run *runview.Run
+	// version and told identify the last journal entry that has been described.
+	version int
+	told    int64
+	from    int // see live.State.From
+}
+
+const (
+	// plainInputLimit interrupts an input, because in plain mode ctrl+c quits.
+	plainInputLimit = 30 * time.Second
+	// maxToldEntries bounds the sentences about one input.
+	maxToldEntries = 20
+)
+
+func (p *plain) closeLive() {
+	if p.live != nil {
+		p.live.Close()
+		p.live = nil
+	}
+}
+
+// startLive starts a live run, and reports whether it could.
+func (p *plain) startLive(s subject.Source) bool {
+	if p.Console.Read == nil {
+		p.say(prompt.Unavailable)
+		return false
+	}
+	p.closeLive()
+	c, err := p.Console.Open(p.ctx, s.File, s.Sample, p.sayOutput)
+	if err == nil {
+		p.live = &plainRun{Console: c, Source: s, run: runview.New(runview.Live)}
+	}
+	return p.followLive(err)
+}
+
+func (p *plain) sayOutput(o live.Output) {
+	switch o.Kind {
+	case live.Printed:
+		fmt.Fprint(p.out, draw.Sanitize(o.Text))
+	case live.Expansion:
+		p.say("Short for: %s", o.Text)
+	case live.Input:
+		p.say("Input: %s", o.Text)
+	case live.Changed:
+		p.say("Changed: %s", o.Text)
+	case live.Value:
+		fmt.Fprintln(p.out, draw.Sanitize(valueview.Format(o.Value)))
+	default:
+		p.say("%s", o.Text)
+	}
+}
+
+// followLive describes the new hops and writes, and lets the stepper's commands use the run. If err is not nil, it ends
+// the run instead and returns false.
+func (p *plain) followLive(err error) bool {
+	var s live.State
+	if err == nil {
+		s, err = p.live.State()
+	}
+	if err != nil {
+		p.say("%s", draw.ErrorNotice(err))
+		p.closeLive()
+		return false
+	}
+	files, from := runview.LiveFiles(s), max(0, p.live.told-s.Base)
+	p.live.run.Load(runview.LiveTravel(s), runview.NewSource(files[0].Name, string(files[0].Text), files), "")
+	p.use(p.live.run)
+	p.live.from = s.From
+	if s.Version != p.live.version { // a replay has reported its own changes
+		from = int64(len(s.Entries))
+	}
+	p.live.version, p.live.told = s.Version, s.Base+int64(len(s.Entries))
+	told := 0
+	for _, e := range s.Entries[min(int(from), len(s.Entries)):] {
+		if !runview.Notable(e) || e.Kind == journal.Print {
+			continue
+		}
+		if told == maxToldEntries {
+			p.say(`More happened. Outside the prompt, type "journal" for all of it.`)
+			break
+		}
+		told++
+		p.sayEntry(e)
+	}
+	return true
+}
+
+// sayEntry describes a journal entry in a sentence.
+func (p *plain) sayEntry(e *journal.Entry) {
+	where := ""
+	if stepper.HasTask(e) {
+		where = fmt.Sprintf("Task %d: ", e.Task)
+	}
+	p.say("%s.", draw.Capitalize(where+p.run.Travel.Visible.Describe(e)))
+}
+
+// prompt runs inputs until the user types exit.
+func (p *plain) prompt([]string) error {
+	source, commands := p.subject.Prompt().Source, p.subject.Prompt().Commands
+	if (p.live == nil || p.live.File != source.File) && !p.startLive(source) {
+		return nil
+	}
+	p.say(`Type append, select, Go code, "help" or "exit". An empty line replays the inputs if you have saved the file.`)
+	defer p.stopClusterCommands()
+	p.say("Code that runs for more than %v is interrupted. Ctrl+C quits the workshop.", plainInputLimit)
+	for {
+		text, ok := p.readLine(spoken(cmp.Or(commands.Status(), "prompt")) + "> ")
+		for ok && !prompt.Whole(text, commands.Handles(text)) {
+			var more string
+			more, ok = p.readLine("more> ")
+			text += "\n" + more
+		}
+		switch word, topic := p.live.FrontEndWord(text); {
+		case !ok || word == live.Exit:
+			return nil
+		case commands.Handles(text):
+			p.runClusterCommand(strings.TrimSpace(text))
+		case word == live.Help:
+			p.say("%s", live.HelpText(topic, p.Console.Help))
+		case word == live.Step:
+			p.run.Travel.GoTo(p.live.from)
+			p.say(`At the start of the last input. Type "step" or "back" to move, or "prompt" to return.`)
+			return nil
+		case !p.enterLive(strings.TrimSpace(text)):
+			return nil
+		case commands.Status() != "":
+			p.say(prompt.GoIsSimulated)
+		}
+	}
+}
+
+// enterLive runs an input, and reports whether the run continues.
+func (p *plain) enterLive(text string) bool {
+	ctx, cancel := context.WithTimeout(p.ctx, plainInputLimit)
+	defer cancel()
+	if ok := p.followLive(p.live.Reload(ctx)); !ok || text == "" {
+		return ok
+	}
+	_, err := p.live.Enter(ctx, text)
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		p.say("Plain mode interrupts an input after %v.", plainInputLimit)
+	}
+	return p.followLive(err)
+}

@@ -1,0 +1,100 @@
+package plain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
+)
+
+func (p *workshopMode) samplesOf(l *lessons.Lesson) *subject.Samples {
+	s, err := subject.LoadSamples(p.Folder, l.On(p.Course.Route))
+	if err != nil {
+		p.say("%s", draw.ErrorNotice(err))
+	}
+	return s
+}
+
+// sayLesson writes a lesson with the learner's versions of its samples.
+func (p *workshopMode) sayLesson(l *lessons.Lesson) {
+	s := p.samplesOf(l)
+	lines, next := strings.Split(s.Lesson.Text, "\n"), 0
+	for i, sample := range s.Lesson.Samples {
+		p.text(strings.Join(lines[next:sample.From], "\n"))
+		p.say(`%s. Type "sample %d" to run it, or "sample %[2]d edit".`, draw.Capitalize(s.Label(i)), i+1)
+		p.block(markdown.Block{Lang: "go", Text: s.Sample(i).Code})
+		next = sample.To
+	}
+	p.text(strings.Join(lines[next:], "\n"))
+}
+
+// sample runs a sample of the open lesson, after changing it if the second argument says so.
+func (p *workshopMode) sample(args []string) (err error) {
+	if p.item < 0 || p.Course.Items[p.item].Exercise != nil {
+		p.say(`No lesson is open. Type "lesson" followed by an ID.`)
+		return nil
+	}
+	s := p.samplesOf(p.Course.Items[p.item].Lesson)
+	s.Selected = number(args, 0) - 1
+	change := strings.Join(args[min(1, len(args)):], " ")
+	exists := s.Selected >= 0 && s.Selected < len(s.Lesson.Samples)
+	switch {
+	case !exists || !slices.Contains([]string{"", "edit", "restore", "undo"}, change):
+		p.say(`This lesson has %s. Type "sample" and a number, optionally followed by edit, restore or undo.`,
+			plural.Count(len(s.Lesson.Samples), "sample"))
+		return nil
+	case change == "":
+	case change == "edit":
+		err = s.SetCode(p.editLines(s.Sample(s.Selected).Code))
+	case s.RestoreReason(change == "restore") != "":
+		p.say("%s", s.RestoreReason(change == "restore"))
+		return nil
+	default:
+		err = s.SetRestored(change == "restore")
+	}
+	if err != nil {
+		p.say("%s", draw.ErrorNotice(err))
+	}
+	sample := s.Sample(s.Selected)
+	running := p.live != nil && p.live.Sample != nil && p.live.Sample.Name == sample.Name
+	if running && change != "" {
+		p.live.version, p.live.told = p.live.version+1, 0 // describe the whole replay
+		p.followLive(p.live.SetSample(p.ctx, sample))
+	} else if p.startLive(subject.Source{Sample: sample}) {
+		p.say(`Type "prompt" to continue from here.`)
+	}
+	return nil
+}
+
+// editLines lets the user replace lines of code by their numbers.
+func (p *plain) editLines(code string) string {
+	lines := strings.SplitAfter(code+"\n", "\n")
+	lines = lines[:len(lines)-1]
+	for i, l := range lines {
+		fmt.Fprintf(p.out, "%d: %s", i+1, draw.Sanitize(l))
+	}
+	p.say(`Type "2 TEXT" to replace line 2, "2" to delete it, or "2+ TEXT" to add a line after it. ` +
+		"An empty line runs the sample.")
+	for {
+		input, _ := p.readLine("edit> ")
+		word, text, _ := strings.Cut(strings.TrimSpace(input), " ")
+		digits, adds := strings.CutSuffix(word, "+")
+		switch n := number([]string{digits}, 0); {
+		case word == "":
+			return strings.TrimSuffix(strings.Join(lines, ""), "\n")
+		case n < 1 || n > len(lines):
+			p.say("Start with a line number from 1 to %d.", len(lines))
+		case adds:
+			lines[n-1] += text + "\n"
+		case text == "":
+			lines[n-1] = ""
+		default:
+			lines[n-1] = text + "\n"
+		}
+	}
+}

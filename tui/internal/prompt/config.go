@@ -1,0 +1,41 @@
+package prompt
+
+import (
+	"context"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+)
+
+// Unavailable is the message for a front end whose Config is the zero value.
+const Unavailable = `The prompt is not available here. Run "ramaworkshop repl" in a shell.`
+
+// Config configures the prompt. With the zero value, there is none.
+type Config struct {
+	// Read returns the files of the program that a file or directory belongs to.
+	Read func(file string) ([]exercises.File, error)
+	// Cluster returns the address that OpenCluster uses by default in that program, or "".
+	Cluster func(file string) string
+	// Help returns Markdown about a term or a name, or "" if there is none.
+	Help func(word string) string
+
+	Start func(context.Context, live.Options) (Console, error) // replaces live.Open in tests
+}
+
+// Open starts a live run of the program of a file, of a sample, or of both.
+func (c Config) Open(
+	ctx context.Context, file string, sample *lessons.Sample, emit func(live.Output),
+) (_ Console, err error) {
+	o := live.Options{Sample: sample, Simulated: true, Interactive: true, Emit: emit}
+	if file != "" {
+		o.Read, o.Cluster = func() ([]exercises.File, error) { return c.Read(file) }, c.Cluster(file)
+		if o.Files, err = o.Read(); err != nil {
+			return nil, err
+		}
+	}
+	if c.Start != nil {
+		return c.Start(ctx, o)
+	}
+	return live.Open(ctx, o)
+}

@@ -1,0 +1,83 @@
+package subject
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
+)
+
+// Workshop is a learner's folder with its course, its progress and the latest grading of each exercise.
+type Workshop struct {
+	Session  *grading.Session
+	Folder   *workshop.Folder
+	Course   *course.Course
+	Progress *grading.Progress
+	Env      environ.Env
+
+	attempts map[*exercises.Exercise]*verdictview.Attempt
+}
+
+// NewWorkshop reads the progress of a session's folder.
+func NewWorkshop(s *grading.Session, env environ.Env) (*Workshop, error) {
+	p, err := s.Progress()
+	if err != nil {
+		return nil, err
+	}
+	c := course.New(s.Folder.Chapters, s.Folder.Catalog)
+	if len(c.Items) == 0 {
+		return nil, errors.New("there are no lessons")
+	}
+	c.SetRoute(p.Route)
+	return &Workshop{s, s.Folder, c, p, env, map[*exercises.Exercise]*verdictview.Attempt{}}, nil
+}
+
+// Attempt returns the grading of an exercise.
+func (w *Workshop) Attempt(e *exercises.Exercise) *verdictview.Attempt {
+	if w.attempts[e] == nil {
+		w.attempts[e] = &verdictview.Attempt{}
+	}
+	return w.attempts[e]
+}
+
+// Update takes a reading of the progress, and reports whether it was the latest one. p may be nil.
+func (w *Workshop) Update(p *grading.Progress) bool {
+	if p == nil || p.Seq < w.Progress.Seq {
+		return false
+	}
+	p.Place, w.Progress = w.Progress.Place, p
+	w.Course.SetRoute(p.Route)
+	return true
+}
+
+// TaskText returns the task of an exercise, with the learner's folder in its commands, as one types it in a shell.
+func (w *Workshop) TaskText(e *exercises.Exercise) string {
+	short := w.Env.Tilde(w.Folder.Dir)
+	if rest := strings.TrimPrefix(short, "~"); rest == "" || cliargs.Quote(rest) != rest {
+		short = cliargs.Quote(w.Folder.Dir)
+	}
+	return e.TaskIn(short)
+}
+
+// ResetSays is what to say about a reset that is to be done; undo is how it is taken back.
+func ResetSays(f *workshop.Folder, e *exercises.Exercise, undo string) string {
+	if _, err := f.Read(e); err == nil && !f.Changed(e) {
+		return "Nothing to reset: the file is already the start file."
+	}
+	say := "Restored the start file. " + undo + " to get your version back."
+	if e.Commands != "" {
+		say += " The cluster is unchanged."
+	}
+	return say
+}
+
+// Commands returns the commands that solve a cluster exercise, indented.
+func Commands(e *exercises.Exercise) string {
+	return "  " + strings.ReplaceAll(e.Commands, "\n", "\n  ")
+}

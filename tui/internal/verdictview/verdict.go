@@ -1,0 +1,264 @@
+package verdictview
+
+import (
+	"bytes"
+	"errors"
+	"io/fs"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
+)
+
+// View shows the checks of a verdict. One of them is selected.
+type View struct {
+	draw.Scroll
+	Cursor int
+	// compared are the comparisons that were drawn, as every frame needs them.
+	compared map[comparison]compared
+}
+
+// comparison is what compare makes lines of.
+type comparison struct {
+	want, got string
+	w         int
+}
+
+// compared is what came of it; cramped says that it would be trees if there were more room.
+type compared struct {
+	lines   []string
+	cramped bool
+}
+
+// compare is the function, done once.
+func (v *View) compare(want, got string, w int, names []string) compared {
+	key := comparison{want, got, w}
+	c, ok := v.compared[key]
+	if !ok {
+		if len(v.compared) == 0 || len(v.compared) > 1000 {
+			v.compared = map[comparison]compared{}
+		}
+		c.lines = valueview.Compare(want, got, w, names...)
+		if w < valueview.MinSideBySide {
+			_, _, c.cramped = valueview.AsTrees(want, got, valueview.MinSideBySide)
+		}
+		v.compared[key] = c
+	}
+	return c
+}
+
+// Move selects another failed check. At the first or last one it scrolls, because a check can be taller than the pane.
+func (v *View) Move(d int, a *Attempt) {
+	to := max(0, min(v.Cursor+d, len(a.Failed())-1))
+	if to == v.Cursor {
+		v.By(d)
+	}
+	v.Cursor = to
+}
+
+// Selected is the selected check, nil when there is none.
+func (v *View) Selected(a *Attempt) *Checks {
+	if cs := a.Checks(); v.Cursor >= 0 && v.Cursor < len(cs) {
+		return &cs[v.Cursor]
+	}
+	return nil
+}
+
+// Render draws the verdict. goOn says how to go on from a pass.
+func (v *View) Render(w, h int, a *Attempt, goOn string) []string {
+	lines, from, to := v.lines(w, a, goOn)
+	if now := [2]int{v.Cursor + 1, h}; now != v.Followed && to > from {
+		v.Followed = now
+		v.Reveal(to-1, h)
+		v.Reveal(from, h)
+		if v.Cursor == 0 {
+			v.Top = 0 // what is above the first check
+		}
+	}
+	return v.Visible(lines, w, h)
+}
+
+// lines are all lines, and which of them are the selected check.
+func (v *View) lines(w int, a *Attempt, goOn string) (lines []string, from, to int) {
+	switch {
+	case a == nil || a.Status() == "" && !a.Grading:
+		return draw.Wrap("Not graded yet. Save the file, or press c.", w), 0, 0
+	case a.Status() == "":
+		return []string{draw.Muted.Render(a.Working())}, 0, 0
+	}
+	if lines = headline(a, w, goOn); len(lines) > 0 {
+		lines = append(lines, "")
+	}
+	if a.Result.Verdict != nil {
+		for _, note := range a.Result.Verdict.Omitted {
+			lines = append(lines, draw.Wrap(draw.Muted.Render(draw.Sanitize(note)), w)...)
+		}
+	}
+	hinted := false
+	for i, c := range a.Failed() {
+		mark := "  "
+		if i == v.Cursor {
+			from, mark = len(lines), draw.Current.Render(draw.HereGlyph)+" "
+		}
+		lines = append(lines, v.checkLines(c, mark, w, a, &hinted)...)
+		if i == v.Cursor {
+			to = len(lines)
+		}
+	}
+	if a.Result.Verdict != nil {
+		if held, _ := a.Held(); held > 0 {
+			lines = append(lines, "  "+draw.Success.Render("✓ ")+plural.Count(held, "check")+" passed")
+		}
+	}
+	return lines, from, to
+}
+
+// headline is what there is to say about the verdict as a whole. The outcome itself is at the head
+// of the screen.
+func headline(a *Attempt, w int, goOn string) []string {
+	var out []string
+	if a.Grading {
+		out = append(out, draw.Wrap(draw.Muted.Render(patience(a)), w)...)
+	}
+	if say := outcome(a, goOn); say != "" {
+		out = append(out, draw.Wrap(say, w)...)
+	}
+	if hint := a.CostHint(); hint != "" {
+		out = append(out, draw.Wrap(hint, w)...)
+	}
+	return out
+}
+
+// patience says that what is shown is an older verdict.
+func patience(a *Attempt) string {
+	s := draw.BusyGlyph + " Grading your latest save. The previous verdict is shown below."
+	if a.Cause == grading.ByCluster {
+		s = draw.BusyGlyph + " Checking the cluster again. The previous verdict is shown below."
+	} else if a.Cause == grading.ByCheck {
+		s = draw.BusyGlyph + " Grading again. The previous verdict is shown below."
+	}
+	if a.Seconds > 1 {
+		s += " The time limit is " + exercises.DefaultTimeout.String() + "."
+	}
+	return s
+}
+
+// outcome says what a verdict means, where the checks do not.
+func outcome(a *Attempt, goOn string) string {
+	switch {
+	case errors.Is(a.Result.Unread, fs.ErrNotExist):
+		return "The file is missing. Save it again, or press R to restore the start file."
+	case a.Result.Unread != nil:
+		return "Could not read the file: " + draw.Sanitize(a.Result.Unread.Error())
+	case a.Untouched:
+		return "This is the verdict for the unmodified start file."
+	case a.Status() == grade.Passed:
+		return goOn + " You can also keep experimenting: the exercise stays passed."
+	case a.Status() == grade.CouldNotJudge:
+		say := "Your file could not be graded. This is not your fault and does not count against you.\n"
+		if a.Result.Err != nil {
+			return say + draw.Sanitize(a.Result.Err.Error())
+		}
+		return say + draw.Sanitize(a.Result.Verdict.Reason)
+	case len(bytes.TrimSpace(a.Result.Text)) == 0:
+		return "The file is empty. Press R to restore the start file."
+	case a.Broken():
+		return "The file does not compile, so no checks were run. Start with the first error."
+	}
+	return ""
+}
+
+// checkLines draws a failed check: its status and name, what was wanted,
+// what came, and what that means. hinted is whether it was said that zooming draws trees.
+func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, hinted *bool) []string {
+	sg := StatusSign(c.Status)
+	head := mark + sg.Style.Render(sg.Glyph+" "+draw.Fit(sg.Word, len("not yet"))) + "  "
+	name := draw.Sanitize(c.Name)
+	if c.Times > 1 {
+		name += draw.Muted.Render(" ×" + strconv.Itoa(c.Times))
+	}
+	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
+	const lead = "    "
+	text := checkText{Check: c.Check, width: w - len(lead), used: len(lines)}
+	for _, id := range a.Result.Verdict.Labels.IDs {
+		text.ids = append(text.ids, id.Name)
+	}
+	shown := v.compare(c.Want, c.Got, text.width, text.ids)
+	text.comparison = shown.lines
+	var keys []string
+	if shown.cramped && !*hinted {
+		*hinted = true
+		keys = append(keys, draw.Muted.Render("Press ")+draw.Key.Render("z")+draw.Muted.Render(" to compare them as trees."))
+	}
+	if c.At != "" {
+		text.position = PositionLines(a.Source, c.At, text.width)
+	}
+	body := append(slices.Clone(shown.lines), draw.Muted.Render("Same cause as above."))
+	if !c.Again {
+		body, keys = text.lines(), append(keys, checkKeys(c, a)...)
+	}
+	for _, key := range keys {
+		body = append(body, draw.Wrap(key, text.width)...)
+	}
+	return slices.Concat(lines, draw.Indent(body, lead), []string{""})
+}
+
+// HistoryLines wraps the history of a check to w cells. It returns nil for "".
+func HistoryLines(history string, w int) []string {
+	if history == "" {
+		return nil
+	}
+	return stepper.WrapHistory(draw.Sanitize(history), w)
+}
+
+// checkKeys lists the keys that show more about a check.
+func checkKeys(c Checks, a *Attempt) (out []string) {
+	if e := a.Story().ByID(a.Event(c)); e != nil {
+		out = append(out, draw.Muted.Render(WroteBy(e))+"  "+draw.Key.Render("enter")+draw.Muted.Render(" to jump"))
+	}
+	var more []string
+	if c.History != "" {
+		more = append(more, draw.Key.Render("v")+draw.Muted.Render(" history"))
+	}
+	if c.Lesson != "" {
+		more = append(more, draw.Key.Render("l")+draw.Muted.Render(" lesson "+draw.OneLine(c.Lesson)))
+	}
+	if len(more) > 0 {
+		out = append(out, strings.Join(more, "  "))
+	}
+	return out
+}
+
+// WroteBy names the entry that a check is about.
+func WroteBy(e *journal.Entry) string {
+	verb := "entry " + strconv.Itoa(int(e.ID))
+	if e.Kind == journal.Write {
+		verb = "written by " + verb
+	}
+	return verb + " on task " + strconv.Itoa(e.Task)
+}
+
+// Finding is a check as text.
+func Finding(c *Checks) string {
+	if c == nil {
+		return ""
+	}
+	s := c.Name
+	if c.Status == grade.Passed {
+		return s
+	}
+	for _, part := range [][2]string{{"want ", c.Want}, {"got ", c.Got}, {"", c.Finding}, {"", c.History}, {"", c.At}} {
+		if part[1] != "" {
+			s += "\n" + part[0] + part[1]
+		}
+	}
+	return s
+}

@@ -1,0 +1,116 @@
+package tui
+
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+)
+
+// lessonKeys are the actions of a lesson.
+func (s *lessonScreen) lessonKeys() []*action {
+	return []*action{
+		{
+			id: "lesson.more", keys: []string{"enter"}, in: scope.Lesson | scope.Marked, short: "continue", rank: 1,
+			long: "page down; at the end, go to the next lesson or exercise",
+			do: func() tea.Cmd {
+				if s.alone {
+					s.closeSample()
+					return nil
+				}
+				if s.more() {
+					s.pageDown()
+					return nil
+				}
+				return s.ui.do(s.ui.keys.find("n", scope.Lesson))
+			},
+		},
+		{
+			id: "lesson.next", keys: []string{"n"}, in: scope.Lesson, short: "skip ahead", rank: 4,
+			long: "go to the next lesson or exercise",
+			do: func() tea.Cmd {
+				if n := s.workshop.Course.After(s.item, s.workshop.Progress); n >= 0 {
+					return s.workshop.openItem(n)
+				}
+				return s.workshop.openSummary()
+			},
+		},
+		s.workshop.previousAction("lesson.previous", scope.Lesson|scope.Marked, s.item),
+		{
+			id: "lesson.page", keys: []string{"space"}, in: scope.Lesson | scope.Marked,
+			long: "page down",
+			do:   func() tea.Cmd { s.pageDown(); return nil },
+		},
+		{
+			id: "lesson.notes", keys: []string{"d"}, in: scope.Lesson | scope.Marked,
+			long: "expand or fold the notes on differences from Rama",
+			why: func() string {
+				if s.hasNotes(s.body().w) {
+					return ""
+				}
+				return "This lesson has no notes on differences from Rama."
+			},
+			do: func() tea.Cmd { s.toggleNotes(s.body().w); return nil },
+		},
+		{
+			id: "lesson.right", keys: []string{"right"}, in: scope.Lesson | scope.Marked,
+			long: "scroll right, or step through a running sample",
+			do:   func() tea.Cmd { return s.sideways("right", 8) },
+		},
+		{
+			id: "lesson.left", keys: []string{"left"}, in: scope.Lesson | scope.Marked, long: "scroll left, or step backward",
+			do: func() tea.Cmd { return s.sideways("left", -8) },
+		},
+		{
+			id: "lesson.back", keys: []string{"esc"}, in: scope.Lesson, short: "back", rank: 3,
+			long: "close the sample, or return to your exercise or to the chapters",
+			do: func() tea.Cmd {
+				if s.closeSample() {
+					return nil
+				}
+				if from := s.from; from != nil {
+					return s.workshop.openItem(*from)
+				}
+				s.goHome()
+				return nil
+			},
+		},
+		{
+			id: "lesson.home", keys: []string{"b"}, in: scope.Lesson | scope.Marked, long: "return to the chapters",
+			do: func() tea.Cmd { s.goHome(); return nil },
+		},
+		{
+			id: "lesson.find", keys: []string{"/"}, in: scope.Lesson | scope.Marked, short: "find", rank: 5,
+			long: "search this lesson",
+			do: func() tea.Cmd {
+				s.closeSample()
+				s.ui.filter = &filter{
+					Input: draw.NewInput(s.words.Word), scope: scope.Marking, drop: s.dropFilter,
+					find: func(word string) { s.look(word, s.body()) },
+				}
+				return nil
+			},
+		},
+		{
+			id: "lesson.find.next", keys: []string{"n"}, in: scope.Marked, short: "next match", rank: 2,
+			long: "go to the next match (while searching)",
+			do:   func() tea.Cmd { s.nextWord(1, s.body()); return nil },
+		},
+		{
+			id: "lesson.find.before", keys: []string{"N"}, in: scope.Marked, short: "previous", rank: 3,
+			long: "go to the previous match (while searching)",
+			do:   func() tea.Cmd { s.nextWord(-1, s.body()); return nil },
+		},
+		{
+			id: "lesson.find.end", keys: []string{"esc"}, in: scope.Marked, short: "clear", rank: 4,
+			long: "clear the search (while searching)",
+			do:   func() tea.Cmd { s.dropFilter(); return nil },
+		},
+		{
+			id: "lesson.find.all", keys: []string{"tab"}, in: scope.Lesson | scope.Marked | scope.Marking,
+			short: "search all", rank: 8,
+			long: "search all lessons and exercises",
+			do:   func() tea.Cmd { s.findInAll(); return nil },
+		},
+	}
+}

@@ -1,0 +1,232 @@
+package tui
+
+import (
+	"slices"
+	"strconv"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
+)
+
+// lessonScreen shows a lesson. While a sample runs, it has a workbench whose first pane is the lesson. The lesson's
+// keys apply while that pane has the focus.
+type lessonScreen struct {
+	basicScreen
+	lessonView
+	workshop *workshopUI
+	item     int
+	from     *int       // the exercise that it was opened from, nil for none
+	list     string     // what was looked for in the chapters, where it was opened
+	bench    *workbench // nil unless a sample runs
+}
+
+func newLessonScreen(w *workshopUI, item int) *lessonScreen {
+	l := w.Course.Items[item].Lesson.On(w.Course.Route)
+	samples, err := subject.LoadSamples(w.Folder, l)
+	w.ui.notice = draw.ErrorNotice(err)
+	s := &lessonScreen{basicScreen: basicScreen{w.ui}, workshop: w, item: item}
+	s.lesson, s.samples = l, sampleView{Samples: samples, highlighted: map[string][]string{}}
+	s.md.SetBackticks(w.ui.display.Backticks)
+	return s
+}
+
+// showFound marks what was looked for in the chapters.
+func (s *lessonScreen) showFound(word string) {
+	s.list = word
+	s.look(word, s.body())
+	if len(s.words.Matches) == 0 {
+		s.words = markdown.Search{} // it is in the title
+	}
+}
+
+func (s *lessonScreen) title() string { return s.lesson.Title }
+
+// reading reports whether the text has the focus.
+func (s *lessonScreen) reading() bool { return s.bench == nil || s.bench.focus == pane.Task }
+
+func (s *lessonScreen) keys() keymap {
+	k := slices.Concat(under("Lesson", s.lessonKeys()...), under("Samples", s.sampleKeys()...),
+		under("Panes", digitKeys(scope.Lesson, s.focusDigit)...),
+		under("Prompt", s.ui.promptAction(scope.Lesson, s.openPrompt)))
+	if s.bench != nil {
+		return append(k, s.bench.keys()...)
+	}
+	return k
+}
+
+func (s *lessonScreen) scope() scope.Set {
+	switch {
+	case !s.reading() || s.bench != nil && s.bench.prompt.isFocused():
+		return s.bench.scope()
+	case s.samples.editing:
+		return scope.Sample
+	case s.words.Word != "":
+		return scope.Marked | scope.Screen
+	}
+	return scope.Lesson | scope.Screen
+}
+
+func (s *lessonScreen) typing() func(tea.Msg) tea.Cmd {
+	switch {
+	case s.scope() == scope.Sample:
+		return s.samples.update
+	case s.bench != nil:
+		return s.bench.typing()
+	}
+	return nil
+}
+
+func (s *lessonScreen) update(msg tea.Msg) tea.Cmd {
+	if _, click := msg.(clickMsg); click && s.scope() == scope.Sample {
+		return nil
+	}
+	if s.bench != nil {
+		return s.bench.update(msg)
+	}
+	if wheel, ok := msg.(wheelMsg); ok {
+		s.by(wheel.lines)
+	}
+	return nil
+}
+
+func (s *lessonScreen) arrange(msg tea.Msg) (cmd tea.Cmd) {
+	if s.ui.tooSmall() {
+		return nil
+	}
+	s.md.SetBackticks(s.ui.display.Backticks)
+	if s.bench != nil {
+		s.arrangeSample()
+		cmd = s.bench.arrangePanes(msg)
+	}
+	r := s.body()
+	s.fit(r.w, r.h, s.runningLine())
+	return cmd
+}
+
+// body is the part of the window that the text is in.
+func (s *lessonScreen) body() rect {
+	if s.bench == nil {
+		return s.ui.pageBody()
+	}
+	r := s.bench.layout().panes[0].inner()
+	return rect{r.x + 1, r.y, r.w - 2, max(1, r.h)}
+}
+
+func (s *lessonScreen) render() (p picture) {
+	r := s.body()
+	where := s.Progress(s.total, r.h)
+	if s.alone {
+		where = "esc for the text"
+	}
+	head := draw.Justify(" "+s.workshop.chapterPrefix(s.item)+draw.Title.Render(s.title()),
+		s.workshop.sharingBadge("")+draw.Muted.Render("lesson · "+where)+" ", s.ui.w)
+	if s.bench != nil {
+		p = s.bench.renderWith(head)
+	} else {
+		p.lines = s.ui.sheet(head, s.Render(r.w, r.h), &s.Scroll, " "+s.strip())
+	}
+	if s.cursor != nil {
+		p.cursor = tea.NewCursor(r.x+s.cursor.X, r.y+s.cursor.Y)
+	}
+	return p
+}
+
+// strip says what enter does: more of the text, or what comes after the lesson.
+func (s *lessonScreen) strip() string {
+	if s.ui.filter != nil && s.ui.over == nil {
+		say := ""
+		if s.words.Word != "" {
+			say = draw.Muted.Render(" · " + strconv.Itoa(len(s.words.Matches)) + " found")
+		}
+		return s.ui.filter.Render("find: ", s.ui.w-20) + say
+	}
+	if s.words.Word != "" {
+		return s.words.Status()
+	}
+	enter := "Press " + draw.Key.Render("enter")
+	if s.samples.editing {
+		return enter + " to run the sample."
+	}
+	if s.more() {
+		return enter + " to continue reading."
+	}
+	n := s.workshop.Course.After(s.item, s.workshop.Progress)
+	if n < 0 {
+		return "This is the end of the last lesson. " + enter + " for a summary."
+	}
+	next := s.workshop.Course.Items[n]
+	kind := "the next lesson"
+	if next.Exercise != nil {
+		kind = "the exercise"
+	}
+	return enter + " for " + kind + ": " + draw.Selected.Render(next.Title())
+}
+
+func (s *lessonScreen) likely() string {
+	if s.reading() {
+		return "lesson.more"
+	}
+	return s.bench.likely()
+}
+
+func (s *lessonScreen) rank(a *action) int {
+	if s.reading() {
+		return a.rank
+	}
+	return s.bench.rank(a)
+}
+
+func (s *lessonScreen) move(d int) {
+	switch {
+	case !s.reading():
+		s.bench.move(d)
+	case s.ui.filter != nil:
+		s.nextWord(d, s.body())
+	default:
+		s.by(d)
+	}
+}
+
+func (s *lessonScreen) page() int {
+	if s.reading() {
+		return s.ui.textPage()
+	}
+	return s.bench.page()
+}
+
+func (s *lessonScreen) pageDown() {
+	if s.reading() {
+		s.turn(s.body().w)
+	} else {
+		s.bench.pageDown()
+	}
+}
+
+func (s *lessonScreen) copied() (what, text string) {
+	if s.reading() {
+		return "the title", s.title()
+	}
+	return s.bench.copied()
+}
+
+func (s *lessonScreen) interrupt() bool { return s.bench != nil && s.bench.interrupt() }
+func (s *lessonScreen) close()          { s.closeSample() }
+func (s *lessonScreen) goHome()         { s.workshop.goHome(s.item, s.list) }
+func (s *lessonScreen) dropFilter()     { s.words = markdown.Search{} }
+
+// findInAll looks for a word in all lessons and exercises; without one it is typed there. Dropping it leads back to the
+// lesson.
+func (s *lessonScreen) findInAll() {
+	word, home := s.words.Word, s.workshop.home
+	s.list, s.words = "", markdown.Search{}
+	s.workshop.goHome(s.item, word)
+	home.begun = s
+	if word == "" {
+		home.startSearch("")
+	}
+}
