@@ -165,34 +165,41 @@ func (c *Router) AppendContext(ctx context.Context, module, name string, v any, 
 	} else if err != nil {
 		return nil, err
 	}
-	i, err := r.depotAt(module, name)
+	a := &pendingAppend{c: c}
+	if level != task.NoAck { // with NoAck, the call succeeds now, so the end of its context must not drop the record
+		a.ctx = ctx
+	}
+	a.m = task.Append{Value: v, Level: level, Reply: a}
+	m, err := c.address(r, module, name, &a.m)
 	if err != nil {
 		return nil, err
 	}
-	d := &r.prog.Depots[i]
+	r.sender.Send(m)
+	return a, nil
+}
+
+// address checks an append to the named depot, and returns the message that takes it to its partition.
+func (c *Router) address(r *running, module, name string, a *task.Append) (m task.Message, err error) {
+	if a.Depot, err = r.depotAt(module, name); err != nil {
+		return nil, err
+	}
+	d := &r.prog.Depots[a.Depot]
 	if d.Every > 0 {
 		return nil, fmt.Errorf("append to %s: %w: it is a tick depot", name, ErrDisallowed)
 	}
 	if d.Disallow {
 		return nil, fmt.Errorf("append to %s: %w: only topologies can append to it", name, ErrDisallowed)
 	}
-	if err := value.CheckSent(v); err != nil {
+	if err := value.CheckSent(a.Value); err != nil {
 		return nil, fmt.Errorf("append to %s: %w", name, err)
 	}
-	a := &pendingAppend{c: c}
-	if level != task.NoAck { // with NoAck, the call succeeds now, so the end of its context must not drop the record
-		a.ctx = ctx
-	}
-	a.m = task.Append{Depot: i, Value: v, Level: level, Reply: a}
 	if d.IsRandom() {
-		a.m.Task = c.intN(r.prog.Tasks)
+		a.Task = c.intN(r.prog.Tasks)
 	}
-	m, err := r.prog.Address(&a.m)
-	if err != nil {
+	if m, err = r.prog.Address(a); err != nil {
 		return nil, fmt.Errorf("append to %s: %w", name, err)
 	}
-	r.sender.Send(m)
-	return a, nil
+	return m, nil
 }
 
 // DepotInfo implements Client.

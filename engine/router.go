@@ -17,7 +17,8 @@ import (
 // Elsewhere finds modules that run in other processes.
 type Elsewhere interface {
 	// Module returns a module's current catalog (the description of its objects) and a Sender for messages to the
-	// module. If the module does not exist, the error is ErrModuleNotFound.
+	// module. If the module does not exist, the error is ErrModuleNotFound. If it is only unavailable, a Sender may
+	// accompany the error. That Sender queues appends that have an AsyncReply and no address.
 	Module(ctx context.Context, name string) (*task.Program, task.Sender, error)
 	// Modules returns the names of the remote modules.
 	Modules(ctx context.Context) ([]string, error)
@@ -35,6 +36,8 @@ type Router struct {
 	modules atomic.Pointer[map[string]*running]
 	random  atomic.Uint64
 	closed  atomic.Bool
+
+	backlogs backlogs
 }
 
 // NewRouter returns a client for modules that run in other processes.

@@ -62,4 +62,4 @@ func (e notStoredError) Unwrap() error {
 }
 
 // unsent returns the Future of an append that failed before its record was sent.
-func unsent(err error) *Future { return &Future{err: notStoredError{err}} }
+func unsent(err error) Future { return Future{err: notStoredError{err}} }

@@ -131,3 +131,27 @@ func TestAppendAtLeastOnce(t *testing.T) {
 		})
 	}
 }
+
+// TestCloseStoresAsyncAppends closes a durable cluster while appends are queued and their contexts have ended.
+func TestCloseStoresAsyncAppends(t *testing.T) {
+	const records = 2000
+	dir, m := t.TempDir(), Module("M", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", Random) })
+	for run := range int64(2) {
+		c := NewCluster(OnDisk(dir))
+		if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
+			t.Fatal(err)
+		}
+		in := c.Depot("M", "*in")
+		if info, err := in.PartitionInfo(t.Context(), 0); err != nil || info.End != run*records {
+			t.Errorf("run %d: %+v, %v", run, info, err)
+		}
+		for i := range records {
+			request, done := context.WithCancel(t.Context())
+			in.AppendAsync(request, i, []Option{FullAck, AppendAck, NoAck}[i%3])
+			done()
+		}
+		if err := c.Close(); err != nil {
+			t.Error(err)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -228,10 +229,13 @@ func (c *Cluster) Modules(ctx context.Context) ([]string, error) {
 
 // Close stops the modules and closes the cluster; it may be called twice. It waits for the events
 // that are running: a Go function in dataflow, or one of OnClose, that never returns holds it, and is told after a
-// while.
+// while. A remote or OnDisk cluster first waits for asynchronous appends, and returns an error if any may be lost.
 func (c *Cluster) Close() error {
 	if c.err != nil || c.c == nil {
 		return nil
+	}
+	if remote, ok := c.c.(*client.Opened); ok {
+		return warnOfUndelivered(remote.Close())
 	}
 	held := time.AfterFunc(closeTold, func() {
 		fmt.Fprintf(runenv.Stdout, "Cluster.Close has not finished after %v. It returns when the running events, the "+
@@ -248,9 +252,17 @@ func (c *Cluster) Close() error {
 	if sim != nil {
 		runenv.Leave(sim)
 	}
-	err := c.c.Close()
+	err := warnOfUndelivered(c.c.Close())
 	if c.plan != nil {
 		err = errors.Join(err, c.plan.Missed(*c.wrong))
+	}
+	return err
+}
+
+// warnOfUndelivered returns the error of Close. It also warns of lost records, because most programs discard it.
+func warnOfUndelivered(err error) error {
+	if errors.Is(err, engine.ErrUndelivered) {
+		value.Warn(err.Error())
 	}
 	return err
 }
@@ -286,79 +298,6 @@ var (
 type Depot struct {
 	c            *Cluster
 	module, name string
-}
-
-// Acks is what topologies returned to an appender with AckReturn, by the topologies' names.
-type Acks map[string]any
-
-// Future is an append on its way.
-type Future struct {
-	p   engine.Pending
-	err error
-}
-
-// Wait waits for the append and returns what topologies returned. An error says that the record
-// was not processed cleanly, not that the depot does not have it.
-func (f *Future) Wait(ctx context.Context) (Acks, error) {
-	if f.err != nil {
-		return nil, f.err
-	}
-	if f.p == nil { // NoAck
-		return Acks{}, nil
-	}
-	v, err := f.p.Wait(ctx)
-	if errors.Is(err, task.ErrNotStored) {
-		return nil, notStoredError{err}
-	} else if err != nil {
-		return nil, err
-	}
-	out := Acks{}
-	acks, _ := v.(task.Acks)
-	for _, a := range acks {
-		out[a.Topology] = value.ToGo(a.V)
-	}
-	return out, nil
-}
-
-// AppendAsync appends without waiting. What is wrong before the record leaves, such as a value
-// that cannot be one, is the error of Wait at every level of acknowledgement. Appends of one
-// client to one partition keep their order. A record that still waits for a worker when ctx ends
-// is not sent, except with NoAck.
-func (d *Depot) AppendAsync(ctx context.Context, v any, opts ...Option) *Future {
-	if d.c.err != nil {
-		return unsent(d.c.err)
-	} else if err := ctx.Err(); err != nil {
-		return &Future{err: err} // not wrapped, because programs compare it with ==
-	}
-	level := task.FullAck
-	for _, o := range opts {
-		l, ok := o.(ackLevel)
-		if !ok {
-			return unsent(fmt.Errorf("append to %s: %s", d.name, noOption(o, "an append")))
-		}
-		level = task.AckLevel(l)
-	}
-	rec, err := value.From(v)
-	if err != nil {
-		return unsent(fmt.Errorf("append to %s: invalid record: %w", d.name, err))
-	}
-	p, err := d.c.c.AppendContext(ctx, d.module, d.name, rec, level)
-	if err != nil {
-		return unsent(err)
-	}
-	if level == task.NoAck {
-		return &Future{}
-	}
-	return &Future{p: p}
-}
-
-// Append appends a record and waits as the options say, by default for FullAck. A *TopologyError
-// says that the first attempt to process the record failed: the depot has it, and it is tried
-// again. For any error, [Depot.Stored] reports whether the depot has the record.
-//
-//	_, err := cluster.Depot("Words", "*words").Append(ctx, "hello")
-func (d *Depot) Append(ctx context.Context, v any, opts ...Option) (Acks, error) {
-	return d.AppendAsync(ctx, v, opts...).Wait(ctx)
 }
 
 // DepotInfo describes a depot.
@@ -484,7 +423,8 @@ func only(name string, vs []any) (any, error) {
 }
 
 // SelectInto stores the one value that the path visits where dst points, converted to its type,
-// which is a *ConvertError when it does not fit. A field of a struct that the value lacks becomes zero.
+// which is a *ConvertError when it does not fit. A field of a struct that the value lacks becomes
+// zero if the value could have it. Other fields keep their values, as does dst after an error.
 func (p *PState) SelectInto(ctx context.Context, dst any, path ...Nav) error {
 	v, err := p.one(ctx, path)
 	if err != nil {

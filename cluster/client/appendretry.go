@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -41,8 +42,13 @@ func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, 
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
 	now := time.Now()
-	for len(ids.pending) > 0 && (ids.pending[0].done.Load() || now.Sub(ids.pending[0].began) > 2*unavailableTimeout) {
+	for len(ids.pending) > 0 && (ids.pending[0].done.Load() || ids.pending[0].forgotten(now)) {
 		ids.pending[0], ids.pending = nil, ids.pending[1:]
+	}
+	if call != nil && !call.mayBeStored() && now.Sub(call.began) > unavailableTimeout {
+		// No attempt has stored the record, and tasks may refuse so old an ID.
+		call.done.Store(true)
+		a.Reply, call = call.reply, nil
 	}
 	if call == nil {
 		for ids.clientID == 0 {
@@ -59,13 +65,29 @@ func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, 
 	return depot.AppendID{Client: ids.clientID, Seq: call.seq, Floor: floor}, call
 }
 
+// asyncRetryLimit is how long an asynchronous append is retried. Tasks keep their receipts for more than twice as long.
+const asyncRetryLimit = 2 * time.Minute
+
+// retryLimit returns how long after its first attempt the append may be resent.
+func (c *appendCall) retryLimit() time.Duration {
+	if _, ok := c.reply.(engine.AsyncReply); ok {
+		return asyncRetryLimit
+	}
+	return unavailableTimeout
+}
+
+func (c *appendCall) retryable() bool { return time.Since(c.began) <= c.retryLimit() }
+
+// forgotten reports whether tasks may have been allowed to delete the append's receipt.
+func (c *appendCall) forgotten(now time.Time) bool { return now.Sub(c.began) > 2*c.retryLimit() }
+
 // mayBeStored reports whether an unanswered attempt may have stored the record. If c is nil, the result is false.
 func (c *appendCall) mayBeStored() bool { return c != nil && c.noReplyErr != nil }
 
 // allowRetry reports whether to resend an append that failed with err. Only an append with an unknown outcome is
-// resent, and only within unavailableTimeout of its first attempt. If c is nil, the result is false.
+// resent, and only within its retryLimit. If c is nil, the result is false.
 func (c *appendCall) allowRetry(err error) bool {
-	if _, known := task.AppendOutcome(err); c == nil || known || time.Since(c.began) > unavailableTimeout {
+	if _, known := task.AppendOutcome(err); c == nil || known || !c.retryable() {
 		return false
 	}
 	if c.noReplyErr == nil {
@@ -75,20 +97,24 @@ func (c *appendCall) allowRetry(err error) bool {
 }
 
 // Answer implements task.Reply.
-//
-// Suppose that the first attempt got no reply, and the retry fails with "not stored". The first attempt may still have
-// stored the record, so Answer reports "outcome unknown".
 func (c *appendCall) Answer(v any, err error) {
 	c.done.Store(true)
-	if err == nil || c.noReplyErr == nil {
-		c.reply.Answer(v, err)
-		return
+	c.reply.Answer(v, c.outcome(err))
+}
+
+// outcome returns the error of the whole append, given that of its last attempt. c may be nil.
+//
+// Suppose that the first attempt got no reply, and the retry fails with "not stored". The first attempt may still have
+// stored the record, so the outcome is unknown.
+func (c *appendCall) outcome(err error) error {
+	if err == nil || !c.mayBeStored() {
+		return err
 	}
-	if stored, _ := task.AppendOutcome(err); !stored && !isOutcomeUnknown(err) {
-		err = fmt.Errorf("%w; the retry failed: %s", c.noReplyErr,
-			strings.TrimPrefix(err.Error(), task.ErrNotStored.Error()+": "))
+	if stored, _ := task.AppendOutcome(err); stored || isOutcomeUnknown(err) {
+		return err
 	}
-	c.reply.Answer(v, err)
+	return fmt.Errorf("%w; the retry failed: %s", c.noReplyErr,
+		strings.TrimPrefix(err.Error(), task.ErrNotStored.Error()+": "))
 }
 
 // GivenUp reports whether the caller has stopped waiting.

@@ -30,7 +30,7 @@ type appendSearch struct {
 // needsSearch reports whether w, which was addressed for another instance, is an append that may already be stored in a
 // partition to which v would not send it.
 func (v *routeTable) needsSearch(w queuedMessage) bool {
-	if w.table.place.Instance == v.place.Instance || !w.call.mayBeStored() {
+	if !w.call.mayBeStored() || w.table.place.Instance == v.place.Instance {
 		return false
 	}
 	a, direct := w.m.(*task.Append)
@@ -101,7 +101,7 @@ func (s *appendSearch) finish(found bool, partition int) {
 	case errors.Is(err, errCannotSearch) && w.m == task.Message(a):
 		err = nil // retry in the partition that received the earlier attempts
 	case err != nil:
-	case time.Since(w.call.began) > 2*unavailableTimeout: // the receipt may have been deleted
+	case w.call.forgotten(time.Now()): // the receipt may have been deleted
 		err = w.call.noReplyErr
 	default:
 		w.call.noReplyErr = nil

@@ -94,12 +94,24 @@ func (c *Cluster) Place(ctx context.Context, module string, knownVersion uint64)
 
 // Module implements engine.Elsewhere. It blocks while the module is unavailable, until ctx ends.
 func (c *Cluster) Module(ctx context.Context, name string) (*task.Program, task.Sender, error) {
-	v, err := c.module(name).awaitTable(ctx)
-	if err != nil {
+	m := c.module(name)
+	v, err := m.awaitTable(ctx)
+	if err == nil {
+		return v.prog, v, nil
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.closeErr != nil || c.ctx.Err() != nil {
 		return nil, nil, err
 	}
-	return v.prog, v, nil
+	return nil, unaddressed{m}, err
 }
+
+// unaddressed queues asynchronous appends while there is no route table to address them with.
+type unaddressed struct{ m *module }
+
+// Send implements task.Sender.
+func (u unaddressed) Send(msg task.Message) { u.m.send(nil, msg) }
 
 // Assume sets a fallback catalog (a description of the module's objects) for the named module. While the module is
 // unavailable, Cluster.Module returns this catalog instead of blocking.

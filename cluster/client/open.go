@@ -198,9 +198,10 @@ func (o *Opened) Profile(
 	return o.modules.Profile(ctx, module, worker, kind, duration)
 }
 
-// Close implements engine.Client.
+// Close implements engine.Client. It first waits for the asynchronous appends.
 func (o *Opened) Close() error {
+	undelivered := o.Flush()
 	o.modules.Close()
 	o.host.Close()
-	return errors.Join(o.Router.Close(), o.nodes.close())
+	return errors.Join(undelivered, o.Router.Close(), o.nodes.close())
 }

@@ -28,6 +28,8 @@ type shop struct {
 	place    atomic.Pointer[Place]
 	received chan task.Reply // gets the Reply of each message that reaches a worker
 	c        *Cluster
+	// onAppend, if set, gets the appends instead of received.
+	onAppend func(a *task.Append)
 }
 
 var shopProgram = &task.Program{
@@ -88,7 +90,13 @@ func (s *shop) start(worker int, address string) *link.Host {
 	h := link.New(link.Options{
 		Self: link.Peer{ID: WorkerID(1, worker), Incarnation: 1},
 		Accept: func(l *link.Link, _ []byte) (link.Handler, error) {
-			conn := remote.NewConn(shopProgram, l.Send, func(m task.Message) { s.received <- task.ReplyOf(m) })
+			conn := remote.NewConn(shopProgram, l.Send, func(m task.Message) {
+				if a, ok := m.(*task.Append); ok && s.onAppend != nil {
+					s.onAppend(a)
+				} else {
+					s.received <- task.ReplyOf(m)
+				}
+			})
 			return receiver{conn: conn}, l.Send(task.EncodeCatalog(nil, shopProgram, task.CatalogVersion))
 		},
 	})

@@ -12,7 +12,7 @@ import (
 // queuedMessage is a message that waits to be sent.
 //
 // Messages refer to depots and PStates by number, and a module update can change the numbers during the wait. The table
-// field records which numbering the message uses.
+// field records which numbering the message uses. It is nil for an append that has no address yet.
 type queuedMessage struct {
 	table *routeTable
 	m     task.Message
@@ -39,7 +39,8 @@ func (m *module) enqueue(list *[]queuedMessage, w queuedMessage) {
 }
 
 // expireQueued runs periodically while messages are queued. It fails the requests that have timed out, and retries the
-// messages whose workers may be available again. Messages that expect no reply never time out.
+// messages whose workers may be available again. Messages that expect no reply never time out, and an asynchronous
+// append fails only if its caller will learn of it.
 func (m *module) expireQueued() {
 	m.mu.Lock()
 	var expired, abandoned []queuedMessage
@@ -55,6 +56,11 @@ func (m *module) expireQueued() {
 		if feed, ok := reply.(engine.RemoteFeed); ok && feed.Established() {
 			// The request belongs to an established subscription. Keep it queued, so that the subscription survives a
 			// long outage.
+			return false
+		}
+		if a, ok := w.caller().(engine.AsyncReply); ok && (!w.call.mayBeStored() || w.call.retryable()) {
+			// Do this under the lock, because afterwards the append may be sent at any moment.
+			a.Overdue(func() error { return w.call.outcome(m.undeliveredError(w.m)) })
 			return false
 		}
 		expired = append(expired, w)

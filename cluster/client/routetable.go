@@ -144,6 +144,14 @@ func (v *routeTable) readdress(w *queuedMessage) bool {
 // forward sends a message to its worker. An append that was built for another instance of the module gets its partition
 // from the current partitioner, unless an earlier attempt may have stored the record.
 func (v *routeTable) forward(w queuedMessage) {
+	if w.table == nil {
+		m, err := w.caller().(engine.AsyncReply).Address(v.prog)
+		if err != nil {
+			task.Refuse(w.m, withOutcome(w.m, err))
+			return
+		}
+		w.m, w.table = m, v
+	}
 	if v.needsSearch(w) {
 		v.search(w)
 		return

@@ -25,6 +25,9 @@ func CheckSent(v any) error {
 	return nil
 }
 
+// Size estimates the size of v after encoding. The estimate stops soon after MaxSize.
+func Size(v any) int { return MaxSize - subtractSize(v, MaxSize) }
+
 // subtractSize returns n minus the estimated size of v. It stops as soon as the result is negative.
 func subtractSize(v any, n int) int {
 	n--
