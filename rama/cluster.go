@@ -430,5 +430,5 @@ func (p *PState) SelectInto(ctx context.Context, dst any, path ...Nav) error {
 	if err != nil {
 		return err
 	}
-	return p.decode(ctx, v, dst)
+	return p.decode(ctx, "SelectInto", v, dst, path)
 }

@@ -4,19 +4,88 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // This file converts the results of a client's calls to Go types, by the rules of PState.SelectInto.
 
-// decode stores a result of a select where dst points.
-func (p *PState) decode(ctx context.Context, v, dst any) error {
-	return value.Decoder{OptionalKeys: func() []string {
-		schema, _ := p.c.c.Schema(ctx, p.module, p.name) // without the schema, the decoder reports the mismatch
-		return fixedKeys(schema)
-	}}.Decode(v, dst)
+// decode stores v, which a select along a path has returned, where dst points.
+func (p *PState) decode(ctx context.Context, call string, v, dst any, path []Nav) error {
+	var schema *pstate.Schema
+	switch v.(type) {
+	case *value.Map, *value.Record, *value.List, *value.Set:
+		var err error
+		if schema, err = p.c.c.Schema(ctx, p.module, p.name); err != nil {
+			return err
+		}
+	}
+	return decode(call, v, dst, schema, path)
+}
+
+// decode stores v where dst points, on behalf of the named method. If v comes from a path into a PState, schema is that
+// of the PState.
+func decode(call string, v, dst any, schema *pstate.Schema, path []Nav) error {
+	d := value.Decoder{
+		OptionalKeys: func() []string { return fixedKeys(schema) },
+		Doubt:        func(action string, cause error) { runenv.WarnOfConversion(call, dst, action, cause) },
+	}
+	if schema != nil && reflect.Indirect(reflect.ValueOf(dst)).Kind() != reflect.Slice { // a slice is replaced as a whole
+		ns, _ := closed(path) // the select has already succeeded with this path
+		d.Shape = shape{schemaAt(schema, ns)}
+	}
+	return d.Decode(v, dst)
+}
+
+// shape implements value.Shape. Its schema may be nil.
+type shape struct{ schema *pstate.Schema }
+
+func (s shape) At(key any) value.Shape { return shape{pstate.Child(s.schema, key)} }
+
+func (s shape) Keys() []string {
+	switch {
+	case s.schema == nil:
+		return nil
+	case s.schema.Record != nil:
+		return s.schema.Record.Fields
+	}
+	return pstate.Keys(s.schema)
+}
+
+// schemaAt returns the schema of the values that a path visits, or nil if it is not known.
+func schemaAt(s *pstate.Schema, ns []path.Nav) *pstate.Schema {
+	for _, n := range ns {
+		if s == nil {
+			break
+		}
+		switch n.Name {
+		case "Key", "Must":
+			for _, key := range n.Args {
+				s = pstate.Child(s, key)
+			}
+		case "All", "First", "Last", "Nth":
+			if s.Kind == pstate.MapSchema { // the value is a [key value] pair, and only its second part can have keys
+				s = &pstate.Schema{Kind: pstate.ListSchema, Elem: s.Elem}
+			} else {
+				s = s.Elem
+			}
+		case "MapVals":
+			s = s.Elem
+		case "Subselect":
+			s = &pstate.Schema{Kind: pstate.ListSchema, Elem: schemaAt(s, n.Paths[0])}
+		case "Stay", "Selected", "NotSelected", "NilToVal", "NilToList", "NilToSet", "Submap", "SubmapOf", "SRange",
+			"SRangeDynamic", "Filtered":
+		default:
+			if !strings.HasPrefix(n.Name, "Pred") && !strings.HasPrefix(n.Name, "Sorted") {
+				return nil
+			}
+		}
+	}
+	return s
 }
 
 // fixedKeys returns the keys of every FixedKeysSchema in a schema, which may be nil.
@@ -47,7 +116,7 @@ func (p *PState) SelectAllInto(ctx context.Context, dst any, path ...Nav) error 
 	if err != nil {
 		return err
 	}
-	if err := p.decode(ctx, value.NewList(vs...), dst); err != nil {
+	if err := p.decode(ctx, "SelectAllInto", value.NewList(vs...), dst, nil); err != nil {
 		return fmt.Errorf("select from %s: %w", p.name, err)
 	}
 	return nil
@@ -63,7 +132,7 @@ func (q *QueryClient) InvokeInto(ctx context.Context, dst any, args ...any) erro
 	if err != nil {
 		return err
 	}
-	if err := (value.Decoder{}).Decode(v, dst); err != nil {
+	if err := decode("InvokeInto", v, dst, nil, nil); err != nil {
 		return fmt.Errorf("the result of query %s: %w", q.name, err)
 	}
 	return nil
@@ -84,7 +153,7 @@ func (a Acks) Into(topology string, dst any) (found bool, err error) {
 	}
 	v, err := value.From(returned)
 	if err == nil {
-		err = value.Decoder{}.Decode(v, dst)
+		err = decode("Acks.Into", v, dst, nil, nil)
 	}
 	if err != nil {
 		return true, fmt.Errorf("the return value of topology %s: %w", topology, err)

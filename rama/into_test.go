@@ -2,11 +2,13 @@ package rama_test
 
 import (
 	"errors"
+	"math"
 	"reflect"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -92,6 +94,16 @@ func TestInto(t *testing.T) {
 	})
 }
 
+// conversionWarnings returns the warnings that f causes. The calling test must not be parallel.
+func conversionWarnings(f func()) (text string) {
+	runenv.ForgetWarnings()
+	f()
+	for _, w := range runenv.ProbableMistakes() {
+		text += w.Text
+	}
+	return text
+}
+
 func TestDecoding(t *testing.T) {
 	type user struct{ Name, Email string }
 	type email struct{ Email string }
@@ -108,13 +120,14 @@ func TestDecoding(t *testing.T) {
 		*Base
 		ID int `rama:"id,omitempty"`
 	}
-	ann := user{"ann", "a@example.org"}
+	type private struct{ name string }
+	ann, now := user{"ann", "a@example.org"}, time.Now()
 	for _, test := range []struct {
 		sent, before, want any // the destination must not change if problem is set
-		problem            string
+		problem, doubt     string
 	}{
 		{sent: M{"name": "bob"}, before: ann, want: user{Name: "bob"}},
-		{sent: email{"b"}, before: ann, want: user{Email: "b"}},
+		{sent: email{"b"}, before: ann, want: user{"ann", "b"}},
 		{sent: M{}, before: ann, want: user{}},
 		{sent: L{M{"name": "bob"}}, before: [1]user{ann}, want: [1]user{{Name: "bob"}}},
 		{sent: M{"u": M{"name": "bob"}}, before: struct{ U user }{ann}, want: struct{ U user }{user{Name: "bob"}}},
@@ -127,20 +140,35 @@ func TestDecoding(t *testing.T) {
 		{sent: Set{"a"}, before: map[string]bool{}, want: map[string]bool{"a": true}},
 		{sent: M{"name": "bob", "id": 1}, before: derived{}, want: derived{&Base{Name: "bob"}, 1}},
 
-		{sent: M{"age": 1, "mail": "b"}, before: ann, problem: `nearest to Email is "mail"`},
-		{sent: L{M{"nmae": "b"}}, before: []*user{}, problem: `nearest to Name is "nmae"`},
-		{sent: M{"user-id": "a", "user_id": "b"}, before: ids{}, problem: "both match the field UserID"},
+		{sent: M{"name": "bob"}, before: derived{&Base{"ann", "7"}, 1}, want: derived{Base: &Base{Name: "bob"}}},
+		{sent: email{"b"}, before: derived{&Base{"ann", "7"}, 1}, want: derived{&Base{"ann", "7"}, 1}, doubt: "no key"},
+		{sent: user{Name: "bob"}, before: derived{&Base{"ann", "7"}, 1}, want: derived{&Base{"bob", "7"}, 1}},
+		{sent: M{}, before: struct{ At time.Time }{now}, want: struct{ At time.Time }{now}},
+
+		{sent: M{"age": 1, "mail": "b"}, before: ann, want: user{}, doubt: `nearest to Email is "mail"`},
+		{sent: L{M{"nmae": "b"}}, before: []*user{}, want: []*user{{}}, doubt: `nearest to Name is "nmae"`},
+		{sent: M{"user-id": "a", "user_id": "b"}, before: ids{}, want: ids{}, doubt: "both match the field UserID"},
+		{sent: M{"user-id": 1, "ids": L{1}}, before: ids{}, want: ids{IDs: []int{1}}, doubt: "resembles the field UserID"},
+		{sent: M{"Ids": L{1, "a"}}, before: ids{}, want: ids{}, doubt: "resembles the field IDs"},
+		{sent: M{"name": 1}, before: derived{}, want: derived{}, doubt: "resembles the field Base"},
+		{sent: 5, before: now, want: now, doubt: "time.UnixMilli"},
+		{sent: nil, before: now, want: now, doubt: "time.UnixMilli"},
+		{sent: M{"name": "bob"}, before: private{"ann"}, want: private{"ann"}, doubt: "no exported fields"},
+		{sent: 1e300, before: float32(1), want: float32(math.Inf(1)), doubt: "float32: 1e+300 is out of range"},
+		{sent: MapOf(1, "a", 1.0, "b"), before: map[float64]string{}, want: map[float64]string{1: "b"}, doubt: "the same float64"},
+
 		{sent: M{"name": "bob", "email": 1}, before: ann, problem: "email"},
-		{sent: M{"at": 5}, before: struct{ At time.Time }{}, problem: "time.UnixMilli"},
-		{sent: M{"name": "bob"}, before: struct{ name string }{"ann"}, problem: "no exported fields"},
-		{sent: 1e300, before: float32(1), problem: "float32: 1e+300 is out of range"},
+		{sent: L{M{"name": "bob"}, 1}, before: [2]user{ann, ann}, problem: "[1]"},
 		{sent: L{1, 2}, before: [1]int{}, problem: "its length is 2"},
 		{sent: nil, before: ann, problem: "use a pointer"},
-		{sent: MapOf(1, "a", 1.0, "b"), before: map[float64]string{}, problem: "the same float64"},
 	} {
 		dst := reflect.New(reflect.TypeOf(test.before))
 		dst.Elem().Set(reflect.ValueOf(test.before))
-		_, err := Acks{"s": test.sent}.Into("s", dst.Interface())
+		var err error
+		warned := conversionWarnings(func() { _, err = Acks{"s": test.sent}.Into("s", dst.Interface()) })
+		if (warned != "") != (test.doubt != "") || !strings.Contains(warned, test.doubt) {
+			t.Errorf("%v: the warnings are %q, want %q", test.sent, warned, test.doubt)
+		}
 		if test.problem != "" {
 			test.want = test.before
 		}
@@ -153,7 +181,6 @@ func TestDecoding(t *testing.T) {
 
 // TestDecodingOptionalKey reads only a key that the schema declares and the value lacks.
 func TestDecodingOptionalKey(t *testing.T) {
-	t.Parallel()
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*d", Random)
 		s := topologies.Stream("s")
@@ -168,13 +195,39 @@ func TestDecodingOptionalKey(t *testing.T) {
 		if _, err := c.Depot("M", "*d").Append(ctx, "bob"); err != nil {
 			t.Fatal(err)
 		}
-		declared := struct{ Email string }{"old"}
-		if err := c.PState("M", "$$p").SelectInto(ctx, &declared, Key("bob")); err != nil || declared.Email != "" {
-			t.Errorf("got %v, %v", declared, err)
+		p := c.PState("M", "$$p")
+		declared := struct{ ID, Email string }{"7", "old"}
+		var err error
+		warned := conversionWarnings(func() { err = p.SelectInto(ctx, &declared, Key("bob")) })
+		if err != nil || warned != "" || declared.ID != "7" || declared.Email != "" {
+			t.Errorf("got %v, %v, %q", declared, err, warned)
 		}
-		err := c.PState("M", "$$p").SelectInto(ctx, new(struct{ Mail string }), Key("bob"))
-		if err == nil || !strings.Contains(err.Error(), `nearest to Mail is "email"`) {
-			t.Errorf("a field that the schema lacks: %v", err)
+		warned = conversionWarnings(func() { err = p.SelectInto(ctx, new(struct{ Mail string }), Key("bob")) })
+		if err != nil || !strings.Contains(warned, `nearest to Mail is "email"`) {
+			t.Errorf("a field that the schema lacks: %v, %q", err, warned)
 		}
 	})
+}
+
+// TestIntoFollowsThePath reaches a FixedKeys value in several ways. Only its declared keys may be reset.
+func TestIntoFollowsThePath(t *testing.T) {
+	type user struct{ ID, Name, Email string }
+	fixed := FixedKeys{"name": String, "email": String}
+	p := NewTestPState(MapSchema(String, FixedKeys{"id": String, "byName": MapSchema(String, fixed), "list": ListSchema(fixed)}))
+	defer p.Close()
+	bob := M{"name": "bob"}
+	if err := p.Transform(Key("k"), TermVal(M{"byName": M{"bob": bob}, "list": L{bob}})); err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range [][]Nav{
+		{Key("k", "byName", "bob")}, {Must("k"), Key(Lit("list"), 0)}, {MapVals, Key("list"), First},
+		{Key("k", "list"), All, Selected(Key("name"), PredEq("bob"))}, {Key("k", "byName"), All, Last},
+		{Key("k", "byName"), SortedMapRangeFrom("a"), MapVals}, {Key("k"), Subselect(Key("list"), All), Nth(0)},
+		{Key("k", "byName", "cy"), NilToVal(bob)},
+	} {
+		got := user{"7", "ann", "old"}
+		if err := p.SelectInto(&got, path...); err != nil || got != (user{"7", "bob", ""}) {
+			t.Errorf("%v: got %v, %v", path, got, err)
+		}
+	}
 }

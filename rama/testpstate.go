@@ -135,7 +135,7 @@ func (t *TestPState) SelectInto(dst any, path ...Nav) error {
 	if err != nil {
 		return err
 	}
-	return value.Decoder{OptionalKeys: func() []string { return fixedKeys(t.def.Schema) }}.Decode(v, dst)
+	return decode("SelectInto", v, dst, t.def.Schema, path)
 }
 
 // Transform changes what the path visits. After an error nothing is changed.

@@ -61,6 +61,29 @@ func Fixed(fields map[string]*Schema) *Schema {
 	return s
 }
 
+// Child returns the schema of the value under a key, or nil if it is not known. s may be nil.
+func Child(s *Schema, key any) *Schema {
+	if s == nil {
+		return nil
+	}
+	for _, f := range s.Fields {
+		if f.Key == key {
+			return f.Schema
+		}
+	}
+	return s.Elem
+}
+
+// Keys returns the keys of a schema of fixed keys, and nil for any other. s may be nil.
+func Keys(s *Schema) (keys []string) {
+	if s != nil {
+		for _, f := range s.Fields {
+			keys = append(keys, f.Key)
+		}
+	}
+	return keys
+}
+
 // MayHave reports whether a text can be the name of a key somewhere in a value of the schema: it has that key, or
 // says nothing of the keys there.
 func (s *Schema) MayHave(key string) bool {

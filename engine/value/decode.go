@@ -8,18 +8,22 @@ import (
 	"slices"
 )
 
-// A Decoder converts results to the Go types that a client or an invariant asks for. Unlike Into, it replaces the whole
-// destination, matches the key "user-id" with the field UserID, and refuses a struct that matches no key.
+// A Decoder converts results to the Go types that a client or an invariant asks for. Unlike Into, it matches the key
+// "user-id" with the field UserID, resets the fields that a value could have but lacks, and changes nothing on failure.
 type Decoder struct {
 	// Lenient accepts the shortcuts of invariants: nil becomes a zero value, a List fills the fields of a struct in
-	// order, and unexported fields are filled too.
+	// order, and unexported fields are filled too. The whole destination is replaced, and every field of a struct must
+	// be one that the Shape allows.
 	Lenient bool
 	// Any and AnyKey, if set, replace ToGo for the type any. AnyKey converts the keys of maps.
 	Any, AnyKey func(v any) any
-	// Shape, if set, describes the value. Every field of a struct must then be one that the data can have.
+	// Shape, if set, describes the value.
 	Shape Shape
 	// OptionalKeys, if set, lists keys that are known to be spelled correctly, even if the value lacks them.
 	OptionalKeys func() []string
+	// Doubt, if set, receives the first sign that a result is not what the caller meant, with a phrase for what the
+	// decoder did about it. If Doubt is nil, such a sign is an error.
+	Doubt func(action string, cause error)
 }
 
 // Shape is what a schema declares about a value.
@@ -37,6 +41,34 @@ type decoding struct {
 	// value has matched its type.
 	matched    []reflect.Type
 	mismatches []mismatch
+	// The value is decoded into a new variable. If that succeeds, writes copy its parts to the destination.
+	writes []write
+	// guessing is set below a key that matches its field only loosely. A doubt then rejects the match.
+	guessing bool
+	action   string // of the first doubt
+	cause    error
+}
+
+type write struct{ to, from reflect.Value }
+
+// place is a part of the new variable. If old is valid, it is the same part of the destination.
+type place struct {
+	reflect.Value
+	old reflect.Value
+}
+
+func (p place) field(i int) place {
+	if p.old.IsValid() {
+		return place{p.Field(i), p.old.Field(i)}
+	}
+	return place{Value: settableField(p.Value, i)}
+}
+
+func (p place) index(i int) place {
+	if p.old.IsValid() {
+		return place{p.Index(i), p.old.Index(i)}
+	}
+	return place{Value: p.Index(i)}
 }
 
 // Decode stores v where dst points. If that fails, the error is a *ConvertError and the destination is unchanged.
@@ -47,31 +79,59 @@ func (d Decoder) Decode(v, dst any) error {
 	}
 	state := decoding{Decoder: d}
 	if p.Elem().Kind() == reflect.String || p.Elem().CanInt() {
-		return state.decode(p.Elem(), v, d.Shape, nil) // cannot fail halfway, so it needs no copy
+		return state.decode(place{Value: p.Elem()}, v, d.Shape, nil) // cannot fail halfway, so it needs no copy
 	}
-	out := reflect.New(p.Type().Elem()).Elem()
+	out := place{reflect.New(p.Type().Elem()).Elem(), p.Elem()}
 	if err := state.part(out, v, d.Shape, p.Type(), 0); err != nil {
 		return err
 	}
 	if err := state.checkMismatches(); err != nil {
 		return err
 	}
-	p.Elem().Set(out)
+	for _, w := range state.writes {
+		w.to.Set(w.from)
+	}
+	if state.cause != nil {
+		d.Doubt(state.action, state.cause)
+	}
+	return nil
+}
+
+// doubt returns cause if doubts are errors. Otherwise it notes the doubt, and the caller continues with the action.
+func (d *decoding) doubt(action string, cause error) error {
+	if d.Doubt == nil || d.guessing {
+		return cause
+	}
+	if d.cause == nil {
+		d.action, d.cause = action, cause
+	}
 	return nil
 }
 
 // part stores v in dst, whose type is part i of the type owner. See DeclareInterfaces for the numbering of parts.
-func (d *decoding) part(dst reflect.Value, v any, s Shape, owner reflect.Type, i int) error {
+func (d *decoding) part(dst place, v any, s Shape, owner reflect.Type, i int) error {
+	if dst.old.IsValid() && (d.Lenient || !fillsInParts(dst.Type(), v)) {
+		d.writes = append(d.writes, write{dst.old, dst.Value})
+		dst.old = reflect.Value{}
+	}
 	if dst.Kind() == reflect.Interface {
 		return d.decode(dst, v, s, declaredInterface(owner, i))
 	}
 	return d.decode(dst, v, s, nil)
 }
 
-func (d *decoding) decode(dst reflect.Value, v any, s Shape, declared *Interface) error {
-	t, kind := dst.Type(), KindOf(v)
-	r, isRecord := v.(*Record)
-	isMarshaled := isRecord && r.t.binary && reflect.PointerTo(t).Implements(unmarshalerType)
+// fillsInParts reports whether v sets the fields or elements of a variable of type t, instead of replacing it.
+func fillsInParts(t reflect.Type, v any) bool {
+	return t.Kind() == reflect.Struct && !isMarshaled(t, v) || t.Kind() == reflect.Array && KindOf(v) == KindList
+}
+
+func isMarshaled(t reflect.Type, v any) bool {
+	r, ok := v.(*Record)
+	return ok && r.t.binary && reflect.PointerTo(t).Implements(unmarshalerType)
+}
+
+func (d *decoding) decode(p place, v any, s Shape, declared *Interface) error {
+	dst, t, kind := p.Value, p.Type(), KindOf(v)
 	switch {
 	case v == nil && d.Lenient:
 		dst.SetZero()
@@ -82,21 +142,21 @@ func (d *decoding) decode(dst reflect.Value, v any, s Shape, declared *Interface
 		}
 		dst.Set(reflect.ValueOf(d.Any(v)))
 		return nil
-	case reflect.TypeOf(v) == t, isMarshaled:
+	case reflect.TypeOf(v) == t, isMarshaled(t, v):
 		return store(dst, v)
 	}
 	switch t.Kind() {
 	case reflect.Pointer:
 		if v != nil && pointee(t) != nil {
 			dst.Set(reflect.New(t.Elem()))
-			return d.part(dst.Elem(), v, s, t, 0)
+			return d.part(place{Value: dst.Elem()}, v, s, t, 0)
 		}
 	case reflect.Struct:
-		if v != nil || t.NumField() == 0 {
-			return d.decodeStruct(dst, v, s)
+		if v != nil || len(planOf(t).index) == 0 {
+			return d.decodeStruct(p, v, s)
 		}
 	case reflect.Map:
-		if isRecord {
+		if r, ok := v.(*Record); ok {
 			return d.decodeMap(dst, r.Map(), s)
 		} else if kind == KindMap {
 			return d.decodeMap(dst, v.(*Map), s)
@@ -112,17 +172,18 @@ func (d *decoding) decode(dst reflect.Value, v any, s Shape, declared *Interface
 			if len(elems) > 0 || !d.Lenient { // an invariant compares the result with slices that it builds from nil
 				dst.Set(reflect.MakeSlice(t, len(elems), len(elems)))
 			}
-			return d.decodeElems(dst, elems, s)
+			return d.decodeElems(p, elems, s)
 		}
 	case reflect.Array:
 		if elems, _ := elements(v); kind == KindList && len(elems) == t.Len() {
-			return d.decodeElems(dst, elems, s)
+			return d.decodeElems(p, elems, s)
 		} else if kind == KindList {
 			return &ConvertError{"", fmt.Sprintf("%v: its length is %d", misfit(v, t), len(elems))}
 		}
 	case reflect.Float32:
 		if f, ok := v.(float64); ok && !math.IsInf(f, 0) && dst.OverflowFloat(f) {
-			return &ConvertError{"", fmt.Sprintf("%v: %v is out of range", misfit(v, t), f)}
+			dst.SetFloat(f)
+			return d.doubt("stored infinity", &ConvertError{"", fmt.Sprintf("%v: %v is out of range", misfit(v, t), f)})
 		}
 	}
 	err := store(dst, v)
@@ -150,10 +211,10 @@ func shapeAt(s Shape, key any) Shape {
 	return s.At(key)
 }
 
-func (d *decoding) decodeElems(dst reflect.Value, elems []any, s Shape) error {
+func (d *decoding) decodeElems(dst place, elems []any, s Shape) error {
 	s = shapeAt(s, nil)
 	for i, e := range elems {
-		if err := d.part(dst.Index(i), e, s, dst.Type(), 0); err != nil {
+		if err := d.part(dst.index(i), e, s, dst.Type(), 0); err != nil {
 			return within(fmt.Sprintf("[%d]", i), err)
 		}
 	}
@@ -165,7 +226,7 @@ func (d *decoding) decodeMap(dst reflect.Value, m *Map, s Shape) error {
 	dst.Set(reflect.MakeMapWithSize(t, m.Len()))
 	for k, e := range m.All() {
 		key, elem := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
-		err := cmp.Or(d.part(key, k, nil, t, 0), d.part(elem, e, shapeAt(s, k), t, 1))
+		err := cmp.Or(d.part(place{Value: key}, k, nil, t, 0), d.part(place{Value: elem}, e, shapeAt(s, k), t, 1))
 		if err != nil {
 			return within("["+Brief(k)+"]", err)
 		}
@@ -175,7 +236,10 @@ func (d *decoding) decodeMap(dst reflect.Value, m *Map, s Shape) error {
 			return &ConvertError{"", fmt.Sprintf("%s cannot be used as a Go map key", Describe(k))}
 		}
 		if !d.Lenient && dst.MapIndex(key).IsValid() {
-			return &ConvertError{"", fmt.Sprintf("the key %s and another key become the same %s", Brief(k), t.Key())}
+			same := &ConvertError{"", fmt.Sprintf("the key %s and another key become the same %s", Brief(k), t.Key())}
+			if err := d.doubt("dropped an entry", same); err != nil {
+				return err
+			}
 		}
 		dst.SetMapIndex(key, elem)
 	}

@@ -98,6 +98,13 @@ func WarnOfDiscarded(at, call string, err error) {
 	}
 }
 
+// WarnOfConversion warns that a call, such as SelectInto, has succeeded with a doubtful result in dst.
+func WarnOfConversion(call string, dst any, action string, cause error) {
+	if at := Where(); firstAt(fmt.Sprintf("%s %T %s", at, dst, action)) {
+		warn(dataflow.Mistake{At: at, Text: fmt.Sprintf("%s %s: %v", call, action, cause)})
+	}
+}
+
 // Warnings returns what every command shows: the ProbableMistakes, followed by the differences from Rama.
 func Warnings() []dataflow.Mistake { return append(ProbableMistakes(), differences()...) }
 

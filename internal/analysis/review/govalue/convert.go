@@ -3,7 +3,6 @@ package govalue
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -61,16 +60,9 @@ func Convert(dst reflect.Value, v any, s *pstate.Schema) error {
 // schemaShape implements value.Shape. Its schema may be nil.
 type schemaShape struct{ schema *pstate.Schema }
 
-func (s schemaShape) At(key any) value.Shape { return schemaShape{Child(s.schema, key)} }
+func (s schemaShape) At(key any) value.Shape { return schemaShape{pstate.Child(s.schema, key)} }
 
-func (s schemaShape) Keys() (keys []string) {
-	if s.schema != nil {
-		for _, f := range s.schema.Fields {
-			keys = append(keys, f.Key)
-		}
-	}
-	return keys
-}
+func (s schemaShape) Keys() []string { return pstate.Keys(s.schema) }
 
 // Natural converts a value for the type any: a record to its struct, a list or a set to []any, and a map to
 // map[any]any.
@@ -114,15 +106,4 @@ func naturalKey(k any) any {
 		return g
 	}
 	return value.String(k)
-}
-
-// Child returns the schema of the value under a key. s may be nil.
-func Child(s *pstate.Schema, key any) *pstate.Schema {
-	if s == nil {
-		return nil
-	}
-	if i := slices.IndexFunc(s.Fields, func(f pstate.Field) bool { return f.Key == key }); i >= 0 {
-		return s.Fields[i].Schema
-	}
-	return s.Elem
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 )
 
 // Leaf is a scalar in a PState or a result, or an element of a set or list. It has neither a task nor a list index,
@@ -187,5 +186,5 @@ func inserted(in any, s *pstate.Schema, path []any, v any) any {
 		m = value.EmptyMap
 	}
 	old, _ := m.Get(path[0])
-	return m.Set(path[0], inserted(old, govalue.Child(s, path[0]), path[1:], v))
+	return m.Set(path[0], inserted(old, pstate.Child(s, path[0]), path[1:], v))
 }
