@@ -33,6 +33,9 @@ type storedCommand struct {
 	By     string          `json:"by,omitempty"`
 	At     time.Time       `json:"at"`
 	With   json.RawMessage `json:"with"`
+	// Optional, if set, is the real name of the action. Do is then "found", which only advances the state's version,
+	// so that a release without the action keeps running.
+	Optional string `json:"optional,omitempty"`
 }
 
 // Encode serializes the command. DecodeCommand is its inverse.
@@ -49,6 +52,9 @@ func (c Command) Encode() ([]byte, error) {
 			s.Do = name
 		}
 	}
+	if _, ok := c.Do.(*SetRemoved); ok {
+		s.Do, s.Optional = "found", s.Do
+	}
 	var err error
 	if s.With, err = json.Marshal(c.Do); err != nil {
 		return nil, refuse(ErrFormat, "encode command: %v", err)
@@ -64,6 +70,9 @@ func DecodeCommand(b []byte) (Command, error) {
 	}
 	if err := checkFormat("the command", s.Format, formatRevisions+Revision); err != nil {
 		return Command{}, err
+	}
+	if actions[s.Optional] != nil {
+		s.Do = s.Optional
 	}
 	newAction := actions[s.Do]
 	if newAction == nil {

@@ -68,6 +68,7 @@ var actions = map[string]func() Action{
 	"rebuild":           func() Action { return &Rebuild{} },
 	"replace":           func() Action { return &Replace{} },
 	"restore":           func() Action { return &Restore{} },
+	"set-removed":       func() Action { return &SetRemoved{} },
 }
 
 // Apply returns the state that results from a command. If the command fails or was already applied, Apply returns s

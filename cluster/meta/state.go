@@ -22,6 +22,8 @@ type State struct {
 	Log     []Operation        `json:"log"`
 	// Tokens holds the valid tokens, keyed by the SHA-256 of their secret.
 	Tokens map[string]Token `json:"tokens,omitempty"`
+	// Removed lists the names of the most recently removed nodes that have not joined again, oldest first.
+	Removed []string `json:"removed_nodes,omitempty"`
 	// Done lists the most recently applied commands, to deduplicate retries.
 	Done []Done `json:"done,omitempty"`
 

@@ -7,7 +7,6 @@ import (
 	"log"
 	"log/slog"
 	"maps"
-	"math"
 	"net"
 	"net/netip"
 	"slices"
@@ -57,6 +56,8 @@ type members struct {
 	name   string
 	events chan serf.Event
 	log    *slog.Logger
+	// removed returns the names of the nodes that the metadata lists as removed.
+	removed func() []string
 
 	tagUpdates sync.WaitGroup
 	announceMu sync.Mutex // serializes tag updates
@@ -109,7 +110,7 @@ func flagTag(set bool) string {
 	return ""
 }
 
-func openMembers(c *Config, self identity, rpc string, key []byte) (*members, error) {
+func openMembers(c *Config, self identity, rpc string, key []byte, removed func() []string) (*members, error) {
 	m := &members{id: self.ID, name: self.Name, events: make(chan serf.Event, 256), log: c.Log, tags: map[string]string{
 		tagID: self.ID, tagRPC: rpc, tagRoles: strings.Join(c.Roles, ","),
 		tagCluster: self.Cluster, tagVersion: c.Version,
@@ -117,7 +118,7 @@ func openMembers(c *Config, self identity, rpc string, key []byte) (*members, er
 		tagReplicates: flagTag(true), tagPlatform: platform, tagProtocol: api.Protocol, tagNative: flagTag(c.AllowNative),
 		tagRevision: strconv.Itoa(meta.Revision),
 	}}
-	m.foreign = map[string]bool{}
+	m.foreign, m.removed = map[string]bool{}, removed
 	host, port, err := net.SplitHostPort(c.Bind)
 	if err != nil {
 		return nil, err
@@ -125,7 +126,7 @@ func openMembers(c *Config, self identity, rpc string, key []byte) (*members, er
 	conf := serf.DefaultConfig()
 	// By default, Serf forgets a failed node after a day and never reconnects to it. Keep such nodes until an operator
 	// removes them.
-	conf.ReconnectTimeout, conf.TombstoneTimeout = math.MaxInt64, math.MaxInt64
+	conf.ReconnectTimeoutOverride, conf.ReapInterval = m, time.Second
 	conf.ReconnectInterval = 5 * time.Second
 	ml := memberlist.DefaultLANConfig()
 	if local, _ := isLocal(c.Bind); local {
@@ -297,7 +298,7 @@ func decodeTags(meta []byte) map[string]string {
 	return tags
 }
 
-// remove removes a stopped node from the member lists of all nodes.
+// remove announces the removal of a stopped node. Nodes of earlier releases learn of it in no other way.
 func (m *members) remove(name string) error {
 	if err := m.serf.UserEvent(forgetEvent, []byte(name), false); err != nil {
 		return err
@@ -309,9 +310,10 @@ func (m *members) remove(name string) error {
 	return nil
 }
 
-// all returns all nodes, including this one, sorted by name.
+// all returns all nodes, including this one, sorted by name. It omits removed nodes, unless they are running.
 func (m *members) all() []member {
 	var out []member
+	removed := m.removed()
 	for _, s := range m.serf.Members() {
 		state := s.Status.String()
 		// Use the node's own tag to decide whether it is leaving. Serf's status can still say "leaving" after the node
@@ -322,6 +324,9 @@ func (m *members) all() []member {
 			} else if m.isForeign(s.Name) {
 				state = api.NodeFailed
 			}
+		}
+		if state != api.NodeAlive && state != api.NodeLeaving && slices.Contains(removed, s.Name) {
+			continue
 		}
 		epoch, _ := strconv.ParseInt(s.Tags[tagEpoch], 10, 64) // 0 if the tag is missing
 		revision, _ := strconv.Atoi(s.Tags[tagRevision])

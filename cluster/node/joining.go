@@ -28,9 +28,14 @@ func (n *Node) watchMembers(ctx context.Context) {
 		serf.EventMemberFailed: "has failed: it is not responding", serf.EventMemberReap: "was removed",
 	}
 	for {
+		_, viewChanged := n.views.get()
 		select {
 		case <-ctx.Done():
 			return
+		case <-viewChanged:
+			if len(n.removedNodes()) > 0 {
+				n.savePeers("")
+			}
 		case e := <-n.members.events:
 			removed := ""
 			switch e := e.(type) {
@@ -56,12 +61,15 @@ func (n *Node) watchMembers(ctx context.Context) {
 }
 
 // savePeers saves the other nodes' gossip addresses, for reconnecting after a restart or a long partition. It also
-// forgets the address of the removed node, if one is given.
-func (n *Node) savePeers(removed string) {
+// forgets the addresses of removed nodes: those in the metadata, and the one that has been announced, if any.
+func (n *Node) savePeers(announced string) {
 	saved := n.data.identity().Peers
 	peers := map[string]string{}
 	maps.Copy(peers, saved)
-	delete(peers, removed)
+	delete(peers, announced)
+	for _, name := range n.removedNodes() {
+		delete(peers, name)
+	}
 	for _, m := range n.members.all() {
 		if m.Name != n.cfg.Name && m.alive() {
 			peers[m.Name] = m.Gossip

@@ -191,6 +191,9 @@ func (t *maintainer) lead(ctx context.Context, c *conductor.Conductor) error {
 		return t.apply(ctx, &meta.Found{Cluster: uuid.NewString()})
 	}
 	nodes := t.members.all()
+	if err := t.readmit(ctx, state, nodes); err != nil {
+		return err
+	}
 	if err := t.markLostNodes(ctx, state, nodes); err != nil {
 		return err
 	}

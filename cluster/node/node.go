@@ -164,7 +164,7 @@ func (n *Node) open() (err error) {
 		}
 	}
 	n.address = cfg.advertised(listener.Addr().String())
-	if n.members, err = openMembers(cfg, n.data.identity(), n.address, key); err != nil {
+	if n.members, err = openMembers(cfg, n.data.identity(), n.address, key, n.removedNodes); err != nil {
 		return err
 	}
 	if host, port, _ := net.SplitHostPort(n.address); net.ParseIP(host).IsUnspecified() {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"hash/crc32"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -75,6 +76,8 @@ type views struct {
 	mu      sync.Mutex
 	current *view
 	changed chan struct{}
+	// confirmed is the state of the current view, once a leader has confirmed one. It can be read during an update.
+	confirmed atomic.Pointer[meta.State]
 }
 
 // get returns the current view, and a channel that is closed when the view changes.
@@ -106,6 +109,9 @@ func (vs *views) update(change func(*view)) {
 	if len(used)+len(v.impaired) > 0 {
 		b, _ := json.Marshal([]any{used, v.impaired}) // cannot fail
 		v.digest = crc32.ChecksumIEEE(b)%(1<<api.ObservedBits-1) + 1
+	}
+	if v.confirmed {
+		vs.confirmed.Store(v.state)
 	}
 	vs.current, vs.changed = &v, make(chan struct{})
 }

@@ -145,6 +145,10 @@ func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Empty, error) {
 			}
 		}
 	}
+	record := meta.Command{By: n.cfg.Name, At: time.Now(), Do: &meta.SetRemoved{Node: q.Name, Removed: true}}
+	if _, err := c.Apply(ctx, record); err != nil {
+		return api.Empty{}, err
+	}
 	n.log.Info("removing node " + q.Name + " from the cluster")
 	return api.Empty{}, n.members.remove(q.Name)
 }
