@@ -58,6 +58,8 @@ type Conductor struct {
 	// barrierTerm is the last Raft term in which Fresh waited successfully for all earlier log entries to be applied.
 	// This wait is needed only once per term.
 	barrierTerm atomic.Uint64
+	// heartbeats is read-locked while Raft handles a heartbeat.
+	heartbeats sync.RWMutex
 
 	mu    sync.Mutex
 	state *meta.State
@@ -108,13 +110,29 @@ func Open(cfg Config) (*Conductor, error) {
 	rc.NoLegacyTelemetry = true
 	var err error
 	c.raft, err = raft.NewRaft(rc, (*stateMachine)(c), logStore{cfg.DB}, stableStore{cfg.DB, c.transportClosed},
-		newSnapshotStore(cfg.DB), c.trans)
+		newSnapshotStore(cfg.DB), trackedTransport{c.trans, &c.heartbeats})
 	if err != nil {
 		c.closeTransport()
 		return nil, fmt.Errorf("start conductor: %w", cmp.Or(c.Err(), err))
 	}
 	go c.watch(2 * cfg.Election)
 	return c, nil
+}
+
+// trackedTransport lets Close wait for heartbeats. Raft handles them on the transport's goroutines, which its shutdown
+// does not wait for, and a heartbeat with a new term writes to the DB.
+type trackedTransport struct {
+	*raft.NetworkTransport
+	heartbeats *sync.RWMutex
+}
+
+// SetHeartbeatHandler implements raft.Transport.
+func (t trackedTransport) SetHeartbeatHandler(handle func(raft.RPC)) {
+	t.NetworkTransport.SetHeartbeatHandler(func(rpc raft.RPC) {
+		t.heartbeats.RLock()
+		defer t.heartbeats.RUnlock()
+		handle(rpc)
+	})
 }
 
 // watch runs in its own goroutine, and stops the conductor if the disk fails. Once a leader is known, watch also raises
@@ -173,6 +191,8 @@ func (c *Conductor) close() {
 // Close stops the conductor and waits until it no longer uses the DB. It is idempotent.
 func (c *Conductor) Close() error {
 	c.close()
+	c.heartbeats.Lock() // Raft ignores the heartbeats that arrive from now on
+	defer c.heartbeats.Unlock()
 	return c.shutdown.Error()
 }
 

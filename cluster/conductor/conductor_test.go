@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/hashicorp/raft"
 	"go.uber.org/goleak"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
@@ -353,5 +355,39 @@ func TestOlderSnapshotDoesNotReplaceNewer(t *testing.T) {
 	}
 	if all, err := store.List(); err != nil || len(all) != 1 || all[0].Index != 20 {
 		t.Errorf("the snapshots are %+v, %v", all, err)
+	}
+}
+
+// TestCloseWaitsForHeartbeat closes a conductor while a heartbeat is storing a new term.
+func TestCloseWaitsForHeartbeat(t *testing.T) {
+	n := newNode(t, "a")
+	leader, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, suite.Patience, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer leader.Close()
+	var running sync.WaitGroup
+	defer running.Wait()
+	n.hangMu.Lock()
+	defer n.hangMu.Unlock()
+	before := n.diskWrites.Load()
+	running.Go(func() {
+		heartbeat := &raft.AppendEntriesRequest{Term: 7, RPCHeader: raft.RPCHeader{
+			ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("b"), Addr: []byte(leader.LocalAddr()),
+		}}
+		_ = leader.AppendEntries("a", raft.ServerAddress(n.Address), heartbeat, new(raft.AppendEntriesResponse))
+	})
+	suite.Eventually(t, "the term is being stored", func() bool { return n.diskWrites.Load() > before })
+	var closed atomic.Bool
+	running.Go(func() { closed.Store(n.Conductor.Close() == nil) })
+	suite.Eventually(t, "Close waits or returns", func() bool {
+		if !n.heartbeats.TryRLock() {
+			return true
+		}
+		n.heartbeats.RUnlock()
+		return closed.Load()
+	})
+	if closed.Load() {
+		t.Error("Close returned while the DB was in use")
 	}
 }
