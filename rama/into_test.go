@@ -231,3 +231,28 @@ func TestIntoFollowsThePath(t *testing.T) {
 		}
 	}
 }
+
+func TestRecordAsWithDoubt(t *testing.T) {
+	type stored struct {
+		At   int
+		Name string
+	}
+	p := NewTestPState(MapSchema(String, Object))
+	defer p.Close()
+	var r *Record
+	if err := errors.Join(p.Transform(Key("k"), TermVal(stored{5, "ann"})), p.SelectInto(&r, Key("k"))); err != nil {
+		t.Fatal(err)
+	}
+	got := struct {
+		At       time.Time
+		ID, Name string
+	}{ID: "7"}
+	var err error
+	warned := conversionWarnings(func() { err = r.As(&got) })
+	if err != nil || got.ID != "7" || got.Name != "ann" || !strings.Contains(warned, "time.UnixMilli") {
+		t.Errorf("got %v, %v, %q", got, err, warned)
+	}
+	if r.As(new(struct{ Name int })) == nil {
+		t.Error("a String was stored in an int")
+	}
+}
