@@ -30,11 +30,12 @@ func (p *PState) decode(ctx context.Context, call string, v, dst any, path []Nav
 // decode stores v where dst points, on behalf of the named method. If v comes from a path into a PState, schema is that
 // of the PState.
 func decode(call string, v, dst any, schema *pstate.Schema, path []Nav) error {
-	d := value.Decoder{
-		OptionalKeys: func() []string { return fixedKeys(schema) },
-		Doubt:        func(action string, cause error) { runenv.WarnOfConversion(call, dst, action, cause) },
+	d := value.Decoder{Doubt: func(action string, cause error) { runenv.WarnOfConversion(call, dst, action, cause) }}
+	if schema == nil {
+		return d.Decode(v, dst)
 	}
-	if schema != nil && reflect.Indirect(reflect.ValueOf(dst)).Kind() != reflect.Slice { // a slice is replaced as a whole
+	d.OptionalKeys = func() []string { return fixedKeys(schema) }
+	if reflect.Indirect(reflect.ValueOf(dst)).Kind() != reflect.Slice { // a slice is replaced as a whole
 		ns, _ := closed(path) // the select has already succeeded with this path
 		d.Shape = shape{schemaAt(schema, ns)}
 	}
