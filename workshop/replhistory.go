@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
 // Typed is the REPL's input history. It is stored in the workshop folder. Outside a workshop folder, no history is
@@ -16,6 +18,9 @@ type Typed struct{ path string }
 
 // historySize is the number of REPL inputs to keep. The history may grow to twice this size before it is trimmed.
 const historySize = 1000
+
+// private is the mode of the history, which holds the records and settings that were typed for real clusters.
+const private = 0o600
 
 // TypedIn returns the REPL input history of the workshop folder dir. If dir is "", the history stores nothing.
 func TypedIn(dir string) Typed {
@@ -34,6 +39,7 @@ func (t Typed) Texts() (out []string, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+	_ = os.Chmod(t.path, private) // earlier releases made the file readable; not all file systems have modes
 	for line := range bytes.Lines(b) {
 		var text string
 		if json.Unmarshal(line, &text) == nil {
@@ -46,7 +52,7 @@ func (t Typed) Texts() (out []string, err error) {
 		for _, text := range out {
 			left.Write(jsonLine(text))
 		}
-		err = writeFile(t.path, left.Bytes())
+		err = durable.WriteFile(t.path, left.Bytes(), private)
 	}
 	return out, err
 }
@@ -56,7 +62,7 @@ func (t Typed) Add(text string) error {
 	if t.path == "" {
 		return nil
 	}
-	f, err := os.OpenFile(t.path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(t.path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, private)
 	if err != nil {
 		return err
 	}
