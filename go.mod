@@ -3,7 +3,6 @@ module github.com/ramaworkshop/ramaworkshop
 go 1.26.0
 
 require (
-	charm.land/bubbles/v2 v2.2.1 // the multi-line input of the prompt
 	charm.land/bubbletea/v2 v2.1.2 // the terminal UI; v2.1.3 discards keys that are typed between two prompts
 	charm.land/lipgloss/v2 v2.0.6 // terminal styles and text widths
 	github.com/anishathalye/porcupine v1.3.1 // torture and tests: checks that a history is linearizable
@@ -92,7 +91,6 @@ require (
 )
 
 require (
-	github.com/atotto/clipboard v0.1.4 // indirect
 	github.com/cenkalti/backoff/v5 v5.0.3 // indirect
 	github.com/fatih/color v1.16.0 // indirect
 	github.com/go-json-experiment/json v0.0.0-20260213210345-44df1a37e875 // indirect

@@ -47,25 +47,6 @@ func tokenize(text string) (out []lexeme, unterminated bool) {
 	}
 }
 
-// Whole reports whether the text typed at the prompt is complete: all brackets are closed, and the last line needs no
-// continuation.
-func Whole(text string) bool {
-	ws, open := tokenize(text)
-	depth := 0
-	for _, w := range ws {
-		depth += depthChange(w.tok)
-	}
-	last := token.SEMICOLON
-	if len(ws) > 0 {
-		last = ws[len(ws)-1].tok
-	}
-	if last == token.COMMA && strings.HasSuffix(strings.TrimRight(text, " \t\r"), "\n") {
-		// An empty line ends the input, even after a trailing comma.
-		last = token.SEMICOLON
-	}
-	return !open && (depth < 0 || depth == 0 && last == token.SEMICOLON || last == token.ILLEGAL)
-}
-
 func depthChange(tok token.Token) int {
 	switch {
 	case closers[tok] != 0:

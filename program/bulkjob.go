@@ -49,6 +49,7 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	if len(problems) > 0 {
 		return exercises.NotRun("it compiles", "compile", mistakes(problems)...)
 	}
+	runenv.GuardRealData(runenv.DenyRealData) // revoke the permission of the previous file's grader
 	p, err := load(l, checked, r.source(checked), io.Discard)
 	if err != nil {
 		return exercises.NotRun("its definitions are valid", "definition", mistakesOf(err)...)
@@ -57,6 +58,7 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	if !ok {
 		return grade.Result{Status: grade.CouldNotJudge, Reason: "the grader has no func Grade(t *grade.T)"}
 	}
+	r.permitGrader(where(l, checked))
 	result := grade.Run(ctx, grader, grade.Options{
 		Seeds: r.Seeds, FailFast: true,
 		Explain: func(recovered any) (text, at string, inGrader bool) {

@@ -19,6 +19,7 @@ type gradeRequest struct {
 	Own, Grader []exercises.File
 	Seeds       []uint64
 	Folder      string
+	OnCluster   bool          // set for a cluster exercise
 	Timeout     time.Duration // only for bulkJob, which has a limit for each request
 }
 
@@ -64,6 +65,17 @@ func checkable(files []exercises.File) []interp.File {
 	return out
 }
 
+// permitGrader gives the grader's statements access to real data. In a cluster exercise, the code that they call
+// has it too. Call it after package initialization. where returns the position of the running statement.
+func (r gradeRequest) permitGrader(where func() string) {
+	runenv.GuardRealData(func(call string) error {
+		if !r.OnCluster && ownFiles(r.Own).has(where()) {
+			return runenv.DenyRealData(call)
+		}
+		return nil
+	})
+}
+
 // progressEvery is how often a grader reports the progress of a fault search. The first report comes with the first
 // run that has a fault.
 const progressEvery = 150 * time.Millisecond
@@ -98,6 +110,7 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if !ok {
 		return fmt.Errorf("the grader's Grade has type %s; expected func(*grade.T)", v.Type())
 	}
+	r.permitGrader(where(l, checked))
 	report := time.Now().Add(progressEvery / 2) // loading the files has taken time too
 	reported := false
 	sources := map[string][]byte{}

@@ -19,10 +19,17 @@ import (
 // ServeIfChild does a job and exits when this process is the child of another; else it returns
 // at once. It has to be the first thing that main, or TestMain, does.
 func ServeIfChild() {
-	sandbox.Main(map[string]sandbox.Job{
+	jobs := map[string]sandbox.Job{
 		"grade": gradeJob, "run": runJob, "explain": explainJob, "session": sessionJob, "grade-bulk": bulkJob,
 		"clojure": clojureJob, "review": reviewJob,
-	}, ahead)
+	}
+	for name, job := range jobs {
+		jobs[name] = func(ctx context.Context, req []byte, l *sandbox.Link) error {
+			runenv.GuardRealData(runenv.DenyRealData) // until the job finds a permission in its request
+			return job(ctx, req, l)
+		}
+	}
+	sandbox.Main(jobs, ahead)
 }
 
 // ahead checks and loads a program that does nothing: the types of the DSL are read then, and the tables of the

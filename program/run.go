@@ -53,7 +53,10 @@ type RunOptions struct {
 	Skip []journal.Work
 	// Cost simulates the program in the order of causes, and counts what its operations cost.
 	Cost bool
-	// Isolated keeps the program away from real data, as in a review: OpenCluster fails, and OnDisk is ignored.
+	// RealData permits the program to use real data. Without it, OpenCluster fails, and OnDisk is ignored. Set it only
+	// for a run that the user has asked for. A compiled program always has the permission.
+	RealData bool
+	// Isolated runs the program as a review does.
 	Isolated bool
 	// Explain prints what its definitions were compiled to instead; its Main is not run.
 	Explain bool
@@ -103,6 +106,7 @@ func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
 	req := runRequest{
 		Own: own, Journal: o.Journal, Ordered: o.Ordered || o.Cost, Seed: o.Seed, Skip: o.Skip, Cluster: o.Cluster,
 		Histories: o.Histories, Faults: o.Faults, Explore: o.Explore, MaxRuns: o.MaxRuns, Cost: o.Cost, Isolated: o.Isolated,
+		RealData: o.RealData,
 	}
 	if o.Histories == 0 && (req.Ordered || o.Explore > 0) {
 		req.Seed = 1

@@ -37,6 +37,7 @@ type runRequest struct {
 	// Explore and MaxRuns are those of RunOptions.
 	Explore, MaxRuns int
 	Cost, Isolated   bool
+	RealData         bool
 }
 
 // past is what came of the histories that went well before those that are asked for.
@@ -51,8 +52,11 @@ type past struct {
 	Again    string
 }
 
-// check reads a job's request and checks its program; without one the result is sent already.
+// check applies a request's permission and checks its program; without one the result is sent already.
 func (r runRequest) check(l *sandbox.Link, o interp.CheckOptions) (*interp.Checked, error) {
+	if r.RealData {
+		runenv.GuardRealData(runenv.AllowRealData)
+	}
 	checked, problems := interp.Check(checkable(r.Own), o)
 	if len(problems) > 0 {
 		return nil, sendResult(l, runResult{Mistakes: mistakes(problems)})

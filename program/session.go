@@ -39,8 +39,9 @@ type SessionOptions struct {
 	// Simulated, if set, makes c a deterministic simulation whose clock is stopped. Cluster is then only the default
 	// address of OpenCluster.
 	Simulated *Simulation
-	// Guarded refuses OpenCluster and OnDisk in all code but typed inputs. A simulated session is always guarded.
-	Guarded bool
+	// By default, only a typed input may call OpenCluster and OnDisk. RealData also permits that while the files load,
+	// and in goroutines. ReadOnly permits it to no code.
+	RealData, ReadOnly bool
 }
 
 // Simulation configures a simulated Session.
@@ -56,7 +57,7 @@ type Simulation struct {
 type Input struct {
 	// Name takes the place of a file name in source positions. The default is a name such as "typed-3".
 	Name, Text string
-	// Automatic is set unless the user has just typed the input. See SessionOptions.Guarded.
+	// Automatic is set unless the user has just typed the input. See SessionOptions.RealData.
 	Automatic bool
 	// Setup is set for code that prepares later inputs. Its modules are launched, and its deferred calls never run.
 	Setup bool
@@ -94,8 +95,12 @@ type Answer struct {
 
 	// Rejected is set if the input did not compile, and Ran if any part of it ran.
 	Rejected, Ran bool
-	// RealData is set once a guarded session has opened a real cluster or data on disk.
+	// RealData is set once a session without the option RealData has opened a real cluster or data on disk.
 	RealData bool
+	// C describes the variable c. It is nil if the child process did not answer.
+	C *ClusterKind
+	// Restarted is set if the child process was replaced, which resets c.
+	Restarted bool
 	// Catalog is set in each answer of a simulated session that has no RealData, and by an empty Request.
 	Catalog *Catalog
 
@@ -143,7 +148,7 @@ const sessionMB = 2 * memoryMB
 // start starts the session's child process, and restores the user's earlier definitions in it.
 func (s *Session) start() (*Answer, error) {
 	ds, _, _ := s.restorable()
-	req, err := json.Marshal(sessionRequest{s.o.Files, s.o.Cluster, ds, s.o.Simulated, s.o.Guarded})
+	req, err := json.Marshal(sessionRequest{s.o.Files, s.o.Cluster, ds, s.o.Simulated, s.o.RealData, s.o.ReadOnly})
 	if err != nil {
 		return nil, err
 	}
@@ -353,6 +358,7 @@ func (s *Session) restart(end sandbox.Outcome) (*Answer, error) {
 		out.Exited = true
 		return out, nil
 	}
+	out.Restarted = true
 	defs, lostVars, resetsFileVars := s.restorable()
 	a, err := s.start()
 	if err != nil {
@@ -385,9 +391,4 @@ func (s *Session) Close() error {
 		s.run.Wait()
 	}
 	return s.box.Close()
-}
-
-// Whole reports whether text is complete input, which needs no continuation line.
-func Whole(text string) bool {
-	return interp.Whole(text) || clojureInput(text) != "" && strings.Count(text, "(") <= strings.Count(text, ")")
 }

@@ -218,7 +218,7 @@ func TestSessionReopens(t *testing.T) {
 	p := newPrompt(t, 50*time.Millisecond, file("2"))
 	p.expect("x := By()\nx", "2")
 	a, err := p.s.Reopen(t.Context(), []exercises.File{file("3")})
-	if err != nil || !reflect.DeepEqual(*a, program.Answer{Changed: []string{"By"}}) {
+	if err != nil || !reflect.DeepEqual(*a, program.Answer{Changed: []string{"By"}, C: &program.ClusterKind{InProcess: true}}) {
 		t.Fatal(a, err)
 	}
 	p.expect("x + By()", "5")
@@ -240,8 +240,8 @@ func TestSessionRecognizesClojure(t *testing.T) {
 		`(use 'com.rpl.rama)`: "ramaworkshop names",
 		`(my-op *x :> *y)`:    "ramaworkshop names",
 	} {
-		if got := p.run(text, time.Minute); !program.Whole(text) || !strings.Contains(got, want) {
-			t.Errorf("%s (complete: %v) gives %q, want %q", text, program.Whole(text), got, want)
+		if got := p.run(text, time.Minute); !strings.Contains(got, want) {
+			t.Errorf("%s gives %q, want %q", text, got, want)
 		}
 	}
 	p.expect("count, n := 2, 3", "")

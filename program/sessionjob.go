@@ -3,9 +3,11 @@ package program
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -23,7 +25,8 @@ type sessionRequest struct {
 	Cluster     string
 	Definitions []interp.Definition
 	Simulated   *Simulation
-	Guarded     bool
+	RealData    bool
+	ReadOnly    bool
 }
 
 // completionRequest asks for completions of the name that ends at offset At in Text.
@@ -76,6 +79,7 @@ type sessionChild struct {
 	sim     *simulation // nil unless the session is simulated
 	// typed is set while a typed input runs, and realData once such an input has opened real data.
 	typed, realData atomic.Bool
+	readOnly        bool
 
 	mu        sync.Mutex
 	inputName string          // the name of the running input, or ""
@@ -93,7 +97,7 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if err != nil {
 		return err
 	}
-	s := &sessionChild{l: l, journal: newSessionJournal()}
+	s := &sessionChild{l: l, journal: newSessionJournal(), readOnly: r.ReadOnly}
 	s.out.Store(sandbox.NewOutput(l.Stdout(), 0))
 	s.Session = interp.NewSession(interp.LoadOptions{
 		Stdout: s, Stderr: l.Stderr(), Mark: l.Mark(),
@@ -110,8 +114,9 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		s.sim = newSimulation(*r.Simulated)
 		s.sim.configure(&env)
 	}
-	if r.Simulated != nil || r.Guarded {
-		runenv.GuardRealData(s.guardRealData)
+	runenv.GuardRealData(s.guardRealData)
+	if r.RealData {
+		runenv.GuardRealData(runenv.AllowRealData)
 	}
 	runenv.Set(env)
 	if err := s.start(ctx, r); err != nil {
@@ -158,16 +163,6 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	return nil
 }
 
-// guardRealData allows only typed inputs to open a real cluster or data on disk.
-func (s *sessionChild) guardRealData(call string) error {
-	if !s.typed.Load() {
-		return fmt.Errorf("%s is not allowed in code that the prompt loads, replays or runs by itself, because it could "+
-			"change real data; type the call at the prompt instead", call)
-	}
-	s.realData.Store(true)
-	return nil
-}
-
 // start starts a REPL session. It loads the requested files, and predefines the variables ctx and c (a cluster). It
 // then tells the parent process whether this succeeded.
 func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
@@ -202,9 +197,7 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 		}
 	}
 	if r.Cluster != "" && s.sim == nil {
-		s.typed.Store(true) // the user has chosen this cluster
-		c, err = rama.OpenCluster(ctx, r.Cluster)
-		s.typed.Store(false)
+		c, err = s.open(ctx, Connection{Address: r.Cluster, TLSDir: os.Getenv(TLSVariable)})
 		if err != nil {
 			out.Notes = append(out.Notes, "Using an in-process cluster for c: "+err.Error())
 		}
@@ -231,7 +224,7 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 
 // finish adds the state of the session to a result, and sends it.
 func (s *sessionChild) finish(out sessionResult) error {
-	out.Changes, out.RealData = s.changes(), s.realData.Load()
+	out.Changes, out.RealData, out.C = s.changes(), s.realData.Load(), new(s.clusterKind())
 	if s.sim != nil {
 		if !out.RealData {
 			out.Catalog = s.catalog()
@@ -299,6 +292,7 @@ func (s *sessionChild) run(ctx context.Context, t Input) error {
 	reads := runenv.ObserveReads()
 	s.typed.Store(!t.Automatic)
 	s.SkipDeferred = t.Setup
+	before := s.modules()
 	problems, err := s.Run(t.Name, t.Text, func(r interp.Typed) {
 		out.Ran = true
 		if t.Setup {
@@ -318,6 +312,11 @@ func (s *sessionChild) run(ctx context.Context, t Input) error {
 	})
 	s.typed.Store(false)
 	out.Rejected = len(problems) > 0
+	if !t.Setup && !strings.Contains(t.Text, ".Launch(") && !strings.Contains(t.Text, ".Update(") {
+		changed := s.modules()
+		maps.DeleteFunc(changed, func(name string, m *rama.ModuleDef) bool { return before[name] == m })
+		out.Notes = append(out.Notes, s.outdatedModules(slices.Collect(maps.Keys(changed)))...)
+	}
 	s.settle()
 	reads.Warn(false)
 	if sendErr != nil {
@@ -341,28 +340,6 @@ func (s *sessionChild) reopen(ctx context.Context, files []exercises.File) error
 	}
 	out.Notes = append(out.Notes, s.outdatedModules(r.Changed)...)
 	return s.sendResult(ctx, out, problems, err)
-}
-
-// outdatedModules returns a note for each module that the user has redefined while the cluster still runs the old
-// definition.
-func (s *sessionChild) outdatedModules(changed []string) (out []string) {
-	c := s.cluster()
-	if c == nil {
-		return nil
-	}
-	// Ignore the error: if the cluster is unreachable, the user only misses a reminder.
-	running, _ := c.Modules(s.ctx)
-	for _, name := range changed {
-		at, _ := s.Variable(name)
-		if !at.IsValid() {
-			continue
-		}
-		if m, ok := at.Interface().(*rama.ModuleDef); ok && m != nil && slices.Contains(running, m.Name) {
-			out = append(out, fmt.Sprintf("%s is still running the old definition. To deploy the new one, call c.Update(ctx, "+
-				"%s).", m.Name, name))
-		}
-	}
-	return out
 }
 
 // sendResult sends the result of a finished request to the parent.

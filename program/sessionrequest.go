@@ -15,8 +15,10 @@ import (
 )
 
 // Request is an operation on a session other than running code. At most one field is set; the zero value only asks for
-// Answer.Catalog. All others need a simulated session.
+// Answer.Catalog. All others but Connect need a simulated session.
 type Request struct {
+	// Connect replaces the cluster in the variable c.
+	Connect *Connection
 	// Crash is the task that crashes after its next write. sched.AnyTask selects the task that last wrote to a PState.
 	Crash *int
 	// Lose drops the next hop.
@@ -61,6 +63,11 @@ type ModuleNames struct {
 	Depots, PStates, Queries []string
 }
 
+// For returns the names that can follow the command append, select or query.
+func (m ModuleNames) For(command string) []string {
+	return map[string][]string{"append": m.Depots, "select": m.PStates, "query": m.Queries}[command]
+}
+
 const requestName = "request"
 
 // Do performs a request. Canceling ctx interrupts it.
@@ -77,6 +84,8 @@ func (s *sessionChild) do(ctx context.Context, r Request) error {
 	var out sessionResult
 	var err error
 	switch {
+	case r.Connect != nil:
+		s.connect(*r.Connect)
 	case s.sim == nil || reflect.ValueOf(r).IsZero():
 		out.Catalog = s.catalog()
 	case r.Preview != nil:
@@ -126,7 +135,7 @@ func (s *sessionChild) catalog() *Catalog {
 			err = failure
 			continue
 		}
-		c.Modules = append(c.Modules, namesOf(p))
+		c.Modules = append(c.Modules, NamesOf(p))
 	}
 	if err != nil {
 		c.Error = err.Error()
@@ -139,7 +148,8 @@ func (s *sessionChild) catalog() *Catalog {
 	return c
 }
 
-func namesOf(p *task.Program) ModuleNames {
+// NamesOf lists the objects of a module that a client can use.
+func NamesOf(p *task.Program) ModuleNames {
 	m := ModuleNames{Name: p.Name, Tasks: p.Tasks}
 	for _, d := range p.Depots {
 		if d.Mirror == nil && d.Every == 0 && !d.Disallow {

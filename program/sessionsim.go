@@ -59,7 +59,7 @@ func (m *simulation) configure(env *runenv.Settings) {
 	}
 	env.Record = func(cfg engine.Config) (*engine.Cluster, engine.Client, error) {
 		c, err := engine.New(cfg)
-		return c, &simClient{Cluster: c, simulation: m}, err
+		return c, &simClient{Cluster: c, simulation: m, onDisk: cfg.Dir != ""}, err
 	}
 }
 
@@ -101,6 +101,7 @@ const callbackLimit = time.Second
 type simClient struct {
 	*engine.Cluster
 	simulation *simulation
+	onDisk     bool
 	automatic  []string // the modules that were launched automatically, in order
 	examples   []Record // generated records for the modules
 }

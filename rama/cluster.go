@@ -94,7 +94,9 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 				return &Cluster{err: errors.New("new cluster: the OnDisk path is an empty string: pass a directory, or omit " +
 					"OnDisk for an in-memory cluster")}
 			}
-			if _, err := runenv.OpenRealData("OnDisk"); err != nil {
+			if err := runenv.OpenRealData("OnDisk"); errors.Is(err, runenv.ErrInMemory) {
+				cfg.Dir = ""
+			} else if err != nil {
 				return &Cluster{err: fmt.Errorf("new cluster: %w", err)}
 			}
 		case memoryBudget:
@@ -117,6 +119,8 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 			}
 		case runenv.Hooks:
 			cfg.Tap, cfg.Fault, cfg.Room = o.Tap, o.Fault, o.Room
+		case runenv.Unavailable:
+			return &Cluster{err: o.Err}
 		case countCost:
 			counts = true
 		default:

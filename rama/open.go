@@ -25,11 +25,8 @@ import (
 //
 //	cluster, err := OpenCluster(ctx, "localhost:1973")
 func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
-	if guarded, err := runenv.OpenRealData("OpenCluster"); err != nil {
+	if err := runenv.OpenRealData("OpenCluster"); err != nil {
 		return nil, fmt.Errorf("open the cluster: %w", err)
-	} else if !guarded && runenv.Get().Record != nil {
-		return nil, errors.New("open the cluster: an export or a review never connects to a real cluster; launch the " +
-			"module on NewCluster() instead")
 	}
 	addr = cmp.Or(addr, os.Getenv("RAMAWORKSHOP_CLUSTER"), "localhost:1973")
 	var tlsConfig *tls.Config

@@ -19,11 +19,13 @@ type InspectOptions struct {
 	Module  string
 	Console ConsoleOptions
 	Plain   bool
+	// ReadOnly makes the prompt refuse every change.
+	ReadOnly bool
 }
 
 // Inspect shows the panes and the prompt for a real cluster. It returns when the user quits or ctx is cancelled.
 func Inspect(ctx context.Context, o InspectOptions) error {
-	c := subject.NewCluster(o.Target, o.Module)
+	c := subject.NewCluster(o.Target, o.Module, o.ReadOnly)
 	set := newSettings(nil, "", false, false)
 	t := terminal{env: set.env, plain: o.Plain}
 	set.console = o.Console

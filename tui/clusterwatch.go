@@ -79,7 +79,7 @@ func (c *connection) follow() tea.Cmd {
 	}))
 }
 
-// sampled shows a sample. If the selected module does not exist, the commands adopt the one that is shown.
+// sampled shows a sample. If no module is selected yet, the commands adopt the one that is shown.
 func (c *connection) sampled(w *clusterWatch, s clusterview.Sample) {
 	if c.commands.Replace(w.module, s.Module) {
 		w.module = s.Module

@@ -68,7 +68,17 @@ func (d *promptDock) keys() []*action {
 			do: onPane(func(p *prompt.Pane) { p.Clear() }),
 		},
 		{
-			id: "repl.close", keys: []string{"esc", "ctrl+d"}, in: scope.Repl, short: "close", rank: 4,
+			id: "repl.delete", keys: []string{"ctrl+d"}, in: scope.Repl,
+			long: "delete a character, or close an empty prompt; editing follows readline",
+			do: onPane(func(p *prompt.Pane) {
+				if p.Text() == "" {
+					d.close()
+				}
+				p.Update(tea.KeyPressMsg{Code: tea.KeyDelete})
+			}),
+		},
+		{
+			id: "repl.close", keys: []string{"esc"}, in: scope.Repl, short: "close", rank: 4,
 			long: "close the prompt; its variables are kept, and running code continues",
 			do: onPane(func(p *prompt.Pane) {
 				if !p.CloseCompletions() {

@@ -97,7 +97,7 @@ func (s *lessonScreen) sampleEditorKeys() []*action {
 			do:   func() tea.Cmd { return s.samples.update(tea.KeyPressMsg{Code: 'k', Mod: tea.ModCtrl}) },
 		},
 		{
-			id: "sample.close", keys: []string{"esc", "ctrl+c", "ctrl+d"}, in: scope.Sample, short: "stop editing", rank: 4,
+			id: "sample.close", keys: []string{"esc", "ctrl+c"}, in: scope.Sample, short: "stop editing", rank: 4,
 			long: "while editing: save the sample without running it",
 			do:   func() tea.Cmd { finish(); return nil },
 		},

@@ -74,14 +74,10 @@ func (d *promptDock) start() tea.Cmd {
 	console, p := b.ui.set.console, b.subject.Prompt()
 	l := &liveRun{Source: p.Source, bench: b, commands: b.conn.commands, run: runview.New(runview.Live)}
 	l.run.Source = stepper.NewSourceFile(verdictview.FileName, "")
-	o := prompt.Options{
-		Open: func(ctx context.Context, emit func(live.Output)) (prompt.Console, error) {
-			return console.Open(ctx, p.File, p.Sample, emit)
-		},
-		History: workshop.TypedIn(p.Dir), Help: console.Help,
-	}
-	if l.commands != nil {
-		o.Commands = l.commands
+	o := prompt.Options{History: workshop.TypedIn(p.Dir)}
+	o.Open = func(ctx context.Context, o live.Options) (prompt.Console, error) {
+		o.Cluster = l.commands
+		return console.Open(ctx, p.File, p.Sample, o)
 	}
 	d.live, l.pane = l, prompt.New(b.ui.jobs.ctx, o)
 	return tea.Batch(l.await(b.ui), b.ui.background(func(context.Context) applyMsg { l.pane.Serve(); return nil }))

@@ -144,7 +144,7 @@ func (c *connection) strip(w int) []string {
 }
 
 func (c *connection) nextModuleReason() string {
-	if len(c.data.Sample.Modules) < 2 {
+	if s := c.data.Sample; len(s.Modules) == 0 || s.NextModule() == s.Module {
 		return "The cluster has no other module."
 	}
 	return ""

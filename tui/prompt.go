@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -72,6 +73,9 @@ func (p *Prompt) Read(ctx context.Context) (string, error) {
 		},
 	})
 	opts := p.t.options(ctx)
+	if f := fileOf(p.o.Out, os.Stdout); f != nil {
+		opts = append(opts, tea.WithOutput(noQueries{f}))
+	}
 	if err := p.t.show(ctx, tea.NewProgram(m, opts...)); err != nil {
 		return "", err
 	}
@@ -96,4 +100,19 @@ func (p *Prompt) Read(ctx context.Context) (string, error) {
 		}
 	}
 	return text, nil
+}
+
+// noQueries is a terminal that is not asked about its features. A reply could arrive after the line has been read, and
+// would become the input of the stepper or of the user's shell.
+type noQueries struct{ term.File }
+
+// featureQuery matches the requests for a mode and for the keyboard protocol.
+var featureQuery = regexp.MustCompile(`\x1b\[\?(\d+\$p|u)`)
+
+// Write implements io.Writer.
+func (t noQueries) Write(b []byte) (int, error) {
+	if _, err := t.File.Write(featureQuery.ReplaceAll(b, nil)); err != nil {
+		return 0, err
+	}
+	return len(b), nil
 }

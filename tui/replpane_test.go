@@ -51,7 +51,8 @@ func fakeConsoles() ConsoleOptions {
 	return c
 }
 
-func (c *fakeConsole) Enter(ctx context.Context, text string) (bool, error) {
+func (c *fakeConsole) Enter(ctx context.Context, text string) (live.Outcome, error) {
+	c.output(live.Output{Kind: live.Input, Text: text})
 	switch {
 	case text == "forever":
 		for ctx.Err() == nil {
@@ -69,11 +70,11 @@ func (c *fakeConsole) Enter(ctx context.Context, text string) (bool, error) {
 		inner := value.MapOf("lists", value.NewList("groceries", "work", "the garden behind the house"), "name", "Alice")
 		c.output(live.Output{Kind: live.Value, Value: value.MapOf("alice", inner, "bob", value.MapOf("name", "Bob"))})
 	case text == "fails":
-		return false, errors.New("the prompt has ended")
+		return live.Outcome{}, errors.New("the prompt has ended")
 	default:
-		c.output(live.Output{Kind: live.Result, Text: strconv.Itoa(strings.Count(text, "\n")+1) + " lines ran"})
+		c.output(live.Output{Kind: live.Result, Text: strconv.Itoa(strings.Count(strings.TrimSpace(text), "\n")+1) + " lines ran"})
 	}
-	return true, nil
+	return live.Outcome{}, nil
 }
 
 func (c *fakeConsole) Reload(context.Context) error {
@@ -95,7 +96,10 @@ func (c *fakeConsole) State() (live.State, error) {
 	return live.State{Steps: &program.Steps{Entries: c.entries, Files: c.o.Files}, HasTasks: true}, nil
 }
 
-func (*fakeConsole) FrontEndWord(string) (string, string)             { return "", "" }
+func (*fakeConsole) Resume(context.Context, *live.Job) (live.Outcome, error) {
+	return live.Outcome{}, nil
+}
+
 func (*fakeConsole) SetSample(context.Context, *lessons.Sample) error { return nil }
 func (*fakeConsole) Hint(context.Context, string) live.Hint           { return live.Hint{} }
 func (*fakeConsole) Close()                                           {}

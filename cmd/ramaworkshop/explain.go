@@ -55,7 +55,7 @@ no file.`,
 			}
 			var trees bytes.Buffer
 			out, err := f.runFile(cmd.Context(), file, program.RunOptions{
-				Stdout: &trees, Stderr: cmd.ErrOrStderr(), Explain: true,
+				Stdout: &trees, Stderr: cmd.ErrOrStderr(), Explain: true, RealData: true,
 			}, false)
 			if err != nil {
 				return err

@@ -12,17 +12,17 @@ import (
 )
 
 func newInspect(f *flags) *cobra.Command {
-	r := &targetFlags{}
+	r, readOnly := &targetFlags{}, false
 	cmd := &cobra.Command{
 		Use: "inspect [MODULE]", Short: "Watch a cluster's tasks, data and nodes", Args: cobra.MaximumNArgs(1),
 		Long: "Show each task of a module with its node, its newest records and its first\nPState entries, and mark " +
 			"changes. The default is the module that was deployed\nlast. The view only reads from the " +
-			"cluster.\n\nPress 8 for a " +
+			"cluster, and continues through another node\nif the first one fails.\n\nPress 8 for a " +
 			"prompt that runs append, select, deploy and the other cluster\ncommands. With --plain, there is only the prompt.",
 		Example:           "  ramaworkshop inspect\n  ramaworkshop inspect Words --cluster 10.0.0.1:1973 --tls-dir tls",
 		ValidArgsFunction: completeModuleArgs(r),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := tui.InspectOptions{Module: cmp.Or(args...), Console: f.consoles(), Plain: f.plain}
+			o := tui.InspectOptions{Module: cmp.Or(args...), Console: f.consoles(), Plain: f.plain, ReadOnly: readOnly}
 			c, err := r.open(cmd.Context())
 			if err != nil {
 				return err
@@ -36,10 +36,16 @@ func newInspect(f *flags) *cobra.Command {
 			if o.Target, err = r.target(); err != nil {
 				return err
 			}
+			state, err := o.Target.State(cmd.Context())
+			if err != nil {
+				return err
+			}
+			o.Module = cmp.Or(o.Module, clustercmd.NewestModule(state))
 			return tui.Inspect(cmd.Context(), o)
 		},
 	}
 	r.add(cmd)
+	cmd.Flags().BoolVar(&readOnly, "read-only", false, "refuse every input that can change the cluster")
 	return cmd
 }
 
@@ -49,7 +55,7 @@ func (r *targetFlags) target() (t clustercmd.Target, err error) {
 	if r.local != nil {
 		return clustercmd.Target{Dir: r.local.Folder()}, nil
 	}
-	t.Address = address
+	t = clustercmd.At(address, "")
 	if tlsConfig != nil {
 		t.TLSDir, err = nodeconfig.InputPath(cmp.Or(r.tlsDir, os.Getenv("RAMAWORKSHOP_TLS_DIR")), "")
 	}

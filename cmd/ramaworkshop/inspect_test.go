@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -134,11 +134,10 @@ func TestInspectWithTLS(t *testing.T) {
 }
 
 func TestPromptKnowsClusterCommands(t *testing.T) {
-	r := &clustercmd.Runner{}
-	r.Connect(clustercmd.Target{Dir: t.TempDir()})
+	scope := syntax.Scope{Declares: func(string) bool { return false }, Connected: true}
 	for _, c := range newRoot().Commands() {
 		want := !slices.Contains([]string{"serve", "torture"}, c.Name())
-		if c.GroupID == "cluster" && r.Handles(c.Name()) != want {
+		if c.GroupID == "cluster" && (scope.Classify(c.Name()) != syntax.Go) != want {
 			t.Errorf("the prompt handles %s: %v, want %v", c.Name(), !want, want)
 		}
 	}

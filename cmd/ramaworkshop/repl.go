@@ -3,11 +3,14 @@ package main
 import (
 	"errors"
 	"io"
+	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/repl"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -33,8 +36,8 @@ func newRepl(f *flags) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := repl.Options{Help: wordHelp}
-			o.Simulated = simulated
+			o := repl.Options{}
+			o.Simulated, o.Help = simulated, wordHelp
 			if simulated && cluster != "" {
 				return errors.New("--live runs on a simulation; specify either --live or --cluster, not both")
 			}
@@ -54,10 +57,14 @@ func newRepl(f *flags) *cobra.Command {
 				}
 				path, o.Read = file, func() ([]exercises.File, error) { return filesOf(file, toInspect) }
 			}
-			o.Cluster, _ = f.programCluster(cluster, path)
+			address, isLocal := f.programCluster(cluster, path)
 			dir, err := f.where(path)
 			if err != nil {
 				return err
+			}
+			o.Address, o.Cluster = address, &clustercmd.Runner{Home: clustercmd.Target{Dir: workshop.Around(dir)}}
+			if address != "" && !isLocal {
+				o.Cluster.Home = clustercmd.At(address, os.Getenv(program.TLSVariable))
 			}
 			o.History = workshop.TypedIn(workshop.Around(dir))
 			err = repl.Run(cmd.Context(), repl.Terminal{

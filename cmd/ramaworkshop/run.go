@@ -20,7 +20,7 @@ import (
 )
 
 func newRun(f *flags) *cobra.Command {
-	o := program.RunOptions{}
+	o := program.RunOptions{RealData: true}
 	journalFile, native, asJSON := "", false, false
 	cmd := &cobra.Command{
 		Use: "run FILE.go|DIR", Short: "Run a Go program on an in-process engine", Args: cobra.ExactArgs(1),

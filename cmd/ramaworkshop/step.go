@@ -27,7 +27,7 @@ import (
 )
 
 func newStep(f *flags) *cobra.Command {
-	run := program.RunOptions{Timeout: time.Minute, Journal: true, Ordered: true}
+	run := program.RunOptions{Timeout: time.Minute, Journal: true, Ordered: true, RealData: true}
 	predict, noMotion := false, false
 	cmd := &cobra.Command{
 		Use: "step FILE.go|DIR", Short: "Run a Go program and step through its events",
@@ -150,7 +150,7 @@ func isScreen(f *os.File) bool { return term.IsTerminal(f.Fd()) }
 
 // runMain runs a learner's file for the workshop, which shows what it printed and what happened.
 func (f *flags) runMain(ctx context.Context, file string) (tui.Ran, error) {
-	return f.ran(ctx, file, program.RunOptions{Journal: true})
+	return f.ran(ctx, file, program.RunOptions{Journal: true, RealData: true})
 }
 
 // stepMain runs it event by event, in the order of causes.
@@ -213,7 +213,7 @@ func (f *flags) repeat(file string, ran []exercises.File, o program.RunOptions, 
 		if !slices.EqualFunc(now, ran, exercises.File.Equal) {
 			return tui.Ran{}, errors.New("the file has changed since this run; run it again before you inject faults")
 		}
-		o.Ordered, o.Faults = true, faults
+		o.Ordered, o.Faults, o.RealData = true, faults, false
 		return f.ran(ctx, file, o)
 	}
 	return r
@@ -245,8 +245,10 @@ func (f *flags) runAgain(
 		if err != nil {
 			return tui.Ran{}, err
 		}
-		o.Skip = skip
-		r, err := f.ran(ctx, file, o)
+		again := o
+		again.Skip, again.RealData = skip, o.RealData && len(skip) == 0
+		r, err := f.ran(ctx, file, again)
+		r.Again = f.runAgain(file, o)
 		r.Text, r.Files = string(files[0].Text), files
 		return r, err
 	}

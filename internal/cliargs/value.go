@@ -3,6 +3,7 @@ package cliargs
 import (
 	"encoding/json"
 	"fmt"
+	"go/parser"
 	"regexp"
 	"strings"
 	"unicode"
@@ -46,6 +47,16 @@ func Value(text string, loadSource func() (*bundle.Source, error)) (any, error) 
 		return nil, jsonError(plain, err)
 	}
 	return v, nil
+}
+
+// Argument returns the text that Value needs for a value in JSON or Go. Value alone takes only some expressions for Go,
+// so that it can explain a shell's mistakes in JSON.
+func Argument(text string) string {
+	_, err := parser.ParseExpr(text)
+	if err != nil || json.Valid([]byte(text)) || uuid.Validate(text) == nil || goExprStart.MatchString(text) {
+		return text
+	}
+	return "any(" + text + ")"
 }
 
 // parseExpression parses a value that is written as a Go expression.

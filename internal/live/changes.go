@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
 // Limits on the report of what a replay changed.
@@ -30,7 +33,7 @@ func changedResults(before, after []*input) (lines []string) {
 		if was == is {
 			continue
 		}
-		if c, _ := Parse(now.text); c.Word == "append" {
+		if c, _ := syntax.Parse(now.text); c.Word == "append" {
 			was, is = cmp.Or(was, "acknowledged"), cmp.Or(is, "acknowledged")
 		}
 		was, is = trimCommon(was, is)
@@ -96,4 +99,20 @@ func changedState(before, after *journal.Fold) (lines []string) {
 		}
 	}
 	return lines
+}
+
+// unrepeatable matches a call whose result differs in each run.
+var unrepeatable = regexp.MustCompile(`\b(rand\.[A-Z]\w*|time\.(?:Now|Since|Until))\(`)
+
+// explainChanges notes if a replay has changed results for another reason than the code. old is the previous process.
+func (r *Run) explainChanges(old *process) {
+	for _, in := range r.p.inputs {
+		if m := unrepeatable.FindStringSubmatch(in.text); m != nil {
+			r.note("The input %s calls %s, which is not repeatable. NewUUID and NowMillis are.", brief(in.text), m[1])
+			return
+		}
+	}
+	if slices.EqualFunc(old.files, r.p.files, exercises.File.Equal) && old.sample == r.p.sample {
+		r.note("The code is the same, so something in it is not repeatable, as random numbers and time.Now are not.")
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -19,17 +20,15 @@ const (
 	maxWait      = 365 * 24 * time.Hour
 )
 
-func usage(c Command) error {
-	i := slices.IndexFunc(commands, func(k Completion) bool { return k.Name == c.Word })
-	return refuse("usage: %s%s (%s)", c.Word, commands[i].Shape, commands[i].About)
-}
-
-func needsSimulation(c Command) error {
+func needsSimulation(c syntax.Command) error {
 	return refuse(`%s needs a simulation; use "ramaworkshop repl --live", or the prompt of an exercise`, c.Word)
 }
 
 // command runs a short command that is part of the list of inputs.
-func (p *process) command(ctx context.Context, c Command, typed bool) (*program.Answer, error) {
+func (p *process) command(ctx context.Context, c syntax.Command, typed bool) (*program.Answer, error) {
+	if err := c.Check(p.session.Declares); err != nil && c.Word != "use" {
+		return nil, refusal(err.Error())
+	}
 	if !p.o.Simulated || p.realData { // otherwise every answer has updated the catalog
 		a, err := p.session.Do(ctx, program.Request{})
 		if err != nil || a.Catalog == nil {
@@ -39,12 +38,13 @@ func (p *process) command(ctx context.Context, c Command, typed bool) (*program.
 	}
 	switch c.Word {
 	case "append", "select", "query":
-		code, err := p.expand(ctx, c)
+		e, err := p.expand(ctx, c)
 		if err != nil {
 			return nil, err
 		}
-		p.emit(Expansion, "%s", code)
-		return p.session.RunInput(ctx, program.Input{Text: code, Automatic: !typed})
+		p.expansion = e
+		p.emit(Expansion, "%s", e.code)
+		return p.session.RunInput(ctx, program.Input{Text: e.code, Automatic: !typed})
 	case "use":
 		return &program.Answer{}, p.use(strings.Trim(c.Args, `"`))
 	}
@@ -88,7 +88,7 @@ func (p *process) noModule() error {
 }
 
 // request converts a command that controls the simulation.
-func (p *process) request(c Command) (r program.Request, err error) {
+func (p *process) request(c syntax.Command) (r program.Request, err error) {
 	switch {
 	case !p.o.Simulated:
 		return r, needsSimulation(c)
@@ -99,7 +99,7 @@ func (p *process) request(c Command) (r program.Request, err error) {
 	case c.Word == "crash":
 		r.Crash, err = p.parseTask(c.Args)
 	case c.Args != "":
-		return r, usage(c)
+		return r, refusal(c.Usage())
 	case c.Word == "lose":
 		r.Lose = true
 	case c.Word != "load":

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -32,18 +33,24 @@ var (
 
 // Complete returns the completions at the cursor. Each can replace text[from:cursor].
 func (r *Run) Complete(ctx context.Context, text string, cursor int) (from int, list []Completion) {
-	p := r.p
-	if _, isCommand := p.parse(text); isCommand && (!r.o.Simulated || p.realData) {
+	p, scope := r.p, r.scope()
+	if kind := scope.Classify(text); r.o.Cluster != nil && (kind != syntax.Short || scope.Connected) {
+		// The arguments of a command line are not Go.
+		if from, list := r.cluster.Complete(text, cursor); len(list) > 0 || kind == syntax.Line {
+			return from, list
+		}
+	}
+	if _, isCommand := p.parse(text); isCommand && !scope.Connected && (!r.o.Simulated || p.realData) {
 		if a, err := p.session.Do(ctx, program.Request{}); err == nil {
 			p.answered(a)
 		}
 	}
-	if partial, list := p.completeCommand(ctx, text[:cursor]); len(list) > 0 {
+	if partial, list := p.completeCommand(ctx, text[:cursor]); len(list) > 0 && !scope.Connected {
 		return cursor - len(partial), list
 	}
 	from, names := p.session.Complete(text, cursor)
-	for _, c := range commands {
-		if from == 0 && strings.HasPrefix(c.Name, text[:cursor]) && !p.session.Declares(c.Name) {
+	for _, c := range syntax.Commands {
+		if from == 0 && !scope.Connected && strings.HasPrefix(c.Name, text[:cursor]) && !p.session.Declares(c.Name) {
 			if c.Shape != "" {
 				c.Name, c.Shape = c.Name+" ", c.Shape[1:]
 			}
@@ -67,7 +74,7 @@ func (p *process) completeCommand(ctx context.Context, text string) (partial str
 	if !ok || !started {
 		return "", nil
 	}
-	c, partial = p.splitVariable(c), strings.TrimLeft(partial, " ")
+	c, partial = p.withName(c), strings.TrimLeft(partial, " ")
 	rest, named := strings.CutPrefix(partial, c.Name+" ")
 	objects := p.objects(c.Word)
 	if named {
@@ -148,7 +155,7 @@ func (p *process) examples(depots []object) (records []program.Record) {
 		})
 	}
 	for _, in := range p.inputs[max(0, len(p.inputs)-maxExamples):] {
-		if c, _ := Parse(in.text); c.Word == "append" && !strings.Contains(c.Args, "\n") {
+		if c, _ := syntax.Parse(in.text); c.Word == "append" && !strings.Contains(c.Args, "\n") {
 			known = append(known, program.Record{Depot: in.name, Text: c.Args})
 		}
 	}
@@ -180,7 +187,7 @@ func (p *process) suggestion() string {
 	}
 	if len(p.catalog.Faults) > 0 {
 		for _, in := range slices.Backward(p.inputs) {
-			if c, _ := Parse(in.text); c.Word == "append" {
+			if c, _ := syntax.Parse(in.text); c.Word == "append" {
 				return in.text
 			}
 		}

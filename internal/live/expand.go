@@ -11,6 +11,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
@@ -23,7 +25,7 @@ var objectNouns = map[string]string{"append": "depot", "select": "PState", "quer
 // objects lists what a command can refer to.
 func (p *process) objects(word string) (all []object) {
 	for _, m := range p.catalog.Modules {
-		for _, name := range map[string][]string{"append": m.Depots, "select": m.PStates, "query": m.Queries}[word] {
+		for _, name := range m.For(word) {
 			all = append(all, object{Module: m.Name, Name: name})
 		}
 	}
@@ -35,16 +37,13 @@ func (p *process) objects(word string) (all []object) {
 	return all
 }
 
-// splitVariable makes the TestPState in "select p PATH" the name of the command.
-func (p *process) splitVariable(c Command) Command {
-	if word, rest := cutWord(c.Args); c.Word == "select" && c.Name == "" && slices.Contains(p.catalog.TestPStates, word) {
-		c.Name, c.Args = word, rest
-	}
-	return c
+// withName recognizes the name in a command such as "select p PATH", where p is a TestPState.
+func (p *process) withName(c syntax.Command) syntax.Command {
+	return c.Among(namesOf(p.objects(c.Word)))
 }
 
 // resolve finds the object of a command. previous is the name that the command used before a replay, or "".
-func (p *process) resolve(ctx context.Context, c Command, previous string) (object, error) {
+func (p *process) resolve(ctx context.Context, c syntax.Command, previous string) (object, error) {
 	noun, fitting := objectNouns[c.Word], p.objects(c.Word)
 	// prefer narrows the candidates, unless none would remain.
 	prefer := func(keep func(object) bool) {
@@ -56,6 +55,9 @@ func (p *process) resolve(ctx context.Context, c Command, previous string) (obje
 		}
 	}
 	switch names := namesOf(fitting); {
+	case p.module != "" && p.catalog.Error == "" && !slices.Contains(p.moduleNames(), p.module) &&
+		!slices.Contains(p.catalog.TestPStates, c.Name):
+		return object{}, refusal(clustercmd.ModuleGone(p.module, p.moduleNames()).Error())
 	case len(names) == 0 && len(p.catalog.Modules) == 0:
 		return object{}, p.noModule()
 	case len(names) == 0:
@@ -88,7 +90,7 @@ func namesOf(objects []object) (names []string) {
 }
 
 // fits reports whether a depot is known to take the record's type, or a PState stores the path's first key.
-func (p *process) fits(ctx context.Context, c Command, o object) bool {
+func (p *process) fits(ctx context.Context, c syntax.Command, o object) bool {
 	if c.Word == "select" {
 		m := firstKey.FindStringSubmatch(c.Args)
 		return m != nil && slices.Contains(p.storedKeys(ctx, o, nil, m[1]), m[1])
@@ -108,41 +110,69 @@ func recordType(literal string) string {
 	return name
 }
 
-// expand returns the Go code that append, select or query stands for.
-func (p *process) expand(ctx context.Context, c Command) (string, error) {
-	c = p.splitVariable(c)
-	if c.Word == "append" && c.Args == "" {
-		return "", usage(c)
-	}
-	if c.Word == "select" && c.Args == "" {
-		c.Args = "Stay"
-	}
-	if c.Word == "append" && token.IsIdentifier(c.Args) && !p.isValue(c.Args) {
-		return "", refuse("%s is not declared; to append a string, write append %[1]q", c.Args)
-	}
-	if c.Word == "select" && keyLiteral.FindString(c.Args) == c.Args {
-		return "", refuse("%s is not a path; to look up this key, write select Key(%[1]s)", brief(c.Args))
-	}
-	if c.Word == "select" {
-		c.Args = p.spread(c.Args)
+// An expansion is the Go code that append, select or query stands for.
+type expansion struct {
+	syntax.Command
+	code string
+	// args and pkey are the values in Go. The code ends with args and a parenthesis.
+	args, pkey string
+}
+
+func (p *process) expand(ctx context.Context, c syntax.Command) (e expansion, err error) {
+	c = p.withName(c)
+	switch {
+	case c.Word == "append" && c.Args == "":
+		return e, refusal(c.Usage())
+	case c.Word == "append" && token.IsIdentifier(c.Args) && !p.isValue(c.Args):
+		return e, refuse("%s is not declared; to append a string, write append %[1]q", c.Args)
+	case c.Word == "select" && c.Args != "" && keyLiteral.FindString(c.Args) == c.Args:
+		return e, refuse("%s is not a path; to look up this key, write select Key(%[1]s)", brief(c.Args))
 	}
 	o, err := p.resolve(ctx, c, p.current.name)
 	if err != nil {
-		return "", err
+		return e, err
 	}
 	p.current.name = o.Name
-	switch args := goValues(c.Args); {
-	case c.Word == "append":
-		return fmt.Sprintf("c.Depot(%q, %q).Append(ctx, %s)", o.Module, o.Name, args), nil
-	case c.Word == "query":
-		return fmt.Sprintf("c.Query(%q, %q).Invoke(%s)", o.Module, o.Name, strings.TrimSuffix("ctx, "+args, ", ")), nil
-	case o.Module == "":
-		return fmt.Sprintf("%s.Select(%s)", o.Name, args), nil
-	case c.PKey != "":
-		return fmt.Sprintf("c.PState(%q, %q).PKey(%s).Select(ctx, %s)", o.Module, o.Name, goValues(c.PKey), args), nil
-	default:
-		return fmt.Sprintf("c.PState(%q, %q).Select(ctx, %s)", o.Module, o.Name, args), nil
+	e = expansion{Command: c, args: goValues(c.Args), pkey: goValues(c.PKey)}
+	if c.Word == "select" {
+		e.args = goValues(p.spread(cmp.Or(c.Args, "Stay")))
 	}
+	switch {
+	case c.Word == "append":
+		e.code = fmt.Sprintf("c.Depot(%q, %q).Append(ctx, %s)", o.Module, o.Name, e.args)
+	case c.Word == "query":
+		e.code = fmt.Sprintf("c.Query(%q, %q).Invoke(%s)", o.Module, o.Name, strings.TrimSuffix("ctx, "+e.args, ", "))
+	case o.Module == "":
+		e.code = fmt.Sprintf("%s.Select(%s)", o.Name, e.args)
+	case c.PKey != "":
+		e.code = fmt.Sprintf("c.PState(%q, %q).PKey(%s).Select(ctx, %s)", o.Module, o.Name, e.pkey, e.args)
+	default:
+		e.code = fmt.Sprintf("c.PState(%q, %q).Select(ctx, %s)", o.Module, o.Name, e.args)
+	}
+	return e, nil
+}
+
+// typedOffset maps an offset in the code to one in the input. Generated code maps to the start of the input.
+func (e expansion) typedOffset(at int) int {
+	if start := len(e.code) - len(e.args) - len(")"); at >= start {
+		return e.ArgsAt + sameOffset(e.args, e.Args, min(at-start, len(e.args)))
+	}
+	if start := strings.Index(e.code, ".PKey(") + len(".PKey("); e.pkey != "" && at >= start && at <= start+len(e.pkey) {
+		return e.PKeyAt + sameOffset(e.pkey, e.PKey, at-start)
+	}
+	return 0
+}
+
+// sameOffset maps an offset in the result of goValues to one in its argument.
+func sameOffset(code, typed string, at int) int {
+	switch {
+	case strings.HasPrefix(typed, code[:at]):
+		return at
+	case strings.HasSuffix(typed, code[at:]):
+		return len(typed) - len(code[at:])
+	}
+	word, _, _ := strings.Cut(code[at:], ",") // between two bare UUIDs
+	return max(0, strings.Index(typed, word))
 }
 
 // ownPath matches a single variable or call, such as "Leaves()".

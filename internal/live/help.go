@@ -2,8 +2,9 @@ package live
 
 import (
 	"fmt"
-	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
@@ -14,39 +15,48 @@ const (
 	Step = "step"
 	// Exit leaves the prompt, as does "quit".
 	Exit = "exit"
-	// Help shows help for the prompt. With an argument, as in "help HashPartition", it explains that term.
-	Help = "help"
 )
 
-// FrontEndWord returns Step, Exit or Help and its argument, or "" if text is for Enter.
-func (r *Run) FrontEndWord(text string) (word, argument string) {
-	word, argument = cutWord(text)
-	switch {
-	case r.Declares(word):
-	case word == "quit" && argument == "":
-		return Exit, ""
-	case (word == Exit || word == Step) && argument == "", word == Help && !strings.ContainsAny(argument, "=(+/;\n"):
-		return word, argument
+// word runs help, or passes another word to the front end.
+func (r *Run) word(p *paste, text string) {
+	switch word, topic := syntax.FirstWord(text); word {
+	case "help":
+		r.o.Emit(r.help(topic))
+	case Step:
+		p.Word, p.stopped = Step, "ran"
+	default:
+		p.Word, p.stopped = Exit, "ran"
 	}
-	return "", ""
 }
 
-// Usage returns the help for the prompt.
-func Usage() string {
+// help returns the answer to "help" or "help WORD".
+func (r *Run) help(word string) Output {
+	c, isCommand := syntax.Parse(word)
+	switch {
+	case word == "" && r.scope().Connected:
+		return Output{Kind: Result, Text: clustercmd.Usage()}
+	case word == "":
+		return Output{Kind: Result, Text: usage()}
+	case isCommand:
+		return Output{Kind: Result, Text: c.Usage()}
+	case r.o.Help != nil && r.o.Help(word) != "":
+		return Output{Kind: Manual, Text: r.o.Help(word)}
+	}
+	return Output{Kind: Result, Text: noHelp(word)}
+}
+
+func usage() string {
 	text := "Enter Go or DSL code. The value of an expression is printed.\nPackages do not need to be " +
 		"imported.\nThe variable c is a cluster, and ctx is a context.\nEnter \"help WORD\" to look up a term or a name, " +
 		"as in \"help HashPartition\".\nShort commands (load and those after it need a simulation):"
-	for _, c := range commands {
+	for _, c := range syntax.Commands {
 		text += fmt.Sprintf("\n  %-38s %s", c.Name+c.Shape, c.About)
 	}
-	return text
+	return text + "\nEnter \"connect\" for a real cluster, \"step\" to step through the last call, or \"exit\"."
 }
 
-// NoHelp returns the text for a word that the glossary and the reference lack.
-func NoHelp(word string) string {
-	if c, ok := Parse(word); ok {
-		return usage(c).Error()
-	}
+// noHelp returns the text for a word that the glossary and the reference lack.
+func noHelp(word string) string {
 	var words []string
 	for _, t := range lessons.Terms() {
 		words = append(words, t.Word)
@@ -61,14 +71,3 @@ func NoHelp(word string) string {
 // NothingRecorded explains why a run has no journal.
 const NothingRecorded = "Nothing to step through yet. Only code that runs on tasks in this process is recorded: Run, " +
 	"a TestPState, or a module on an in-process cluster (c := NewCluster())."
-
-// HelpText returns the answer to "help" or "help WORD". lookup explains a word, or returns "".
-func HelpText(word string, lookup func(string) string) Output {
-	if word == "" {
-		return Output{Kind: Result, Text: Usage()}
-	}
-	if _, isCommand := Parse(word); isCommand || lookup(word) == "" {
-		return Output{Kind: Result, Text: NoHelp(word)}
-	}
-	return Output{Kind: Manual, Text: lookup(word)}
-}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -25,17 +26,20 @@ type Hint struct {
 // goSelect matches the start of a select on a TestPState in Go, such as "p.Select(".
 var goSelect = regexp.MustCompile(`^(\w+)\.Select(?:One)?\(`)
 
+// maxHinted is the size in bytes above which an input gets no hint.
+const maxHinted = 8 << 10
+
 // Hint previews a partly typed input. It only looks at the recorded state of a simulation.
 func (r *Run) Hint(ctx context.Context, text string) (h Hint) {
 	p := r.p
-	if !r.o.Simulated || p.realData || p.exited {
+	if !r.o.Simulated || r.usesRealData() || p.exited || len(text) > maxHinted {
 		return h
 	}
 	c, _ := p.parse(text)
 	if m := goSelect.FindStringSubmatch(text); m != nil && slices.Contains(p.catalog.TestPStates, m[1]) {
-		c = Command{Word: "select", Name: m[1], Args: strings.TrimSuffix(closeBrackets(text)[len(m[0]):], ")")}
+		c = syntax.Command{Word: "select", Name: m[1], Args: strings.TrimSuffix(syntax.CloseBrackets(text)[len(m[0]):], ")")}
 	}
-	c = p.splitVariable(c)
+	c = p.withName(c)
 	h.IsPath = c.Word == "select" && c.Args != ""
 	if h.IsPath {
 		var err error
@@ -54,8 +58,8 @@ func (r *Run) Hint(ctx context.Context, text string) (h Hint) {
 	return h
 }
 
-func (p *process) preview(ctx context.Context, c Command) (*journal.Matches, error) {
-	c.Args = p.spread(closeBrackets(c.Args))
+func (p *process) preview(ctx context.Context, c syntax.Command) (*journal.Matches, error) {
+	c.Args = p.spread(syntax.CloseBrackets(c.Args))
 	o, err := p.resolve(ctx, c, "")
 	if err != nil {
 		return nil, err
@@ -86,32 +90,4 @@ func describeMatches(m *journal.Matches) string {
 		values = append(values, "…")
 	}
 	return "→ " + cmp.Or(strings.Join(values, ", "), "no values")
-}
-
-// closeBrackets adds the quote and the brackets that a partly typed expression lacks.
-func closeBrackets(text string) string {
-	var closers []rune
-	var quote rune
-	escaped := false
-	for _, r := range text {
-		switch opener := strings.IndexRune("([{", r); {
-		case escaped:
-			escaped = false
-		case quote != 0 && r == quote:
-			quote = 0
-		case quote != 0:
-			escaped = r == '\\' && quote != '`'
-		case strings.ContainsRune("\"'`", r):
-			quote = r
-		case opener >= 0:
-			closers = append(closers, rune(")]}"[opener]))
-		case len(closers) > 0 && r == closers[len(closers)-1]:
-			closers = closers[:len(closers)-1]
-		}
-	}
-	if quote != 0 {
-		closers = append(closers, quote)
-	}
-	slices.Reverse(closers)
-	return text + string(closers)
 }

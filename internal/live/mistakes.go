@@ -3,9 +3,9 @@ package live
 import (
 	"fmt"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
 // formatMistake formats an error, together with the input line that caused it.
@@ -33,19 +33,18 @@ func (p *process) formatMistake(m dataflow.Mistake) string {
 			m.Text = fmt.Sprintf("line %d: %s", line, m.Text)
 		}
 	}
-	lines := strings.Split(text, "\n")
-	if line < 1 || line > len(lines) || col < 1 || col > len(lines[line-1])+1 {
+	lines := strings.SplitAfter(text, "\n")
+	if line < 1 || line > len(lines) || col < 1 || col > len(strings.TrimSuffix(lines[line-1], "\n"))+1 {
 		return m.Text
 	}
-	before := lines[line-1][:col-1]
-	pad := strings.Map(func(c rune) rune {
-		if c == '\t' {
-			return c
-		}
-		return ' '
-	}, before)
-	if !utf8.ValidString(before) {
-		pad = strings.Repeat(" ", len(before))
+	e := syntax.Error{Input: text, At: len(strings.Join(lines[:line-1], "")) + col - 1, Message: m.Text}
+	if text == p.expansion.code {
+		e.Input, e.At = p.expansion.Text, p.expansion.typedOffset(e.At)
 	}
-	return fmt.Sprintf("  %s\n  %s^ %s", lines[line-1], pad, m.Text)
+	if text == p.current.text && p.current.rejected {
+		if advice := syntax.Advice(text, text[e.At:], p.session.Declares); advice != "" {
+			e.Message += "; " + advice
+		}
+	}
+	return e.Error()
 }

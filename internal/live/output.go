@@ -1,6 +1,9 @@
 package live
 
-import "github.com/ramaworkshop/ramaworkshop/engine/value"
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
+)
 
 // Output is one item of a prompt's transcript, such as a value or an error. Its text is not escaped.
 type Output struct {
@@ -26,8 +29,8 @@ const (
 	Manual                // an entry of the reference or the glossary, in Markdown
 )
 
-// Completion is a suggested text. Shape is its type or signature, and About is a short description.
-type Completion struct{ Name, Shape, About string }
+// Completion is a suggested text.
+type Completion = syntax.Completion
 
 // String formats the output as plain text.
 func (o Output) String() string {

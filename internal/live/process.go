@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -55,12 +56,17 @@ type process struct {
 	// current is the running input, and word its short command or "".
 	current *input
 	word    string
+	// expansion is set while a short command runs as Go code.
+	expansion expansion
 	// verbose is unset while output is only collected.
 	verbose bool
 
 	catalog program.Catalog
 	module  string // the argument of "use"
 	problem string // see State.Problem
+	// c describes that variable, and bound is the version of the target that it holds, or -1.
+	c     program.ClusterKind
+	bound int
 	// entries is the length of the journal, and from its length before the last input.
 	entries, from              int64
 	realData, exited, hasTasks bool
@@ -83,8 +89,8 @@ func (r *Run) start(ctx context.Context, c code, verbose bool) (p *process, err 
 		p.version = r.p.version + 1
 	}
 	o := program.SessionOptions{
-		Stdout: p, Stderr: cmp.Or[io.Writer](r.o.Stderr, p), Show: p.show, Files: c.files, Cluster: r.o.Cluster,
-		Guarded: r.o.Interactive,
+		Stdout: p, Stderr: cmp.Or[io.Writer](r.o.Stderr, p), Show: p.show, Files: c.files, Cluster: r.o.Address,
+		RealData: !r.o.Interactive && !r.o.Simulated, ReadOnly: r.cluster.ReadOnly,
 	}
 	if r.o.Simulated {
 		o.Simulated = &program.Simulation{Launches: c.main.Launches}
@@ -144,18 +150,18 @@ func (p *process) close() {
 }
 
 // parse is like Parse, but a name that the user has declared is not a command.
-func (p *process) parse(text string) (Command, bool) {
-	if c, ok := Parse(text); ok && !p.session.Declares(c.Word) {
+func (p *process) parse(text string) (syntax.Command, bool) {
+	if c, ok := syntax.Parse(text); ok && !p.session.Declares(c.Word) {
 		return c, true
 	}
-	return Command{}, false
+	return syntax.Command{}, false
 }
 
 // enter runs an input, and stores its outcome in it. typed is set if the user has just entered it.
 func (p *process) enter(ctx context.Context, in *input, typed bool) (err error) {
 	c, isCommand := p.parse(in.text)
 	p.current, p.word, in.start = in, c.Word, p.entries
-	defer func() { p.current, p.word = &input{}, "" }()
+	defer func() { p.current, p.word, p.expansion = &input{}, "", expansion{} }()
 	var a *program.Answer
 	if isCommand {
 		a, err = p.command(ctx, c, typed)
@@ -169,9 +175,6 @@ func (p *process) enter(ctx context.Context, in *input, typed bool) (err error) 
 		return err
 	}
 	in.rejected = a.Rejected && !a.Ran
-	if word, like := misspelledCommand(in.text); in.rejected && !isCommand && like != "" && !p.session.Declares(word) {
-		a.Mistakes[0].Text += "; as a command, did you mean " + like + "?"
-	}
 	p.answered(a)
 	if p.entries > in.start {
 		p.from = in.start
@@ -193,6 +196,12 @@ func refuse(format string, args ...any) error { return refusal(fmt.Sprintf(forma
 func (p *process) track(a *program.Answer) {
 	p.entries = max(p.entries+int64(len(a.Entries)), a.StateAt)
 	p.realData, p.exited = p.realData || a.RealData, p.exited || a.Exited
+	if a.C != nil {
+		p.c = *a.C
+	}
+	if a.Restarted {
+		p.bound = -1
+	}
 	if a.Catalog != nil {
 		p.catalog = *a.Catalog
 	}

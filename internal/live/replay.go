@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
@@ -119,12 +120,9 @@ func (r *Run) rerun(ctx context.Context, how rerun) (bool, error) {
 	return false, err
 }
 
-// restore returns to the state before an input that was interrupted or ended the process.
-func (r *Run) restore() error {
-	how := rerun{code: r.p.code}
-	if !r.p.realData {
-		how.inputs = r.p.inputs
-	}
+// restore replaces the process by one that has run only the kept inputs, and returns their number.
+func (r *Run) restore() (kept int, err error) {
+	how := rerun{code: r.p.code, inputs: r.p.inputs}
 	ok, err := r.rerun(r.ctx, how)
 	// An earlier input can end the process, for example in a goroutine. Doubling the step bounds the number of replays.
 	for drop := 1; err == nil && !ok && len(how.inputs) > 0; drop *= 2 {
@@ -132,21 +130,20 @@ func (r *Run) restore() error {
 		ok, err = r.rerun(r.ctx, how)
 	}
 	if !ok {
-		return cmp.Or(err, errors.New("the prompt could not be restarted"))
+		return 0, cmp.Or(err, errors.New("the prompt could not be restarted"))
 	}
-	r.note("The input was discarded. The run was restored with %s.", plural.Count(len(how.inputs), "earlier input"))
-	return nil
+	return len(how.inputs), nil
 }
 
 // edit runs undo, reset and replay, which are not themselves part of the list of inputs.
-func (r *Run) edit(ctx context.Context, c Command) (ok bool, err error) {
+func (r *Run) edit(ctx context.Context, c syntax.Command) (ok bool, err error) {
 	inputs, problem := r.p.inputs, ""
 	switches := c.Word == "replay" && (c.Args == "on" || c.Args == "off")
 	switch {
 	case !r.o.Simulated:
 		problem = needsSimulation(c).Error()
 	case c.Args != "" && !switches:
-		problem = usage(c).Error()
+		problem = c.Usage()
 	case c.Word == "reset":
 		how := rerun{code: r.p.code}
 		if r.stale {
@@ -154,6 +151,9 @@ func (r *Run) edit(ctx context.Context, c Command) (ok bool, err error) {
 		}
 		if ok, err = r.rerun(ctx, how); ok {
 			r.stale = false
+			if r.connected() {
+				r.cluster.Disconnect()
+			}
 			r.note("Removed %s.", plural.Count(len(inputs), "input"))
 		}
 	case r.p.realData:
@@ -182,7 +182,7 @@ func (r *Run) edit(ctx context.Context, c Command) (ok bool, err error) {
 
 // Reload reads the files. If they have changed, it replays the inputs on them, or else reloads their declarations.
 func (r *Run) Reload(ctx context.Context) error {
-	if r.o.Read == nil {
+	if r.o.Read == nil || r.connected() && r.replays() { // the simulation catches up when it is used again
 		return nil
 	}
 	files, err := r.o.Read()
@@ -222,6 +222,9 @@ func (r *Run) update(ctx context.Context, intro string, limit time.Duration) (bo
 	r.note("%s%s replayed, %s.", intro, plural.Count(len(old.inputs), "input"), outcome)
 	for _, line := range slices.Concat(stored, results) {
 		r.o.Emit(Output{Kind: Changed, Text: line})
+	}
+	if len(results)+len(stored) > 0 {
+		r.explainChanges(old)
 	}
 	return true, nil
 }

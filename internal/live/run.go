@@ -6,10 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
@@ -23,9 +24,17 @@ type Options struct {
 	// Sample, if set, runs before the user's inputs.
 	Sample *lessons.Sample
 	// Simulated selects a live run. Otherwise the clock is real, nothing is launched or replayed, and the variable c
-	// connects to Cluster or is an empty in-process cluster.
+	// connects to Address or is an empty in-process cluster. Address is also the default of OpenCluster.
 	Simulated bool
-	Cluster   string
+	Address   string
+	// Cluster holds the target, which the front end may also show. If it is nil, command lines are refused.
+	Cluster *clustercmd.Runner
+	// Start, if set, runs the commands of a real cluster in the background. Otherwise Enter waits for them.
+	Start func(*Job)
+	// Help returns Markdown about a term or a name, or "".
+	Help func(word string) string
+	// Echo emits each input before its output.
+	Echo bool
 	// Interactive is set for a prompt that stays open while the files are edited. It starts even if they have errors,
 	// and loading them cannot open real data.
 	Interactive bool
@@ -44,6 +53,9 @@ type Run struct {
 	o   Options // with the latest files and sample, which p may not have
 	ctx context.Context
 	p   *process
+	// cluster is never nil, unlike o.Cluster, because Go code can always open a cluster.
+	cluster *clustercmd.Runner
+	asked   *Job // the job that waits for confirmation, or nil
 	// stale is set if p does not run the latest code.
 	stale bool
 	// manual is set by "replay off".
@@ -53,7 +65,7 @@ type Run struct {
 // Open starts a run that lasts until it is closed or ctx is done.
 func Open(ctx context.Context, o Options) (*Run, error) {
 	o.ReplayLimit = cmp.Or(o.ReplayLimit, 2*time.Second)
-	r := &Run{o: o, ctx: ctx}
+	r := &Run{o: o, ctx: ctx, cluster: cmp.Or(o.Cluster, &clustercmd.Runner{})}
 	p, err := r.start(ctx, r.latest(ctx), true)
 	if errors.Is(err, ErrFailed) && o.Interactive {
 		problem := p.problem
@@ -63,7 +75,7 @@ func Open(ctx context.Context, o Options) (*Run, error) {
 			r.note("%s has an error. Its declarations will be loaded when you fix the error and save the file.", r.codeName())
 		}
 	} else if err == nil {
-		if o.Interactive {
+		if o.Interactive && !r.connected() {
 			p.greet()
 		}
 		err = p.replay(ctx, sampleInputs(o.Sample))
@@ -73,33 +85,33 @@ func Open(ctx context.Context, o Options) (*Run, error) {
 		return nil, err
 	}
 	r.p, p.from = p, 0
+	if p.c.Address != "" {
+		r.cluster.Adopt(ctx, p.c.Address)
+		p.bound = r.cluster.Selection().Version
+	}
 	return r, nil
 }
 
 // Close ends the run.
 func (r *Run) Close() { r.p.close() }
 
-// Declares reports whether the files or the inputs have declared a name.
-func (r *Run) Declares(name string) bool { return r.p.session.Declares(name) }
-
 func (r *Run) note(format string, args ...any) {
 	r.o.Emit(Output{Kind: Note, Text: fmt.Sprintf(format, args...)})
 }
 
-// Enter runs an input that the user has typed, after reloading any changed files, and reports whether it succeeded.
-// Canceling ctx interrupts the input. An error means that the run has ended.
-func (r *Run) Enter(ctx context.Context, text string) (ok bool, err error) {
-	if err := r.Reload(ctx); err != nil {
+// evaluate runs Go code or a short command in the child process, and reports whether it succeeded.
+func (r *Run) evaluate(ctx context.Context, text string) (ok bool, err error) {
+	hadRealData := r.usesRealData()
+	if err := r.bind(ctx); err != nil {
 		return false, err
 	}
-	if c, isCommand := r.p.parse(text); isCommand && slices.Contains([]string{"undo", "reset", "replay"}, c.Word) {
-		return r.edit(ctx, c)
+	p, in, address := r.p, &input{text: text, failed: r.p.exited}, r.p.c.Address
+	if !p.exited {
+		if err := p.enter(ctx, in, true); err != nil {
+			return false, err
+		}
 	}
-	p, in := r.p, &input{text: text}
-	hadRealData := p.realData
-	if err := p.enter(ctx, in, true); err != nil {
-		return false, err
-	}
+	r.follow(ctx, address)
 	if !r.o.Simulated {
 		return !in.failed, nil
 	}
@@ -109,9 +121,18 @@ func (r *Run) Enter(ctx context.Context, text string) (ok bool, err error) {
 	// An interrupted wait can be repeated, because its duration is known. Other interrupted inputs cannot.
 	interrupted := ctx.Err() != nil && in.waited == 0
 	if p.exited || interrupted && r.replays() {
-		return false, r.restore()
+		kept, err := r.restore()
+		switch {
+		case err != nil:
+		case p.realData:
+			r.note("The prompt has restarted, and lost the variables declared since it opened real data. What the input " +
+				"has changed there remains.")
+		default:
+			r.note("The input was discarded. The run was restored with %s.", plural.Count(kept, "earlier input"))
+		}
+		return false, err
 	}
-	if !in.rejected && !interrupted {
+	if !in.rejected && !interrupted && !p.realData {
 		p.inputs = append(p.inputs, in)
 	}
 	return !in.failed, nil
@@ -138,6 +159,8 @@ type State struct {
 	HasTasks bool
 	// Suggestion is a likely next input, or "".
 	Suggestion string
+	// Asking is set while the next input answers a question.
+	Asking bool
 }
 
 // State returns the current state. The result is not modified later.
@@ -152,7 +175,10 @@ func (r *Run) State() (State, error) {
 	}
 	s := State{
 		Steps: steps, From: int(max(0, p.from-steps.Base)), Version: p.version, Status: p.status(), Problem: p.problem,
-		Stale: r.stale, Suggestion: p.suggestion(), HasTasks: p.hasTasks,
+		Stale: r.stale, Suggestion: p.suggestion(), HasTasks: p.hasTasks, Asking: r.asked != nil,
+	}
+	if r.connected() {
+		s.Status, s.Suggestion = r.cluster.Status(), ""
 	}
 	for _, in := range p.inputs {
 		s.Starts = append(s.Starts, int(in.start-steps.Base))

@@ -242,7 +242,7 @@ func touch() string { /* body */ return "" }`
 	harmful := strings.Replace(harmless, "/* body */", fmt.Sprintf(
 		`_, err := OpenCluster(context.TODO(), ""); fmt.Println(err); NewCluster(OnDisk(%q)).Close();`, dir), 1)
 	u := open(t, harmful, func(o *live.Options) {
-		o.Cluster, o.Sample = listener.Addr().String(), &lessons.Sample{Code: "touch()", Inputs: "touch()"}
+		o.Address, o.Sample = listener.Addr().String(), &lessons.Sample{Code: "touch()", Inputs: "touch()"}
 	}).sees("OpenCluster is not allowed")
 	if strings.Contains(u.out.String(), "spoiler") {
 		t.Error("the output of the hidden Main was shown")

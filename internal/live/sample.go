@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -21,8 +22,9 @@ func sampleInputs(s *lessons.Sample) (inputs []*input) {
 	if s == nil {
 		return nil
 	}
-	for _, text := range split(s.Inputs) {
-		inputs = append(inputs, &input{text: text})
+	split, _ := syntax.Split(s.Inputs)
+	for _, in := range split {
+		inputs = append(inputs, &input{text: in.Text})
 	}
 	return inputs
 }
@@ -40,6 +42,9 @@ func (r *Run) SetSample(ctx context.Context, s *lessons.Sample) error {
 	}
 	ok, err := r.rerun(ctx, rerun{code: r.latest(ctx), inputs: inputs, verbose: true})
 	r.stale, r.p.from = !ok, 0
+	if ok && r.connected() {
+		r.cluster.Disconnect()
+	}
 	return err
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
@@ -34,6 +35,8 @@ func (p *process) greet() {
 
 func (p *process) status() string {
 	switch {
+	case p.realData && p.c.InMemory:
+		return "simulated · REAL DATA in other variables"
 	case p.realData:
 		return "REAL DATA"
 	case !p.o.Simulated:
@@ -54,7 +57,7 @@ func (p *process) status() string {
 }
 
 // summarize says in a line what a command did. c is the zero value for Go code.
-func (p *process) summarize(c Command, a *program.Answer) {
+func (p *process) summarize(c syntax.Command, a *program.Answer) {
 	if a.StateAt > 0 {
 		p.emit(Note, "This input did too much to record. The panes show only the final state.")
 	}
@@ -89,7 +92,7 @@ func (p *process) summarize(c Command, a *program.Answer) {
 }
 
 // explainAppend says why an append did not have an effect that the user probably expects.
-func (p *process) explainAppend(c Command, entries []*journal.Entry) {
+func (p *process) explainAppend(c syntax.Command, entries []*journal.Entry) {
 	has := map[journal.Kind]bool{}
 	retried := false
 	for _, e := range entries {
@@ -128,7 +131,7 @@ func describeFault(e *journal.Entry) string {
 	return "Fault: " + e.Text + "."
 }
 
-func (p *process) crashingTask(c Command) string {
+func (p *process) crashingTask(c syntax.Command) string {
 	if c.Args != "" {
 		return "Task " + strings.TrimPrefix(c.Args, "task ")
 	}

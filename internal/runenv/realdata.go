@@ -1,18 +1,48 @@
 package runenv
 
-import "sync/atomic"
+import (
+	"errors"
+	"sync/atomic"
+)
 
 var realDataGuard atomic.Pointer[func(call string) error]
+
+// ErrInMemory is returned by a guard to make OnDisk keep its data in memory.
+var ErrInMemory = errors.New("OnDisk is ignored")
+
+// Unavailable is an option of rama.NewCluster. All calls of the resulting cluster fail with Err.
+type Unavailable struct{ Err error }
 
 // GuardRealData makes guard decide whether the program may open a real cluster or data on disk. The argument of guard
 // is "OpenCluster" or "OnDisk".
 func GuardRealData(guard func(call string) error) { realDataGuard.Store(&guard) }
 
-// OpenRealData must be called before a real cluster or data on disk is opened. It returns the guard's refusal, and
-// reports whether there is a guard.
-func OpenRealData(call string) (guarded bool, err error) {
+// OpenRealData must be called before a real cluster or data on disk is opened. It returns the guard's refusal. A
+// process without a guard has access, unless its calls are being recorded.
+func OpenRealData(call string) error {
 	if guard := realDataGuard.Load(); guard != nil {
-		return true, (*guard)(call)
+		return (*guard)(call)
 	}
-	return false, nil
+	if Get().Record != nil {
+		return DenyRealData(call)
+	}
+	return nil
 }
+
+// DenyRealData is the guard of a process that has no permission: OpenCluster fails, and OnDisk is ignored.
+func DenyRealData(call string) error {
+	recorded := Get().Record != nil
+	switch {
+	case call == "OnDisk" && recorded:
+		return nil // a recorder ignores the directory itself, and reports that
+	case call == "OnDisk":
+		return ErrInMemory
+	case recorded:
+		return errors.New("an export or a review never connects to a real cluster; launch the module on NewCluster() instead")
+	}
+	return errors.New(`this run has no permission to use real data; to connect, run the program with the x key or ` +
+		`"ramaworkshop run"`)
+}
+
+// AllowRealData is the guard of a process that has the permission.
+func AllowRealData(string) error { return nil }

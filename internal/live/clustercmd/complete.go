@@ -6,28 +6,22 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
+	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
 var (
-	promptCommands = []live.Completion{
-		{Name: "connect", Shape: " [ADDRESS [--tls-dir DIR]]", About: "run commands on a real cluster"},
-		{Name: "append", Shape: " [*DEPOT] VALUE", About: "append a record"},
-		{Name: "select", Shape: " [$$PSTATE] PATH [--pkey VALUE]", About: "read a PState"},
-		{Name: "query", Shape: " NAME [VALUE, ...]", About: "invoke a query topology"},
-		{Name: "use", Shape: " MODULE", About: "choose the module"},
-		{Name: "disconnect", About: "return to the simulation"},
-	}
-	// cliCommands lists the commands that work without the program's name. None of them needs a terminal.
-	cliCommands = completions("cluster", "deploy", "status", "nodes", "modules", "scale", "run", "depot", "export",
-		"destroy", "backup", "restore", "verify", "rebuild", "node", "token", "tls", "profile", "pause-topology",
-		"resume-topology", "set-option", "skip-record")
-	// otherCommands also work, but without the program's name they can mean something else at the prompt.
+	promptCommands = slices.Concat(
+		[]syntax.Completion{{Name: "connect", Shape: " [ADDRESS [--tls-dir DIR]]", About: "use a real cluster"}},
+		syntax.Commands[:syntax.ClusterCommands],
+		[]syntax.Completion{{Name: "disconnect", About: "return to the simulation"}},
+	)
+	// otherCommands work like syntax.CLICommands, but without the program's name they mean something else.
 	otherCommands = []string{"append", "select", "query", "help", "--help", "check", "explain", "doctor", "version"}
 )
 
 // NodeActions lists the subcommands of "cluster" that take a node.
-var NodeActions = []live.Completion{
+var NodeActions = []syntax.Completion{
 	{Name: "kill", About: "kill the node and its workers"},
 	{Name: "start", About: "start it again"},
 	{Name: "pause", About: "freeze its processes"},
@@ -37,15 +31,13 @@ var NodeActions = []live.Completion{
 	{Name: "logs", About: "print its logs"},
 }
 
-func usage() (text string) {
+// Usage returns the help for a connected prompt.
+func Usage() (text string) {
 	for _, c := range promptCommands {
 		text += fmt.Sprintf("%-38s %s\n", c.Name+c.Shape, c.About)
 	}
-	text += "These commands work as in a shell, and accept --help:"
-	for _, c := range cliCommands {
-		text += " " + c.Name
-	}
-	return text
+	return text + "These commands work as in a shell, and accept --help: " + strings.Join(syntax.CLICommands, " ") +
+		"\nAny other input is Go, in which c is this cluster."
 }
 
 // Catalog holds the names that completion offers.
@@ -65,24 +57,24 @@ func (r *Runner) SetCatalog(c Catalog) {
 }
 
 // Complete returns replacements for text[start:cursor]. Both are byte offsets. It does no I/O.
-func (r *Runner) Complete(text string, cursor int) (start int, found []live.Completion) {
+func (r *Runner) Complete(text string, cursor int) (start int, found []syntax.Completion) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	start = strings.LastIndexAny(text[:cursor], " \t\n") + 1
-	words := strings.Fields(strings.TrimPrefix(text[:start], programName+" "))
+	words := strings.Fields(strings.TrimPrefix(text[:start], syntax.Program+" "))
 	switch {
-	case !r.connected && strings.HasPrefix(text[:cursor], "conn") && start == 0: // a shorter prefix is more likely Go
-		found = slices.Clone(promptCommands[:1])
-	case !r.connected:
+	case !r.selected.Connected && strings.HasPrefix(text[:cursor], "conn") && start == 0:
+		found = slices.Clone(promptCommands[:1]) // a shorter prefix is more likely Go
+	case !r.selected.Connected:
 	case len(words) == 0:
-		found = slices.Concat(promptCommands[1:], cliCommands, promptCommands[:1])
+		found = slices.Concat(promptCommands[1:], completions(syntax.CLICommands...), promptCommands[:1])
 	case words[len(words)-1] == "cluster":
 		found = slices.Concat(completions("up"), NodeActions, completions("stop", "down", "drill"))
 	default:
-		found = completions(r.catalog.after(words, strings.HasPrefix(text, programName))...)
+		found = completions(r.catalog.after(words, strings.HasPrefix(text, syntax.Program))...)
 	}
 	typed := text[start:cursor]
-	return start, slices.DeleteFunc(found, func(c live.Completion) bool { return !strings.HasPrefix(c.Name, typed) })
+	return start, slices.DeleteFunc(found, func(c syntax.Completion) bool { return !strings.HasPrefix(c.Name, typed) })
 }
 
 // after lists what can follow the given words. full is set for a command line that starts with the program's name.
@@ -101,7 +93,7 @@ func (c Catalog) after(words []string, full bool) (next []string) {
 	}
 	objects := words[1:]
 	if len(objects) == 0 {
-		objects = namesFor(c.Program, first)
+		objects = program.NamesOf(c.Program).For(first)
 		next = slices.Clone(objects)
 	}
 	for _, name := range objects {
@@ -118,15 +110,13 @@ func (c Catalog) after(words []string, full bool) (next []string) {
 // takeModule lists the commands whose first argument is a module.
 var takeModule = []string{"use", "append", "select", "query", "status", "depot", "export", "destroy", "backup"}
 
-func completions(names ...string) (all []live.Completion) {
+func completions(names ...string) (all []syntax.Completion) {
 	for _, name := range names {
-		all = append(all, live.Completion{Name: name})
+		all = append(all, syntax.Completion{Name: name})
 	}
 	return all
 }
 
-func index(commands []live.Completion, name string) int {
-	return slices.IndexFunc(commands, func(c live.Completion) bool { return c.Name == name })
+func has(commands []syntax.Completion, name string) bool {
+	return slices.ContainsFunc(commands, func(c syntax.Completion) bool { return c.Name == name })
 }
-
-func has(commands []live.Completion, name string) bool { return index(commands, name) >= 0 }

@@ -12,45 +12,76 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // exitTimeout is how long an interrupted command may take to report its outcome, before it is killed.
 const exitTimeout = 3 * time.Second
 
-// runLines runs command lines in order, until one fails. It runs none of them if any is unsupported.
-func (r *Runner) runLines(ctx context.Context, t Target, lines []commandLine, emit func(live.Output)) error {
-	for _, l := range lines {
-		switch word := l.args[0]; {
-		case word == "cluster" && t.Address != "":
-			return fmt.Errorf("cluster manages only a local cluster, but the prompt is connected to %s", t.Address)
-		case word == "inspect":
-			return errors.New("the panes already inspect this cluster; enter status for its workers and tasks")
-		case !has(cliCommands, word) && !slices.Contains(otherCommands, word):
-			if like := nearestCommand(word); like != "" {
-				return fmt.Errorf("%q is not a command of this prompt; did you mean %s?", word, like)
-			}
-			return fmt.Errorf("%q is not a command of this prompt; enter, for example, status, append or select", word)
-		}
-	}
+// runLines runs command lines in order, until one fails.
+func (c *Command) runLines(ctx context.Context, lines []syntax.CommandLine, out Output) error {
 	var mu sync.Mutex
-	write := func(text string) {
-		mu.Lock()
-		defer mu.Unlock()
-		emit(live.Output{Kind: live.Printed, Text: text})
-	}
+	out = Output{Print: locking(&mu, out.Print), Note: locking(&mu, out.Note)}
 	var wg sync.WaitGroup
 	errs := make([]error, len(lines))
 	for i, l := range lines {
-		if l.background {
-			wg.Go(func() { errs[i] = r.runProcess(ctx, t, l.args, write) })
-		} else if errs[i] = r.runProcess(ctx, t, l.args, write); errs[i] != nil {
+		if l.Background {
+			wg.Go(func() { errs[i] = c.runLine(ctx, l.Args, out) })
+		} else if errs[i] = c.runLine(ctx, l.Args, out); errs[i] != nil {
 			break
 		}
 	}
 	wg.Wait()
 	return errors.Join(errs...)
+}
+
+func locking(mu *sync.Mutex, f func(string)) func(string) {
+	return func(text string) {
+		mu.Lock()
+		defer mu.Unlock()
+		f(text)
+	}
+}
+
+// runLine runs a command line. A deployment selects its module.
+func (c *Command) runLine(ctx context.Context, args []string, out Output) error {
+	t := c.selected.Target
+	var before *meta.State
+	if args[0] == "deploy" && !slices.Contains(args, "--dry-run") {
+		before, _ = t.State(ctx) // the command reports an unreachable cluster
+	}
+	if err := c.r.runProcess(ctx, t, args, out.Print); err != nil {
+		return err
+	}
+	if args[0] == "cluster" && slices.Contains(args, "down") {
+		c.r.change(func(s *Selection) { s.Version++ })
+	}
+	if before == nil {
+		return nil
+	}
+	after, err := t.State(ctx)
+	if err != nil {
+		return nil // the deployment itself has succeeded
+	}
+	name, old := NewestModule(after), c.selected.Module
+	if instanceNumber(after, name) != instanceNumber(before, name) && c.use(old, name) && old != "" && old != name {
+		out.Note("Now using " + name + ".")
+	}
+	return nil
+}
+
+func instanceNumber(s *meta.State, module string) uint64 {
+	if m := s.Modules[module]; m != nil && m.Now() != nil {
+		return m.Now().Number
+	}
+	return 0
+}
+
+// use selects a module, unless the user has changed the target since old was selected.
+func (c *Command) use(old, module string) bool {
+	return c.r.Selection().Target == c.selected.Target && c.r.Replace(old, module)
 }
 
 func (r *Runner) runProcess(ctx context.Context, t Target, args []string, write func(string)) error {
@@ -76,6 +107,9 @@ func (r *Runner) runProcess(ctx context.Context, t Target, args []string, write 
 			cmd.Args = slices.Insert(cmd.Args, 1, "--dir", t.Dir)
 		}
 	}
+	if t.Address != "" {
+		t.Address, _, _ = t.Resolve() // the command reports a bad certificate
+	}
 	cmd.Env = append(cmd.Environ(), "RAMAWORKSHOP_CLUSTER="+t.Address, "RAMAWORKSHOP_TLS_DIR="+t.TLSDir)
 	out := &lineWriter{write: write}
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = out, out, exitTimeout
@@ -87,19 +121,7 @@ func (r *Runner) runProcess(ctx context.Context, t Target, args []string, write 
 	if err != nil {
 		return fmt.Errorf("%s: %w", args[0], err)
 	}
-	r.followDeployment(ctx, t, args)
 	return nil
-}
-
-// followDeployment selects the module that a successful command has deployed.
-func (r *Runner) followDeployment(ctx context.Context, t Target, args []string) {
-	if args[0] != "deploy" && args[0] != "scale" || slices.Contains(args, "--help") {
-		return
-	}
-	state, err := stateOf(ctx, t)
-	if now, _ := r.Target(); err == nil && now == t {
-		r.Use(NewestModule(state))
-	}
 }
 
 // inputFile returns the path of the named file in r.Files if that exists, and otherwise the name.

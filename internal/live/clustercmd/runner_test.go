@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -14,8 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
-	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
 // TestMain makes the test binary stand in for the program. As a child process, it prints its arguments and cluster.
@@ -42,12 +40,19 @@ func connected() *Runner {
 	return r
 }
 
+// transcript runs command lines, or a short command with its name.
 func transcript(ctx context.Context, r *Runner, text string) (out string) {
-	err := r.Run(ctx, text, func(o live.Output) {
-		if o.Kind == live.Printed {
-			out += o.Text
-		}
-	})
+	lines, err := syntax.CommandLines(text)
+	if short, _ := syntax.Parse(text); (syntax.Scope{Declares: func(string) bool { return false }, Connected: true}).Classify(text) == syntax.Short {
+		lines, err = []syntax.CommandLine{{Args: shortArgs(r.Module(), short)}}, nil
+	}
+	var c *Command
+	if err == nil {
+		c, err = r.Lines(lines)
+	}
+	if err == nil {
+		err = c.Run(ctx, Output{Print: func(text string) { out += text }})
+	}
 	if err != nil {
 		out += "error: " + err.Error()
 	}
@@ -56,55 +61,71 @@ func transcript(ctx context.Context, r *Runner, text string) (out string) {
 
 func TestRun(t *testing.T) {
 	for text, want := range map[string]string{
-		`append *d "$(id); it's" &`:                   `append·M·*d·"$(id); it's" @A`,
-		`append *d -1`:                                `append·M·*d·--·-1 @A`,
-		`select $$p Key("a"), All --pkey "a"`:         `select·M·$$p·--pkey·"a"·Key("a"), All @A`,
-		`query q "a,b", [1, 2], T{1, 2}`:              `query·M·q·"a,b"·[1, 2]·T{1, 2} @A`,
-		`query q true`:                                `query·M·q·true @A`,
-		`query Other q '"a"'`:                         `query·Other·q·"a" @A`,
-		`select Other $$p 'Key("a")' --json`:          `select·Other·$$p·Key("a")·--json @A`,
-		"ramaworkshop append O '*d' \\\r\n  'T{1}' &": `append·O·*d·T{1} @A`,
-		"# first\nnodes # it's up\nstatus $HOME `id`": "nodes @A\nstatus·$HOME·`id` @A",
-		`backup M --to C:\my\ backups`:                `backup·M·--to·C:\my backups @A`,
-		"status Fails\nnodes":                         "status·Fails @A\nerror: status: exit status 2",
-		"nodes\nsleep 3":                              `error: "sleep" is not a command`,
-		`ramaworkshop repl`:                           `error: "repl" is not a command`,
-		`ramaworkshop`:                                `error: "ramaworkshop" is not a command`,
-		`deplyo --action launch`:                      `error: "deplyo" is not a command of this prompt; did you mean deploy?`,
-		`inspect`:                                     `error: the panes already`,
-		`nodes | wc`:                                  `error: | needs a shell`,
-		`nodes && modules`:                            `error: && needs a shell`,
-		`status 'M`:                                   `error: the quote ' is not closed`,
-		`destroy M \`:                                 `error: the command destroy ends with \`,
-		`cluster down`:                                `error: cluster manages only a local cluster`,
-		`append`:                                      `error: usage: append [*DEPOT] VALUE`,
-		`undo`:                                        `error: undo works only in a simulation`,
-		`replay`:                                      `error: replay works only in a simulation`,
-		`load`:                                        `error: load works only in a simulation`,
+		`append *d "$(id); it's" &`:                 `append·M·*d·"$(id); it's" @A`,
+		"query q `a`, 1<<3, nil":                    "query·M·q·any(`a`)·any(1<<3)·any(nil) @A",
+		`append *d -1`:                              `append·M·*d·--·-1 @A`,
+		`select $$p Key("a"), All --pkey "a"`:       `select·M·$$p·--pkey·"a"·Key("a"), All @A`,
+		`query q "a,b", [1, 2], T{1, 2}`:            `query·M·q·"a,b"·[1, 2]·T{1, 2} @A`,
+		`query q true`:                              `query·M·q·true @A`,
+		`query Other q '"a"'`:                       `query·Other·q·"a" @A`,
+		`select Other $$p 'Key("a")' --json`:        `select·Other·$$p·Key("a")·--json @A`,
+		"ramaworkshop append O '*d' \\\n  'T{1}' &": `append·O·*d·T{1} @A`,
+		"nodes # it's up\nstatus $HOME `id`":        "nodes @A\nstatus·$HOME·`id` @A",
+		`backup M --to C:\my\ backups`:              `backup·M·--to·C:\my backups @A`,
+		"status Fails\nnodes":                       "status·Fails @A\nerror: status: exit status 2",
+		"nodes\nsleep 3":                            `error: "sleep" is not a command`,
+		`ramaworkshop repl`:                         `error: "repl" is not a command`,
+		`ramaworkshop`:                              `error: "ramaworkshop" is not a command`,
+		`deplyo --action launch`:                    `error: "deplyo" is not a command of this prompt; did you mean deploy?`,
+		`inspect`:                                   `error: the panes already`,
+		`nodes | wc`:                                `^ | needs a shell`,
+		`nodes && modules`:                          `^ && needs a shell`,
+		`status 'M`:                                 `^ the quote ' is not closed`,
+		`destroy M \`:                               `error: the command destroy ends with \`,
+		`cluster down`:                              `error: cluster manages only a local cluster`,
 	} {
 		r := connected()
-		if got := transcript(t.Context(), r, text); !r.Handles(text) || !strings.HasPrefix(got, want) {
-			t.Errorf("%s: handled = %v, got\n%s\nwant\n%s", text, r.Handles(text), got, want)
+		if got := transcript(t.Context(), r, text); !strings.HasPrefix(got, want) && (want[0] != '^' || !strings.Contains(got, want)) {
+			t.Errorf("%s: got\n%s\nwant\n%s", text, got, want)
 		}
 	}
 }
 
-func TestGoIsNotHandled(t *testing.T) {
-	for _, text := range []string{"", "nodes := 3", "status, err := f()", "run()", "append(xs, 1)", "select {}", "scale * 2"} {
-		if connected().Handles(text) {
-			t.Errorf("%q is handled", text)
+func TestReadOnly(t *testing.T) {
+	r := connected()
+	r.ReadOnly = true
+	allowed := []string{"status", "nodes", "modules", "depot", "export", "profile", "select", "query"}
+	for _, word := range append(slices.Clone(syntax.CLICommands), "append", "select", "query", "check", "explain") {
+		for _, args := range []string{" M", " M -- --help", " M --tls-dir --help"} {
+			text := "ramaworkshop " + word + args
+			if got := transcript(t.Context(), r, text); strings.HasSuffix(got, "@A\n") != slices.Contains(allowed, word) {
+				t.Errorf("%s: %s", text, got)
+			}
+		}
+	}
+	for text, runs := range map[string]bool{"token list": true, "destroy --help": true, "status M & destroy M": false} {
+		if got := transcript(t.Context(), r, text); strings.Contains(got, "@A") != runs {
+			t.Errorf("%s: %s", text, got)
 		}
 	}
 }
 
-func TestNothingRunsUnlessConnected(t *testing.T) {
-	r := &Runner{Home: Target{Dir: t.TempDir()}}
-	for _, step := range []string{"", "connect", "disconnect"} {
-		transcript(t.Context(), r, step)
-		want := step == "connect"
-		ran := strings.Contains(transcript(t.Context(), r, "ramaworkshop destroy M"), "destroy·M")
-		if ran != want || r.Handles(`append "a"`) != want || (r.Status() != "") != want {
-			t.Errorf("after %q: ran = %v, status %q", step, ran, r.Status())
+func TestDeletes(t *testing.T) {
+	r, dir := &Runner{}, t.TempDir()
+	r.Connect(Target{Dir: dir})
+	for text, want := range map[string]string{
+		"destroy M":                        "the module M, with all its depots and PStates, from the cluster in " + dir,
+		"destroy --cluster B --plain M":    "M, with all its depots and PStates, from the cluster at B",
+		"nodes & destroy --tls-dir=x -- M": "the module M", "cluster --dir " + dir + "/x down": dir + "/x, with the data",
+		"destroy M --help": "", "cluster stop": "", "cluster logs down": "",
+	} {
+		lines, _ := syntax.CommandLines(text)
+		c, err := r.Lines(lines)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Deletes(t.Context()); !strings.Contains(got, want) || (got == "") != (want == "") {
+			t.Errorf("%s deletes %q, want %q", text, got, want)
 		}
 	}
 }
@@ -135,28 +156,17 @@ func TestBackgroundAndInterrupt(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	started := 0
-	err := connected().Run(ctx, "status Hangs &\nstatus Hangs", func(live.Output) {
+	lines, _ := syntax.CommandLines("status Hangs & status Hangs")
+	c, _ := connected().Lines(lines)
+	err := c.Run(ctx, Output{Print: func(string) {
 		started++
 		if started == 2 {
 			cancel()
 		}
-	})
+	}})
 	if err == nil || started != 2 {
 		t.Errorf("%d commands started, and the error is %v", started, err)
 	}
-}
-
-func FuzzSplitUndoesQuote(f *testing.F) {
-	for _, s := range []string{"", `it's "a"`, "a\nb", `\`, "#", "$$p & *d"} {
-		f.Add(s)
-	}
-	f.Fuzz(func(t *testing.T, arg string) {
-		arg = strings.ReplaceAll(arg, "\r", "")
-		got, err := split("status " + cliargs.Quote(arg))
-		if want := []commandLine{{args: []string{"status", arg}}}; err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("got %v, %v; want %v", got, err, want)
-		}
-	})
 }
 
 var shop = &task.Program{
@@ -171,7 +181,7 @@ var shop = &task.Program{
 
 func TestOmittedNames(t *testing.T) {
 	for text, want := range map[string]string{"append Order{1}": "*orders", "append 1": "", "select All": "$$users", "query": ""} {
-		c, _ := live.Parse(text)
+		c, _ := syntax.Parse(text)
 		if got, err := onlyName(shop, c); got != want || (err != nil) != (want == "") {
 			t.Errorf("%s: got %q, %v; want %q", text, got, err, want)
 		}

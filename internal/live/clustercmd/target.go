@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
@@ -24,16 +25,26 @@ type Target struct {
 	Dir string
 	// Address is the RPC address of any node. TLSDir holds the client certificate, if the nodes use TLS.
 	Address, TLSDir string
+
+	peers *peers // set by At
 }
 
-// Resolve returns the address of a node, and a TLS configuration or nil.
+// At returns the target with an address. Once it has reached that node, it can continue through the others.
+func At(address, tlsDir string) Target {
+	return Target{Address: address, TLSDir: tlsDir, peers: &peers{}}
+}
+
+// Resolve returns the address of a node that responds if possible, and a TLS configuration or nil.
 func (t Target) Resolve() (string, *tls.Config, error) {
 	switch {
 	case t.Address != "" && t.TLSDir != "":
 		config, err := certs.Client(t.TLSDir)
-		return t.Address, config, err
+		if err != nil {
+			return t.Address, nil, err
+		}
+		return t.peers.choose(t.Address, config), config, nil
 	case t.Address != "":
-		return t.Address, nil, nil
+		return t.peers.choose(t.Address, nil), nil, nil
 	case t.Dir == "":
 		return "", nil, errors.New("there is no workshop folder: enter connect with the address of a node")
 	}
@@ -55,6 +66,20 @@ func (t Target) Open(ctx context.Context) (*client.Opened, error) {
 		return nil, err
 	}
 	return client.Open(ctx, address, config)
+}
+
+// State returns the cluster's metadata.
+func (t Target) State(ctx context.Context) (*meta.State, error) {
+	c, err := t.Open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	seen, err := c.Node().State(ctx, api.StateQuery{})
+	if err != nil {
+		return nil, err
+	}
+	return seen.State, nil
 }
 
 // NewestModule returns the module that was deployed last, or "". It prefers any other to the monitoring module.

@@ -1,6 +1,7 @@
 package clusterview
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -132,7 +133,7 @@ type Sampler struct {
 	tasks   []asyncRequest[TaskSample]
 }
 
-// NewSampler returns a Sampler for a module. If there is no such module, the one that was deployed last is sampled.
+// NewSampler returns a Sampler for a module. If module is "", it stays with the one that was deployed last.
 func NewSampler(c *client.Opened, module string) *Sampler {
 	readState := func(ctx context.Context) (*meta.State, error) {
 		seen, err := c.Node().State(ctx, api.StateQuery{})
@@ -153,11 +154,12 @@ func (l *Sampler) Sample(ctx context.Context) (Sample, error) {
 	modules := slices.DeleteFunc(slices.Sorted(maps.Keys(state.Modules)), func(name string) bool {
 		return state.Modules[name].Now() == nil
 	})
-	if len(modules) == 0 {
-		return Sample{Err: clustercmd.ErrNoModule}, nil
-	}
-	if !slices.Contains(modules, l.module) {
-		l.module, l.tasks = clustercmd.NewestModule(state), nil
+	l.module = cmp.Or(l.module, clustercmd.NewestModule(state))
+	switch {
+	case len(modules) == 0:
+		return Sample{Module: l.module, Err: clustercmd.ErrNoModule}, nil
+	case !slices.Contains(modules, l.module):
+		return Sample{Module: l.module, Modules: modules, Err: clustercmd.ModuleGone(l.module, modules)}, nil
 	}
 	module, instance := l.module, state.Modules[l.module].Now()
 	if l.tasks == nil || l.store != instance.Store {

@@ -23,8 +23,8 @@ type Cluster interface {
 	Exists() bool
 	// Watch reports the cluster's current state, and then every change, until ctx is cancelled.
 	Watch(ctx context.Context, report func(Snapshot))
-	// WatchModule reports a sample of a module about once a second, until ctx is cancelled. If there is no such module,
-	// it samples the one that was deployed last.
+	// WatchModule reports a sample of a module about once a second, until ctx is cancelled. If module is "", it
+	// stays with the one that was deployed last.
 	WatchModule(ctx context.Context, module string, report func(Sample))
 	// ReadTask reads a page of each partition of task n.
 	ReadTask(ctx context.Context, p *task.Program, n int) (TaskSample, error)
@@ -104,7 +104,15 @@ func (f Real) watchAny(ctx context.Context, report func(Snapshot)) error {
 	healths, activities := make(chan map[string]status.Health), make(chan *Activity)
 	wg.Go(func() { poll(ctx, address, config, healthInterval, sampleHealth, healths) })
 	wg.Go(func() { poll(ctx, address, config, activityInterval, sampleActivity, activities) })
+	known := 0
 	return watchNode(ctx, address, config, healths, activities, func(s Snapshot) {
+		if f.Address != "" && (len(s.Nodes) != known || status.Nodes(s.Nodes).NoLeader()) {
+			known = len(s.Nodes)
+			// Learn of new nodes, and leave a node that is partitioned.
+			if better, _, _ := f.Resolve(); better != address {
+				cancel()
+			}
+		}
 		nodes := f.nodes()
 		s.LocalNodes = nodeNames(nodes)
 		for _, n := range nodes {

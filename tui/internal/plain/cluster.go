@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
@@ -23,20 +22,18 @@ type plainCommand struct {
 }
 
 // runClusterCommand runs a command of a real cluster. It waits for the command, unless that ends with "&" or is slow.
-func (p *plain) runClusterCommand(text string) {
+func (p *plain) runClusterCommand(j *live.Job) {
 	if p.cluster.output == nil {
 		p.cluster.output = make(chan live.Output)
 	}
 	ctx, cancel := context.WithCancel(p.ctx)
-	c, runner, output := plainCommand{cancel, make(chan struct{})}, p.subject.Prompt().Commands, p.cluster.output
+	c, output := plainCommand{cancel, make(chan struct{})}, p.cluster.output
 	p.cluster.running = append(p.cluster.running, c)
 	go func() {
 		defer close(c.done)
-		if err := runner.Run(ctx, text, func(o live.Output) { output <- o }); err != nil {
-			output <- live.Output{Kind: live.Problem, Text: err.Error()}
-		}
+		j.Run(ctx, func(o live.Output) { output <- o })
 	}()
-	if !strings.HasSuffix(text, "&") {
+	if !j.Background {
 		p.awaitCommand(c, time.After(plainInputLimit))
 	}
 }
@@ -69,7 +66,7 @@ func Cluster(ctx context.Context, o Options, c *subject.Cluster) error {
 	p := newPlain(o, c)
 	defer p.attach(ctx, p.In, p.Out)()
 	defer p.closeLive()
-	if !p.startLive(c.Prompt().Source) {
+	if !p.startLive(c.Prompt().Source, c.Prompt().Commands) {
 		return errors.New("the prompt could not start")
 	}
 	return cmp.Or(p.prompt(nil), p.err, context.Cause(ctx))

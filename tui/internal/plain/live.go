@@ -5,11 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -22,7 +23,9 @@ import (
 type plainRun struct {
 	prompt.Console
 	subject.Source
-	run *runview.Run
+	commands *clustercmd.Runner // nil for a sample
+	job      *live.Job          // the cluster command that the last input stands for, or nil
+	run      *runview.Run
 	// version and told identify the last journal entry that has been described.
 	version int
 	told    int64
@@ -44,15 +47,17 @@ func (p *plain) closeLive() {
 }
 
 // startLive starts a live run, and reports whether it could.
-func (p *plain) startLive(s subject.Source) bool {
+func (p *plain) startLive(s subject.Source, commands *clustercmd.Runner) bool {
 	if p.Console.Read == nil {
 		p.say(prompt.Unavailable)
 		return false
 	}
 	p.closeLive()
-	c, err := p.Console.Open(p.ctx, s.File, s.Sample, p.sayOutput)
+	c, err := p.Console.Open(p.ctx, s.File, s.Sample, live.Options{
+		Emit: p.sayOutput, Cluster: commands, Start: func(j *live.Job) { p.live.job = j },
+	})
 	if err == nil {
-		p.live = &plainRun{Console: c, Source: s, run: runview.New(runview.Live)}
+		p.live = &plainRun{Console: c, Source: s, commands: commands, run: runview.New(runview.Live)}
 	}
 	return p.followLive(err)
 }
@@ -121,48 +126,55 @@ func (p *plain) sayEntry(e *journal.Entry) {
 // prompt runs inputs until the user types exit.
 func (p *plain) prompt([]string) error {
 	source, commands := p.subject.Prompt().Source, p.subject.Prompt().Commands
-	if (p.live == nil || p.live.File != source.File) && !p.startLive(source) {
+	if (p.live == nil || p.live.File != source.File) && !p.startLive(source, commands) {
 		return nil
 	}
 	p.say(`Type append, select, Go code, "help" or "exit". An empty line replays the inputs if you have saved the file.`)
 	defer p.stopClusterCommands()
 	p.say("Code that runs for more than %v is interrupted. Ctrl+C quits the workshop.", plainInputLimit)
 	for {
-		text, ok := p.readLine(spoken(cmp.Or(commands.Status(), "prompt")) + "> ")
-		for ok && !prompt.Whole(text, commands.Handles(text)) {
-			var more string
-			more, ok = p.readLine("more> ")
-			text += "\n" + more
-		}
-		switch word, topic := p.live.FrontEndWord(text); {
-		case !ok || word == live.Exit:
+		text, ok := syntax.Next(p.readInputLine)
+		if !ok && (text == "" || p.ctx.Err() != nil) {
 			return nil
-		case commands.Handles(text):
-			p.runClusterCommand(strings.TrimSpace(text))
-		case word == live.Help:
-			p.say("%s", live.HelpText(topic, p.Console.Help))
+		}
+		switch word := p.enterLive(text); {
+		case word == live.Exit || !ok:
+			return nil
 		case word == live.Step:
 			p.run.Travel.GoTo(p.live.from)
 			p.say(`At the start of the last input. Type "step" or "back" to move, or "prompt" to return.`)
 			return nil
-		case !p.enterLive(strings.TrimSpace(text)):
-			return nil
-		case commands.Status() != "":
-			p.say(prompt.GoIsSimulated)
 		}
 	}
 }
 
-// enterLive runs an input, and reports whether the run continues.
-func (p *plain) enterLive(text string) bool {
+func (p *plain) readInputLine(continued bool) (string, bool) {
+	marker := "prompt"
+	if continued {
+		marker = "more"
+	} else if c := p.live.commands; c != nil {
+		marker = spoken(cmp.Or(c.Status(), marker))
+	}
+	return p.readLine(marker + "> ")
+}
+
+// enterLive runs an input, and returns its live.Outcome.Word, or live.Exit if the run has ended.
+func (p *plain) enterLive(text string) (word string) {
 	ctx, cancel := context.WithTimeout(p.ctx, plainInputLimit)
 	defer cancel()
-	if ok := p.followLive(p.live.Reload(ctx)); !ok || text == "" {
-		return ok
+	if !p.followLive(p.live.Reload(ctx)) {
+		return live.Exit
 	}
-	_, err := p.live.Enter(ctx, text)
+	outcome, err := p.live.Enter(ctx, text)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		p.say("Plain mode interrupts an input after %v.", plainInputLimit)
 	}
-	return p.followLive(err)
+	if !p.followLive(err) {
+		return live.Exit
+	}
+	if j := p.live.job; j != nil {
+		p.live.job = nil
+		p.runClusterCommand(j)
+	}
+	return outcome.Word
 }

@@ -117,7 +117,7 @@ func (p *plain) loop(ctx context.Context, hello func()) error {
 				}
 				return p.err
 			}
-			take := func(l string) error { return p.command(strings.Fields(l)) }
+			take := func(l string) error { return p.command(strings.Fields(strings.TrimPrefix(l, "\ufeff"))) }
 			if p.predict != nil {
 				take = p.predicted
 			}

@@ -65,7 +65,7 @@ func (p *workshopMode) sample(args []string) (err error) {
 	if running && change != "" {
 		p.live.version, p.live.told = p.live.version+1, 0 // describe the whole replay
 		p.followLive(p.live.SetSample(p.ctx, sample))
-	} else if p.startLive(subject.Source{Sample: sample}) {
+	} else if p.startLive(subject.Source{Sample: sample}, nil) {
 		p.say(`Type "prompt" to continue from here.`)
 	}
 	return nil

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -53,7 +53,7 @@ func (p *plain) command(fields []string) error {
 		return w.do(fields[1:])
 	}
 	p.say(`Unknown command %q. Type "help" to list the commands.`, fields[0])
-	if _, ok := live.Parse(name); ok {
+	if _, ok := syntax.Parse(name); ok {
 		p.say(`%s is a command of the prompt. Type "prompt" first.`, name)
 	}
 	if draw.HasNonLatinLetter(name) {

@@ -23,13 +23,13 @@ type Config struct {
 	Start func(context.Context, live.Options) (Console, error) // replaces live.Open in tests
 }
 
-// Open starts a live run of the program of a file, of a sample, or of both.
+// Open starts a live run of the program of a file, of a sample, or of both. o has the options of the front end.
 func (c Config) Open(
-	ctx context.Context, file string, sample *lessons.Sample, emit func(live.Output),
+	ctx context.Context, file string, sample *lessons.Sample, o live.Options,
 ) (_ Console, err error) {
-	o := live.Options{Sample: sample, Simulated: true, Interactive: true, Emit: emit}
+	o.Sample, o.Simulated, o.Interactive, o.Help = sample, true, true, c.Help
 	if file != "" {
-		o.Read, o.Cluster = func() ([]exercises.File, error) { return c.Read(file) }, c.Cluster(file)
+		o.Read, o.Address = func() ([]exercises.File, error) { return c.Read(file) }, c.Cluster(file)
 		if o.Files, err = o.Read(); err != nil {
 			return nil, err
 		}

@@ -5,12 +5,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"charm.land/bubbles/v2/key"
-	"charm.land/bubbles/v2/textarea"
 	tea "charm.land/bubbletea/v2"
 	"charm.land/lipgloss/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -43,7 +42,8 @@ func Marker(line int) string {
 // Editor is the text box in which the user types at a prompt.
 type Editor struct {
 	o    EditorOptions
-	area textarea.Model
+	buf  buffer
+	top  int // the first visible row of buf.rows
 	w, h int
 	eof  bool // ctrl+d was pressed
 	done bool
@@ -57,10 +57,6 @@ type Editor struct {
 
 	completions *Offer // nil if no completions are shown
 	hint        string
-
-	// lineStarts maps a screen row to the index of the input line that starts on that row.
-	lineStarts map[int]int
-	ruler      textarea.Model // measures how many rows a wrapped line takes
 }
 
 // Offer is the list of tab completions that the prompt offers for the word at the cursor.
@@ -79,49 +75,11 @@ func NewEditor(o EditorOptions) *Editor {
 	if o.Gutter == nil {
 		o.Gutter = Marker
 	}
-	m := &Editor{o: o, area: textarea.New(), ruler: textarea.New(), w: o.Width, h: o.Height}
-	m.area.ShowLineNumbers = false
-	m.area.DynamicHeight, m.area.MinHeight, m.area.MaxContentHeight = true, 1, 10_000
-	plain := textarea.StyleState{}
-	m.area.SetStyles(textarea.Styles{Focused: plain, Blurred: plain})
-	m.area.SetVirtualCursor(false)
-	m.area.SetPromptFunc(len("> "), func(i textarea.PromptInfo) string {
-		if line, ok := m.lineStarts[i.LineNumber]; ok {
-			return o.Gutter(line)
-		}
-		return "  " // a continuation row of a wrapped line
-	})
-	m.ruler.ShowLineNumbers, m.ruler.Prompt, m.ruler.CharLimit = false, "", 0
-	m.area.KeyMap.InsertNewline = key.NewBinding(key.WithKeys("alt+enter"))
-	m.area.KeyMap.Paste = key.NewBinding() // disable the paste key, which the terminal handles
-	m.area.Focus()
-	m.resize()
-	return m
+	return &Editor{o: o, w: o.Width, h: o.Height}
 }
 
-func (m *Editor) resize() {
-	if m.w > 0 {
-		// Limit the input's height to leave room for the completions, but allow it at least half of the window.
-		m.area.MaxHeight = max(1, m.h-maxCompletions-2, (m.h-1)/2)
-		m.area.SetWidth(m.w)
-		m.ruler.SetWidth(m.area.Width())
-	}
-}
-
-// findLines records in m.lineStarts where each input line starts on the screen. A long line wraps, so it takes several
-// rows.
-func (m *Editor) findLines() {
-	m.lineStarts = map[int]int{}
-	row := 0
-	for i, l := range strings.Split(m.area.Value(), "\n") {
-		m.lineStarts[row] = i
-		row++
-		if draw.Width(l) >= m.area.Width() {
-			m.ruler.SetValue(l)
-			row += m.ruler.LineInfo().Height - 1
-		}
-	}
-}
+// textWidth returns the number of cells beside the gutter.
+func (m *Editor) textWidth() int { return max(8, m.w-len("> ")) }
 
 // Init implements tea.Model.
 func (m *Editor) Init() tea.Cmd { return nil }
@@ -134,31 +92,47 @@ func (m *Editor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		m.w, m.h = msg.Width, msg.Height
-		m.resize()
-		return m, nil
 	case *Offer:
-		if text, at := m.textAndCursor(); msg.text == text && msg.cursor == at {
+		if msg.text == m.buf.text && msg.cursor == m.buf.at {
 			m.showCompletions(msg)
 		}
-		return m, nil
+	case tea.PasteMsg:
+		m.paste(msg.Content)
 	case tea.KeyPressMsg:
 		m.hint = ""
 		if cmd, handled := m.press(msg.String()); handled {
+			m.buf.killing = false
 			return m, cmd
 		}
 		m.completions = nil
-		m.outdent(msg.Text)
+		if !m.buf.edit(msg.String()) {
+			m.outdent(msg.Text)
+			m.buf.insert(msg.Text)
+		}
 	}
-	var cmd tea.Cmd
-	m.area, cmd = m.area.Update(msg)
-	return m, cmd
+	return m, nil
 }
 
-// press handles the keys that have a special meaning at the prompt. For any other key it returns false, and the caller
-// passes the key to the text area.
+// lineBreaks converts the line breaks of a paste. Terminals send them as carriage returns.
+var lineBreaks = strings.NewReplacer("\r\n", "\n", "\r", "\n")
+
+// paste inserts text at the cursor.
+func (m *Editor) paste(text string) {
+	m.completions, m.hint, m.buf.killing = nil, "", false
+	if len(m.buf.text)+len(text) > syntax.MaxText {
+		m.hint = "nothing was pasted: the limit is " + strconv.Itoa(syntax.MaxText>>20) + " MB"
+		return
+	}
+	text = lineBreaks.Replace(text)
+	m.buf.insert(text)
+	if lines := strings.Count(strings.TrimSuffix(text, "\n"), "\n") + 1; lines > max(1, m.maxRows()) {
+		m.hint = "+ " + strconv.Itoa(lines) + " lines pasted · enter to run, ctrl+c to discard"
+	}
+}
+
+// press handles the keys that have a special meaning at the prompt. For any other key it returns false.
 func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
-	text := m.area.Value()
-	switch name {
+	switch text := m.buf.text; name {
 	// An Enter key that was pressed before the prompt started arrives as ctrl+j.
 	case "enter", "ctrl+j":
 		m.completions = nil
@@ -169,12 +143,10 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 		m.done = true
 		return tea.Quit, true
 	case "ctrl+c":
-		m.completions = nil
 		if text == "" {
 			m.hint = "press ctrl+d to exit"
 		}
-		m.area.Reset()
-		m.historyPos = 0
+		m.clear()
 		return nil, true
 	case "ctrl+d":
 		if text != "" {
@@ -182,14 +154,6 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 		}
 		m.eof, m.done = true, true
 		return tea.Quit, true
-	case "delete":
-		// On a line's last character, the text area's own key also deletes the line break.
-		if text, at := m.textAndCursor(); at < len(text) {
-			m.area, _ = m.area.Update(tea.KeyPressMsg{Code: tea.KeyRight})
-			m.area, _ = m.area.Update(tea.KeyPressMsg{Code: tea.KeyBackspace})
-		}
-		m.completions = nil
-		return nil, true
 	case "tab", "shift+tab":
 		return m.tab(name == "tab")
 	case "ctrl+z":
@@ -204,15 +168,18 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 		m.completions = nil
 		return nil, true
 	case "up", "ctrl+p":
-		if m.area.Line() == 0 && m.area.LineInfo().RowOffset == 0 {
-			return nil, m.browseHistory(1)
-		}
+		m.completions = nil
+		return nil, m.buf.moveRows(-1, m.textWidth()) || m.browseHistory(1)
 	case "down", "ctrl+n":
-		if m.area.Line() == m.area.LineCount()-1 && m.area.LineInfo().RowOffset == m.area.LineInfo().Height-1 {
-			return nil, m.browseHistory(-1)
-		}
+		m.completions = nil
+		return nil, m.buf.moveRows(1, m.textWidth()) || m.browseHistory(-1)
 	}
 	return nil, false
+}
+
+func (m *Editor) clear() {
+	m.buf.set("", 0)
+	m.completions, m.historyPos = nil, 0
 }
 
 // browseHistory replaces the input with an older (step = 1) or newer (step = -1) history entry. If the user has typed
@@ -220,16 +187,16 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 // handled.
 func (m *Editor) browseHistory(step int) bool {
 	if m.historyPos == 0 {
-		m.draft = m.area.Value()
+		m.draft = m.buf.text
 	}
 	for n := m.historyPos + step; n >= 0 && n <= len(m.o.Typed); n += step {
 		text := m.draft
 		if n > 0 {
 			text = m.o.Typed[len(m.o.Typed)-n]
 		}
-		if n == 0 || strings.HasPrefix(text, m.draft) && text != m.area.Value() {
+		if n == 0 || strings.HasPrefix(text, m.draft) && text != m.buf.text {
 			m.historyPos, m.completions = n, nil
-			m.area.SetValue(text)
+			m.buf.set(text, len(text))
 			return true
 		}
 	}
@@ -241,47 +208,26 @@ const indentation = "    "
 // NewLine starts a new line with the same indentation as the current line. If the text before the cursor ends with an
 // opening bracket, the new line is indented one level further.
 func (m *Editor) NewLine() {
-	text, at := m.textAndCursor()
-	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
-	in := line[:len(line)-len(strings.TrimLeft(line, " "))]
+	line := m.buf.text[m.buf.lineStart():m.buf.at]
+	in := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 	if line = strings.TrimRight(line, " "); line != "" && strings.ContainsRune("([{", rune(line[len(line)-1])) {
 		in += indentation
 	}
-	m.area.InsertString("\n" + in)
+	m.buf.insert("\n" + in)
 }
 
 // outdent removes one level of indentation when the user types a closing bracket as the first character of a line.
 func (m *Editor) outdent(key string) {
-	text, at := m.textAndCursor()
-	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
+	line := m.buf.text[m.buf.lineStart():m.buf.at]
 	if (key == "}" || key == ")" || key == "]") && strings.TrimSpace(line) == "" && strings.HasSuffix(line, indentation) {
-		m.setInput(text[:at-len(indentation)]+text[at:], at-len(indentation))
-	}
-}
-
-// textAndCursor returns the input and the byte offset of the cursor.
-func (m *Editor) textAndCursor() (text string, cursor int) {
-	text = m.area.Value()
-	lines := strings.SplitAfter(text, "\n")
-	for _, l := range lines[:min(m.area.Line(), len(lines))] {
-		cursor += len(l)
-	}
-	rest := []rune(text[cursor:])
-	return text, cursor + len(string(rest[:min(m.area.Column(), len(rest))]))
-}
-
-// setInput replaces the input, and moves the cursor to the given byte offset.
-func (m *Editor) setInput(text string, cursor int) {
-	m.area.SetValue(text)
-	for range []rune(text[cursor:]) {
-		m.area, _ = m.area.Update(tea.KeyPressMsg{Code: tea.KeyLeft})
+		m.buf.remove(m.buf.at - len(indentation))
 	}
 }
 
 // tab completes the word at the cursor, or cycles through the completions. It always reports the key as handled.
 func (m *Editor) tab(forward bool) (tea.Cmd, bool) {
-	text, at := m.textAndCursor()
-	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
+	text, at := m.buf.text, m.buf.at
+	line := text[m.buf.lineStart():at]
 	switch {
 	case m.completions != nil && len(m.completions.list) > 1:
 		n := len(m.completions.list)
@@ -293,7 +239,7 @@ func (m *Editor) tab(forward bool) (tea.Cmd, bool) {
 		m.complete(m.completions.list[m.completions.selected].Name)
 		return nil, true
 	case strings.TrimSpace(line) == "" && forward:
-		m.area.InsertString(indentation)
+		m.buf.insert(indentation)
 		return nil, true
 	case m.o.Complete == nil:
 		return nil, true
@@ -326,7 +272,7 @@ func (m *Editor) showCompletions(o *Offer) {
 // complete replaces the partially typed word with the given completion.
 func (m *Editor) complete(name string) {
 	o := m.completions
-	m.setInput(o.text[:o.from]+name+o.text[o.cursor:], o.from+len(name))
+	m.buf.set(o.text[:o.from]+name+o.text[o.cursor:], o.from+len(name))
 }
 
 // View implements tea.Model. The view is empty after submission, because the input is then printed to the scrollback.
@@ -334,20 +280,42 @@ func (m *Editor) View() tea.View {
 	if m.done {
 		return tea.NewView("")
 	}
-	m.findLines()
-	rows := []string{m.area.View()}
+	rows, cursor := m.textRows()
+	height := len(rows)
 	if m.hint != "" {
 		rows = append(rows, draw.Muted.Render(m.hint))
 	}
 	if m.completions != nil {
-		rows = append(rows, m.completions.rows(m.w, max(1, min(maxCompletions, m.h-m.area.Height()-3)))...)
+		rows = append(rows, m.completions.rows(m.w, max(1, min(maxCompletions, m.h-height-3)))...)
 	}
 	v := tea.NewView(strings.Join(rows, "\n"))
 	if m.o.Theme != nil {
 		v.Content = m.o.Theme.Apply(v.Content)
 	}
-	v.Cursor = m.area.Cursor()
+	v.Cursor = cursor
 	return v
+}
+
+// maxRows leaves room for the completions, but allows the text at least half of the window.
+func (m *Editor) maxRows() int { return max(1, m.h-maxCompletions-2, (m.h-1)/2) }
+
+// textRows draws the text, scrolled to show the cursor.
+func (m *Editor) textRows() (lines []string, cursor *tea.Cursor) {
+	text, h := m.buf.text, m.maxRows()
+	rows, current := m.buf.rows(m.textWidth())
+	m.top = max(0, current-h+1, min(m.top, current, len(rows)-h))
+	line := strings.Count(text[:rows[m.top].from], "\n")
+	for i, r := range rows[m.top:min(m.top+h, len(rows))] {
+		gutter := "  " // a continuation row of a wrapped line
+		if r.from == 0 || text[r.from-1] == '\n' {
+			line += min(i, 1)
+			gutter = m.o.Gutter(line)
+		}
+		lines = append(lines, gutter+visible(text[r.from:r.to]))
+	}
+	cursor = tea.NewCursor(len("> ")+draw.Width(visible(text[rows[current].from:m.buf.at])), current-m.top)
+	cursor.Blink = false
+	return lines, cursor
 }
 
 // rows draws the list of completions, scrolled to show the selected one. It draws no more than limit rows.
@@ -373,23 +341,17 @@ func (o *Offer) rows(w, limit int) (out []string) {
 }
 
 // Value returns the text.
-func (m *Editor) Value() string { return m.area.Value() }
+func (m *Editor) Value() string { return m.buf.text }
 
 // EOF reports whether the user has ended the input with ctrl+d.
 func (m *Editor) EOF() bool { return m.eof }
 
 // Load replaces the text, and moves the cursor to its start.
-func (m *Editor) Load(text string) {
-	m.area.SetValue(text)
-	m.area.MoveToBegin()
-}
+func (m *Editor) Load(text string) { m.buf.set(text, 0) }
 
 // Rows draws the editor in w cells and at most h rows. The cursor is relative to the first row.
 func (m *Editor) Rows(w, h int) ([]string, *tea.Cursor) {
-	if m.w != w || m.h != h {
-		m.w, m.h = w, h
-		m.resize()
-	}
+	m.w, m.h = w, h
 	v := m.View()
 	return draw.SplitLines(v.Content), v.Cursor
 }

@@ -7,7 +7,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -57,11 +56,7 @@ func (p *Pane) typingRows(w int) (rows []string, cursor *tea.Cursor) {
 		editor[0] = Marker(0) + draw.Muted.Render(draw.Truncate(draw.OneLine(p.suggestion), w-2-len(how))+how)
 	}
 	rows = append(rows, editor...)
-	switch {
-	case p.longPaste != "":
-		lines := strings.Count(strings.TrimSuffix(p.longPaste, "\n"), "\n") + 1
-		rows = append(rows, draw.Muted.Render("+ "+plural.Count(lines, "line")+" pasted · enter to run, ctrl+c to discard"))
-	case p.hint.Text != "" && p.editor.completions == nil:
+	if p.hint.Text != "" && p.editor.completions == nil {
 		text := strings.ReplaceAll(draw.Sanitize(value.Cut(p.hint.Text, valueview.MaxFormatted)), "\n", " ")
 		rows = append(rows, "  "+draw.Muted.Render(draw.Truncate(p.transcript.names.Abbreviate(text), w-2)))
 	}

@@ -1,8 +1,10 @@
 package prompt
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -99,7 +101,7 @@ func (w *worker) Serve() {
 		w.note("Could not read the input history: " + err.Error())
 	}
 	w.locked(func() { w.news.history = history })
-	c, err := w.o.Open(w.ctx, w.transcript.add)
+	c, err := w.o.Open(w.ctx, live.Options{Emit: w.print, Start: w.startCommand, Echo: true})
 	if err == nil {
 		defer c.Close()
 		err = w.publish(c)
@@ -209,46 +211,43 @@ func (w *worker) remember(text string) {
 	}
 }
 
-func (w *worker) enter(text string) {
-	w.add(job{label: "running", isInput: true, do: func(ctx context.Context, c Console) (err error) {
-		w.remember(text)
-		w.transcript.add(live.Output{Kind: live.Input, Text: text})
-		switch word, topic := c.FrontEndWord(text); word {
-		case "":
-			_, err = c.Enter(ctx, text)
-		case live.Help:
-			w.transcript.add(live.HelpText(topic, w.o.Help))
-		default:
-			w.locked(func() { w.news.Word = word })
-		}
+// Enter queues text as if the user had entered it.
+func (w *worker) Enter(text string) {
+	w.addInput(func(ctx context.Context, c Console) (live.Outcome, error) {
+		w.remember(strings.TrimSpace(text))
+		return c.Enter(ctx, text)
+	})
+}
+
+func (w *worker) addInput(run func(context.Context, Console) (live.Outcome, error)) {
+	w.add(job{label: "running", isInput: true, do: func(ctx context.Context, c Console) error {
+		outcome, err := run(ctx, c)
+		w.locked(func() { w.news.Word = cmp.Or(outcome.Word, w.news.Word) })
 		return err
 	}})
 }
 
-func (w *worker) connected() bool { return w.o.Commands != nil && w.o.Commands.Status() != "" }
-
 // startCommand runs a command of a real cluster beside any others.
-func (w *worker) startCommand(text string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.Exited() {
-		return
-	}
+func (w *worker) startCommand(j *live.Job) {
 	ctx, cancel := context.WithCancel(w.ctx)
-	running := &command{text, cancel}
-	w.commands = append(w.commands, running)
-	w.transcript.add(live.Output{Kind: live.Input, Text: text})
-	w.printing = running
-	emit := func(o live.Output) { w.printFor(running, o) }
+	running := &command{j.Text, cancel}
+	w.locked(func() { w.commands, w.printing = append(w.commands, running), running })
+	holds := j.Holds()
 	w.commandsDone.Go(func() {
 		defer cancel()
-		w.remember(text)
-		if err := w.o.Commands.Run(ctx, text, emit); err != nil {
-			emit(live.Output{Kind: live.Problem, Text: err.Error()})
+		j.Run(ctx, func(o live.Output) { w.printFor(running, o) })
+		if holds {
+			w.addInput(func(ctx context.Context, c Console) (live.Outcome, error) { return c.Resume(ctx, j) })
 		}
 		w.locked(func() { w.commands = slices.DeleteFunc(w.commands, func(c *command) bool { return c == running }) })
 		signal(w.finished)
 	})
+}
+
+// print adds the output of the console.
+func (w *worker) print(o live.Output) {
+	w.locked(func() { w.printing = nil })
+	w.transcript.add(o)
 }
 
 // printFor adds the output of a command, and names the command if another one has printed in between.
@@ -263,16 +262,23 @@ func (w *worker) printFor(c *command, o live.Output) {
 }
 
 // StopRunning stops the running job and drops the queued inputs, and reports whether there were any.
-func (w *worker) StopRunning() bool {
+func (w *worker) StopRunning() (dropped bool) {
+	w.locked(func() {
+		queued := len(w.queue)
+		w.queue = slices.DeleteFunc(w.queue, func(j job) bool { return j.isInput })
+		dropped = len(w.queue) < queued
+	})
+	return w.interruptJob() || dropped
+}
+
+// interruptJob stops the running job, and reports whether there is one.
+func (w *worker) interruptJob() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	queued := len(w.queue)
-	w.queue = slices.DeleteFunc(w.queue, func(j job) bool { return j.isInput })
-	busy := w.running != "" || len(w.queue) < queued
-	if busy && w.stop != nil {
+	if w.running != "" && w.stop != nil {
 		w.stop()
 	}
-	return busy
+	return w.running != ""
 }
 
 // interruptCommand stops the newest command, and reports whether there is one.
@@ -313,10 +319,7 @@ func (w *worker) requestHint(text string) {
 
 func (w *worker) hintJob(text string) job {
 	return job{do: func(ctx context.Context, c Console) error {
-		var hint live.Hint
-		if !w.connected() { // a preview would show simulated data
-			hint = c.Hint(ctx, text)
-		}
+		hint := c.Hint(ctx, text)
 		w.locked(func() {
 			if text == w.hintText {
 				w.news.hint = &hint
@@ -329,13 +332,6 @@ func (w *worker) hintJob(text string) job {
 
 // complete waits for the completions. There are none if the prompt has ended.
 func (w *worker) complete(text string, cursor int) (int, []live.Completion) {
-	if w.o.Commands != nil {
-		_, short := live.Parse(text)
-		isCommandLine := !short && w.o.Commands.Handles(text) // its arguments are not Go
-		if from, list := w.o.Commands.Complete(text, cursor); len(list) > 0 || isCommandLine {
-			return from, list
-		}
-	}
 	answer := make(chan Offer, 1)
 	w.add(job{do: func(ctx context.Context, c Console) error {
 		from, list := c.Complete(ctx, text, cursor)

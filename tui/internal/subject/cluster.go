@@ -11,8 +11,8 @@ import (
 type Cluster struct{ base }
 
 // NewCluster returns a cluster whose prompt is connected. module is the one to select, or "".
-func NewCluster(target clustercmd.Target, module string) *Cluster {
-	commands := &clustercmd.Runner{Home: target}
+func NewCluster(target clustercmd.Target, module string, readOnly bool) *Cluster {
+	commands := &clustercmd.Runner{Home: target, ReadOnly: readOnly}
 	commands.Connect(target)
 	commands.Use(module)
 	return &Cluster{newBase("Inspect", Prompt{Dir: workshop.Around(""), Commands: commands})}

@@ -140,7 +140,7 @@ func (b *base) pathOf(s *stepper.SourceFile) string {
 func filePrompt(file string, env environ.Env) Prompt {
 	r := clusterCommands(file)
 	if address := env.Get("RAMAWORKSHOP_CLUSTER"); address != "" {
-		r.Home = clustercmd.Target{Address: address, TLSDir: env.Get("RAMAWORKSHOP_TLS_DIR")}
+		r.Home = clustercmd.At(address, env.Get("RAMAWORKSHOP_TLS_DIR"))
 	}
 	return Prompt{Source{File: file}, workshop.Around(file), r}
 }

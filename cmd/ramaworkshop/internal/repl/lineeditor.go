@@ -40,14 +40,6 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 		if text == "" {
 			continue
 		}
-		if word, topic := r.run.FrontEndWord(text); word == live.Exit {
-			return nil
-		} else if word != "" {
-			if err := r.runCommand(ctx, word, topic, nil); err != nil {
-				return err
-			}
-			continue
-		}
 		if text != last {
 			if err := r.History.Add(text); err != nil {
 				fmt.Fprintln(r.err, "Could not save the input history:", err)
@@ -55,7 +47,7 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 			}
 		}
 		last = text
-		if _, err := r.runInterruptible(ctx, keys, text); err != nil {
+		if outcome, err := r.enter(ctx, keys, text, nil); err != nil || outcome.Word == live.Exit {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
 // runLines evaluates input line by line, without line editing. A failing line does not stop it. For input from a pipe
@@ -23,51 +24,45 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 		return err
 	}
 	defer restore()
-	failed, text := false, ""
 	lines := readLines(in)
-	for {
+	failed, discarded := false, false
+	readLine := func(continued bool) (string, bool) {
 		if interactive {
-			fmt.Fprint(r.out, map[bool]string{true: "> ", false: ". "}[text == ""])
+			fmt.Fprint(r.out.w, map[bool]string{false: "> ", true: ". "}[continued])
 		}
-		var l line
 		select {
 		case <-ctx.Done():
-			return context.Cause(ctx)
+			err = context.Cause(ctx)
 		case <-keys:
-			text = ""
+			discarded = true
 			fmt.Fprintln(r.out)
+		case l := <-lines: // the stepper shares this channel, and may have consumed the io.EOF
+			if l.err != io.EOF {
+				err = l.err
+			}
+			return l.text, l.text != "" && err == nil
+		}
+		return "", false
+	}
+	for more := true; more; {
+		var text string
+		if text, more = syntax.Next(readLine); err != nil {
+			return err
+		}
+		if discarded {
+			text, more, discarded = "", true, false
+		}
+		if text == "" {
 			continue
-		case next, more := <-lines:
-			// Treat a closed channel as EOF, because the stepper shares this channel and may have consumed the io.EOF.
-			if l = next; !more {
-				l.err = io.EOF
-			}
 		}
-		if text += l.text; l.err != nil && l.err != io.EOF {
-			return l.err
+		outcome, err := r.enter(ctx, keys, text, lines)
+		if err != nil {
+			return err
 		}
-		r.out.midLine = false
-		if word, topic := r.run.FrontEndWord(text); word == live.Exit {
-			break
-		} else if word != "" {
-			if err := r.runCommand(ctx, word, topic, lines); err != nil {
-				return err
-			}
-			if word == live.Step && !interactive {
-				fmt.Fprintln(r.out) // end the line of the stepper's prompt
-			}
-			text = ""
+		if outcome.Word == live.Step && !interactive {
+			fmt.Fprintln(r.out) // end the line of the stepper's prompt
 		}
-		if strings.TrimSpace(text) != "" && (l.err == io.EOF || live.Whole(strings.TrimSuffix(text, "\n"))) {
-			ok, err := r.runInterruptible(ctx, keys, strings.TrimRight(strings.ReplaceAll(text, "\r\n", "\n"), "\n"))
-			if err != nil {
-				return err
-			}
-			failed, text = failed || !ok, ""
-		}
-		if l.err == io.EOF {
-			break
-		}
+		failed, more = failed || outcome.Failed, more && outcome.Word != live.Exit
 	}
 	if failed && !interactive {
 		return ErrFailed

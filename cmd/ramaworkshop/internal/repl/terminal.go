@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -19,8 +20,6 @@ type Options struct {
 	live.Options
 	// History stores the inputs for later sessions.
 	History workshop.Typed
-	// Help returns Markdown about a term or a name, or "" if there is none.
-	Help func(word string) string
 }
 
 // Terminal holds the input and output streams of a standalone REPL.
@@ -83,7 +82,7 @@ func Run(ctx context.Context, t Terminal, o Options) error {
 	defer r.run.Close()
 	if !r.term.Plain {
 		complete := func(text string, cursor int) (int, []live.Completion) { return r.run.Complete(ctx, text, cursor) }
-		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: live.Whole, Complete: complete, Typed: r.loadHistory()})
+		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: syntax.Whole, Complete: complete, Typed: r.loadHistory()})
 		if ok {
 			return r.prompt(ctx, p)
 		}
@@ -91,9 +90,14 @@ func Run(ctx context.Context, t Terminal, o Options) error {
 	return r.runLines(ctx, t.In)
 }
 
-// runInterruptible evaluates one prompt input, and interrupts the evaluation on Ctrl+C. It reports whether the input
-// succeeded.
-func (r *repl) runInterruptible(ctx context.Context, keys <-chan os.Signal, text string) (ok bool, err error) {
+// enter runs text until it ends or Ctrl+C is pressed. If lines is not nil, the stepper reads its commands from it.
+func (r *repl) enter(ctx context.Context, keys <-chan os.Signal, text string, lines <-chan line) (live.Outcome, error) {
+	defer func() {
+		select {
+		case <-keys: // a further Ctrl+C was also meant for this input
+		default:
+		}
+	}()
 	running, stop := context.WithCancel(ctx)
 	watched := make(chan struct{})
 	go func() {
@@ -105,11 +109,14 @@ func (r *repl) runInterruptible(ctx context.Context, keys <-chan os.Signal, text
 		case <-running.Done():
 		}
 	}()
-	ok, err = r.run.Enter(running, text)
+	outcome, err := r.run.Enter(running, text)
 	r.out.endLine()
 	stop()
 	<-watched
-	return ok, err
+	if err == nil && outcome.Word == live.Step {
+		err = r.step(ctx, lines)
+	}
+	return outcome, err
 }
 
 // print prints results to standard output, and messages to standard error.
@@ -123,6 +130,8 @@ func (r *repl) print(o live.Output) {
 	case live.Value:
 		// Ignore the error, because the prompt exits anyway if it cannot write its output.
 		_ = tui.PrintValue(r.out.w, o.Value, false)
+	case live.Manual:
+		_ = tui.PrintMarkdown(r.out, o.Text, r.term.Plain)
 	case live.Expansion:
 		fmt.Fprintln(r.err, "//", o.Text)
 	case live.Problem, live.Note:
@@ -130,23 +139,6 @@ func (r *repl) print(o live.Output) {
 	default:
 		fmt.Fprintln(r.out, value.EscapeLines(o.String()))
 	}
-}
-
-// runCommand runs the REPL command "step" or "help". If the lines channel is not nil, "step" reads the user's input
-// from it.
-func (r *repl) runCommand(ctx context.Context, word, topic string, lines <-chan line) error {
-	if word == live.Step {
-		return r.step(ctx, lines)
-	}
-	if topic == "" {
-		_, err := fmt.Fprintln(r.out, live.Usage()+"\nEnter \"step\" to step through the last call, or \"exit\" to quit.")
-		return err
-	}
-	if about := r.Help(topic); about != "" {
-		return tui.PrintMarkdown(r.out, about, r.term.Plain)
-	}
-	_, err := fmt.Fprintln(r.out, live.NoHelp(topic))
-	return err
 }
 
 // step opens the stepper on the journal of the latest input. If lines is not nil, the stepper reads its commands from
