@@ -314,7 +314,7 @@ func (s *sessionChild) run(ctx context.Context, t Input) error {
 	out.Rejected = len(problems) > 0
 	if !t.Setup && !strings.Contains(t.Text, ".Launch(") && !strings.Contains(t.Text, ".Update(") {
 		changed := s.modules()
-		maps.DeleteFunc(changed, func(name string, m *rama.ModuleDef) bool { return before[name] == m })
+		maps.DeleteFunc(changed, func(name string, m *rama.ModuleDef) bool { return before[name] == nil || before[name] == m })
 		out.Notes = append(out.Notes, s.outdatedModules(slices.Collect(maps.Keys(changed)))...)
 	}
 	s.settle()
