@@ -313,9 +313,9 @@ func (s *sessionChild) run(ctx context.Context, t Input) error {
 	s.typed.Store(false)
 	out.Rejected = len(problems) > 0
 	if !t.Setup && !strings.Contains(t.Text, ".Launch(") && !strings.Contains(t.Text, ".Update(") {
-		changed := s.modules()
-		maps.DeleteFunc(changed, func(name string, m *rama.ModuleDef) bool { return before[name] == nil || before[name] == m })
-		out.Notes = append(out.Notes, s.outdatedModules(slices.Collect(maps.Keys(changed)))...)
+		after := s.modules()
+		maps.DeleteFunc(before, func(name string, m *rama.ModuleDef) bool { return after[name] == m })
+		out.Notes = append(out.Notes, s.outdatedModules(slices.Collect(maps.Keys(before)))...)
 	}
 	s.settle()
 	reads.Warn(false)
