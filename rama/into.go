@@ -53,6 +53,8 @@ func (s shape) Keys() []string {
 		return nil
 	case s.schema.Record != nil:
 		return s.schema.Record.Fields
+	case s.schema.Kind == pstate.FixedSchema && len(s.schema.Fields) == 0:
+		return []string{} // nil would allow any key
 	}
 	return pstate.Keys(s.schema)
 }
