@@ -1,0 +1,91 @@
+//go:build unix
+
+package differential
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A difference is a value of a probe that has changed since a release. all has the probe's current values.
+type difference struct {
+	key, was, now string
+	all           map[string]string
+}
+
+const (
+	missing = "(missing)" // stands for a value that a probe no longer has
+	failure = "error"     // is the key of a difference if the probe now fails
+)
+
+// A correction is an intended difference from one release. manual is the passage that describes it to users.
+type correction struct {
+	name, release, manual string
+	covers                func(d difference) bool
+}
+
+var corrections = []correction{
+	{"reset", "v0.6.0", "A field that the value could have, but lacks, becomes zero", func(d difference) bool {
+		return lastRole(d.key) == absent && slices.Contains(zeros, d.now)
+	}},
+	{"spelling", "v0.6.0", "fills `UserID`, and promoted fields are filled", func(d difference) bool {
+		return strings.Contains(d.key, loose)
+	}},
+	{"kept", "v0.7.0", "A field that the value cannot have keeps its value", func(d difference) bool {
+		return (lastRole(d.key) == foreign || lastRole(d.key) == unstored) && slices.Contains(presets, d.now)
+	}},
+	{"argument", "v0.6.0", "argument that would become infinite or stay empty is an error", func(d difference) bool {
+		return d.key == failure && lossyArgument.MatchString(d.now)
+	}},
+	{"once", "v0.6.0", "a migration of a PState that was written meanwhile", func(d difference) bool {
+		return strings.HasSuffix(d.key, overlapped) && d.now != missing
+	}},
+	{"sent", "v0.7.0", "sends a record even after its context ends", func(d difference) bool {
+		return d.key == "stored" && d.now == d.all["sent"]
+	}},
+	{"siblings", "v0.6.0", "names them on standard error", func(d difference) bool {
+		return strings.Contains(d.all["included"], d.key+".go")
+	}},
+}
+
+var lossyArgument = regexp.MustCompile(`argument 1 of the Go function: .* to Go type (float32: 1e\+300 |main\.Hidden\d+$)`)
+
+func TestManualNamesCorrections(t *testing.T) {
+	page, err := os.ReadFile(root + "/docs/reference/compatibility.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := strings.Join(strings.Fields(string(page)), " ")
+	for _, c := range corrections {
+		if !strings.Contains(text, c.manual) {
+			t.Errorf("the manual does not describe the correction %s of %s: %q is missing", c.name, c.release, c.manual)
+		}
+	}
+}
+
+// A correction must not hide the opposite change, a failure, or the same change to another kind of value.
+func TestCorrectionsAreNarrow(t *testing.T) {
+	one := func(key, value string) result { return result{Values: map[string]string{key: value}} }
+	for _, c := range []struct {
+		release   string
+		want, got result
+		accepted  bool
+	}{
+		{"v0.6.0", one(".A"+absent, "preset"), one(".A"+absent, ""), true},
+		{"v0.7.0", one(".A"+absent, ""), one(".A"+absent, "preset"), false},
+		{"v0.7.0", one(".A"+unstored, ""), one(".A"+unstored, "preset"), true},
+		{"v0.6.0", one(".A"+unstored, "preset"), one(".A"+unstored, ""), false},
+		{"v0.6.0", one(".A"+absent+".B"+unstored, "preset"), one(".A"+absent+".B"+unstored, ""), false},
+		{"v0.6.0", one(".A"+loose, "preset"), result{Err: "refused"}, false},
+		{"v0.6.0", one(".A", ""), one(".B", ""), false},
+		{"v0.7.0", one("stored", "[0]"), result{Values: map[string]string{"stored": "[]", "sent": "[0]"}}, false},
+		{"v0.6.0", one("limit", "1"), one("limit", "100"), false},
+	} {
+		if err := checkResult(c.release, c.want, c.got, map[string]int{}); (err == nil) != c.accepted {
+			t.Errorf("from %v on %s to %v: got %v", c.want, c.release, c.got, err)
+		}
+	}
+}
