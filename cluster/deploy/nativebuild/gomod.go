@@ -79,7 +79,7 @@ func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error)
 		return nil, err
 	}
 	if slices.ContainsFunc(mod.Replace, isStub) {
-		if err := b.useOwnLibrary(mod); err != nil {
+		if err := b.useOwnLibrary(mod, s.GOWORK); err != nil {
 			return nil, err
 		}
 		return b.list(ctx, ".")
@@ -157,26 +157,32 @@ func readModule(file string) (*modfile.File, error) {
 }
 
 // useOwnLibrary makes the build use the library of this command. A workshop folder or a new project has only stubs,
-// which declare the API without implementing it.
-func (b *builder) useOwnLibrary(mod *modfile.File) error {
+// which declare the API without implementing it. workspace is the path of go.work, or "".
+func (b *builder) useOwnLibrary(mod *modfile.File, workspace string) error {
 	root, err := library.Dir()
 	if err != nil {
 		return fmt.Errorf(`cannot compile: %w. In a project, run "ramaworkshop link --library CLONE" with a clone of the `+
 			"repository", err)
 	}
+	var sums []string
+	if workspace != "" {
+		if sums, err = inlineWorkspace(mod, workspace); err != nil {
+			return err
+		}
+	}
 	if err := errors.Join(mod.AddRequire(libraryPath, "v0.0.0"), mod.AddReplace(libraryPath, "", root, "")); err != nil {
 		return err
 	}
 	b.env = append(b.env, "GOWORK=off")
-	return b.copyModule(mod, root)
+	return b.copyModule(mod, root, sums...)
 }
 
 // copyModule makes the build use temporary copies of the user's go.mod and go.sum, extended with ramaworkshop's
 // dependencies. The extra entries keep the go command from downloading unrelated modules and querying the checksum
 // database.
 //
-// The root argument is ramaworkshop's source directory.
-func (b *builder) copyModule(mod *modfile.File, root string) error {
+// The root argument is ramaworkshop's source directory, and sums lists further checksum files.
+func (b *builder) copyModule(mod *modfile.File, root string, sums ...string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {
 		return err
@@ -195,32 +201,23 @@ func (b *builder) copyModule(mod *modfile.File, root string) error {
 			mod.AddNewRequire(r.Mod.Path, r.Mod.Version, true)
 		}
 	}
+	mod.Cleanup()
 	file, err := b.write("go.mod", modfile.Format(mod.Syntax))
 	b.flags = []string{"-mod=mod", "-modfile=" + file}
-	sums := []string{filepath.Join(filepath.Dir(mod.Syntax.Name), "go.sum"), filepath.Join(root, "go.sum")}
+	sums = append(sums, filepath.Join(filepath.Dir(mod.Syntax.Name), "go.sum"), filepath.Join(root, "go.sum"))
 	return errors.Join(err, b.concatenate("go.sum", sums))
 }
 
 // copyWorkspace makes the go command use a copy of go.work, so that the command does not add checksums to the user's
 // go.work.sum.
 func (b *builder) copyWorkspace(file string, sums []string) error {
-	text, err := os.ReadFile(file)
+	work, err := readWorkspace(file)
 	if err != nil {
 		return err
-	}
-	work, err := modfile.ParseWork(file, text, nil)
-	if err != nil {
-		return err
-	}
-	absolute := func(dir string) string {
-		if filepath.IsAbs(dir) {
-			return dir
-		}
-		return filepath.Join(filepath.Dir(file), dir)
 	}
 	var uses []*modfile.Use
 	for _, u := range work.Use {
-		uses = append(uses, &modfile.Use{Path: absolute(u.Path)})
+		uses = append(uses, &modfile.Use{Path: relativeTo(file, u.Path)})
 	}
 	// Clear the list first, because SetUse would otherwise list an unchanged path twice.
 	work.SetUse(nil)
@@ -228,7 +225,7 @@ func (b *builder) copyWorkspace(file string, sums []string) error {
 	work.SetUse(uses)
 	for _, r := range slices.Clone(work.Replace) {
 		if r.New.Version == "" { // a replacement without a version is a directory
-			err = errors.Join(err, work.AddReplace(r.Old.Path, r.Old.Version, absolute(r.New.Path), ""))
+			err = errors.Join(err, work.AddReplace(r.Old.Path, r.Old.Version, relativeTo(file, r.New.Path), ""))
 		}
 	}
 	work.Cleanup()
