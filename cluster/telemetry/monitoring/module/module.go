@@ -109,6 +109,6 @@ var Monitoring = Module("Monitoring", func(setup *Setup, topologies *Topologies)
 		Filter(ops.Le("*began", ops.Times("*n", "*width"))),
 		OriginPartition(),
 		aggs.VecAgg("*point").Out("*found"),
-		ops.SortBy("*found", ops.First).Out("*points"),
+		ops.SortBy("*found", 0).Out("*points"),
 	)
 })
