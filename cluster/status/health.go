@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // Health is the status of a module's topologies, as reported by its workers.
@@ -92,6 +93,8 @@ type Migration struct {
 	Tasks  int    `json:"tasks"`
 	Done   int    `json:"done"` // tasks that have finished
 	Error  string `json:"error,omitempty"`
+	// Unreported counts the tasks that did not respond. They may or may not have finished.
+	Unreported int `json:"unreported,omitempty"`
 }
 
 // Answers is the timeout for a status request to the workers. It can be short, because the cluster's metadata usually
@@ -213,6 +216,7 @@ func (h *Health) collect(ctx context.Context, c *client.Opened, m *meta.Module, 
 	}
 	failing, progress := make([][]task.FailingRecord, len(p.Streams)), make([]*task.Progressed, len(p.Microbatches))
 	var migrations []engine.Migrating
+	reported := 0 // the tasks that migrations covers
 	var mu sync.Mutex
 	unanswered, lastErr := map[int]bool{}, error(nil) // unanswered is keyed by task
 	recordErrors := func(tasks []int, errs []error) {
@@ -243,6 +247,7 @@ func (h *Health) collect(ctx context.Context, c *client.Opened, m *meta.Module, 
 			return nil
 		} else {
 			migrations, errs, err = c.MigrationsOn(ctx, m.Name, available)
+			reported = len(lists.Filter(errs, func(err error) bool { return err == nil }))
 		}
 		recordErrors(available, errs)
 		return err
@@ -280,7 +285,7 @@ func (h *Health) collect(ctx context.Context, c *client.Opened, m *meta.Module, 
 		h.Microbatches = append(h.Microbatches, b)
 	}
 	for _, m := range migrations {
-		h.Migrations = append(h.Migrations, Migration{m.Object, m.Rows, m.Tasks, m.Done, m.Err})
+		h.Migrations = append(h.Migrations, Migration{m.Object, m.Rows, m.Tasks, m.Done, m.Err, max(0, m.Tasks-reported)})
 	}
 	return nil
 }

@@ -64,6 +64,9 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 		if m.Done < m.Tasks {
 			state = fmt.Sprintf("finished on %d of %d tasks", m.Done, m.Tasks)
 		}
+		if m.Unreported > 0 {
+			state += fmt.Sprintf(" (%d did not respond)", m.Unreported)
+		}
 		state += fmt.Sprintf(", rows: %d", m.Rows)
 		if m.Error != "" {
 			state += ", stopped: " + hangingIndent(m.Error)

@@ -146,7 +146,7 @@ func describeProblems(m *meta.Module, h status.Health) []string {
 func describeMigrations(h status.Health) []string {
 	var out []string
 	for _, g := range h.Migrations {
-		if g.Error == "" && g.Done < g.Tasks {
+		if g.Error == "" && g.Done+g.Unreported < g.Tasks {
 			out = append(out, escapeText(fmt.Sprintf("migrating %s: %d of %s done", g.Object, g.Done,
 				plural.Count(g.Tasks, "task"))))
 		}

@@ -47,6 +47,15 @@ func TestDescribeProblems(t *testing.T) {
 	}
 }
 
+func TestOnlyRespondingTasksAreMigrating(t *testing.T) {
+	got := describeMigrations(status.Health{Migrations: []status.Migration{
+		{Object: "$$a", Tasks: 4, Done: 2, Unreported: 2}, {Object: "$$b", Tasks: 4, Done: 1, Unreported: 2},
+	}})
+	if len(got) != 1 || !strings.HasPrefix(got[0], "migrating $$b") {
+		t.Errorf("got %q, want only $$b", got)
+	}
+}
+
 // TestWorkersAreNotCut checks that a long event history does not hide any of a module's three workers. A pane that is
 // too short for all workers must show the number of hidden lines.
 func TestWorkersAreNotCut(t *testing.T) {
