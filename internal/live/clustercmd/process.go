@@ -113,7 +113,7 @@ func (r *Runner) runProcess(ctx context.Context, t Target, args []string, write 
 	cmd.Env = append(cmd.Environ(), "RAMAWORKSHOP_CLUSTER="+t.Address, "RAMAWORKSHOP_TLS_DIR="+t.TLSDir)
 	out := &lineWriter{write: write}
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = out, out, exitTimeout
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
+	interruptOnCancel(cmd)
 	err = cmd.Run()
 	if len(out.partial) > 0 {
 		write(string(out.partial) + "\n")

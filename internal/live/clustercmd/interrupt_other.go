@@ -1,0 +1,13 @@
+//go:build !windows
+
+package clustercmd
+
+import (
+	"os"
+	"os/exec"
+)
+
+// interruptOnCancel makes the end of cmd's context interrupt the process.
+func interruptOnCancel(cmd *exec.Cmd) {
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
+}
