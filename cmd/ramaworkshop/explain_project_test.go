@@ -26,7 +26,7 @@ func TestClojureExport(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	out, err := exportProject(t, exportSample, dir)
-	if err != nil || !regexp.MustCompile(`Left to write:\n  src/workshop.clj:\d+: the Go function shout.*\n\n`).MatchString(out) {
+	if err != nil || !regexp.MustCompile(`Left to write:\n  src/workshop.clj:\d+: the Go function shout.*\n.*upTo.*\n\n`).MatchString(out) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	source, _ := os.ReadFile(exportSample)

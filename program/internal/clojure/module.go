@@ -35,7 +35,7 @@ func (t *translator) module(m *engine.Module) *form {
 				object.add(t.call(hook.name, t.placeholder(hook.fn, "")))
 			}
 		}
-		body = append(body, withPos(g.At, t.setup("DeclareTaskGlobal", t.variable(g.Name), object)))
+		body = append(body, withPos(g.At, t.setup("DeclareTaskGlobal", t.variable(g.Name), object).withNote(noteTaskGlobal)))
 	}
 	for _, o := range m.Mirrors {
 		body = append(body, withPos(o.At, t.mirror(o)))

@@ -44,6 +44,8 @@ const (
 	noteOrder      = "Clojure visits a set or a map in no particular order, and a string as characters."
 	noteRecursive  = "Dataflow restricts macros, so define this path outside the module."
 
+	noteTaskGlobal = "Rama takes a constant here, and does not call a function for each task. For state per task, " +
+		"return a TaskGlobalObject, and create the state in its prepareForTask."
 	noteInvalidUTF8 = "The Go string is not valid UTF-8, so U+FFFD replaces its invalid bytes. Use a byte array."
 )
 

@@ -189,11 +189,11 @@ func (t *translator) navigator(n path.Nav, c *cursor) *form {
 		unify(s, c.recursive[depth])
 		return selfName(depth)
 	case n.Name == "SRangeDynamic" && t.inClient:
-		bound := func(f *path.Func) *form {
+		bound := func(f *path.Func, ins ...*shape) *form {
 			callee, _ := f.Origin.(dataflow.Callee)
-			return t.clientFunction(callee, []*shape{s}, nil, t.place())
+			return t.clientFunction(callee, ins, nil, t.place())
 		}
-		return t.call(n.Name, bound(n.Fn), bound(n.Fn2))
+		return t.call(n.Name, bound(n.Fn, s), bound(n.Fn2, s, t.place()))
 	case n.Name == "SRangeDynamic":
 		return t.call(n.Name, t.function(n.Fn.Origin), t.function(n.Fn2.Origin))
 	case n.Fn != nil && n.Name != "CustomNav":

@@ -129,6 +129,9 @@
   (declare-depot setup *last last-partitioner)
   (declare-depot setup *audit :disallow {:global? true})
   (declare-tick-depot setup *tick 60000)
+  ;; Rama takes a constant here, and does not call a function for each
+  ;; task. For state per task, return a TaskGlobalObject, and create
+  ;; the state in its prepareForTask.
   (declare-object setup *cache
     (go-fn-2 (no-equivalent/OnClose go-fn-3)))
   ;; News is defined elsewhere. Check its namespace, and whether its

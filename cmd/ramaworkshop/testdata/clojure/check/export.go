@@ -22,6 +22,8 @@ func newNote(text string) Note { return Note{Text: text} }
 // want (is (matches? "ann!" (app/go-shout "ann")))
 func shout(s string) string { return s + "!" }
 
+func upTo(_ []any, from int) int { return from }
+
 func notes() *ModuleDef {
 	return Module("Notes", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy("user"))
@@ -50,6 +52,8 @@ func Main(ctx context.Context) error {
 	p.SelectOne(ctx, Key("ann"))                                    // want [{:at :any :id :any :note (app/->Note false "ann") :task :any}]
 	p.SelectOne(ctx, Key("ann", "id"))                              // want left out: Select of \"$$notes\", because its result depends
 	p.SelectOne(ctx, Key("ann", "note", "text"), View(ops.Take, 2)) // want (defn client-fn [v] (ws/Take v 2))
+	p.Select(ctx, Key("nobody"), NilToVal(L{1, 2}), SRangeDynamic(ops.Count, upTo))
+	// want [v1 v2] (go-upTo v1 v2))
 	for n := any(nil); n == nil; {
 		n, _ = c.PState("Notes", "$$counts").SelectOne(ctx, Key("ann")) // want [1] #(foreign-select (keypath "ann")
 	}
