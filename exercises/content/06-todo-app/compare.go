@@ -120,51 +120,64 @@ type partition struct {
 }
 
 func (r *run) toCompare() []partition {
-	home := map[string][]string{} // of what should have changed, by PState and task
-	for _, k := range r.want.touched {
-		at := fmt.Sprint(k.pstate, r.home(k.pstate, k.key))
-		home[at] = append(home[at], k.key)
-	}
-	r.want.touched = nil
 	var out []partition
 	for _, p := range []string{"$$lists", "$$profiles"} {
+		touched := map[int][]string{} // what should have changed, by task
+		for _, k := range r.want.touched {
+			if k.pstate == p {
+				task := r.home(p, k.key)
+				touched[task] = append(touched[task], k.key)
+			}
+		}
 		now, fine := r.t.Partitions("TodoAppModule", p), r.fine[p]
 		for task, content := range now {
-			touched := home[fmt.Sprint(p, task)]
-			if fine != nil && touched == nil && Equal(fine[task], content) {
-				continue
-			}
-			in := partition{pstate: p, task: task, keys: map[string]bool{}, have: map[string]any{}}
-			in.same = map[string]bool{}
-			for _, name := range touched {
-				in.keys[name] = true
-			}
-			var before map[any]any
+			var before any
 			if fine != nil {
-				before, _ = fine[task].(map[any]any)
+				before = fine[task]
 			}
-			has, _ := content.(map[any]any)
-			for _, k := range slices.SortedFunc(maps.Keys(has), Compare) {
-				v := has[k]
-				name := r.nameOf(k)
-				if !in.keys[name] && Equal(before[k], v) {
-					continue
-				}
-				in.keys[name], in.have[name], in.same[name] = true, v, Equal(before[k], v)
-				if grade.TaskOf(k, r.tasks) != task {
-					in.stray = k
-				}
+			if touched[task] != nil || !Equal(before, content) {
+				out = append(out, r.changes(p, task, touched[task], before, content))
 			}
-			for _, k := range slices.SortedFunc(maps.Keys(before), Compare) {
-				if _, ok := has[k]; !ok {
-					in.keys[r.nameOf(k)] = true
-				}
-			}
-			out = append(out, in)
 		}
 		r.fine[p] = now
 	}
+	r.want.touched = nil
 	return out
+}
+
+// changes compares two states of a partition. touched lists the keys to look at even if they are unchanged.
+func (r *run) changes(pstate string, task int, touched []string, was, is any) partition {
+	in := partition{pstate: pstate, task: task, keys: map[string]bool{}, have: map[string]any{}, same: map[string]bool{}}
+	for _, name := range touched {
+		in.keys[name] = true
+	}
+	before, _ := was.(map[any]any)
+	has, _ := is.(map[any]any)
+	for _, k := range sortedKeys(has) {
+		name, same := r.nameOf(k), Equal(before[k], has[k])
+		if same && !in.keys[name] {
+			continue
+		}
+		in.keys[name], in.have[name], in.same[name] = true, has[k], same
+		if grade.TaskOf(k, r.tasks) != task {
+			in.stray = k
+		}
+	}
+	for k := range before {
+		if _, ok := has[k]; !ok {
+			in.keys[r.nameOf(k)] = true
+		}
+	}
+	return in
+}
+
+// sortedKeys avoids slices.SortedFunc and maps.Keys, whose iterators are slow in the interpreter.
+func sortedKeys(m map[any]any) (keys []any) {
+	for k := range m {
+		keys = append(keys, k)
+	}
+	sort.Slice(keys, func(i, j int) bool { return Compare(keys[i], keys[j]) < 0 })
+	return keys
 }
 
 // firstFault looks at what is in the wrong partition first, as that explains what is missing in
@@ -322,7 +335,7 @@ func (r *run) nameOf(key any) string {
 func (r *run) readable(v any) M {
 	out := M{}
 	m, _ := v.(map[any]any)
-	for _, k := range slices.SortedFunc(maps.Keys(m), Compare) {
+	for _, k := range sortedKeys(m) {
 		v, field := m[k], fmt.Sprint(k)
 		switch field {
 		case "createdAtMillis":
