@@ -40,7 +40,8 @@ const (
 	// Ack: a record is processed as a whole, or failed with Text; New is what its appender gets. With a
 	// Topology only that one has processed it, in a later attempt.
 	Ack
-	// Select: a client read a path, Text, of a PState on a task; Vals is what it got. Path has the leading keys.
+	// Select: a client read a path, Text, of a PState on a task; Vals is what it got. Path has the leading keys. Why is
+	// the error if the read failed.
 	Select
 	// Run: statements run at once, outside of any module. They are an event of their own: what
 	// they bind and print has its entry as Event.

@@ -253,6 +253,9 @@ func (t *Task) selected(m *Select, out []any, steps *path.Steps, err error) {
 	if t.th.env.Journal != nil {
 		e.Path = LeadingKeys(m.Path.Nav(), nil)
 	}
+	if err != nil {
+		e.Why = err.Error()
+	}
 	entry := t.journal(e)
 	if t.th.cost != nil {
 		t.th.cost.SetEntry(entry)
