@@ -88,8 +88,9 @@ func (v Version) run(ctx context.Context, o program.RunOptions) (*program.Outcom
 	return out, err
 }
 
-// SuggestedName is appended if the learner types no name.
-const SuggestedName = "zoe"
+// SuggestedName is appended if the learner types no name. Its task is neither Ada's nor the one on which the record
+// arrives.
+const SuggestedName = "max"
 
 // Input returns the input that makes someone Ada's friend. literal is the name as a Go string.
 func Input(literal string) string { return `append L{"ada", ` + literal + "}" }

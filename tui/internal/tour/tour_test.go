@@ -94,3 +94,14 @@ func BenchmarkRecord(b *testing.B) {
 		}
 	}
 }
+
+func TestSuggestedNameChangesTasks(t *testing.T) {
+	entries, err := RecordName(t.Context(), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	hops := slices.DeleteFunc(entries, func(e *journal.Entry) bool { return e.Kind != journal.Hop || e.To == e.Task })
+	if len(hops) != 2 {
+		t.Errorf("%d hops lead to another task, want both", len(hops))
+	}
+}
