@@ -53,6 +53,7 @@ func livePanes(ctx context.Context) (f Figure, err error) {
 	inputs = append(inputs, s.appendUsers(101, 1005)...)
 	f.PeerValue, f.Value = median(inputs[4:15]), median(inputs[994:])
 	within("preview with 10,000 entries", s.previews(), 50)
+	within("opening a failed check", saves.openFailure(), 500)
 	s.press(escapeKey+escapeKey, "exercises passed")
 	within("first frame of a sample", s.samples(), 300)
 	return f, nil
@@ -62,7 +63,7 @@ func livePanes(ctx context.Context) (f Figure, err error) {
 func (s *liveScreen) appendUsers(first, last int) (took []float64) {
 	for n := first; n <= last; n++ {
 		s.paste(fmt.Sprintf(`append CreateUser{NewUUID(), "user%d", "Name%[1]d"}`, n))
-		took = append(took, s.press("\r", fmt.Sprintf("input %d · ", n)))
+		took = append(took, s.press("\r", fmt.Sprintf(`["user%d"]`, n)))
 	}
 	return took
 }
@@ -87,7 +88,7 @@ func (s *liveScreen) previews() (took []float64) {
 func (s *liveScreen) samples() (took []float64) {
 	s.press("/lesson:"+liveLesson+"\r\r", "lesson ·")
 	for range 7 {
-		took = append(took, s.press("x", "input 1 · "))
+		took = append(took, s.press("x", "task 3"))
 		s.press(escapeKey, "Press enter")
 	}
 	return took
@@ -115,6 +116,21 @@ func (l *liveSaves) measure(want string) (took []float64) {
 		s.await(cmp.Or(want, passedHeader))
 		took = append(took, millis(start))
 		s.await(passedHeader)
+	}
+	return took
+}
+
+// openFailure saves a wrong answer, and returns the times from the key 8 until its failed check has been reproduced.
+func (l *liveSaves) openFailure() (took []float64) {
+	s, e := l.screen, l.folder.Catalog.Find(liveExercise)
+	s.press("reset\r", "Removed ")
+	if err := os.WriteFile(l.folder.File(e), e.Wrong()[0].Text, 0o644); err != nil {
+		s.fail(err)
+	}
+	s.await("not yet · ")
+	for range 5 {
+		s.press("\x0c"+escapeKey+"2", "try it")
+		took = append(took, s.press("8", "These inputs reproduce"))
 	}
 	return took
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
@@ -71,6 +72,8 @@ type Outcome struct {
 	// Hindered are the topologies that failed when the program ended, where Mistakes do not tell of them.
 	Hindered []dataflow.Mistake
 	Journal  []*journal.Entry
+	// IDs are the UUIDs that the program assigned to variables, if it has a Journal.
+	IDs []grade.NamedID
 	// Chances are where in the journal of an Ordered run something can go wrong.
 	Chances []sched.Chance
 	// Note is something to know about the journal, "" for nothing.
@@ -237,7 +240,7 @@ func runOnce(ctx context.Context, box *sandbox.Sandbox, request runRequest, o Ru
 			}
 			out.Mistakes, out.Note, once.finished = r.Mistakes, r.Note, true
 			out.Warnings, out.Hindered, out.Cut, out.Search = r.Warnings, r.Hindered, r.Cut, r.Search
-			out.Cost, out.Overviews = r.Cost, r.Overviews
+			out.Cost, out.Overviews, out.IDs = r.Cost, r.Overviews, r.IDs
 		case frameLastWords:
 			w, rerr := decode[runenv.LastWords](f.Data)
 			if rerr != nil {

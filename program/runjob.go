@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
@@ -75,6 +76,7 @@ type runResult struct {
 	Cost     *cost.Report       `json:"cost,omitempty"`
 
 	Overviews []*overview.Module `json:"overviews,omitempty"`
+	IDs       []grade.NamedID    `json:"ids,omitempty"`
 }
 
 // runJob runs a program: its result is a runResult.
@@ -111,7 +113,10 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	}
 	stdout := l.Stdout()
 	happened := &sender{l: l}
+	namer := &idNamer{}
 	if r.Journal {
+		namer = newIDNamer(r.Own, env.Where)
+		env.MadeUUID = namer.made
 		env.Journal = journal.NewRecorder(0, happened.add)
 		env.Journal.Steps = r.Histories <= 1
 		env.Tests = true
@@ -165,6 +170,7 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		Note:     strings.TrimSpace(told + " " + env.Journal.Note() + " " + happened.note()),
 		Cut:      env.Journal.Note(),
 		Search:   search,
+		IDs:      namer.names(),
 		Warnings: shortMistakes(runenv.Warnings()),
 	}
 	if r.Cost {

@@ -113,11 +113,12 @@ type Answer struct {
 	StateAt int64
 	// Exited is set if the child process has exited. The session must then be closed.
 	Exited bool
-	// Waited, Matches, Keys and Main are the results of requests.
-	Waited  time.Duration
-	Matches []byte
-	Keys    []string
-	Main    *MainCalls
+	// Waited, Matches, Keys, Literals and Main are the results of requests.
+	Waited   time.Duration
+	Matches  []byte
+	Keys     []string
+	Literals []string
+	Main     *MainCalls
 }
 
 // sessionTimeout is the time limit of a session. It is effectively infinite, and exists only because the sandbox

@@ -75,6 +75,7 @@ type sessionChild struct {
 	*interp.Session
 	l       *sandbox.Link
 	out     atomic.Pointer[sandbox.Output] // replaced for each input, to reset the output limit
+	files   []exercises.File               // those that the session started with
 	journal *sessionJournal
 	sim     *simulation // nil unless the session is simulated
 	// typed is set while a typed input runs, and realData once such an input has opened real data.
@@ -97,7 +98,7 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if err != nil {
 		return err
 	}
-	s := &sessionChild{l: l, journal: newSessionJournal(), readOnly: r.ReadOnly}
+	s := &sessionChild{l: l, files: r.Files, journal: newSessionJournal(), readOnly: r.ReadOnly}
 	s.out.Store(sandbox.NewOutput(l.Stdout(), 0))
 	s.Session = interp.NewSession(interp.LoadOptions{
 		Stdout: s, Stderr: l.Stderr(), Mark: l.Mark(),

@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp"
@@ -22,6 +23,8 @@ import (
 type MainCalls struct {
 	Launches map[string]rama.Launch
 	Records  []Record
+	// IDs are the UUIDs that Main assigns to variables.
+	IDs []grade.NamedID
 	// Partial is set if Main reached a limit, so that later records are missing.
 	Partial bool
 
@@ -99,7 +102,8 @@ func (s *sessionChild) observeMain(ctx context.Context) error {
 	s.sim.main = calls
 	s.sim.mu.Unlock()
 	env := runenv.Get()
-	env.Journal = nil
+	namer := newIDNamer(s.files, s.Where)
+	env.Journal, env.MadeUUID = nil, namer.made
 	runenv.Set(env)
 	limit, cancel := timelimit.WithTimeout(ctx, mainTimeLimit)
 	defer cancel()
@@ -114,7 +118,7 @@ func (s *sessionChild) observeMain(ctx context.Context) error {
 	}
 	s.sim.mu.Lock()
 	defer s.sim.mu.Unlock()
-	calls.Partial = calls.Partial || limit.Err() != nil
+	calls.Partial, calls.IDs = calls.Partial || limit.Err() != nil, namer.names()
 	return sendResult(s.l, sessionResult{Answer: Answer{Main: calls}})
 }
 

@@ -1,13 +1,17 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"reflect"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -30,6 +34,8 @@ type Request struct {
 	// Preview asks for Answer.Matches, and Keys for Answer.Keys.
 	Preview *Preview
 	Keys    *KeysRequest
+	// Literals asks for the Go syntax of encoded values, with the types of the session.
+	Literals [][]byte
 	// ObserveMain is for the function ObserveMain.
 	ObserveMain bool
 }
@@ -44,6 +50,9 @@ type Catalog struct {
 	Error string
 	// TestPStates are the names of the variables that hold one.
 	TestPStates []string
+	// Declared lists the session's names, and IDs has the values of the variables that hold a UUID.
+	Declared []string
+	IDs      map[string]uuid.UUID
 	// Simulated is set if the cluster is a simulation of a simulated session. The other fields apply only then.
 	Simulated bool
 	// Examples are generated records for the depots.
@@ -95,6 +104,11 @@ func (s *sessionChild) do(ctx context.Context, r Request) error {
 		})
 	case r.Keys != nil:
 		out.Keys = s.storedKeys(*r.Keys)
+	case r.Literals != nil:
+		for _, encoded := range r.Literals {
+			v, failure := value.Decode(encoded)
+			out.Literals, err = append(out.Literals, GoSyntax(v)), cmp.Or(err, failure)
+		}
 	case s.sim.currentFaults() == nil:
 		err = errors.New("the variable c is not a simulated cluster; enter reset to get one")
 	case r.Crash != nil && *r.Crash == sched.AnyTask:
@@ -115,8 +129,11 @@ func (s *sessionChild) do(ctx context.Context, r Request) error {
 }
 
 func (s *sessionChild) catalog() *Catalog {
-	c := &Catalog{}
-	for _, name := range s.Names() {
+	c := &Catalog{Declared: s.Names(), IDs: map[string]uuid.UUID{}}
+	for _, name := range c.Declared {
+		if id := variableAs[uuid.UUID](s, name); id != uuid.Nil {
+			c.IDs[name] = id
+		}
 		if variableAs[*rama.TestPState](s, name) != nil {
 			c.TestPStates = append(c.TestPStates, name)
 		}

@@ -42,10 +42,14 @@ type UUIDValue = uuid.UUID
 // NewUUID makes a time-ordered UUID (version 7). In the stepper and in a run with faults or a seed, the UUIDs are
 // determined by the seed, so that the run can be reproduced.
 func NewUUID() uuid.UUID {
-	if id, ok := runenv.SeededUUID(); ok {
-		return id
+	id, seeded := runenv.SeededUUID()
+	if !seeded {
+		id = uuid.Must(uuid.NewV7())
 	}
-	return uuid.Must(uuid.NewV7())
+	if made := runenv.Get().MadeUUID; made != nil {
+		made(id)
+	}
+	return id
 }
 
 // Lit is a value that stands for itself, also where its text would be a variable: Lit("*x").

@@ -43,7 +43,7 @@ func TestLineCostsAfterThePrompt(t *testing.T) {
 	defer g.Close()
 	d := startLive(t, 120, 36, func(o *Options) { o.Grader = g }).open("exercise:" + id)
 	d.save(id, string(d.exercise(id).Solution)).sees("✓ passed")
-	d.press("8", `append Item{"a", "b"}`, "enter").sees("input 1")
+	d.press("8", `append Item{"a", "b"}`, "enter").sees("processed: task")
 	d.press("esc", "9").sees("▸9").press("6").sees("▸6", "↳ ", " per ")
 }
 

@@ -100,7 +100,7 @@ func TestScrolledLanes(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.record(stepper.NewTravel(tuitest.Clicks(64, 64)), stepper.NewSourceFile("main.go", ""), "")
 	h.press("3", "G")
-	h.has("▸ task 63").press("T", "G").has("▸ 63")
+	h.has("▸task 63").press("T", "G").has("▸ 63")
 }
 
 // TestFilterAgain checks that reopening the filter keeps its previous text unless the user types a replacement.

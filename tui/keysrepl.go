@@ -25,11 +25,16 @@ func (d *promptDock) keys() []*action {
 		"match", "tab", tea.KeyTab, 0)
 	complete.short, complete.rank = "complete", 3
 	return []*action{
-		b.ui.promptAction(scope.Stepper, d.open),
+		b.ui.promptAction(scope.Stepper, d.openAtFailure),
 		{
 			id: "repl.run", keys: []string{"enter", "ctrl+j"}, in: scope.Repl, short: "run", rank: 1,
 			long: "run the input, or start a new line if a bracket is open",
-			do:   onPane(func(p *prompt.Pane) { b.ui.notice = p.Submit() }),
+			do: onPane(func(p *prompt.Pane) {
+				if b.conn.connected {
+					p.AcceptNames(b.Travel.Keys.Names())
+				}
+				b.ui.notice = p.Submit()
+			}),
 		},
 		typed("line", "start a new line", "alt+enter", tea.KeyEnter, tea.ModAlt),
 		complete,
@@ -92,6 +97,6 @@ func (d *promptDock) keys() []*action {
 func (u *window) promptAction(in scope.Set, open func() tea.Cmd) *action {
 	return &action{
 		id: "repl", keys: []string{"8"}, in: in, short: "prompt", rank: 8,
-		long: "open the prompt: append records, read PStates and run Go", why: u.promptReason, do: open,
+		long: "open the prompt, with the inputs of the failed check or finding", why: u.promptReason, do: open,
 	}
 }

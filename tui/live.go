@@ -127,6 +127,17 @@ func (d *promptDock) open() (cmd tea.Cmd) {
 	return cmd
 }
 
+// openAtFailure is like open, and offers the inputs of the failure that the screen shows, if any.
+func (d *promptDock) openAtFailure() tea.Cmd {
+	b := d.bench
+	failure, wasLive := b.subject.Failure(b.focus), b.Kind == runview.Live
+	cmd := d.open()
+	if failure != nil && !wasLive && !b.conn.connected {
+		d.live.pane.Offer(failure)
+	}
+	return cmd
+}
+
 // focus sends the keys to the running prompt, and shows the end of its run.
 func (d *promptDock) focus() {
 	b := d.bench

@@ -31,10 +31,10 @@ func TestLivePanes(t *testing.T) {
 		d := startLive(t, size[0], size[1]).open("exercise:" + id).press("8").sees("unknown depot *visits")
 		stream := string(d.exercise(id).Solution)
 		d.save(id, stream).sees("task 3", "tab fills this in", " live")
-		d.press(`append "zoe"`, "enter").sees(`+ "zoe": 1`, `.Append(ctx, "zoe")`, "input 1")
-		d.press("\x1b[200~crash\rappend \"zoe\"\rwait\x1b[201~", "enter").sees("→ 3", "input 4")
+		d.press(`append "zoe"`, "enter").sees(`+ "zoe": 1`, `.Append(ctx, "zoe")`, "processed: task")
+		d.press("\x1b[200~crash\rappend \"zoe\"\rwait\x1b[201~", "enter").sees("→ 3", "passed; ")
 		d.press(`select Key("zoe`).sees(`» "zoe": 3`, "preview").press(`"), Nope`).sees("last valid path")
-		d.press("ctrl+c", `select Key("zoe")`, "enter").sees("input 5")
+		d.press("ctrl+c", `select Key("zoe")`, "enter").sees("a client reads")
 		d.press("\x13").sees("esc to return").press("0", "}").sees("input 1", `"zoe": 1`).press("esc").sees("▸8 Prompt")
 		d.save(id, stream+"}").sees("stale", `"zoe": 3`)
 		d.save(id, strings.NewReplacer(".Stream(", ".Microbatch(",
@@ -44,7 +44,7 @@ func TestLivePanes(t *testing.T) {
 		if strings.Contains(d.wrote(), "\x1b]0;title") {
 			t.Error("a record reached the terminal as a control sequence")
 		}
-		d.press("esc", "2").misses(" live", `"zoe"`).press("8").sees(" live", "input 6").press("esc", "q").wait()
+		d.press("esc", "2").misses(" live", `"zoe"`).press("8").sees(" live", "▸8 Prompt").press("esc", "q").wait()
 	}
 }
 
@@ -136,6 +136,34 @@ func TestLiveKeysAtAllSizes(t *testing.T) {
 				h.Update(nil)
 				h.fits()
 			}
+		}
+	}
+}
+
+func TestFailedCheckOpensAtThePrompt(t *testing.T) {
+	t.Parallel()
+	const id = "share-list"
+	g := program.NewGrader()
+	defer g.Close()
+	d := start(t, 80, 24, func(o *Options) { o.Grader, o.Console = g, realConsoles() }).open(id)
+	d.save(id, d.wrongAnswer(id, "only-owners")).sees("not yet · ", "got #{bobs}", "8 try it")
+	d.press("8").sees(`ShareList{"alice", home, "bob"}`, "bobs  want [home bobs]", "These inputs reproduce")
+	d.press(`select Key(home, "name")`, "enter").sees(`▸ $$lists[home]["name"]`)
+	d.save(id, string(d.exercise(id).Solution)).sees("[home bobs] (was bobs) ✓", "✓ passed")
+}
+
+func TestPlainTriesFailedCheck(t *testing.T) {
+	t.Parallel()
+	g := program.NewGrader()
+	defer g.Close()
+	f, env := newFolder(t)
+	got := typing(t, func(in io.Reader, out io.Writer) error {
+		o := Options{Folder: f, Grader: g, Env: env, Plain: true, In: in, Out: out, Console: realConsoles()}
+		return Run(t.Context(), o)
+	}, "open share-list", "check", "try", `select Key(home, "name")`, "exit", "pstates", "quit")
+	for _, want := range []string{`Type "try"`, `"alice"  want ["alice" "bob"]`, "These inputs reproduce", `{home: {`} {
+		if !strings.Contains(got, want) || strings.Contains(got, "-0000-7000-") {
+			t.Fatalf("no %q, or a full ID, in:\n%s", want, got)
 		}
 	}
 }

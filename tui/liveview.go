@@ -117,7 +117,7 @@ func (d *promptDock) strip(w int) string {
 		return ""
 	}
 	var where []string
-	if n, _ := slices.BinarySearch(d.live.state.Starts, b.Travel.Pos); n > 0 {
+	if n, _ := slices.BinarySearch(d.live.state.Starts, b.Travel.Pos); n > 0 && d.mode == promptStepping {
 		where = append(where, "input "+strconv.Itoa(n))
 	}
 	if stepper.HasTask(e) {

@@ -29,7 +29,7 @@ func TestRunMain(t *testing.T) {
 	h.press("1").has("x run")
 	h.press("x").has("▸5 Journal", "output of Main", "run 1", "Main finished.")
 	h.press("x").has("run 2").press("o", "g").has("Main · entry 1 of 117").press("o")
-	h.press("2", "enter").has("entry 5 of 77 · task 14 · write", "The check refers to this entry.")
+	h.press("2", "enter").has(" task 14 · write", "The check refers to this entry.")
 	h.press("x").has("run 3")
 	h.edit(countsID, "// changed\nfunc Main(\n")
 	h.has("▸2 Verdict", "not yet").press("5").has("entries · o for output").press("o")

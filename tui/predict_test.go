@@ -119,7 +119,7 @@ func TestPredictInWorkshop(t *testing.T) {
 	h.press("0", "enter").has("✗ There is no more output. You predicted 0 of 2 lines correctly.")
 	h.press("5", "o").has("a is counted 2 times")
 	h = predictWords(newHarness(t, 80, 24)).press("a")
-	h.save(countsID, "// changed\n").has("not yet").press("5").has("▸5 Journal", "entry ")
+	h.save(countsID, "// changed\n").has("not yet").press("5").has("▸5 Journal", " task 14 · ")
 }
 
 func TestPredictMainFails(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -76,6 +77,10 @@ func (c *fakeConsole) Enter(ctx context.Context, text string) (live.Outcome, err
 	}
 	return live.Outcome{}, nil
 }
+
+func (*fakeConsole) AcceptNames(*idnames.Table) {}
+
+func (*fakeConsole) Offer(context.Context, *live.Failure) error { return nil }
 
 func (c *fakeConsole) Reload(context.Context) error {
 	if files, _ := c.o.Read(); !files[0].Equal(c.o.Files[0]) {

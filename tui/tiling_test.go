@@ -76,7 +76,7 @@ func TestFocusAndFooter(t *testing.T) {
 func TestSummaryUntilTheFirstStep(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.save(countsID, string(h.exercise().Exercise.Solution)).press("3").has("Summary: ", "┌ task 0 ")
+	h.save(countsID, string(h.exercise().Exercise.Solution)).press("3").has("Summary: ", `$$counts["b"]`)
 	h.press("T").has("Summary: ", "written on task")
 	h.press("left").has("entry 116 of 117", "queue")
 }

@@ -32,9 +32,6 @@ func TestTourScreens(t *testing.T) {
 			if s.Backward {
 				h.has(`"kim"`).press("left", "left", "left").has("HashPartition *b")
 			}
-			if strings.Contains(h.text(), "T for all") {
-				h.press("T").has("queue").press("T")
-			}
 			h.has(s.Title, s.Next, "esc skip").fits()
 			for line := range strings.Lines(h.text()) {
 				fmt.Fprintln(&screens, strings.TrimRight(line, " \n"))

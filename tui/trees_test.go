@@ -129,11 +129,11 @@ func TestPanesShowTheFailedCheck(t *testing.T) {
 	defer g.Close()
 	const id = "delete-todo"
 	d := start(t, 120, 36, func(o *Options) { o.Grader = g }).openGraded(id)
-	d.sees(`≠ <home> › "items":`, "On(DeleteTodo{}").misses(`{"cr`)
+	d.sees(`≠ $$lists[home]["items"]`, "On(DeleteTodo{}").misses(`{"cr`)
 	text := string(d.exercise(id).Solution)
 	at := strings.Index(text, "On(DeleteTodo{}")
 	d.save(id, text[:at]+strings.Replace(text[at:], "None", "TermVal(nil)", 1))
-	d.sees("≠ 1: nil", "DeleteTodo <eggs> from <home>", `TodoItem{<eggs>, "eggs", true} → nil`, "TermVal(nil)")
+	d.sees(`[TodoItem{milk, "milk", false} nil`, "DeleteTodo eggs from home", `TodoItem{eggs, "eggs", true} → nil`, "TermVal(nil)")
 	d.press("4").sees("v history")
 
 	d = start(t, 120, 36, func(o *Options) { o.Grader = g }).openGraded("four-queries")

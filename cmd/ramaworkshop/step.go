@@ -183,7 +183,7 @@ func (f *flags) ran(ctx context.Context, file string, o program.RunOptions) (tui
 	}
 	return tui.Ran{
 		Output: printed.String(), Journal: out.Journal, Wrong: wrong(out), Again: f.runAgain(file, o),
-		Repeat: f.repeat(file, files, o, out), Warnings: warnings,
+		Repeat: f.repeat(file, files, o, out), Warnings: warnings, IDs: out.IDs,
 	}, nil
 }
 

@@ -2,7 +2,6 @@ package grade
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
-	"github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 )
 
 // About names the PState value that the check compares, so that a failure shows its history. task is the partition in
@@ -23,21 +22,12 @@ func (c *C) About(module, pstate string, task int, keys ...any) {
 	}
 }
 
-// NameID makes histories show a UUID as <name>.
-func (t *T) NameID(id rama.UUIDValue, name string) {
-	if t.names == nil {
-		t.names = map[string]string{}
-	}
-	t.names[id.String()] = name
-	t.labeled.IDs = append(t.labeled.IDs, NamedID{id.String(), name, t.journal.Len()})
-}
-
 // evidence is what a run knew when its first check failed.
 type evidence struct {
 	journal *journal.Recorder
 	entries []*journal.Entry // up to the failure
 	passes  []int64          // the length of the journal at each check that had passed
-	names   map[string]string
+	names   []NamedID
 	place   *history.Place
 	// compared is set if the check compared got with want.
 	compared  bool
@@ -54,7 +44,7 @@ func (t *T) noteEvidence(c *C) {
 	case t.evidence != nil || !t.journal.TellsSteps():
 	case c.check.Status == NotYet:
 		t.evidence = &evidence{
-			journal: t.journal, entries: t.journal.Entries(), passes: t.passes, names: t.names, place: c.place,
+			journal: t.journal, entries: t.journal.Entries(), passes: t.passes, names: t.labeled.IDs, place: c.place,
 			compared: c.check.Want != "", code: t.code, continues: c.check.Name == t.lastPass, finding: c.check.Finding,
 		}
 		t.evidence.got, _ = value.From(c.got) // what is not a value matches no entry
@@ -84,7 +74,7 @@ func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.
 	}
 	sameRun := len(o.entries) > 0 && o.entries[0] == e.entries[0]
 	x := history.New(e.entries)
-	x.Shorten = e.shorten
+	x.Shorten = e.idNames().Apply
 	var pointedAt *journal.Entry
 	if sameRun && failed.Faults == "" {
 		pointedAt = x.Entry(failed.Event)
@@ -138,13 +128,13 @@ func landing(x *history.Index, h *history.History, at string) (id int64) {
 	return 0
 }
 
-var uuidText = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
-
-// shorten replaces each UUID with its name, or else with its last digits.
-func (e *evidence) shorten(text string) string {
-	return uuidText.ReplaceAllStringFunc(text, func(id string) string {
-		return "<" + cmp.Or(e.names[id], "…"+id[len(id)-6:]) + ">"
-	})
+// idNames returns the names that the panes use at the failure.
+func (e *evidence) idNames() *idnames.Table {
+	names := idnames.New(e.entries)
+	for _, n := range e.names {
+		names.Set(n.UUID(), n.Name)
+	}
+	return names
 }
 
 // histories explains the value that a check is about, and describes it in q. certain is false if that value is only

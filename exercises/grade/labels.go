@@ -1,6 +1,18 @@
 package grade
 
-import "github.com/ramaworkshop/ramaworkshop/engine/value"
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
 
 // Labels lets a viewer of the run use the same terms as the checks.
 type Labels struct {
@@ -8,6 +20,8 @@ type Labels struct {
 	IDs []NamedID `json:"ids,omitempty"`
 	// Failed maps the name of each failed check to the length of the journal when it failed.
 	Failed map[string]int `json:"failed,omitempty"`
+	// Calls maps the name of a failed check to the call of Calling that preceded its failure.
+	Calls map[string]Call `json:"calls,omitempty"`
 	// Module, PState, Task and Keys are what the first failed check passed to About. Keys is a printed list.
 	Module string `json:"module,omitempty"`
 	PState string `json:"pstate,omitempty"`
@@ -20,6 +34,59 @@ type NamedID struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`
 	From int    `json:"from"`
+}
+
+// Call is a call of the learner's code, made when the journal had From entries.
+type Call struct {
+	Text string `json:"text"`
+	From int    `json:"from"`
+}
+
+// Calling announces a call of the learner's Go code whose result the next check compares. The text is the call as it
+// is typed at the prompt, where c is the cluster. If the check fails, its inputs end with that call.
+func (t *T) Calling(format string, args ...any) {
+	t.call = Call{fmt.Sprintf(format, args...), t.journal.Len()}
+}
+
+func (t *T) labelCall(check string) {
+	if t.labeled.Calls == nil {
+		t.labeled.Calls = map[string]Call{}
+	}
+	if _, failed := t.labeled.Failed[check]; !failed && t.call.Text != "" {
+		t.labeled.Calls[check] = t.call
+	}
+}
+
+// UUID returns the parsed ID.
+func (n NamedID) UUID() rama.UUIDValue {
+	id, _ := uuid.Parse(n.ID) // NameID has printed it
+	return id
+}
+
+// NameID gives a UUID the name by which the verdict, the panes and the prompt know it. The name is converted to an
+// identifier, so "more milk" becomes moreMilk. In a finding, or as a compared string, <name> stands for the UUID.
+func (t *T) NameID(id rama.UUIDValue, name string) {
+	if t.names == nil {
+		t.names = map[string]string{}
+	}
+	if t.names[name] == "" {
+		identifier, taken := idnames.Identifier(name), slices.Collect(maps.Values(t.names))
+		for n := 2; slices.Contains(taken, identifier); n++ {
+			identifier = idnames.Identifier(name) + "_" + strconv.Itoa(n)
+		}
+		t.names[name] = identifier
+	}
+	t.labeled.IDs = append(t.labeled.IDs, NamedID{id.String(), t.names[name], t.journal.Len()})
+}
+
+// withNames replaces each <name> in a failed check. Want and Got keep the brackets, because they must remain values.
+func (t *T) withNames(c Check) Check {
+	for name, identifier := range t.names {
+		c.Finding = strings.ReplaceAll(c.Finding, "<"+name+">", identifier)
+		c.Want = strings.ReplaceAll(c.Want, `"<`+name+`>"`, `"<`+identifier+`>"`)
+		c.Got = strings.ReplaceAll(c.Got, `"<`+name+`>"`, `"<`+identifier+`>"`)
+	}
+	return c
 }
 
 func (t *T) labelFailure(check string) {

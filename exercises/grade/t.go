@@ -30,10 +30,11 @@ type T struct {
 	evidence *evidence         // nil until a check fails
 	passes   []int64           // see evidence
 	lastPass string            // the name of the check that passed last
-	names    map[string]string // see NameID
+	names    map[string]string // from the names passed to NameID to their identifiers
 	replayed []*journal.Entry  // the run that the verdict shows, if it is that of a Violation
 
 	labeled Labels
+	call    Call // see Calling
 
 	sims []*sched.Sim
 	fold *journal.Fold
@@ -131,6 +132,9 @@ func (t *T) Check(name string, f func(c *C)) {
 			c.check.At = d.at
 		}
 	}
+	if !c.errorOnly {
+		t.call = Call{}
+	}
 	t.noteEvidence(c)
 	t.record(c.check)
 	if t.options.FailFast && c.check.Status == NotYet {
@@ -144,6 +148,7 @@ func (t *T) record(c Check) {
 	}
 	if c.Status == NotYet {
 		t.labelFailure(c.Name)
+		c = t.withNames(c)
 		observed := c.Finding
 		c.Finding, c.At = t.withReason(c.Finding, c.At)
 		t.slips.before(&c, t.failedAt(c.At))
@@ -185,6 +190,7 @@ type C struct {
 func (c *C) fail(why string) {
 	if c.check.Status == Passed {
 		c.check.Status, c.check.Finding = NotYet, why
+		c.t.labelCall(c.check.Name)
 	}
 }
 

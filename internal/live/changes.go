@@ -12,13 +12,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
 // Limits on the report of what a replay changed.
 const (
 	maxBriefBytes   = 60
-	maxStateChanges = 3
+	maxShownChanges = 3
 )
 
 // brief shortens an input or a result to a part of a line.
@@ -27,7 +29,7 @@ func brief(text string) string {
 }
 
 // changedResults describes each input whose result differs between two runs of the same inputs.
-func changedResults(before, after []*input) (lines []string) {
+func changedResults(before, after []*input, names *idnames.Table) (lines []string) {
 	for i, now := range after {
 		was, is := before[i].result, now.result
 		if was == is {
@@ -36,8 +38,12 @@ func changedResults(before, after []*input) (lines []string) {
 		if c, _ := syntax.Parse(now.text); c.Word == "append" {
 			was, is = cmp.Or(was, "acknowledged"), cmp.Or(is, "acknowledged")
 		}
-		was, is = trimCommon(was, is)
-		lines = append(lines, fmt.Sprintf("%s: %s (was %s)", brief(now.text), brief(is), brief(was)))
+		was, is = trimCommon(names.Apply(was), names.Apply(is))
+		line := fmt.Sprintf("%s: %s (was %s)", brief(now.text), brief(is), brief(was))
+		if now.want != "" && now.want == strings.TrimSpace(now.result) {
+			line += " ✓"
+		}
+		lines = append(lines, line)
 	}
 	return lines
 }
@@ -65,40 +71,65 @@ func (p *process) state() *journal.Fold {
 }
 
 // changedState describes the first few differences between the PStates that two states have in common.
-func changedState(before, after *journal.Fold) (lines []string) {
-	var compare func(place string, was, is any)
-	compare = func(place string, was, is any) {
-		if len(lines) == maxStateChanges || value.Equal(was, is) {
+func changedState(before, after *journal.Fold, names *idnames.Table) (lines []string) {
+	show := func(v any) string { return brief(names.Apply(value.String(value.Beginning(v, new(maxResultBytes))))) }
+	for _, d := range stateDifferences(before, after, maxShownChanges) {
+		place := fmt.Sprintf("task %d · %s", d.Task, d.PState)
+		for _, key := range d.Keys {
+			place += " › " + show(key)
+		}
+		lines = append(lines, fmt.Sprintf("%s: %s (was %s)", place, show(d.is), show(d.was)))
+	}
+	return lines
+}
+
+// A difference is a stored value that differs between two states.
+type difference struct {
+	history.Place
+	was, is any
+}
+
+// stateDifferences returns the first n differences in the modules that have as many tasks in both states.
+func stateDifferences(before, after *journal.Fold, n int) (all []difference) {
+	var compare func(p history.Place, was, is any)
+	compare = func(p history.Place, was, is any) {
+		if len(all) == n || value.Equal(was, is) {
 			return
 		}
 		wasMap, wasOK := was.(*value.Map)
 		isMap, isOK := is.(*value.Map)
 		if !wasOK && was != nil || !isOK && is != nil {
-			lines = append(lines, fmt.Sprintf("%s: %s (was %s)", place, brief(value.Brief(is)), brief(value.Brief(was))))
+			all = append(all, difference{p, was, is})
 			return
+		}
+		at := func(key any) history.Place {
+			inner := p
+			inner.Keys = append(slices.Clip(p.Keys), key)
+			return inner
 		}
 		for k, v := range isMap.All() {
 			old, _ := wasMap.Get(k)
-			compare(place+" › "+value.Brief(k), old, v)
+			compare(at(k), old, v)
 		}
 		for k, old := range wasMap.All() {
 			if !isMap.Has(k) {
-				compare(place+" › "+value.Brief(k), old, nil)
+				compare(at(k), old, nil)
 			}
 		}
 	}
 	for _, module := range slices.Sorted(maps.Keys(after.Modules)) {
 		was, is := before.Modules[module], after.Modules[module]
-		if was == nil {
+		if was == nil || was.Tasks != is.Tasks {
 			continue
 		}
 		for _, name := range is.Objects() {
-			for task := 0; task < is.Tasks && was.PStates[name] != nil; task++ {
-				compare(fmt.Sprintf("task %d · %s", task, name), was.PStates[name].Tasks[task], is.PStates[name].Tasks[task])
+			for task := 0; task < is.Tasks && was.PStates[name] != nil && is.PStates[name] != nil; task++ {
+				place := history.Place{Module: module, PState: name, Task: task}
+				compare(place, was.PStates[name].Tasks[task], is.PStates[name].Tasks[task])
 			}
 		}
 	}
-	return lines
+	return all
 }
 
 // unrepeatable matches a call whose result differs in each run.

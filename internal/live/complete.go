@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"go/token"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,7 +29,7 @@ var (
 	// partialKey matches a path of keys that ends inside one, such as `Key("a"), Must("b`. It captures the earlier keys
 	// and the partial one.
 	partialKey = regexp.MustCompile(
-		`^(?:Key|Must)\(((?:(?:` + literal + `)(?:, *|\), *(?:Key|Must)\())*)("[^"]*|[0-9a-f-]*)$`)
+		`^(?:Key|Must)\(((?:(?:` + literal + `)(?:, *|\), *(?:Key|Must)\())*)("[^"]*|[\w-]*)$`)
 )
 
 // Complete returns the completions at the cursor. Each can replace text[from:cursor].
@@ -64,7 +65,7 @@ func (r *Run) Complete(ctx context.Context, text string, cursor int) (from int, 
 			list = append(list, Completion{Name: c.Name, Shape: c.Shape, About: workshop.About(c.Package, c.Of, c.Name)})
 		}
 	}
-	return from, list
+	return from, append(p.completeNames(text[from:cursor]), list...)
 }
 
 // completeCommand completes the names, records and keys in a short command. They replace partial, the end of text.
@@ -97,18 +98,23 @@ func (p *process) completeCommand(ctx context.Context, text string) (partial str
 			offer(r.Text, r.Depot)
 		}
 	case "select":
-		if m := partialKey.FindStringSubmatch(partial); m != nil {
+		last := 1 + strings.LastIndexAny(partial, "(, ")
+		if m := partialKey.FindStringSubmatch(p.names.Expand(partial[:last]) + partial[last:]); m != nil {
 			partial = m[2]
+			prefix := partial
+			if token.IsIdentifier(partial) { // the stored keys have full IDs
+				prefix = ""
+			}
 			for _, o := range objects {
-				for _, key := range p.storedKeys(ctx, o, keyLiteral.FindAllString(m[1], -1), partial) {
-					offer(key+")", o.Name)
+				for _, key := range p.storedKeys(ctx, o, keyLiteral.FindAllString(m[1], -1), prefix) {
+					offer(p.names.Apply(key)+")", o.Name)
 				}
 			}
 			return partial, list
 		}
 		if len(objects) == 1 && partial == "" {
 			for _, key := range p.storedKeys(ctx, objects[0], nil, "") {
-				offer("Key("+key+")", objects[0].Name)
+				offer("Key("+p.names.Apply(key)+")", objects[0].Name)
 			}
 		}
 	}
@@ -151,7 +157,8 @@ func (p *process) examples(depots []object) (records []program.Record) {
 			if uses[id] == 1 {
 				return "NewUUID()"
 			}
-			return id.String()
+			p.names.Add(id)
+			return p.names.Apply(id.String())
 		})
 	}
 	for _, in := range p.inputs[max(0, len(p.inputs)-maxExamples):] {

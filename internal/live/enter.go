@@ -226,8 +226,12 @@ func (r *Run) route(ctx context.Context, p *paste, text string) (c *clustercmd.C
 		const advice = "%s works only in a simulation, and this prompt is connected to a real cluster; enter disconnect first"
 		return nil, r.problem(fmt.Errorf(advice, short.Word)), nil
 	case s.Connected && !s.Opened:
+		short.Args, short.PKey = r.sampled.Expand(short.Args), r.sampled.Expand(short.PKey)
 		c, err := r.cluster.Short(short)
 		return c, r.problem(err), nil
+	case short.Word+" "+short.Args == loadFailure && r.o.Simulated:
+		_, err = r.loadOffered(ctx)
+		return nil, r.offered != nil, err
 	case slices.Contains([]string{"undo", "reset", "replay"}, short.Word):
 		ok, err = r.edit(ctx, short)
 		return nil, ok, err

@@ -92,7 +92,7 @@ func namesOf(objects []object) (names []string) {
 // fits reports whether a depot is known to take the record's type, or a PState stores the path's first key.
 func (p *process) fits(ctx context.Context, c syntax.Command, o object) bool {
 	if c.Word == "select" {
-		m := firstKey.FindStringSubmatch(c.Args)
+		m := firstKey.FindStringSubmatch(p.names.Expand(c.Args))
 		return m != nil && slices.Contains(p.storedKeys(ctx, o, nil, m[1]), m[1])
 	}
 	name, known := recordType(c.Args), slices.Concat(p.catalog.Examples, p.main.Records)

@@ -59,7 +59,7 @@ func (r *Run) Hint(ctx context.Context, text string) (h Hint) {
 }
 
 func (p *process) preview(ctx context.Context, c syntax.Command) (*journal.Matches, error) {
-	c.Args = p.spread(syntax.CloseBrackets(c.Args))
+	c.Args, c.PKey = p.spread(syntax.CloseBrackets(p.names.Expand(c.Args))), p.names.Expand(c.PKey)
 	o, err := p.resolve(ctx, c, "")
 	if err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package live
 
 import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
@@ -10,6 +11,8 @@ type Output struct {
 	Kind  Kind
 	Text  string
 	Value any // set if Kind is Value; Text is then a remark, or ""
+	// Names has the names of the IDs in Value. It may be used only until Emit returns.
+	Names *idnames.Table
 }
 
 // Kind is the kind of an Output.

@@ -10,10 +10,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -25,6 +28,8 @@ type code struct {
 	files  []exercises.File
 	main   program.MainCalls
 	sample *lessons.Sample
+	// failure, if set, supplies the sizes of the modules and the names of IDs.
+	failure *Failure
 }
 
 // input is an input and its latest outcome.
@@ -41,6 +46,9 @@ type input struct {
 	failed, rejected bool
 	// held is set for an append whose ack needs time to pass.
 	held bool
+	// loaded is set for an input of a Failure, and isFault if it requests a fault. want is the correct result, or "".
+	loaded, isFault bool
+	want            string
 }
 
 // process is a child process and the inputs that it has run.
@@ -62,6 +70,7 @@ type process struct {
 	verbose bool
 
 	catalog program.Catalog
+	names   *idnames.Table
 	module  string // the argument of "use"
 	problem string // see State.Problem
 	// c describes that variable, and bound is the version of the target that it holds, or -1.
@@ -83,7 +92,7 @@ const maxResultBytes = 64 << 10
 // start starts a process, and runs the code of its sample. Errors in the code are emitted, and reported as ErrFailed.
 // The result is never nil.
 func (r *Run) start(ctx context.Context, c code, verbose bool) (p *process, err error) {
-	p = &process{code: c, o: &r.o, verbose: verbose}
+	p = &process{code: c, o: &r.o, verbose: verbose, names: c.initialNames()}
 	p.current = &p.setup
 	if r.p != nil {
 		p.version = r.p.version + 1
@@ -93,7 +102,7 @@ func (r *Run) start(ctx context.Context, c code, verbose bool) (p *process, err 
 		RealData: !r.o.Interactive && !r.o.Simulated, ReadOnly: r.cluster.ReadOnly,
 	}
 	if r.o.Simulated {
-		o.Simulated = &program.Simulation{Launches: c.main.Launches}
+		o.Simulated = &program.Simulation{Launches: c.launches()}
 		o.Simulated.Manual = c.sample != nil && ownLaunch.MatchString(sampleText(c.sample))
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, loadLimit)
@@ -162,6 +171,9 @@ func (p *process) enter(ctx context.Context, in *input, typed bool) (err error) 
 	c, isCommand := p.parse(in.text)
 	p.current, p.word, in.start = in, c.Word, p.entries
 	defer func() { p.current, p.word, p.expansion = &input{}, "", expansion{} }()
+	if err := p.declareNames(ctx, in.text); err != nil {
+		return err
+	}
 	var a *program.Answer
 	if isCommand {
 		a, err = p.command(ctx, c, typed)
@@ -176,7 +188,8 @@ func (p *process) enter(ctx context.Context, in *input, typed bool) (err error) 
 	}
 	in.rejected = a.Rejected && !a.Ran
 	p.answered(a)
-	if p.entries > in.start {
+	isFailedRead := in.loaded && c.Word == "select" // the panes keep showing the record before it
+	if p.entries > in.start && !isFailedRead {
 		p.from = in.start
 	}
 	if !a.Rejected && !a.Exited {
@@ -205,6 +218,7 @@ func (p *process) track(a *program.Answer) {
 	if a.Catalog != nil {
 		p.catalog = *a.Catalog
 	}
+	p.trackNames(a)
 	appended := slices.ContainsFunc(a.Entries, func(e *journal.Entry) bool { return e.Kind == journal.Append })
 	p.hasTasks = p.hasTasks || appended || len(p.catalog.Modules) > 0
 }
@@ -279,7 +293,10 @@ func (p *process) showText(kind Kind, text string) {
 
 // showValue shows a value. For the short commands, it omits an empty ack and the list around a single selected value.
 func (p *process) showValue(v any) {
-	o := Output{Kind: Value, Value: v}
+	o := Output{Kind: Value, Value: v, Names: p.names}
+	if p.o.Simulated {
+		p.names.Add(v)
+	}
 	if acks, ok := v.(*value.Map); ok && p.word == "append" && acks.Len() == 0 {
 		return
 	}
@@ -289,6 +306,12 @@ func (p *process) showValue(v any) {
 		} else {
 			o.Text = plural.Count(selected.Len(), "value")
 		}
+	}
+	if id, ok := v.(uuid.UUID); ok && p.word == "" && p.o.Simulated {
+		o.Text = id.String() // a screen shows the value by its name
+	}
+	if want := p.current.want; want != "" {
+		o.Text = "want " + p.names.Apply(want)
 	}
 	p.emitResult(o, value.String(o.Value)+"\n")
 }

@@ -17,6 +17,9 @@ import (
 // latest returns the code as it was last saved.
 func (r *Run) latest(ctx context.Context) code {
 	c := code{files: r.o.Files, sample: r.o.Sample}
+	if r.p != nil {
+		c.failure = r.p.failure
+	}
 	if r.o.Simulated {
 		ctx, cancel := context.WithTimeout(ctx, loadLimit)
 		defer cancel()
@@ -38,7 +41,7 @@ func (p *process) replay(ctx context.Context, inputs []*input) error {
 		if ctx.Err() != nil || p.exited {
 			return nil
 		}
-		in := &input{text: old.text, name: old.name, waited: old.waited}
+		in := &input{text: old.text, name: old.name, waited: old.waited, loaded: old.loaded, want: old.want}
 		p.emit(Input, "%s", in.text)
 		if err := p.enter(ctx, in, false); err != nil {
 			return err
@@ -59,14 +62,10 @@ func (p *process) markChange(old, now *input) {
 	for same < min(len(was), len(is)) && was[same] == is[same] {
 		same++
 	}
-	rest := brief(strings.Join(was[same:], "; "))
-	switch {
-	case same == len(was):
-		p.emit(Changed, "(the output ended after line %d before)", same)
-	case same == len(is)-1: // the remark follows the line that changed
-		p.emit(Changed, "(was %s)", rest)
-	default:
-		p.emit(Changed, "(from line %d, the output was: %s)", same+1, rest)
+	if same == len(was) {
+		p.emit(Changed, "(was %s)", plural.Count(same, "line"))
+	} else {
+		p.emit(Changed, "(was %s)", brief(p.names.Apply(strings.Join(was[same:], "; "))))
 	}
 }
 
@@ -149,6 +148,7 @@ func (r *Run) edit(ctx context.Context, c syntax.Command) (ok bool, err error) {
 		if r.stale {
 			how.code = r.latest(ctx)
 		}
+		how.failure = nil
 		if ok, err = r.rerun(ctx, how); ok {
 			r.stale = false
 			if r.connected() {
@@ -212,18 +212,19 @@ func (r *Run) update(ctx context.Context, intro string, limit time.Duration) (bo
 		r.p.greet()
 		return true, nil
 	}
-	results, stored := changedResults(old.inputs, r.p.inputs), changedState(old.state(), r.p.state())
-	outcome := "no result changed"
-	if len(results) > 0 {
-		outcome = plural.Count(len(results), "result") + " changed"
-	} else if len(stored) > 0 {
-		outcome = "the PStates changed"
+	changes := changedResults(old.inputs, r.p.inputs, r.p.names)
+	outcome := plural.Count(len(changes), "result") + " changed"
+	if len(changes) == 0 {
+		changes, outcome = changedState(old.state(), r.p.state(), r.p.names), "the PStates changed"
+	}
+	if len(changes) == 0 {
+		outcome = "no result changed"
 	}
 	r.note("%s%s replayed, %s.", intro, plural.Count(len(old.inputs), "input"), outcome)
-	for _, line := range slices.Concat(stored, results) {
+	for _, line := range changes[max(0, len(changes)-maxShownChanges):] {
 		r.o.Emit(Output{Kind: Changed, Text: line})
 	}
-	if len(results)+len(stored) > 0 {
+	if len(changes) > 0 {
 		r.explainChanges(old)
 	}
 	return true, nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -60,6 +61,9 @@ type Run struct {
 	stale bool
 	// manual is set by "replay off".
 	manual bool
+	// offered is the argument of the last call of Offer, or nil.
+	offered *Failure
+	sampled *idnames.Table // see AcceptNames
 }
 
 // Open starts a run that lasts until it is closed or ctx is done.
@@ -149,7 +153,7 @@ type State struct {
 	Starts []int
 	// Version changes when the run is replayed.
 	Version int
-	// Status names the module and the clock, such as "Guestbook · simulated · 0s".
+	// Status names the module and the clock, such as "Guestbook · simulated · 30s".
 	Status string
 	// Problem is the error that kept the code from loading or launching, or "".
 	Problem string
@@ -161,6 +165,8 @@ type State struct {
 	Suggestion string
 	// Asking is set while the next input answers a question.
 	Asking bool
+	// Names has the names of the run's IDs, which the inputs accept.
+	Names *idnames.Table
 }
 
 // State returns the current state. The result is not modified later.
@@ -176,6 +182,7 @@ func (r *Run) State() (State, error) {
 	s := State{
 		Steps: steps, From: int(max(0, p.from-steps.Base)), Version: p.version, Status: p.status(), Problem: p.problem,
 		Stale: r.stale, Suggestion: p.suggestion(), HasTasks: p.hasTasks, Asking: r.asked != nil,
+		Names: p.names.Clone(),
 	}
 	if r.connected() {
 		s.Status, s.Suggestion = r.cluster.Status(), ""

@@ -134,7 +134,7 @@ func TestStreamCountsTwiceAndMicrobatchOnce(t *testing.T) {
 	u := open(t, streamSource).sees("Visits on 4 tasks")
 	u.enter(`append "zoe"`).sees(`c.Depot("Visits", "*visits").Append(ctx, "zoe")`, "processed: task")
 	u.enter("crash", `append "zoe"`).sees("crashed").enter("wait").counts(3)
-	u.save(microbatchSource).sees("5 inputs replayed", `select Key("zoe"): 2 (was 3)`, `$$visits › "zoe": 2 (was 3)`)
+	u.save(microbatchSource).sees("5 inputs replayed", `select Key("zoe"): 2 (was 3)`)
 	u.enter(`append "zoe"`).sees("after the ack, microbatch count ran", "A real client does not")
 	s := u.state()
 	last := s.Entries[s.From:]

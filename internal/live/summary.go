@@ -46,7 +46,10 @@ func (p *process) status() string {
 	if names := p.moduleNames(); len(names) > 0 {
 		parts = append(parts, cmp.Or(p.module, strings.Join(names, ", ")))
 	}
-	parts = append(parts, "simulated", p.catalog.Elapsed.String())
+	parts = append(parts, "simulated")
+	if p.catalog.Elapsed > 0 {
+		parts = append(parts, p.catalog.Elapsed.String())
+	}
 	if len(p.catalog.Faults) > 0 {
 		parts = append(parts, "fault pending")
 	}

@@ -35,6 +35,8 @@ type Settings struct {
 	// Where is the statement that the program is at, file:line:col, "" when that is not known; nil
 	// where the program is compiled.
 	Where func() string
+	// MadeUUID, if set, is called with each result of rama.NewUUID.
+	MadeUUID func(id [16]byte)
 	// Defined is told of each module, function and operation that the program defines, with a function
 	// that returns it as an *engine.Module or a *dataflow.Def; nil where nobody asks.
 	Defined func(build func() (any, error))

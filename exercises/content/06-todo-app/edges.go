@@ -30,8 +30,8 @@ func checkEdges(t *grade.T, level int) {
 		r.plain, r.supplied, r.note = true, true, " (with the grader's RemoveList handler)"
 		m := grade.Extend(TodoAppModule, "$$lists", removeLists)
 		t.NoError("the module launches", r.c.Launch(t.Context(), m, Launch{Tasks: r.tasks, Threads: 2}))
-		r.signUp("alice's", "alice", "Alice")
-		r.signUp("bob's", "bob", "Bob")
+		r.signUp("alice signup", "alice", "Alice")
+		r.signUp("bob signup", "bob", "Bob")
 		r.sharesWhileRemoved()
 	}
 }
@@ -54,18 +54,18 @@ func removeLists(setup *Setup, s *StreamTopology) {
 func (r *run) edges() {
 	// Advance the clock by 1.234 seconds, to detect a module that rounds timestamps to whole seconds.
 	r.t.Pass(1234 * time.Millisecond)
-	r.signUp("alice's", "alice", "")
-	r.signUp("Alice's", "Alice", "")
-	r.signUp("bob's", "bob", "alice")
-	r.signUp("somebody's", "alice", "Somebody")
+	r.signUp("alice signup", "alice", "")
+	r.signUp("Alice signup", "Alice", "")
+	r.signUp("bob signup", "bob", "alice")
+	r.signUp("somebody signup", "alice", "Somebody")
 	for _, value := range []string{"Oslo", "oslo", "", " Oslo ", "Oslo"} {
 		r.do(EditProfileField{"Alice", "location", value})
 		r.do(EditProfileField{"bob", "name", value})
 	}
 	r.do(EditProfileField{"ALICE", "location", "Oslo"})
 	r.do(EditProfileField{"bob", "name", ""})
-	r.signUp("another Bob's", "bob", "Bob")
-	r.signUp("bob's", "bob", "alice")
+	r.signUp("another Bob signup", "bob", "Bob")
+	r.signUp("bob signup", "bob", "alice")
 
 	home, twin := r.id("home"), r.id("twin")
 	r.do(CreateList{home, "alice", ""})
@@ -110,7 +110,7 @@ func (r *run) large(list UUIDValue) {
 	r.way = unchecked
 	for i := 0; i < 12 && r.level >= 3; i++ {
 		user := fmt.Sprint("user ", i)
-		r.signUp(user+"'s", user, "User")
+		r.signUp(user+" signup", user, "User")
 		r.do(CreateList{r.id(fmt.Sprint("list ", i)), "bob", "List"})
 	}
 	for i := range 12 {
@@ -133,8 +133,8 @@ func (r *run) large(list UUIDValue) {
 // and either order is accepted.
 func (r *run) overlaps() {
 	r.way = unchecked
-	r.signUp("alice's", "alice", "Alice")
-	r.signUp("bob's", "bob", "Bob")
+	r.signUp("alice signup", "alice", "Alice")
+	r.signUp("bob signup", "bob", "Bob")
 	home, milk, eggs, tea := r.id("home"), r.id("milk"), r.id("eggs"), r.id("tea")
 	r.eitherOrder(0, CreateList{home, "alice", "Of Alice"}, CreateList{home, "bob", "Of Bob"})
 	r.eitherOrder(0, AddTodo{home, milk, "milk"}, AddTodo{home, eggs, "eggs"})
@@ -231,8 +231,8 @@ func existingLists(t *grade.T, level int) {
 		// this scenario.
 		return
 	}
-	r.signUp("alice's", "alice", "Alice")
-	r.signUp("bob's", "bob", "Bob")
+	r.signUp("alice signup", "alice", "Alice")
+	r.signUp("bob signup", "bob", "Bob")
 	r.way = once
 	r.note = " (a retry: the first attempt did not update the profile, and the list has since gained an owner and an item)"
 	r.do(CreateList{shared, "alice", "shared"})

@@ -39,7 +39,7 @@ func searchCommand(t *grade.T, level int, handler, faults string, shared bool) {
 			t.Pass(time.Second)
 		})
 		if r.way = searched; handler == "CreateUser" {
-			r.signUp("carol's", "carol", "Carol")
+			r.signUp("carol signup", "carol", "Carol")
 		} else {
 			r.do(command)
 		}
@@ -53,7 +53,7 @@ func (r *run) prepare(handler string, shared bool) any {
 		return nil
 	}
 	home, milk, eggs := r.id("home"), r.id("milk"), r.id("eggs")
-	r.signUp("alice's", "alice", "Alice")
+	r.signUp("alice signup", "alice", "Alice")
 	switch handler {
 	case "EditProfileField":
 		return EditProfileField{"alice", "location", "Oslo"}
@@ -62,7 +62,7 @@ func (r *run) prepare(handler string, shared bool) any {
 	}
 	r.do(CreateList{home, "alice", "At home"})
 	if handler == "ShareList" || shared {
-		r.signUp("bob's", "bob", "Bob")
+		r.signUp("bob signup", "bob", "Bob")
 	}
 	if shared {
 		r.do(ShareList{"alice", home, "bob"})

@@ -138,18 +138,18 @@ func (r *run) id(name string) UUIDValue {
 // story is what is checked of each handler, the same with every seed.
 func (r *run) story() {
 	home, work, gone := r.id("home"), r.id("work"), r.id("gone")
-	r.signUp("alice's", "alice", "Alice Smith")
-	r.signUp("bob's", "bob", "Bob")
-	r.signUp("somebody's", "alice", "Somebody else")
+	r.signUp("alice signup", "alice", "Alice Smith")
+	r.signUp("bob signup", "bob", "Bob")
+	r.signUp("somebody signup", "alice", "Somebody else")
 	for _, u := range []string{"carol", "dave"} {
-		r.signUp(u+"'s", u, u)
+		r.signUp(u+" signup", u, u)
 	}
 	r.do(EditProfileField{"alice", "location", "Oslo"})
 	r.do(EditProfileField{"alice", "name", "Alice Jones"})
 	r.do(EditProfileField{"bob", "location", "Rome"})
 	r.do(EditProfileField{"nobody", "location", "Paris"})
-	r.signUp("alice's", "alice", "Alice Smith")
-	r.signUp("another Alice's", "alice", "Alice Smith")
+	r.signUp("alice signup", "alice", "Alice Smith")
+	r.signUp("another Alice signup", "alice", "Alice Smith")
 	r.do(CreateList{home, "alice", "At home"})
 	r.do(CreateList{work, "alice", "At work"})
 	r.do(CreateList{r.id("bobs"), "bob", "Of Bob"})
@@ -197,8 +197,8 @@ func (r *run) story() {
 // whom it was shared with. Until there is a RemoveList, the profile alone forgets the list.
 func (r *run) leaving() {
 	home := r.id("home")
-	r.signUp("alice's", "alice", "Alice")
-	r.signUp("bob's", "bob", "Bob")
+	r.signUp("alice signup", "alice", "Alice")
+	r.signUp("bob signup", "bob", "Bob")
 	r.do(CreateList{home, "alice", "At home"})
 	r.meanwhile = EditProfileField{"alice", "lists", Set{}}
 	if r.level == len(handlers) {
@@ -221,7 +221,7 @@ func (r *run) chance(seed int) {
 	lists := []string{"red", "green", "blue"}
 	items := []string{"one", "two", "three", "four", "five"}
 	for _, u := range users {
-		r.signUp(u+"'s", u, u)
+		r.signUp(u+" signup", u, u)
 	}
 	for i, l := range lists {
 		r.do(CreateList{r.id(l), users[i], l})
@@ -242,7 +242,7 @@ func (r *run) chance(seed int) {
 		}
 		switch handlers[h] {
 		case "CreateUser":
-			r.signUp(other+"'s", user, "another "+other)
+			r.signUp(other+" signup", user, "another "+other)
 		case "EditProfileField":
 			r.do(EditProfileField{user, []string{"name", "location"}[pick(2)], items[pick(5)]})
 		case "CreateList":

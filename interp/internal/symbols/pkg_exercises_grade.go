@@ -16,13 +16,14 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "fb7f3cb1ba8370ec",
+		API:        "4aabb271999a09b6",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Advice":         reflect.ValueOf((*grade.Advice)(nil)),
 				"Bind":           reflect.ValueOf((*grade.Bind)(nil)),
 				"BudgetCodes":    reflect.ValueOf(grade.BudgetCodes),
 				"C":              reflect.ValueOf((*grade.C)(nil)),
+				"Call":           reflect.ValueOf((*grade.Call)(nil)),
 				"Change":         reflect.ValueOf((*grade.Change)(nil)),
 				"Check":          reflect.ValueOf((*grade.Check)(nil)),
 				"Choice":         reflect.ValueOf((*grade.Choice)(nil)),

@@ -178,6 +178,9 @@ func (p *workshopMode) checkWords(c verdictview.Checks, a *verdictview.Attempt) 
 	if c.History != "" && p.isOpen(a) {
 		p.say(`  Type "why" for the records behind this value.`)
 	}
+	if p.isOpen(a) && c.Name == p.opened.Check().Name && a.Repeatable(c.Check) {
+		p.say(`  Type "try" to repeat it at the prompt.`)
+	}
 	if c.Lesson != "" {
 		p.say(`  Type "lesson %s" to read about this.`, c.Lesson)
 	}

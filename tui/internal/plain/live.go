@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -73,7 +74,7 @@ func (p *plain) sayOutput(o live.Output) {
 	case live.Changed:
 		p.say("Changed: %s", o.Text)
 	case live.Value:
-		fmt.Fprintln(p.out, draw.Sanitize(valueview.Format(o.Value)))
+		fmt.Fprintln(p.out, draw.Sanitize(strings.TrimSpace(o.Names.Apply(valueview.Format(o.Value))+"  "+o.Text)))
 	default:
 		p.say("%s", o.Text)
 	}
@@ -114,6 +115,15 @@ func (p *plain) followLive(err error) bool {
 	return true
 }
 
+// say is like terminal.say, and calls the IDs of the run by their names.
+func (p *plain) say(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	if p.run != nil {
+		text = p.run.Travel.Keys.Abbreviate(text)
+	}
+	p.terminal.say("%s", text)
+}
+
 // sayEntry describes a journal entry in a sentence.
 func (p *plain) sayEntry(e *journal.Entry) {
 	where := ""
@@ -124,10 +134,29 @@ func (p *plain) sayEntry(e *journal.Entry) {
 }
 
 // prompt runs inputs until the user types exit.
-func (p *plain) prompt([]string) error {
+func (p *plain) prompt([]string) error { return p.promptWith(nil) }
+
+// try is like prompt, and starts with the inputs of a failure.
+func (p *plain) try(failure subject.Failure) error {
+	if failure == nil {
+		p.say(`There is no failed check or finding with records to repeat. Type "prompt" to enter your own.`)
+		return nil
+	}
+	return p.promptWith(failure)
+}
+
+func (p *plain) promptWith(failure subject.Failure) error {
 	source, commands := p.subject.Prompt().Source, p.subject.Prompt().Commands
 	if (p.live == nil || p.live.File != source.File) && !p.startLive(source, commands) {
 		return nil
+	}
+	if failure != nil {
+		f, err := failure(p.ctx)
+		if err != nil {
+			p.say("%s", draw.ErrorNotice(err))
+		} else if !p.followLive(p.live.Offer(p.ctx, f)) {
+			return nil
+		}
 	}
 	p.say(`Type append, select, Go code, "help" or "exit". An empty line replays the inputs if you have saved the file.`)
 	defer p.stopClusterCommands()

@@ -44,6 +44,12 @@ func (p *projectMode) projectWords() []word {
 			return nil
 		}},
 		{name: "finding", args: "[N]", does: "compare the run of finding N with the correct run", do: p.openFinding},
+		{name: "try", args: "[N]", does: "repeat finding N at the prompt", do: func(args []string) error {
+			if it, ok := p.numberedFinding(args); ok {
+				return p.try(p.project.FailureOf(it))
+			}
+			return nil
+		}},
 		{name: "lesson", args: "[N]", does: "read the lesson that explains finding N", do: p.findingLesson},
 		{name: "overview", does: "describe the topologies, and what uses each PState", do: p.overview},
 		{name: "cost", does: "show the cost report", do: func([]string) error {

@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -20,6 +21,8 @@ type Console interface {
 	Enter(ctx context.Context, text string) (live.Outcome, error)
 	Resume(ctx context.Context, j *live.Job) (live.Outcome, error)
 	Reload(ctx context.Context) error
+	AcceptNames(names *idnames.Table)
+	Offer(ctx context.Context, f *live.Failure) error
 	SetSample(ctx context.Context, s *lessons.Sample) error
 	Complete(ctx context.Context, text string, cursor int) (from int, list []live.Completion)
 	Hint(ctx context.Context, text string) live.Hint

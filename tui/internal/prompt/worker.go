@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
@@ -196,6 +197,27 @@ func (w *worker) SetSample(s *lessons.Sample) {
 	w.add(job{label: "running", do: func(ctx context.Context, c Console) error {
 		w.transcript.clear()
 		return c.SetSample(ctx, s)
+	}})
+}
+
+// AcceptNames passes names to the console, before the next input.
+func (w *worker) AcceptNames(names *idnames.Table) {
+	w.add(job{do: func(_ context.Context, c Console) error {
+		c.AcceptNames(names)
+		return nil
+	}})
+}
+
+// Offer passes the failure that record returns to the console.
+func (w *worker) Offer(record func(context.Context) (*live.Failure, error)) {
+	w.add(job{label: "loading", isInput: true, do: func(ctx context.Context, c Console) error {
+		w.transcript.mark()
+		f, err := record(ctx)
+		if err != nil {
+			w.transcript.add(live.Output{Kind: live.Problem, Text: err.Error()})
+			return nil
+		}
+		return c.Offer(ctx, f)
 	}})
 }
 

@@ -12,6 +12,7 @@ import (
 func LiveTravel(s live.State) *stepper.Travel {
 	t := stepper.NewTravelFrom(s.Before, s.Entries)
 	t.Live, t.MarkFrom, t.Truncated = true, s.From, s.Note
+	t.Keys.UseNames(s.Names)
 	if !s.HasTasks && s.From == 0 { // the initial data of a TestPState is not a change
 		t.MarkFrom = t.Limit
 	}

@@ -65,13 +65,14 @@ func NextFaultHint(r *stepper.Repeat, t *stepper.Travel, kind sched.FaultKind) s
 // Store replaces the run with the result of running a program.
 func (r *Run) Store(ran stepper.Ran, source *stepper.SourceFile) {
 	r.Load(stepper.NewTravel(ran.Journal), source, ran.FullOutput())
+	r.Travel.NameIDs(ran.IDs)
 	r.Again, r.Failed = ran.Again, ran.Wrong != ""
 	r.SetRepeat(ran.Repeat)
 }
 
 // Ran returns the run in the form that Store takes.
 func (r *Run) Ran() stepper.Ran {
-	return stepper.Ran{Output: r.Output, Journal: r.Travel.All, Again: r.Again, Repeat: r.Repeat}
+	return stepper.Ran{Output: r.Output, Journal: r.Travel.All, IDs: r.Travel.IDs, Again: r.Again, Repeat: r.Repeat}
 }
 
 // Switch replaces the run with another one of the same source, at a position of its journal. It keeps Futures.

@@ -1,6 +1,7 @@
 package stepper
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,16 +11,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// This file arranges the boxes of the Partitions pane, and chooses the tasks that get one. boxes_contents.go fills a
-// box, and boxes_arrows.go draws the messages between boxes.
+// This file arranges the boxes of the Partitions pane, or chooses lanes instead. boxes_contents.go fills a box, and
+// boxes_arrows.go draws the messages between boxes.
 
 // The limits of a box's size, including its border.
 const (
-	minBoxWidth   = 26 // narrower boxes would cut most records before their first value
-	roomyBoxWidth = 28 // the minimum if some tasks get no box anyway
-	goodBoxWidth  = 44 // additional width is worth less than additional height
-	maxBoxWidth   = 64
-	minBoxHeight  = 5
+	minBoxWidth  = 26 // narrower boxes would cut most records before their first value
+	goodBoxWidth = 44 // additional width is worth less than additional height
+	maxBoxWidth  = 64
+	minBoxHeight = 5
 )
 
 // A grid places equally sized boxes in rows. Below the first, third and each further odd row lies a channel, which is a
@@ -30,32 +30,19 @@ type grid struct {
 	boxWidth, boxHeight int
 }
 
-// newGrid returns the best grid for n boxes in w by h cells, where a box needs at most tallest lines. If n boxes do not
-// fit, the grid holds as many as possible, which may be none.
-func newGrid(n, tallest, w, h int) grid {
-	if g := bestGrid(n, minBoxWidth, tallest, w, h); g.capacity() >= n {
-		return g
-	}
-	if w < 2*roomyBoxWidth { // a hop needs two boxes
-		return bestGrid(n, minBoxWidth, tallest, w, h)
-	}
-	return bestGrid(n, roomyBoxWidth, tallest, w, h)
-}
-
-// bestGrid returns the grid with the most boxes, up to n, and among those the one with the most useful space per box.
-func bestGrid(n, narrowest, tallest, w, h int) (best grid) {
-	rank := func(g grid) []int {
-		return []int{min(n, g.capacity()), min(g.boxWidth, goodBoxWidth) * (g.boxHeight - 2)}
-	}
+// newGrid returns the grid with the most useful space per box for n boxes in w by h cells, where a box needs at most
+// tallest lines. The grid has no capacity if the boxes do not fit.
+func newGrid(n, tallest, w, h int) (best grid) {
+	space := func(g grid) int { return min(g.boxWidth, goodBoxWidth) * (g.boxHeight - 2) }
 	for rows := 1; rows <= min(n, h); rows++ {
 		g := grid{rows: rows}
-		g.columns = min((n+rows-1)/rows, (w-g.left())/narrowest)
+		g.columns = min((n+rows-1)/rows, (w-g.left())/minBoxWidth)
 		g.boxHeight = min(tallest, (h-g.channels())/rows)
-		if g.columns <= 0 || g.boxHeight < min(tallest, minBoxHeight) || g.columns*(rows-1) >= n {
+		if g.capacity() < n || g.boxHeight < min(tallest, minBoxHeight) || g.columns*(rows-1) >= n {
 			continue
 		}
 		g.boxWidth = min(maxBoxWidth, (w-g.left())/g.columns)
-		if slices.Compare(rank(g), rank(best)) > 0 {
+		if space(g) > space(best) {
 			best = g
 		}
 	}
@@ -69,8 +56,8 @@ func (g grid) height() int   { return g.rows*g.boxHeight + g.channels() }
 // left returns the number of cells that the trunk takes.
 func (g grid) left() int { return min(1, g.channels()-1) }
 
-// renderBoxes draws the pane with a box for each task. It returns nil if not even one box fits.
-func (v *PartitionsView) renderBoxes(w, h int, m *journal.Module, t *Travel) []string {
+// renderTasks draws the tasks as boxes if those have room for the values of the run, and otherwise as lanes.
+func (v *PartitionsView) renderTasks(w, h int, m *journal.Module, t *Travel) []string {
 	var active, idle []int
 	for task := range m.Tasks {
 		if t.Live || t.touched[m.Name][task] {
@@ -88,25 +75,12 @@ func (v *PartitionsView) renderBoxes(w, h int, m *journal.Module, t *Travel) []s
 		tallest = 2 + (1+maxBoxRecords)*max(2, len(m.Objects()))
 		// A line or two remain for failures and gauges, unless that costs a box.
 		notes := 1 + h/20
-		most := min(m.Tasks, newGrid(m.Tasks, tallest, w, h-reserved).capacity())
-		if newGrid(m.Tasks, tallest, w, h-reserved-notes).capacity() >= most {
+		if newGrid(m.Tasks, tallest, w, h-reserved-notes).capacity() > 0 {
 			reserved += notes
 		}
 	}
-	g := newGrid(len(active), tallest, w, h-reserved)
-	if len(idle) > 0 || g.capacity() < len(active) {
-		g = newGrid(len(active), tallest, w, h-reserved-1) // one line lists the tasks without a box
-	}
-	// Where the boxes are too small to show a wrong value, the tasks that led to it get all the room.
-	if n := len(t.tasksOfWrong()); n > 0 && n < g.capacity() && g.boxHeight < tallest && v.summary == nil {
-		g = newGrid(n, h, w, h-reserved-1)
-	}
-	if g.capacity() == 0 {
-		return nil
-	}
-
 	current, at := t.highlighted(), -1
-	if current == nil || v.summary != nil || !HasTask(current) {
+	if current == nil || v.summary != nil && !t.showsWrong() || !HasTask(current) {
 		current = nil
 	} else {
 		at = slices.Index(active, current.Task)
@@ -116,11 +90,44 @@ func (v *PartitionsView) renderBoxes(w, h int, m *journal.Module, t *Travel) []s
 	}
 	v.lanes = active
 	v.Selection.Follow(new(draw.Scroll), t.Pos, at, len(active), 1)
-	message := t.messageOf(current)
-	shown := v.boxedTasks(active, g.capacity(), current, message, m, t)
 
+	g := newGrid(len(active), tallest, w, h-reserved-min(1, len(idle)))
+	if !g.holdsValues(tallest, m, t) {
+		if t.Live {
+			under = append(under, v.liveNotes(w, h/3, m, t)...)
+		}
+		under = under[:max(0, min(len(under), h-minLaneRows))]
+		return append(v.drawLanes(w, h-len(under), current, m, t), under...)
+	}
+	lines := v.drawBoxes(g, w, current, m, t)
+	if len(idle) > 0 {
+		lines = append(lines, draw.Muted.Render(describeTasks("idle", idle, w)))
+	}
+	if room := h - len(lines) - len(under); t.Live && room > 0 {
+		under = append(under, v.liveNotes(w, room, m, t)...)
+	}
+	return append(lines, under...)
+}
+
+// holdsValues reports whether the boxes can show the records and changes of a run without cutting them. The result is
+// the same at each position, except that the value which a check has rejected always gets a lane.
+func (g grid) holdsValues(tallest int, m *journal.Module, t *Travel) bool {
+	if g.capacity() == 0 || t.showsWrong() {
+		return false
+	}
+	lines, needed := g.boxHeight-2, t.routes().widest[m.Name]
+	crowded := g.boxHeight < tallest
+	if crowded && lines < 2*len(m.Objects()) { // a value may share its line with the name of its depot or PState
+		needed += len(slices.MaxFunc(m.Objects(), func(a, b string) int { return len(a) - len(b) }))
+	}
+	return needed <= g.boxWidth-draw.CardMargin && (!crowded || lines >= len(m.Objects()))
+}
+
+// drawBoxes draws a box for each task in v.lanes, and the arrow of the current entry. At the end of a journey, it
+// shows the whole route instead.
+func (v *PartitionsView) drawBoxes(g grid, w int, current *journal.Entry, m *journal.Module, t *Travel) []string {
 	var lines []string
-	for i, row := range slices.Collect(slices.Chunk(shown, g.columns)) {
+	for i, row := range slices.Collect(slices.Chunk(v.lanes, g.columns)) {
 		boxes := [][]string{draw.Box(nil, g.left(), g.boxHeight)}
 		for _, task := range row {
 			boxes = append(boxes, v.drawBox(task, g, current, m, t))
@@ -131,17 +138,18 @@ func (v *PartitionsView) renderBoxes(w, h int, m *journal.Module, t *Travel) []s
 		}
 	}
 	lines = append(lines, make([]string, g.height()-len(lines))...)
-	if message != nil {
-		message.draw(lines, g, shown, w, t, &v.Animation)
+	arrow := t.messageOf(current)
+	if arrow == nil && current != nil {
+		j := t.currentJourney()
+		lines[g.boxHeight] = draw.Truncate(" "+j.describe(), w)
+		if hops := j.hops(); len(hops) == 1 && j.describe() == "" {
+			arrow = t.messageOf(hops[0])
+		}
 	}
-	hidden := slices.DeleteFunc(slices.Clone(active), func(task int) bool { return slices.Contains(shown, task) })
-	if len(hidden)+len(idle) > 0 {
-		lines = append(lines, draw.Muted.Render(describeUnboxed(hidden, idle, w)))
+	if arrow != nil {
+		arrow.draw(lines, g, v.lanes, w, t, &v.Animation)
 	}
-	if room := h - len(lines) - len(under); t.Live && room > 0 {
-		under = append(under, v.liveNotes(w, room, m, t)...)
-	}
-	return append(lines, under...)
+	return lines
 }
 
 // liveNotes returns at most n lines for below the boxes of a live run, which do not shrink to make room.
@@ -190,56 +198,6 @@ func (v *PartitionsView) underBoxes(w, h int, m *journal.Module, t *Travel) (lin
 	return lines, reserved
 }
 
-// boxedTasks chooses at most n of the active tasks, and returns them in ascending order. It prefers the tasks of the
-// current entry, then the other tasks of the current record, and then tasks that hold data. While the user browses, it
-// returns the page that has the selected task.
-func (v *PartitionsView) boxedTasks(
-	active []int, n int, current *journal.Entry, message *message, m *journal.Module, t *Travel,
-) []int {
-	if len(active) <= n {
-		return active
-	}
-	var chosen []int
-	choose := func(tasks ...int) {
-		for _, task := range tasks {
-			if len(chosen) == n {
-				return
-			}
-			if _, ok := slices.BinarySearch(active, task); ok && !slices.Contains(chosen, task) {
-				chosen = append(chosen, task)
-			}
-		}
-	}
-	if marked, _ := t.marked(); marked != nil {
-		choose(marked.Task)
-	}
-	if current != nil {
-		choose(current.Task)
-		if message != nil {
-			choose(message.from)
-			choose(message.to...)
-		}
-		choose(t.currentRoute()...)
-	}
-	for _, e := range slices.Backward(t.recent()) {
-		if e.Module == m.Name && (e.Kind == journal.Write || e.Kind == journal.Append) {
-			choose(e.Task)
-		}
-	}
-	for _, task := range active {
-		if len(chosen) < n && holdsData(m, task) {
-			choose(task)
-		}
-	}
-	choose(active...)
-	if row := v.Selection.Row; v.Selection.Browsing() && !slices.Contains(chosen, active[row]) {
-		first := min(row/n*n, len(active)-n)
-		return active[first : first+n]
-	}
-	slices.Sort(chosen)
-	return chosen
-}
-
 // drawBox draws the box of one task. current is the entry to highlight, or nil.
 func (v *PartitionsView) drawBox(task int, g grid, current *journal.Entry, m *journal.Module, t *Travel) []string {
 	name, browsing := "task "+strconv.Itoa(task), v.Selection.Browsing()
@@ -261,29 +219,16 @@ func (v *PartitionsView) drawBox(task int, g grid, current *journal.Entry, m *jo
 	if card.Note == "" && omitted > 0 {
 		card.Note = draw.Muted.Render(strconv.Itoa(omitted) + " more")
 	}
-	t.Sampled.annotate(&card, task)
+	card.Label += t.Sampled.label(task)
+	card.Note = cmp.Or(t.Sampled.note(task), card.Note, t.Sampled.privateNote())
 	return card.Render(inside, g.boxWidth, g.boxHeight)
 }
 
-// describeUnboxed lists the tasks that have no box, in w cells. It only counts them if the lists are too long.
-func describeUnboxed(hidden, idle []int, w int) string {
-	describe := func(list func([]int) string) string {
-		var parts []string
-		if len(hidden) > 0 {
-			parts = append(parts, "not shown: "+list(hidden))
-		}
-		if len(idle) > 0 {
-			parts = append(parts, "idle: "+list(idle))
-		}
-		return strings.Join(parts, " · ")
-	}
-	hint := ""
-	if len(hidden) > 0 {
-		hint = " · T for all"
-	}
-	text := describe(listTasks) + hint
+// describeTasks lists tasks after a label, in w cells. It only counts them if the list is too long.
+func describeTasks(label string, tasks []int, w int) string {
+	text := label + ": " + listTasks(tasks)
 	if draw.Width(text) > w {
-		text = describe(func(tasks []int) string { return plural.Count(len(tasks), "task") }) + hint
+		text = label + ": " + plural.Count(len(tasks), "task")
 	}
 	return draw.Truncate(text, w)
 }

@@ -23,7 +23,7 @@ const (
 // outside stands for a client or another module, as the sender or receiver of a message.
 const outside = -1
 
-// A message is what an arrow between boxes shows: a hop, an append, or the result of a client's read.
+// A message is what an arrow between boxes shows: a hop, an append, or a result for a client.
 type message struct {
 	crossing
 	entry *journal.Entry
@@ -36,11 +36,11 @@ func (t *Travel) messageOf(e *journal.Entry) *message {
 	if e == nil {
 		return nil
 	}
-	c, _ := t.crossing()
+	c, _ := t.crossing(e)
 	switch e.Kind {
 	case journal.Hop:
 		return &message{crossing: c, entry: e}
-	case journal.Select:
+	case journal.Select, journal.AckReturn:
 		return &message{crossing{e.Task, []int{outside}}, e, "client"}
 	case journal.Append:
 		m := &message{c, e, "client"}
@@ -67,8 +67,11 @@ func (t *Travel) messageOf(e *journal.Entry) *message {
 // labels returns the texts that the arrow can carry, from the most to the least detailed.
 func (m *message) labels(t *Travel) []string {
 	e := m.entry
-	if e.Kind == journal.Append {
+	if e.Kind == journal.Append || e.Kind == journal.AckReturn {
 		return []string{t.Keys.Format(e.New), t.Keys.FormatWithin(e.New, 0)}
+	}
+	if e.Kind == journal.Select && e.Why != "" {
+		return []string{draw.Failure.Render("✗ the read failed")}
 	}
 	var named, values []string
 	if e.Kind == journal.Hop && e.Key != nil {

@@ -146,7 +146,7 @@ func countOmitted(n int) string {
 	if n <= 0 {
 		return ""
 	}
-	return draw.Muted.Render(" +" + strconv.Itoa(n))
+	return draw.Muted.Render(" " + strconv.Itoa(n) + " more")
 }
 
 func (it item) highlight(line string) string {

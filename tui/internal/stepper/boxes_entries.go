@@ -16,6 +16,11 @@ type spot struct {
 	glyph string // "" for a change, whose glyph depends on its values
 }
 
+// changeOf returns the change that a Write entry made.
+func changeOf(e *journal.Entry) valueview.Change {
+	return valueview.Change{Path: e.Path, Old: e.Old, New: e.New, Removed: e.Removed, InSet: e.Container == journal.InSet}
+}
+
 // spotsIn returns the marked locations of a partition that holds v, the most important first. e is the current entry if
 // it concerns this partition.
 func (t *Travel) spotsIn(p partition, v any, e *journal.Entry) (spots []spot) {
@@ -29,8 +34,7 @@ func (t *Travel) spotsIn(p partition, v any, e *journal.Entry) (spots []spot) {
 	}
 	switch {
 	case e != nil && e.Kind == journal.Write:
-		c := valueview.Change{Path: e.Path, Old: e.Old, New: e.New, Removed: e.Removed, InSet: e.Container == journal.InSet}
-		spots = append(spots, spot{Change: c.Narrowed()})
+		spots = append(spots, spot{Change: changeOf(e).Narrowed()})
 	case m != nil && p == partition{m.Module, m.PState, m.Task}:
 		for _, location := range m.Locations[:min(len(m.Locations), maxBoxEntries)] {
 			add(location, glyph)

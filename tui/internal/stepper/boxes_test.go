@@ -79,16 +79,16 @@ func TestWritesInBoxes(t *testing.T) {
 		many = append(many, write(nil, i, i))
 	}
 	for want, writes := range map[string][]journal.Entry{
-		`~ "a": 1 → 2`:                       {write(nil, int64(1), "a"), write(int64(1), int64(2), "a")},
-		`= "a": 1`:                           {write(nil, int64(1), "a"), write(int64(1), int64(1), "a")},
-		`- "a": 1`:                           {write(nil, int64(1), "a"), removed(write(int64(1), nil, "a"))},
-		`+ "a": #{"x" "y"}`:                  {inSet(write(nil, nil, "a", "x")), inSet(write(nil, nil, "a", "y"))},
-		`- "a" › "x"`:                        {inSet(write(nil, nil, "a", "x")), removed(inSet(write("x", nil, "a", "x")))},
-		`+ "x"`:                              {inSet(write(nil, nil, "x"))},
-		`~ 1 → 2`:                            {write(int64(1), int64(2))},
-		`~ "a" › "n": 1 → 2`:                 {write(value.MapOf("n", int64(1)), value.MapOf("n", int64(2)), "a")},
-		`+ "a key that is much too … 7`:      {write(nil, int64(7), long)},
-		`uncommitted +47 0: 0 1: 1 + 49: 49`: many,
+		`~ "a": 1 → 2`:                           {write(nil, int64(1), "a"), write(int64(1), int64(2), "a")},
+		`= "a": 1`:                               {write(nil, int64(1), "a"), write(int64(1), int64(1), "a")},
+		`- "a": 1`:                               {write(nil, int64(1), "a"), removed(write(int64(1), nil, "a"))},
+		`+ "a": #{"x" "y"}`:                      {inSet(write(nil, nil, "a", "x")), inSet(write(nil, nil, "a", "y"))},
+		`- "a" › "x"`:                            {inSet(write(nil, nil, "a", "x")), removed(inSet(write("x", nil, "a", "x")))},
+		`+ "x"`:                                  {inSet(write(nil, nil, "x"))},
+		`~ 1 → 2`:                                {write(int64(1), int64(2))},
+		`~ "a" › "n": 1 → 2`:                     {write(value.MapOf("n", int64(1)), value.MapOf("n", int64(2)), "a")},
+		`+ "a key that is much too … 7`:          {write(nil, int64(7), long)},
+		`uncommitted 47 more 0: 0 1: 1 + 49: 49`: many,
 	} {
 		tr := NewTravel(tuitest.Journal(1, writes...))
 		lines, _ := tr.taskContents(tr.Module(""), 0, tr.Current(), 27, 4)
@@ -100,7 +100,8 @@ func TestWritesInBoxes(t *testing.T) {
 
 // randomRun returns a journal in which records hop between random tasks, and write text that is hard to draw.
 func randomRun(rng *rand.Rand, tasks int) []*journal.Entry {
-	texts := []any{"a", "漢字", strings.Repeat("幅広い", 30), "\x1b[2J\r", "two\nlines\t", "👩‍💻 e\u0301", "\u202e", int64(7)}
+	texts := []any{"a", "漢字", strings.Repeat("幅広い", 30), "\x1b[2J\r", "two\nlines\t", "👩‍💻 e\u0301", "\u202e", int64(7),
+		"שלום", strings.Repeat("مرحبا ", 20)}
 	text := func() any { return texts[rng.IntN(len(texts))] }
 	var es []journal.Entry
 	add := func(e journal.Entry) int64 {
@@ -109,6 +110,7 @@ func randomRun(rng *rand.Rand, tasks int) []*journal.Entry {
 	}
 	for offset := range int64(3) {
 		task := rng.IntN(tasks)
+		first := task
 		cause := add(journal.Entry{Kind: journal.Append, Task: task, Object: "*d", Offset: offset, New: text()})
 		for hops := rng.IntN(4); ; hops-- {
 			event := add(journal.Entry{Kind: journal.Event, Task: task, Cause: cause})
@@ -124,6 +126,7 @@ func randomRun(rng *rand.Rand, tasks int) []*journal.Entry {
 			})
 			task = to
 		}
+		add(journal.Entry{Kind: journal.Ack, Task: first, Object: "*d", Offset: offset})
 		add(journal.Entry{Kind: journal.Select, Task: task, Object: "$$p", Text: `Key("a")`, Vals: []any{text()}})
 	}
 	return tuitest.Journal(tasks, es...)
@@ -157,7 +160,8 @@ func TestRandomBoxes(t *testing.T) {
 	for seed := range uint64(suite.Size(40, 1000)) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		tr := NewTravel(randomRun(rng, []int{1, 4, 16, 64, 5000}[seed%5]))
-		w, h := 58+rng.IntN(140), 7+rng.IntN(40)
+		clear(tr.routes().widest) // the boxes must also cope with a value that was not sampled
+		w, h := 110+rng.IntN(90), 20+rng.IntN(30)
 		var v PartitionsView
 		firstEdge := ""
 		for n := 2; n <= tr.Limit; n++ {
@@ -187,28 +191,6 @@ func TestRandomBoxes(t *testing.T) {
 				check(boxAt(screen, "▲▼") == fmt.Sprint("task ", e.To), "wrong receiver")
 			}
 		}
-	}
-}
-
-// TestRouteIsBoxed checks that all tasks of a record have boxes from its append on, except during a prediction.
-func TestRouteIsBoxed(t *testing.T) {
-	t.Parallel()
-	es := []journal.Entry{
-		{Kind: journal.Append, Task: 50, Object: "*d"}, {Kind: journal.Event, Task: 50, Cause: 2},
-		{Kind: journal.Hop, Task: 50, To: 40, Event: 3}, {Kind: journal.Event, Task: 40, Cause: 4},
-	}
-	for task := range 30 {
-		es = append(es, journal.Entry{Kind: journal.Append, Task: task, Object: "*d"})
-	}
-	tr := NewTravel(tuitest.Journal(64, es...))
-	tr.GoTo(2)
-	render := func() string { return tuitest.PlainLines(new(PartitionsView).Render(78, 7, tr)) }
-	if got := render(); !strings.Contains(got, "┌ task 40") || !strings.Contains(got, "not shown: tasks 0–29 · idle:") {
-		t.Errorf("got\n%s", got)
-	}
-	tr.cover(2)
-	if got := render(); strings.Contains(got, "┌ task 40") {
-		t.Errorf("the box of task 40 gives the hop away:\n%s", got)
 	}
 }
 

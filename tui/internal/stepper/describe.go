@@ -125,6 +125,9 @@ func (t Describer) Describe(e *journal.Entry) string {
 	case journal.Run:
 		return "dataflow runs outside a module"
 	case journal.Select:
+		if e.Why != "" {
+			return fmt.Sprintf("a client fails to read %s at %s: %s", e.Object, t.Keys.FormatPath(e.Text), draw.OneLine(e.Why))
+		}
 		return fmt.Sprintf("a client reads %s at %s: %s", e.Object, t.Keys.FormatPath(e.Text), t.results(e.Vals))
 	}
 	return ""

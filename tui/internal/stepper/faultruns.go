@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -42,7 +43,7 @@ type FaultRuns struct {
 	// Differences lists the locations at which the final PStates differ.
 	Differences []Difference
 	delayed     []Difference // timestamps that are merely later
-	ids         valueview.ShortIDs
+	ids         *idnames.Table
 	// SamePStates lists the PStates that end up identical.
 	SamePStates []string
 	truncated   bool // set if either journal is truncated, which leaves the final state unknown
@@ -56,7 +57,10 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, fork int) *FaultRuns {
 	fs := &FaultRuns{
 		fault: f, Fork: fork, Runs: [2]Ran{original, rerun}, Journals: [2]Entries{original.Journal, rerun.Journal},
 		Command: original.Repeat.CommandWith(original.Repeat.FaultsWith(f)),
-		Rows:    align(original.Journal, rerun.Journal), ids: valueview.ShortIDsIn(original.Journal, rerun.Journal),
+		Rows:    align(original.Journal, rerun.Journal), ids: idnames.New(original.Journal, rerun.Journal),
+	}
+	for _, n := range original.IDs {
+		fs.ids.Set(n.UUID(), n.Name)
 	}
 	fs.Labels = [2]string{"without the fault", fs.faultLabel()}
 	fs.affectedRecord = fs.Journals[Original].record(fs.Journals[Original].ByID(int64(fork)))
@@ -78,7 +82,7 @@ func CompareRuns(want, got Entries, labels [2]string, outcome, command string) *
 	f := &FaultRuns{
 		Runs: [2]Ran{{Journal: want}, {Journal: got}}, Journals: [2]Entries{want, got}, Rows: align(want, got),
 		Labels:  [2]string{draw.OneLine(labels[Original]), draw.OneLine(labels[Faulty])},
-		Outcome: []string{draw.OneLine(outcome)}, Command: command, ids: valueview.ShortIDsIn(want, got),
+		Outcome: []string{draw.OneLine(outcome)}, Command: command, ids: idnames.New(want, got),
 	}
 	f.Fork = max(0, slices.IndexFunc(f.Rows, func(r AlignedRow) bool { return !r.Identical() }))
 	if f.truncated = max(len(want), len(got)) >= journal.DefaultLimit; f.truncated {

@@ -99,12 +99,8 @@ func (t *Travel) parseKey(word string) any {
 	if v, err := value.FromJSON([]byte(word)); err == nil {
 		return v
 	}
-	for _, e := range t.Visible {
-		for _, k := range append([]any{e.Key}, e.Path...) {
-			if id, ok := k.(uuid.UUID); ok && t.Keys.Abbreviate(id.String()) == word {
-				return id
-			}
-		}
+	if id, ok := t.Keys.Names().Lookup(word); ok {
+		return id
 	}
 	return word
 }

@@ -1,6 +1,7 @@
 package stepper
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -9,26 +10,25 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// NameIDs makes the panes show UUIDs by the names that a grader gave them.
+// NameIDs makes the panes show UUIDs by the names that a grader or Main gave them.
 func (t *Travel) NameIDs(names []grade.NamedID) {
-	t.names = names
+	t.IDs = names
 	t.applyNames()
 }
 
 // applyNames gives each UUID the name that it has at the position, or else its first name.
 func (t *Travel) applyNames() {
-	for _, n := range slices.Backward(t.names) {
-		t.Keys.Name(n.ID, n.Name)
+	for _, n := range slices.Backward(t.IDs) {
+		t.Keys.Names().Set(n.UUID(), n.Name)
 	}
-	for _, n := range t.names {
+	for _, n := range t.IDs {
 		if n.From <= t.Pos {
-			t.Keys.Name(n.ID, n.Name)
+			t.Keys.Names().Set(n.UUID(), n.Name)
 		}
 	}
 }
 
-// MarkWrong marks the value that a check has rejected, at the current position only. It marks nothing if the value
-// changes later, because the check may then have seen another one.
+// MarkWrong marks the value that a check has rejected, at the current position only.
 func (t *Travel) MarkWrong(l grade.Labels) {
 	t.wrong, t.wrongAt = nil, t.Pos
 	parsed, _ := value.Parse(l.Keys)
@@ -37,18 +37,30 @@ func (t *Travel) MarkWrong(l grade.Labels) {
 		return
 	}
 	keys := value.ElemsOf(list)
-	read := func() (v any) {
-		if p := t.fold.Modules[l.Module].PStates[l.PState]; p != nil {
-			v, _ = valueview.At(p.Tasks[l.Task], keys...)
-		}
-		return v
+	wrong := &journal.Matches{Module: l.Module, PState: l.PState, Task: l.Task, Locations: [][]any{keys}}
+	if e := t.Current(); e != nil && isMisplaced(e, wrong) && len(keys) == 1 && len(e.Path) > 1 {
+		keys = e.Path[:2] // the field that the write was meant for
+		wrong.Locations[0] = keys
 	}
-	now := read()
 	defer t.GoTo(t.Pos)
-	t.GoToEnd()
-	if value.Equal(now, read()) {
-		t.wrong = &journal.Matches{Module: l.Module, PState: l.PState, Task: l.Task, Locations: [][]any{keys}}
+	t.GoTo(slices.Min(append(slices.Collect(maps.Values(l.Failed)), t.Limit)))
+	if m := t.fold.Modules[l.Module]; m != nil && m.PStates[l.PState] != nil {
+		t.wrong = wrong
+		t.wrongValue, _ = valueview.At(m.PStates[l.PState].Tasks[l.Task], keys...)
 	}
+}
+
+// showsWrong reports whether the panes mark a value that a check has rejected.
+func (t *Travel) showsWrong() bool {
+	marked, _ := t.marked()
+	return marked != nil && marked == t.wrong
+}
+
+// isMisplaced reports whether e writes the key of a wrong value, but not on the task where clients read it.
+func isMisplaced(e *journal.Entry, wrong *journal.Matches) bool {
+	keys := wrong.Locations[0]
+	elsewhere := e.Kind == journal.Write && e.Object == wrong.PState && e.Task != wrong.Task
+	return elsewhere && len(keys) > 0 && len(e.Path) > 0 && value.Equal(e.Path[0], keys[0])
 }
 
 // StartAtTest moves the initial position to the read of a TestPState that returned what a failed check got, if there
@@ -69,14 +81,4 @@ func (t *Travel) StartAtTest(c grade.Check, later []grade.Check, l grade.Labels)
 			skip--
 		}
 	}
-}
-
-// tasksOfWrong returns the task of the marked wrong value, and those of the current record. It is nil without a mark.
-func (t *Travel) tasksOfWrong() []int {
-	if m, _ := t.marked(); m == nil || m != t.wrong {
-		return nil
-	}
-	tasks := append(t.currentRoute(), t.wrong.Task)
-	slices.Sort(tasks)
-	return slices.Compact(tasks)
 }

@@ -52,11 +52,11 @@ func TestRecentChangesStayMarked(t *testing.T) {
 	write := func(task int, n int64) journal.Entry {
 		return journal.Entry{Kind: journal.Write, Task: task, Object: "$$p", Path: []any{"zoe"}, New: n}
 	}
-	commit := journal.Entry{Kind: journal.Commit, Task: 40, Names: []string{"$$p"}}
-	tr := NewTravel(tuitest.Journal(64,
-		write(40, 1), commit,
-		journal.Entry{Kind: journal.Append, Task: 50, Object: "*d", New: "zoe"}, write(40, 2), write(40, 3), commit,
-		write(40, 4), journal.Entry{Kind: journal.Discard, Task: 40, Names: []string{"$$p"}},
+	commit := journal.Entry{Kind: journal.Commit, Task: 2, Names: []string{"$$p"}}
+	tr := NewTravel(tuitest.Journal(4,
+		write(2, 1), commit,
+		journal.Entry{Kind: journal.Append, Task: 3, Object: "*d", New: "zoe"}, write(2, 2), write(2, 3), commit,
+		write(2, 4), journal.Entry{Kind: journal.Discard, Task: 2, Names: []string{"$$p"}},
 	))
 	tr.Live, tr.MarkFrom = true, 3
 	wantText(t, new(PartitionsView).Render(78, 12, tr), `~ "zoe": 1 → 3`, `+ #0 "zoe"`)
@@ -69,7 +69,7 @@ func TestMatchesAreShown(t *testing.T) {
 	for i := range int64(1000) {
 		data = data.Set(i, value.MapOf("n", -i, "tags", value.NewSet("a", "b")))
 	}
-	for module, inPartitions := range map[string]string{"M": `» 500 › "tags" › "b"`, "TestPState 1": `» └─ "b"`} {
+	for module, inPartitions := range map[string]string{"M": `» $$p[500]["tags"]["b"]`, "TestPState 1": `» └─ "b"`} {
 		tr := NewTravel([]*journal.Entry{
 			{ID: 1, Kind: journal.Launch, Module: module, To: 64, Vals: []any{"$$other", "$$p"}},
 			{ID: 2, Kind: journal.Write, Module: module, Task: 40, Object: "$$p", New: data},

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// PartitionsView is the pane that shows the tasks of a module. It draws each task as a box with its records and PState
-// entries, or as a lane of a table with its queued events, its load and its depot partitions.
+// PartitionsView is the pane that shows the tasks of a module. It draws each task as a box or a lane with its records
+// and PState entries, or as a row of a table with its queued events, its load and its depot partitions.
 type PartitionsView struct {
 	draw.Scroll
 	// Selection is the selected lane.
@@ -26,7 +26,7 @@ type PartitionsView struct {
 	CanSkip bool
 	// Table selects the table instead of the boxes.
 	Table bool
-	boxed bool // whether boxes were drawn last; a pane that is too small for them shows the table
+	boxed bool // whether boxes or lanes were drawn last
 	// HideReplicas omits the replica table.
 	HideReplicas bool
 	// Placement, if set, adds the threads and workers below the boxes. It is the program that launched the module.
@@ -88,10 +88,9 @@ func (v *PartitionsView) Render(w, h int, t *Travel) []string {
 		return lines
 	}
 	if !v.Table {
-		if lines := v.renderBoxes(w, h, m, t); lines != nil {
-			v.boxed = true
-			return lines
-		}
+		lines := v.renderTasks(w, h, m, t)
+		v.boxed = true
+		return lines
 	}
 	v.boxed = false
 	v.noEvents = !t.kinds[journal.Event] && !t.kinds[journal.Hop]
@@ -120,7 +119,7 @@ func (v *PartitionsView) Render(w, h int, t *Travel) []string {
 	if v.summary.processed() {
 		header, rows = v.summary.render(inView(v.lanes, v.Top, body, noCrossing), t, w)
 	} else {
-		header, rows = c.header(m, v.Object, w), v.drawLanes(body, at, m, t, load, c)
+		header, rows = c.header(m, v.Object, w), v.drawTable(body, at, m, t, load, c)
 	}
 	lines := append([]string{header}, v.Selection.Mark(rows, v.Top, at)...)
 	if room := body - len(v.lanes); room > 0 && len(said) > 0 {
@@ -330,11 +329,11 @@ func (c columns) header(m *journal.Module, object, w int) string {
 	return draw.Muted.Render(draw.Truncate(line, w))
 }
 
-// drawLanes draws the lanes that are seen; at is the row of the entry.
-func (v *PartitionsView) drawLanes(
+// drawTable draws the visible rows of the table; at is the row of the entry.
+func (v *PartitionsView) drawTable(
 	body, at int, m *journal.Module, t *Travel, l *Load, c columns,
 ) []string {
-	way, _ := t.crossing()
+	way, _ := t.crossing(t.Current())
 	if v.summary != nil {
 		way = noCrossing
 	}

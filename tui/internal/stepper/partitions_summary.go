@@ -118,7 +118,7 @@ func (s taskSummary) listRecords(t *Travel, w int) string {
 		if n == 0 {
 			return ""
 		}
-		return draw.Muted.Render("  +" + strconv.Itoa(n))
+		return draw.Muted.Render("  " + strconv.Itoa(n) + " more")
 	}
 	line := ""
 	for i, r := range slices.Backward(s.records) {

@@ -157,7 +157,7 @@ func TestVisibleLanes(t *testing.T) {
 	v.Render(78, 17, tr)
 	v.Selection.Move(1000)
 	v.Render(78, 17, tr)
-	rows := v.drawLanes(10, -1, tr.Module(""), tr, nil, columns{number: 2, waits: 5, bar: 4})
+	rows := v.drawTable(10, -1, tr.Module(""), tr, nil, columns{number: 2, waits: 5, bar: 4})
 	if strings.Contains(tuitest.PlainLines(rows), "  0 ") || !slices.ContainsFunc(rows, func(r string) bool { return strings.Contains(r, "54") }) {
 		t.Errorf("task 0 stands above those that are seen:\n%s", tuitest.PlainLines(rows))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -24,6 +25,8 @@ type Ran struct {
 	// The Wrong field describes the failure, possibly in several lines. It is "" if the program succeeded.
 	Wrong   string
 	Journal []*journal.Entry
+	// IDs names UUIDs after the program's variables.
+	IDs []grade.NamedID
 	// Text is the program's source; it is not set for an exercise. Files holds all source files of the run.
 	Text  string
 	Files []exercises.File

@@ -55,20 +55,24 @@ func (t SampledTask) warning() string {
 	return ""
 }
 
-// annotate adds a task's node and condition to its box.
-func (s *Sampled) annotate(card *draw.Card, task int) {
+// note describes a task whose data is missing or stale, or returns "".
+func (s *Sampled) note(task int) string {
 	if s == nil {
-		return
+		return ""
 	}
-	card.Label += s.label(task)
-	switch t := s.Tasks[task]; {
-	case t.warning() != "":
-		card.Note = t.warning()
-	case len(t.Truncated) > 0:
-		card.Note = draw.Muted.Render("partial: " + strings.Join(t.Truncated, " "))
-	case card.Note == "" && len(s.Private) > 0:
-		card.Note = draw.Muted.Render("private: " + draw.OneLine(strings.Join(s.Private, " ")))
+	t := s.Tasks[task]
+	if t.warning() != "" || len(t.Truncated) == 0 {
+		return t.warning()
 	}
+	return draw.Muted.Render("partial: " + strings.Join(t.Truncated, " "))
+}
+
+// privateNote lists the PStates that cannot be sampled, or returns "".
+func (s *Sampled) privateNote() string {
+	if s == nil || len(s.Private) == 0 {
+		return ""
+	}
+	return draw.Muted.Render("private: " + draw.OneLine(strings.Join(s.Private, " ")))
 }
 
 // pstateNotes returns the lines below a PState's trees: the data that is missing or stale, and the schema.

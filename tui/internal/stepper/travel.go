@@ -41,9 +41,13 @@ type Travel struct {
 	markValues   map[partition]any // the result of atMark, for the position markValuesAt
 	markValuesAt int
 
-	names   []grade.NamedID
+	// IDs is the argument of NameIDs.
+	IDs []grade.NamedID
+
 	wrong   *journal.Matches // the value that is marked at the position wrongAt; see MarkWrong
 	wrongAt int
+	// wrongValue is what the check found there, which a later write may have stored.
+	wrongValue any
 
 	// Covered is set during a Prediction, which hides the entries that the user has not reached yet.
 	Covered bool
@@ -66,7 +70,7 @@ type Travel struct {
 
 	kinds    map[journal.Kind]bool // the kinds of entry that occur in the run
 	appended map[string]bool       // the names of the depots that receive a record
-	routed   *routes               // nil until the boxes need it
+	routed   *routes               // nil until the boxes or lanes need it
 }
 
 // NewTravel returns a Travel positioned at the end of the entries.
@@ -189,6 +193,9 @@ func (t *Travel) Status() string {
 		s += " · task " + strconv.Itoa(e.Task)
 	} else if e.Kind == journal.Replica {
 		s += " · worker " + strconv.Itoa(e.Partition)
+	}
+	if t.Pos == t.wrongAt && HasTask(e) { // the user has not stepped here
+		s = "task " + strconv.Itoa(e.Task)
 	}
 	return s + " · " + e.Kind.String()
 }

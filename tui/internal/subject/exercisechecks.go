@@ -2,11 +2,14 @@ package subject
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/costview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
@@ -43,6 +46,16 @@ func (x *Exercise) Check() grade.Check {
 		return c.Check
 	}
 	return grade.Check{}
+}
+
+// Failure returns the selected check. A learner who has not edited the file gets it only from the Verdict pane.
+func (x *Exercise) Failure(focus pane.ID) Failure {
+	v, c := x.Attempt.Result.Verdict, x.Check()
+	wanted := focus == pane.Verdict || !x.Attempt.Untouched && x.run.Kind == runview.Graded
+	if !wanted || !x.Attempt.Repeatable(c) {
+		return nil
+	}
+	return func(context.Context) (*live.Failure, error) { return live.FailedCheck(v, c), nil }
 }
 
 func (x *Exercise) moveCheck(d int) {

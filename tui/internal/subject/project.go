@@ -2,11 +2,13 @@ package subject
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/costview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
@@ -134,4 +136,27 @@ func (p *Project) Selected() ReviewItem {
 		return items[p.review.cursor]
 	}
 	return ReviewItem{}
+}
+
+// Failure returns the selected finding, if the Verdict pane has the focus.
+func (p *Project) Failure(focus pane.ID) Failure {
+	if focus != pane.Verdict {
+		return nil
+	}
+	return p.FailureOf(p.Selected())
+}
+
+// FailureOf returns nil unless the item is a finding with a run.
+func (p *Project) FailureOf(it ReviewItem) Failure {
+	if it.Replay == nil {
+		return nil
+	}
+	replay := p.Program.Replay
+	return func(ctx context.Context) (*live.Failure, error) {
+		runs, err := replay(ctx, it.Number, it.Finding)
+		if err != nil {
+			return nil, fmt.Errorf("the run could not be recorded: %w", err)
+		}
+		return live.Finding(runs.Got, runs.Want), nil
+	}
 }

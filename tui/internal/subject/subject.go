@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/costview"
@@ -37,6 +38,8 @@ type Subject interface {
 	// NoPane explains why the digit of a standard pane focuses nothing.
 	NoPane(id pane.ID) string
 	Prompt() Prompt
+	// Failure returns the failure with which the prompt should start when it is opened from a pane, or nil.
+	Failure(focus pane.ID) Failure
 
 	// Recorded returns the subject's own run. The methods that store a run in it do not show it.
 	Recorded() *runview.Run
@@ -57,6 +60,9 @@ type Subject interface {
 
 // Runner runs the Main of a file.
 type Runner func(ctx context.Context, file string) (stepper.Ran, error)
+
+// Failure returns the run of a failed check or a finding. It may be called from any goroutine.
+type Failure func(ctx context.Context) (*live.Failure, error)
 
 // Source is the code of a live run: the program of a file, a sample, or both.
 type Source struct {
@@ -116,6 +122,7 @@ func (b *base) Title() string                              { return b.title }
 func (b *base) Status() string                             { return "" }
 func (b *base) NoPane(id pane.ID) string                   { return "There is no " + string(id) + " pane here." }
 func (b *base) Prompt() Prompt                             { return b.prompt }
+func (b *base) Failure(pane.ID) Failure                    { return nil }
 func (b *base) Recorded() *runview.Run                     { return b.run }
 func (b *base) Describe(*runview.Run) Description          { return Description{Of: "Main"} }
 func (b *base) Annotate(*runview.Run, pane.ID) Annotations { return Annotations{} }

@@ -10,7 +10,7 @@ import (
 
 // Compare draws an expected and an actual value, both given as text, in w cells. Nested values are drawn as two trees
 // if there is room. Otherwise short values share a line, and long values get one line each, with a marker under the
-// first difference. For each of ids, the string "<id>" stands for a UUID, and is drawn without quotes.
+// first difference. For each of ids, the string "<id>" stands for a UUID, and is drawn as id.
 func Compare(want, got string, w int, ids ...string) []string {
 	if want == "" && got == "" {
 		return nil
@@ -21,7 +21,7 @@ func Compare(want, got string, w int, ids ...string) []string {
 		}
 	}
 	lines := CompareInTwoLines(want, got, w, ids...)
-	want, got = unquoteIDs(Flatten(want), ids), unquoteIDs(Flatten(got), ids)
+	want, got = UnquoteIDs(Flatten(want), ids), UnquoteIDs(Flatten(got), ids)
 	if half := (w - 3) / 2; draw.Width(want)+5 <= half && draw.Width(got)+4 <= half {
 		return []string{draw.Fit(draw.Muted.Render("want ")+draw.Success.Render(want), half) + "   " +
 			draw.Muted.Render("got ") + draw.Warning.Render(got)}
@@ -35,7 +35,7 @@ func Compare(want, got string, w int, ids ...string) []string {
 
 // CompareInTwoLines shows the part of each value around the first difference.
 func CompareInTwoLines(want, got string, w int, ids ...string) []string {
-	want, got = unquoteIDs(Flatten(want), ids), unquoteIDs(Flatten(got), ids)
+	want, got = UnquoteIDs(Flatten(want), ids), UnquoteIDs(Flatten(got), ids)
 	room := max(1, w-5)
 	from := startOf(differ(want, got), room)
 	return []string{
@@ -44,9 +44,10 @@ func CompareInTwoLines(want, got string, w int, ids ...string) []string {
 	}
 }
 
-func unquoteIDs(text string, ids []string) string {
+// UnquoteIDs replaces the string "<id>" with id, for each of ids.
+func UnquoteIDs(text string, ids []string) string {
 	for _, id := range ids {
-		text = strings.ReplaceAll(text, `"<`+id+`>"`, "<"+id+">")
+		text = strings.ReplaceAll(text, `"<`+id+`>"`, id)
 	}
 	return text
 }

@@ -13,7 +13,15 @@ const mostPlaces = 8
 
 // DescribeComparison is the counterpart of Compare for screen readers. It returns both values, followed by a sentence
 // for each of the first few differences between nested values.
-func DescribeComparison(want, got string) []string {
+func DescribeComparison(want, got string, ids ...string) []string {
+	lines := describeComparison(want, got)
+	for i, line := range lines {
+		lines[i] = UnquoteIDs(line, ids)
+	}
+	return lines
+}
+
+func describeComparison(want, got string) []string {
 	out := []string{"Want " + Flatten(want), "Got  " + Flatten(got)}
 	a, b, ok := AsTrees(want, got, draw.ProseWidth)
 	if !ok || !SameKind(a, b) {

@@ -1,6 +1,7 @@
 package valueview
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -12,14 +13,15 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // KeyColors assigns a colour to each partitioning key of a run. The user can then follow a key from the depot to the
 // PStates. Colours are assigned in order of appearance, and are reused when they run out. A nil *KeyColors formats
-// values without colour. KeyColors also abbreviates the UUIDs of the run.
+// values without colour. KeyColors also shows the UUIDs of the run by their names.
 type KeyColors struct {
-	ids   ShortIDs
+	ids   *idnames.Table
 	order map[any]int // numbers the keys in order of appearance; indexed by lookupKey(key)
 	// kept holds indexes into draw.KeyPalette for the keys of this run and of earlier ones. Only Inherit sets it.
 	kept map[any]int
@@ -27,6 +29,7 @@ type KeyColors struct {
 	// because a number elsewhere may equal a key by coincidence.
 	keyNames     map[string]bool
 	hasComposite bool // set if any key is a collection
+	positional   bool // set to omit the field names of records
 }
 
 // composite is the string encoding of a collection. Unlike the collection itself, a composite can be a Go map key.
@@ -64,7 +67,7 @@ func isAmbiguous(v any) bool {
 // NewKeyColors assigns a colour to each partitioning key in a journal. It finds the keys in appends, hops and client
 // reads.
 func NewKeyColors(entries []*journal.Entry) *KeyColors {
-	k := &KeyColors{ids: ShortIDsIn(entries), order: map[any]int{}, keyNames: map[string]bool{}}
+	k := &KeyColors{ids: idnames.New(entries), order: map[any]int{}, keyNames: map[string]bool{}}
 	// candidates maps each partitioner to the variables and fields that may hold its key. Their names help to recognize
 	// an ambiguous key, such as the number 3.
 	candidates := map[string][]string{}
@@ -222,8 +225,11 @@ func (k *KeyColors) Abbreviate(text string) string {
 	return k.ids.Apply(text)
 }
 
-// Name abbreviates a printed UUID as <name>.
-func (k *KeyColors) Name(id, name string) { k.ids[id] = "<" + draw.OneLine(name) + ">" }
+// Names returns the names of the run's UUIDs.
+func (k *KeyColors) Names() *idnames.Table { return k.ids }
+
+// UseNames replaces the generated names of the run's UUIDs.
+func (k *KeyColors) UseNames(names *idnames.Table) { k.ids = names }
 
 // WithFullIDs returns the same colours without the abbreviations.
 func (k *KeyColors) WithFullIDs() *KeyColors {
@@ -246,25 +252,22 @@ func (k *KeyColors) FormatKey(v any) string {
 // Format formats v on one line, and colours the partitioning keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
-// FormatWithin is like Format, but omits the field names of a record that is wider than w cells, so that more of its
+// FormatWithin is like Format, but omits the field names of records if v is wider than w cells, so that more of their
 // values are visible: Item{"a", "b"}.
 func (k *KeyColors) FormatWithin(v any, w int) string {
 	text := k.Format(v)
-	r, ok := v.(*value.Record)
-	if !ok || IsLeaf(v) || draw.Width(text) <= w {
+	if IsLeaf(v) || draw.Width(text) <= w {
 		return text
 	}
-	var values []string
-	for i, name := range r.Type().Fields {
-		values = append(values, k.FormatNamed(name, r.At(i)))
-	}
-	return draw.Sanitize(r.Type().Short()) + "{" + strings.Join(values, ", ") + "}"
+	brief := *cmp.Or(k, &KeyColors{})
+	brief.positional = true
+	return brief.Format(v)
 }
 
 // FormatNamed is like Format for the value of a named variable or field. It also colours numeric and boolean keys,
 // provided that the name is known to hold partitioning keys.
 func (k *KeyColors) FormatNamed(name string, v any) string {
-	if k == nil || len(k.order) == 0 {
+	if k == nil || len(k.order) == 0 && !k.positional {
 		return k.Abbreviate(Format(v))
 	}
 	left := MaxFormatted
@@ -324,7 +327,10 @@ func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 		b.WriteString(draw.Sanitize(v.Type().Short()) + "{")
 		sep := ""
 		for i, f := range v.Type().Fields {
-			b.WriteString(sep + draw.Sanitize(f) + ": ")
+			b.WriteString(sep)
+			if !k.positional {
+				b.WriteString(draw.Sanitize(f) + ": ")
+			}
 			k.print(b, f, v.At(i))
 			sep = ", "
 		}

@@ -50,7 +50,7 @@ func SideBySide(want, got any, w int, ids ...string) []string {
 		s.root(want, got)
 	}
 	for i, r := range s.rows {
-		s.rows[i].text = [2]string{unquoteIDs(r.text[wantSide], ids), unquoteIDs(r.text[gotSide], ids)}
+		s.rows[i].text = [2]string{UnquoteIDs(r.text[wantSide], ids), UnquoteIDs(r.text[gotSide], ids)}
 	}
 	head := draw.Fit(draw.Muted.Render("want"), s.w+SideGap) + draw.Muted.Render("got")
 	return append([]string{head}, s.lines()...)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -98,7 +99,7 @@ func (e element) line(labels int) string {
 }
 
 // EntryLine formats a map entry on one line, as a Tree does. The key is padded to keyWidth cells.
-func EntryLine(key, v any, keyWidth int, ids ShortIDs) string {
+func EntryLine(key, v any, keyWidth int, ids *idnames.Table) string {
 	return ids.Apply(element{label: ids.Apply(Format(key)), v: v}.line(keyWidth))
 }
 

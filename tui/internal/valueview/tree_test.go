@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/charmbracelet/x/ansi"
+	"github.com/google/uuid"
 	"pgregory.net/rapid"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -51,4 +52,17 @@ func TestShownElements(t *testing.T) {
 			t.Errorf("what was written has row %d", tr.WriteRow)
 		}
 	})
+}
+
+func TestTreeNamesIDs(t *testing.T) {
+	list, item := uuid.UUID{15: 1}, uuid.UUID{15: 2}
+	v := value.MapOf(list, value.NewList(item))
+	tree := Tree{Width: 20, Keys: NewKeyColors([]*journal.Entry{{Kind: journal.Append, Key: list, New: v}})}
+	tree.Build(v)
+	if ansi.Strip(tree.Rows[0]) != "id0001: [id0002]" {
+		t.Errorf("got %q", tree.Rows)
+	}
+	if got := ansi.Strip(tree.Keys.WithFullIDs().Format(v)); got != value.String(v) {
+		t.Errorf("the full value is %s", got)
+	}
 }

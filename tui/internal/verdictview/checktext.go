@@ -123,16 +123,17 @@ func cutToRows(text string, w, n int) string {
 }
 
 // PrintedCheck returns the indented lines that follow the name of a failed check on a terminal of some columns.
-func PrintedCheck(c grade.Check, place, source string, columns int, plainly bool) []string {
+func PrintedCheck(c grade.Check, place, source string, columns int, plainly bool, ids ...grade.NamedID) []string {
 	const nameIndent, indent = "  ✗ ", "      "
 	width := max(1, columns-len(indent))
-	text := checkText{Check: c, width: width}
+	c, names := withNames(c, ids)
+	text := checkText{Check: c, width: width, ids: names}
 	if c.At != "" {
 		text.position = append([]string{"at " + place}, stepper.Excerpt(source, c.At, width)...)
 	}
 	text.used = len(draw.Wrap(nameIndent+c.Name, columns))
 	if c.Want != "" || c.Got != "" {
-		text.comparison = printedComparison(c.Want, c.Got, columns-len(indent), plainly)
+		text.comparison = printedComparison(c.Want, c.Got, columns-len(indent), plainly, names)
 	}
 	lines := text.lines()
 	for i, l := range lines {
@@ -143,25 +144,27 @@ func PrintedCheck(c grade.Check, place, source string, columns int, plainly bool
 
 // printedComparison shows nested values as two trees if they fit in some cells, and other values on two lines. plainly
 // says in words where they differ.
-func printedComparison(want, got string, cells int, plainly bool) []string {
+func printedComparison(want, got string, cells int, plainly bool, ids []string) []string {
 	if plainly {
-		return valueview.DescribeComparison(want, got)
+		return valueview.DescribeComparison(want, got, ids...)
 	}
 	a, b, ok := valueview.AsTrees(want, got, cells)
 	if !ok || cells < valueview.MinSideBySide {
+		want, got = valueview.UnquoteIDs(want, ids), valueview.UnquoteIDs(got, ids)
 		return []string{"want " + valueview.Flatten(want), "got  " + valueview.Flatten(got)}
 	}
-	return valueview.SideBySide(a, b, cells)
+	return valueview.SideBySide(a, b, cells, ids...)
 }
 
 // SpokenCheck describes a failed check for a terminal of w columns.
 func SpokenCheck(c Checks, a *Attempt, w int) []string {
 	const indent = "  "
 	name := "Check failed: " + c.Name + "."
-	text := checkText{Check: c.Check, width: w - len(indent), used: len(draw.Wrap(name, w)), unwrapped: true}
+	text := checkText{width: w - len(indent), used: len(draw.Wrap(name, w)), unwrapped: true}
+	text.Check, text.ids = withNames(c.Check, a.ids())
 	text.position = SpokenPosition(a.Source, c.At, min(ExcerptWidth, text.width-len(indent)))
 	if c.Want != "" || c.Got != "" {
-		text.comparison = valueview.DescribeComparison(c.Want, c.Got)
+		text.comparison = valueview.DescribeComparison(text.Want, text.Got, text.ids...)
 	}
 	body := text.lines()
 	if c.Again {

@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
@@ -187,11 +188,9 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, hinted *bool
 	}
 	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
 	const lead = "    "
-	text := checkText{Check: c.Check, width: w - len(lead), used: len(lines)}
-	for _, id := range a.Result.Verdict.Labels.IDs {
-		text.ids = append(text.ids, id.Name)
-	}
-	shown := v.compare(c.Want, c.Got, text.width, text.ids)
+	text := checkText{width: w - len(lead), used: len(lines)}
+	text.Check, text.ids = withNames(c.Check, a.ids())
+	shown := v.compare(text.Want, text.Got, text.width, text.ids)
 	text.comparison = shown.lines
 	var keys []string
 	if shown.cramped && !*hinted {
@@ -221,10 +220,13 @@ func HistoryLines(history string, w int) []string {
 
 // checkKeys lists the keys that show more about a check.
 func checkKeys(c Checks, a *Attempt) (out []string) {
-	if e := a.Story().ByID(a.Event(c)); e != nil {
-		out = append(out, draw.Muted.Render(WroteBy(e))+"  "+draw.Key.Render("enter")+draw.Muted.Render(" to jump"))
-	}
 	var more []string
+	if a.Story().ByID(a.Event(c)) != nil {
+		more = append(more, draw.Key.Render("enter")+draw.Muted.Render(" jump"))
+	}
+	if a.Repeatable(c.Check) {
+		more = append(more, draw.Key.Render("8")+draw.Muted.Render(" try it"))
+	}
 	if c.History != "" {
 		more = append(more, draw.Key.Render("v")+draw.Muted.Render(" history"))
 	}
@@ -235,6 +237,11 @@ func checkKeys(c Checks, a *Attempt) (out []string) {
 		out = append(out, strings.Join(more, "  "))
 	}
 	return out
+}
+
+// Repeatable reports whether the prompt can repeat the run of a failed check.
+func (a *Attempt) Repeatable(c grade.Check) bool {
+	return c.Status == grade.NotYet && a.Result.Verdict != nil && live.HasRecords(a.Result.Verdict, c)
 }
 
 // WroteBy names the entry that a check is about.

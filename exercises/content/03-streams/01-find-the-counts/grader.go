@@ -51,6 +51,7 @@ func Grade(t *grade.T) {
 			}
 		}
 		before := len(t.Reads("$$counts"))
+		t.Calling(`Everywhere(ctx, c.PState("StreamModule", "$$counts"), %d, %q)`, tasks, key)
 		got, err := Everywhere(ctx, counts, tasks, key)
 		if !Equal(got, actual) {
 			right = false

@@ -67,6 +67,7 @@ func Grade(t *grade.T) {
 		k.NoError(err)
 		_, err = depot.Append(ctx, Item{"alice", "bob"})
 		k.NoError(err)
+		t.Calling(`Total(ctx, c.PState("StreamModule", "$$counts"), %d)`, tasks)
 		total, err := Total(ctx, counts, tasks)
 		k.NoError(err)
 		if total == before {
@@ -115,6 +116,7 @@ func elsewhere(t *grade.T, k *grade.C) int64 {
 		_, err := c.Depot("StreamModule", "*depot").Append(t.Context(), Item{name, name + "'s"})
 		k.NoError(err)
 	}
+	t.Calling(`Total(ctx, c.PState("StreamModule", "$$counts"), %d)`, more)
 	total, err := Total(t.Context(), c.PState("StreamModule", "$$counts"), more)
 	k.NoError(err)
 	if total != 2*int64(len(names)) {
@@ -126,12 +128,14 @@ func elsewhere(t *grade.T, k *grade.C) int64 {
 
 func countOf(t *grade.T, counts *PState, key string) (v any, reads []grade.Read, err error) {
 	before := len(t.Reads("$$counts"))
+	t.Calling(`CountOf(ctx, c.PState("StreamModule", "$$counts"), %q)`, key)
 	v, err = CountOf(t.Context(), counts, key)
 	return v, t.Reads("$$counts")[before:], err
 }
 
 func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int, name string) {
 	before := len(t.Reads("$$counts"))
+	t.Calling(`Neighbours(ctx, c.PState("StreamModule", "$$counts"), %q)`, name)
 	keys, err := Neighbours(t.Context(), counts, name)
 	reads := t.Reads("$$counts")[before:]
 	if errors.Is(err, ErrUnroutable) {
@@ -187,6 +191,7 @@ func first(vs []any) any {
 
 func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 	before := len(t.Reads("$$counts"))
+	t.Calling(`Total(ctx, c.PState("StreamModule", "$$counts"), %d)`, tasks)
 	total, err := Total(t.Context(), counts, tasks)
 	k.NoError(err)
 	reads := t.Reads("$$counts")[before:]

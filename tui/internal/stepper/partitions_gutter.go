@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// The Partitions pane draws each task as a row, called a lane. Messages between tasks are drawn as arrows in the
+// The table of the Partitions pane has a row for each task. Messages between tasks are drawn as arrows in the
 // gutter, a narrow column to the right of the task numbers.
 
 // crossing describes the arrows to draw for a message: from one task to one or more tasks.
@@ -19,10 +19,9 @@ type crossing struct {
 // noCrossing means that there is no message. The zero value cannot be used, because 0 is a valid task.
 var noCrossing = crossing{from: -1}
 
-// crossing returns the message to draw as an arrow for the current journal entry. For a hop or an append, that is the
-// message being sent. For the start of an event, it is the hop that led there.
-func (t *Travel) crossing() (c crossing, ok bool) {
-	e := t.Current()
+// crossing returns the message to draw as an arrow for a journal entry, which may be nil. For a hop or an append, that
+// is the message being sent. For the start of an event, it is the hop that led there.
+func (t *Travel) crossing(e *journal.Entry) (c crossing, ok bool) {
 	if e == nil {
 		return noCrossing, false
 	}

@@ -1,0 +1,206 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// maxFailureRecords is the number of records above which a save could not replay a failure within its time limit.
+const maxFailureRecords = 300
+
+// loadFailure is the input that confirms an offer.
+const loadFailure = "load failure"
+
+// Offer replaces the inputs with those of a failure. If the user has typed inputs, it only says how to do that.
+// f may be nil.
+func (r *Run) Offer(ctx context.Context, f *Failure) error {
+	if f == nil {
+		r.note("That run has no records to repeat.")
+		return nil
+	}
+	if err := r.Reload(ctx); err != nil {
+		return err
+	}
+	r.offered = f
+	typed := lists.Filter(r.p.inputs, func(in *input) bool { return !in.loaded })
+	if len(typed) == 0 && !r.p.realData {
+		_, err := r.loadOffered(ctx)
+		return err
+	}
+	r.note("Enter %s to replace your %s with those of %s.", loadFailure, plural.Count(len(typed), "input"), f.what)
+	return nil
+}
+
+// loadOffered replays the offered failure, and reports whether that reproduced it. If it did not, the faults are
+// omitted.
+func (r *Run) loadOffered(ctx context.Context) (reproduced bool, err error) {
+	f := r.offered
+	if f == nil {
+		r.o.Emit(Output{Kind: Problem, Text: "there is no failure to load; press 8 on a failed check or a finding"})
+		return false, nil
+	}
+	records := lists.Filter(f.entries, isClientAppend)
+	if len(records) > maxFailureRecords {
+		r.note("The run of %s has %d records, but the prompt loads at most %d.", f.what, len(records), maxFailureRecords)
+		return false, nil
+	}
+	inputs, err := r.p.inputsOf(ctx, f, records)
+	if err != nil {
+		return false, err
+	}
+	how := rerun{code: r.p.code, inputs: inputs, verbose: true, limit: r.o.ReplayLimit}
+	how.failure = f
+
+	// The output is held back until it is known which replay to show.
+	var held []Output
+	emit := r.o.Emit
+	r.o.Emit = func(o Output) { held = append(held, o) }
+	ok, err := r.rerun(ctx, how)
+	reproduced = ok && r.p.reproduces(f)
+	how.inputs = lists.Filter(inputs, func(in *input) bool { return !in.isFault })
+	if ok && f.certain && !reproduced && len(how.inputs) < len(inputs) {
+		held = nil
+		ok, err = r.rerun(ctx, how)
+	}
+	r.o.Emit = emit
+	for _, o := range held {
+		if ok && o.Kind != Expansion || o.Kind == Problem {
+			emit(o)
+		}
+	}
+	switch {
+	case !ok:
+		r.note("The inputs of %s were not loaded, because their replay failed or took over %v.", f.what, how.limit)
+	case reproduced:
+		r.note("These inputs reproduce %s. A save replays them.", f.what)
+	case !f.certain:
+		r.note("These inputs may not reproduce %s, which is not about the result of one read.", f.what)
+	default:
+		r.note("These inputs do not reproduce %s: %s.", f.what, f.obstacle())
+	}
+	return reproduced, err
+}
+
+// inputsOf returns the inputs that repeat a failure, whose appends are given.
+func (p *process) inputsOf(ctx context.Context, f *Failure, appends []*journal.Entry) (inputs []*input, err error) {
+	var records [][]byte
+	for _, e := range appends {
+		records = append(records, value.Encode(nil, e.New))
+	}
+	a, err := p.session.Do(ctx, program.Request{Literals: records})
+	if err != nil || len(a.Literals) != len(records) {
+		return nil, err
+	}
+	add := func(format string, args ...any) *input {
+		inputs = append(inputs, &input{text: f.names.Apply(strings.TrimSpace(fmt.Sprintf(format, args...))), loaded: true})
+		return inputs[len(inputs)-1]
+	}
+	now, longest := int64(sched.SimStart), maxWait
+	if slices.ContainsFunc(f.entries, func(e *journal.Entry) bool { return e.Kind == journal.Phase }) {
+		longest = time.Hour // an idle microbatch topology keeps running, so days would take minutes
+	}
+	waitUntil := func(millis int64) {
+		if millis > now {
+			add("wait %v", min(longest, time.Duration(millis-now)*time.Millisecond))
+			now = millis
+		}
+	}
+	// A fault must be requested before the record that it hits, and a microbatch paused before its first record.
+	var lastAppend *input
+	lastBatch := map[string]*input{}
+	for _, e := range f.entries {
+		batch := e.Module + " " + e.Topology
+		switch i := slices.Index(appends, e); {
+		case i >= 0:
+			waitUntil(e.Millis)
+			lastAppend = add("append %s %s", e.Object, a.Literals[i])
+		case faultCommand(e) != "":
+			fault := &input{text: faultCommand(e), loaded: true, isFault: true}
+			inputs = slices.Insert(inputs, max(0, slices.Index(inputs, lastAppend)), fault)
+		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.To == 1:
+			if e.Partition > 1 && len(inputs) > 0 && lastBatch[batch] != inputs[len(inputs)-1] {
+				call := fmt.Sprintf("Microbatch(ctx, %q, %q)", e.Module, e.Topology)
+				pause := &input{text: "c.Pause" + call, loaded: true}
+				inputs = slices.Insert(inputs, 1+slices.Index(inputs, lastBatch[batch]), pause)
+				waitUntil(e.Millis)
+				lastAppend = add("c.Resume%s", call)
+			}
+			if len(inputs) > 0 {
+				lastBatch[batch] = inputs[len(inputs)-1]
+			}
+		}
+	}
+	if f.input != "" || !f.certain {
+		waitUntil(f.entries[len(f.entries)-1].Millis)
+	}
+	if f.input != "" {
+		add("%s", f.input)
+	}
+	inputs[len(inputs)-1].want = f.want
+	return inputs, nil
+}
+
+// faultCommand returns the command that is closest to the fault in an entry, or "".
+func faultCommand(e *journal.Entry) string {
+	switch {
+	case isFault(e) && e.Why == string(sched.Stop):
+		return "crash " + strconv.Itoa(e.Task)
+	case isFault(e) && e.Why == string(sched.Lose):
+		return "lose"
+	}
+	return ""
+}
+
+// launches returns the sizes of the modules: those in the failure's run, and otherwise those of Main.
+func (c code) launches() map[string]rama.Launch {
+	if c.failure == nil {
+		return c.main.Launches
+	}
+	sizes := map[string]rama.Launch{}
+	for _, e := range c.failure.entries {
+		if e.Kind == journal.Launch {
+			sizes[e.Module] = rama.Launch{Tasks: e.To, Threads: e.Partition}
+		}
+	}
+	return sizes
+}
+
+// reproduces reports whether the last input has the same wrong outcome as in a failure.
+func (p *process) reproduces(f *Failure) bool {
+	if !f.certain || len(p.inputs) == 0 {
+		return false
+	}
+	if f.eventError == "" {
+		last := p.inputs[len(p.inputs)-1]
+		result := strings.TrimSpace(last.result)
+		return result == f.got || last.failed && strings.Contains(f.finding, result)
+	}
+	steps, _ := p.session.Steps() // see process.state
+	return slices.ContainsFunc(steps.Entries, func(e *journal.Entry) bool {
+		return isEventError(e) && e.Text == f.eventError
+	})
+}
+
+// obstacle says what is known about why a replay differs from the failure.
+func (f *Failure) obstacle() string {
+	fault := slices.IndexFunc(f.entries, isFault)
+	switch {
+	case fault >= 0:
+		return "the prompt cannot repeat its fault (" + f.entries[fault].Text + ")"
+	case f.eventError != "":
+		return "there, a record failed with " + strconv.Quote(f.eventError)
+	}
+	return "there, the result was " + brief(f.names.Apply(f.got))
+}

@@ -1,0 +1,235 @@
+package live_test
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/program"
+)
+
+// answerPrompt is the prompt of an exercise whose file can be saved.
+type answerPrompt struct {
+	*live.Run
+	t    testing.TB
+	text []byte
+	out  []live.Output
+}
+
+func openAnswer(t testing.TB, text []byte) *answerPrompt {
+	t.Helper()
+	p := &answerPrompt{t: t, text: text}
+	read := func() ([]exercises.File, error) { return []exercises.File{{Name: "main.go", Text: p.text}}, nil }
+	files, _ := read()
+	var err error
+	p.Run, err = live.Open(t.Context(), live.Options{
+		Files: files, Read: read, Simulated: true, Interactive: true, ReplayLimit: suite.Patience / 4,
+		Emit: func(o live.Output) { p.out = append(p.out, o) },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(p.Close)
+	return p
+}
+
+// output returns what a step has emitted, as a screen shows it.
+func (p *answerPrompt) output(step func() error) string {
+	p.t.Helper()
+	p.out = nil
+	if err := step(); err != nil {
+		p.t.Fatal(err)
+	}
+	state, err := p.State()
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	var lines []string
+	for _, o := range p.out {
+		line := state.Names.Apply(o.String())
+		if o.Kind == live.Value && o.Text != "" {
+			line += "  " + o.Text
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "\n")
+}
+
+func (p *answerPrompt) enter(text string) string {
+	return p.output(func() error { _, err := p.Enter(p.t.Context(), text); return err })
+}
+
+func (p *answerPrompt) offer(f *live.Failure) string {
+	return p.output(func() error { return p.Offer(p.t.Context(), f) })
+}
+
+func (p *answerPrompt) save(text []byte) string {
+	p.text = text
+	return p.output(func() error { return p.Reload(p.t.Context()) })
+}
+
+func (p *answerPrompt) want(got string, parts ...string) {
+	p.t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(got, part) {
+			p.t.Errorf("no %q in:\n%s", part, got)
+		}
+	}
+}
+
+// gradeWrong grades a stored wrong answer, and returns its first failed check.
+func gradeWrong(t testing.TB, e *exercises.Exercise, name string) (*exercises.Verdict, grade.Check, []byte) {
+	t.Helper()
+	all := e.Wrong()
+	text := all[slices.IndexFunc(all, func(w exercises.Wrong) bool { return w.Name == name })].Text
+	g := program.NewGrader()
+	defer g.Close()
+	v, err := g.Grade(t.Context(), e, text, exercises.Options{})
+	if err != nil || v.Status != grade.NotYet {
+		t.Fatalf("%s/%s: %v, %+v", e.ID, name, err, v)
+	}
+	return v, v.Checks[slices.IndexFunc(v.Checks, func(c grade.Check) bool { return c.Status == grade.NotYet })], text
+}
+
+func TestFailedCheckAtThePrompt(t *testing.T) {
+	t.Parallel()
+	e := exercises.All().Find("share-list")
+	v, c, text := gradeWrong(t, e, "only-owners")
+	p, f := openAnswer(t, text), live.FailedCheck(v, c)
+	p.enter(`append CreateUser{NewUUID(), "zoe", "Zoe"}`)
+	p.want(p.offer(f), "Enter load failure to replace your 1 input")
+	p.want(p.enter(`select $$profiles Key("zoe", "name")`), `"Zoe"`)
+	p.want(p.enter("load failure"), `> append *userDepot ShareList{Username: "alice", ListID: home, ToUsername: "bob"}`,
+		"> select $$profiles Key(\"bob\", \"lists\"), All\nbobs  want [home bobs]\nThese inputs reproduce the failed check.")
+	p.want(p.save(e.Solution), "[home bobs] (was bobs) ✓")
+	p.want(p.enter("undo"), "Removed select $$profiles")
+	p.want(p.enter(`select Key(home, "name")`), `"At home"`)
+	p.enter("reset")
+	p.want(p.enter(`select $$lists Key(bobs)`), "bobs is not declared")
+}
+
+// TestFindingAtThePrompt compares a wrong run with a correct one, as a review does.
+func TestFindingAtThePrompt(t *testing.T) {
+	t.Parallel()
+	right := exercises.All().Find("mend-the-counts").Solution
+	wrong := bytes.Replace(right, []byte(`HashPartition("*k2"),`), nil, 1)
+	p := openAnswer(t, right)
+	p.enter(`append Item{"a", "b"}`)
+	want, _ := p.State()
+	p.save(wrong)
+	got, _ := p.State()
+	p.enter("reset")
+	p.want(p.offer(live.Finding(got.Entries, want.Entries)), "select $$counts Key(\"b\")\nnil  want 1\nThese inputs reproduce")
+	p.want(p.save(right), "1 (was nil) ✓")
+	p.want(p.offer(live.Finding(got.Entries, want.Entries)), "do not reproduce the finding: there, the result was nil")
+	p.want(p.offer(live.Finding(got.Entries, nil)), "> select $$counts", "may not reproduce")
+}
+
+func TestNamesOfIDs(t *testing.T) {
+	t.Parallel()
+	p := openAnswer(t, exercises.All().Find("share-list").Solution)
+	completions := func(text string) (names string) {
+		_, list := p.Complete(t.Context(), text, len(text))
+		for _, c := range list {
+			names += c.Name + "\n"
+		}
+		return names
+	}
+	p.want(completions("append Share"), "ListID: home,")
+	p.want(completions("x := wo"), "work\n")
+	p.enter(`append CreateList{home, "home", "At home"}`)
+	p.want(completions("select $$lists Key(ho"), "home)\n")
+	p.want(completions("select $$lists Key(home, "), `"owners")`)
+	p.want(p.Hint(t.Context(), `select Key(home, "name"`).Text, `"At home"`)
+	p.want(p.enter(`select $$profiles Key("home", "lists"), All`), "\nhome")
+
+	// A generated name can be typed, and a variable names its ID.
+	p.enter(`append CreateList{NewUUID(), "ann", "Generated"}`)
+	out := p.enter(`select $$profiles Key("ann", "lists"), All`)
+	generated := out[strings.LastIndex(out, "\n")+1:]
+	p.want(p.enter(`select $$lists Key(`+generated+`, "name")`), `"Generated"`)
+	p.enter("trip := NewUUID()")
+	p.enter(`append CreateList{trip, "eve", "Trip"}`)
+	p.want(p.enter(`select $$profiles Key("eve", "lists"), All`), "\ntrip")
+
+	// The user's declarations win, whether or not the name has been used.
+	p.enter(`home, work := 1, "two"`)
+	p.enter("func milk() int { return 3 }")
+	p.want(p.enter("L{home, work, milk()}"), `[1 "two" 3]`)
+	p.want(p.enter(`select $$profiles Key("home", "lists"), All`), "\nid")
+}
+
+// TestFailuresOfWrongAnswers loads the first failed check of the stored wrong answers. Of those that compare a value
+// without a fault, 90% must be reproduced. The solution must then change the result of the last input.
+func TestFailuresOfWrongAnswers(t *testing.T) {
+	t.Parallel()
+	sample := []string{"route-selects/entries", "mend-the-counts/k2-first", "exactly-once/no-retry", "vans/no-van"}
+	var mu sync.Mutex
+	total, reproduced := map[string]int{}, map[string]int{}
+	t.Run("answers", func(t *testing.T) {
+		for _, e := range exercises.All().Exercises {
+			if !slices.Contains([]string{"streams", "todo-app", "microbatches"}, e.Chapter) {
+				continue
+			}
+			for _, w := range e.Wrong() {
+				if !suite.Long() && !slices.Contains(sample, e.ID+"/"+w.Name) {
+					continue
+				}
+				t.Run(e.ID+"/"+w.Name, func(t *testing.T) {
+					t.Parallel()
+					kind, ok := loadWrongAnswer(t, e, w.Name)
+					mu.Lock()
+					defer mu.Unlock()
+					total[kind]++
+					if ok {
+						reproduced[kind]++
+					}
+				})
+			}
+		}
+	})
+	t.Logf("reproduced %v of %v", reproduced, total)
+	if 10*reproduced["value"] < 9*total["value"] {
+		t.Errorf("%d of %d failed checks without faults were reproduced", reproduced["value"], total["value"])
+	}
+}
+
+// isFault includes the events that a grader has interrupted.
+func isFault(e *journal.Entry) bool {
+	return e.Kind == journal.Fault || e.Kind == journal.Error && strings.Contains(e.Text, "the machine crashed")
+}
+
+func loadWrongAnswer(t *testing.T, e *exercises.Exercise, name string) (kind string, reproduced bool) {
+	v, c, text := gradeWrong(t, e, name)
+	kind = "value"
+	if c.Got == "" {
+		kind = "no value"
+	} else if slices.ContainsFunc(v.Journal, isFault) {
+		kind = "fault"
+	}
+	f := live.FailedCheck(v, c)
+	if f == nil {
+		return kind, false
+	}
+	p := openAnswer(t, text)
+	out := "\n" + p.offer(f)
+	last := out[max(0, strings.LastIndex(out, "\n> ")):]
+	if !strings.Contains(last, "These inputs reproduce") {
+		p.want(last, " not reproduce the failed check")
+		t.Logf("not reproduced (%s): got %.80s%s", kind, c.Got, last)
+		return kind, false
+	}
+	read, _, _ := strings.Cut(strings.TrimPrefix(last, "\n> "), "\n")
+	if saved := p.save(e.Solution); c.Got != "" && !strings.Contains(saved, read[:min(len(read), 40)]) {
+		t.Logf("the solution does not change the read (%s): %s\n%s", kind, last, saved)
+		return kind, false
+	}
+	return kind, true
+}

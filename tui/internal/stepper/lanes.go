@@ -1,0 +1,326 @@
+package stepper
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// This file draws each task as a lane of the pane's full width, with the current record's hops in the left margin:
+//
+//	╭─ task 1 ✓ *userDepot #8           ShareList{"alice", home, "bob"}
+//	╰▶ task 2 + $$lists[home]["owners"]  #{"alice" "bob"}  added "bob"
+//
+// The rows in question get their lines first, and wrap. The other rows take one line each, if any remain.
+
+const (
+	// minLaneRows is the height that the notes below the lanes must leave.
+	minLaneRows = 4
+	// marginWidth covers an arrow and the marker of the selection.
+	marginWidth = 3
+	// minCellWidth is the width that a task needs when several share a line.
+	minCellWidth = 18
+)
+
+// A lane is the part of the pane that shows one task.
+type lane struct {
+	// whole are the rows in question, each with its lines.
+	whole []wrappedRow
+	// lines is the number of lines for other rows.
+	lines int
+}
+
+type wrappedRow struct {
+	laneRow
+	lines []string
+}
+
+// laneLayout divides a pane among the lanes.
+type laneLayout struct {
+	*Travel
+	view   *PartitionsView
+	module *journal.Module
+	lanes  map[int]*lane
+	// nameWidth is the width of a task's name, and width that of a row after its mark. The values start at indent.
+	nameWidth, width, indent int
+	free                     int // the number of unused lines
+	// hasQuestion is set if there are rows in question. The others are then dimmed.
+	hasQuestion bool
+}
+
+// drawLanes draws the tasks in at most w by h cells. current is the entry to highlight, or nil.
+func (v *PartitionsView) drawLanes(w, h int, current *journal.Entry, m *journal.Module, t *Travel) []string {
+	var j journey
+	if current != nil {
+		j = t.currentJourney()
+	}
+	var notes []string
+	if h > minLaneRows {
+		notes = lists.Filter([]string{j.describe(), t.Sampled.privateNote()}, func(s string) bool { return s != "" })
+	}
+	l := &laneLayout{Travel: t, view: v, module: m, lanes: map[int]*lane{}, free: h - len(notes)}
+	for _, task := range v.lanes {
+		l.nameWidth = max(l.nameWidth, draw.Width(l.name(task)))
+	}
+	l.width = max(1, w-marginWidth-l.nameWidth-len(" + "))
+	rows := t.rowsInQuestion(current, j, m)
+	l.hasQuestion = len(rows) > 0
+	l.placeRows(rows, j)
+	rest := l.placeOthers(w)
+	lines := append(l.draw(current, j), rest...)
+	for _, note := range notes {
+		lines = append(lines, draw.Spaces(marginWidth)+note)
+	}
+	for i, line := range lines {
+		lines[i] = draw.Truncate(line, w)
+	}
+	return lines[:min(len(lines), max(0, h))]
+}
+
+func (l *laneLayout) name(task int) string {
+	return "task " + strconv.Itoa(task) + l.Sampled.label(task)
+}
+
+// open gives a task a lane with one line, unless it has a lane or only the reserved lines remain.
+func (l *laneLayout) open(task, reserved int) {
+	if l.lanes[task] == nil && l.free > reserved {
+		l.lanes[task] = &lane{lines: 1}
+		l.free--
+	}
+}
+
+// placeRows opens the lanes of the rows in question, of the selected task and of the journey's route.
+func (l *laneLayout) placeRows(rows []laneRow, j journey) {
+	if l.view.Selection.Browsing() {
+		l.open(l.view.SelectedTask(), 1)
+	}
+	for _, r := range rows {
+		if width := draw.Width(r.place); width <= l.width/2 {
+			l.indent = max(l.indent, width)
+		}
+	}
+	for i, r := range rows {
+		// The first rows are shortened if necessary. A later one appears whole or not at all.
+		const essential = 3
+		room := l.free - min(essential-1-i, len(rows)-1-i)
+		if i >= essential {
+			room = l.free - 1 // one line lists the remaining tasks
+		}
+		lines := r.whole(l.Keys, l.indent, l.width, maxValueLines+2)
+		if len(lines) > room && i < essential && l.free > 0 {
+			lines = r.whole(l.Keys, l.indent, l.width, max(1, room))
+		} else if len(lines) > room {
+			continue
+		}
+		l.lanes[r.task] = cmp.Or(l.lanes[r.task], &lane{})
+		l.lanes[r.task].whole = append(l.lanes[r.task].whole, wrappedRow{r, lines})
+		l.free -= len(lines)
+	}
+	if hops := j.hops(); len(hops) <= maxListedHops {
+		for _, hop := range hops {
+			l.open(hop.Task, 1)
+			l.open(hop.To, 1)
+		}
+	}
+}
+
+// placeOthers gives the remaining lines to the other tasks and rows. It returns the lines, at most w cells wide, that
+// stand for the tasks without a lane.
+func (l *laneLayout) placeOthers(w int) (rest []string) {
+	unplaced := func() (tasks []int) {
+		for task := range l.module.Tasks {
+			if l.lanes[task] == nil {
+				tasks = append(tasks, task)
+			}
+		}
+		return tasks
+	}
+	others := unplaced()
+	columns := (len(others) + l.free - 1) / max(1, l.free)
+	switch {
+	case len(others) <= l.free && len(l.view.lanes) == l.module.Tasks:
+		for _, task := range others {
+			l.open(task, 0)
+		}
+	case l.Live && l.Sampled == nil && l.free > 0 && columns*minCellWidth <= w-marginWidth:
+		rest = l.drawCells(others, columns, (w-marginWidth)/columns)
+	case l.free > 0:
+		for _, task := range l.view.lanes {
+			if l.free > 1 && (holdsData(l.module, task) || l.Sampled.note(task) != "") {
+				l.open(task, 1)
+			}
+		}
+		label := "empty"
+		if slices.ContainsFunc(unplaced(), func(task int) bool { return holdsData(l.module, task) }) {
+			label = "not shown"
+		}
+		if tasks := unplaced(); len(tasks) > 0 {
+			rest = []string{draw.Spaces(marginWidth) + draw.Muted.Render(describeTasks(label, tasks, w-marginWidth))}
+		}
+	}
+	l.free -= len(rest)
+
+	wanted := map[int]int{}
+	for task := range l.lanes {
+		rows, _ := l.otherRowsOf(task, maxLaneRows)
+		wanted[task] = len(rows)
+	}
+	for turn := 1; turn <= maxLaneRows; turn++ {
+		for _, task := range slices.Sorted(maps.Keys(wanted)) {
+			if ln := l.lanes[task]; l.free > 0 && ln.lines+len(ln.whole) < turn && ln.lines < wanted[task] {
+				ln.lines++
+				l.free--
+			}
+		}
+	}
+	return rest
+}
+
+// maxLaneRows limits the rows of a lane that are not in question.
+const maxLaneRows = 4
+
+// otherRowsOf is like otherRows, and omits what the task's rows in question show.
+func (l *laneLayout) otherRowsOf(task, n int) (rows []laneRow, omitted int) {
+	if l.showsWrong() { // a verdict needs only their number
+		return nil, 0
+	}
+	whole := cmp.Or(l.lanes[task], &lane{}).whole
+	return l.otherRows(l.module, task, n, func(place string) bool {
+		place = ansi.Strip(place)
+		return slices.ContainsFunc(whole, func(r wrappedRow) bool {
+			rest, within := strings.CutPrefix(ansi.Strip(r.place), place)
+			return within && (rest == "" || rest[0] == '[')
+		})
+	})
+}
+
+// drawCells draws several tasks on each line, each with its first row.
+func (l *laneLayout) drawCells(tasks []int, columns, cellWidth int) (lines []string) {
+	for row := range slices.Chunk(tasks, columns) {
+		line := draw.Spaces(marginWidth)
+		for _, task := range row {
+			text := draw.Muted.Render("empty")
+			if rows, _ := l.otherRowsOf(task, 1); len(rows) > 0 {
+				text = rows[0].brief(l.Keys, 0, cellWidth-l.nameWidth-len("   ")-1)
+			}
+			line += draw.Fit(draw.Title.Render(draw.Pad(l.name(task), l.nameWidth))+"   "+text, cellWidth)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// draw draws the lanes in the order of their tasks.
+func (l *laneLayout) draw(current *journal.Entry, j journey) (lines []string) {
+	var starts []int // for each line, the task whose lane starts there, or -1
+	tasks := slices.Sorted(maps.Keys(l.lanes))
+	for _, task := range tasks {
+		rows, _ := l.otherRowsOf(task, l.lanes[task].lines)
+		for _, r := range rows {
+			if width := draw.Width(r.place); width <= l.width/2 {
+				l.indent = max(l.indent, width)
+			}
+		}
+	}
+	for _, task := range tasks {
+		name := " " + draw.Title.Render(l.name(task))
+		switch browsing := l.view.Selection.Browsing(); {
+		case browsing && l.view.SelectedTask() == task:
+			name = draw.Current.Render(draw.HereGlyph) + draw.WithStyle(draw.Current, l.name(task))
+		case current != nil && current.Task == task:
+			name = " " + draw.WithStyle(draw.Current, l.name(task))
+		}
+		for i, line := range l.drawLane(task) {
+			starts = append(starts, task)
+			if i > 0 {
+				name, starts[len(starts)-1] = "", -1
+			}
+			lines = append(lines, draw.Pad(name, 1+l.nameWidth)+" "+line)
+		}
+	}
+	passing := l.view.Animation.over(starts)
+	for i, arrow := range margin(starts, j) {
+		if p := passing[i]; p != nil {
+			arrow = l.keyStyle(p.entry.Key).Render(draw.QueuedGlyph)
+		}
+		lines[i] = draw.Pad(arrow, marginWidth-1) + lines[i]
+	}
+	return lines
+}
+
+// drawLane draws the rows of a task, each after its mark.
+func (l *laneLayout) drawLane(task int) (lines []string) {
+	ln := l.lanes[task]
+	slices.SortStableFunc(ln.whole, func(a, b wrappedRow) int { return cmp.Compare(a.entry, b.entry) })
+	for _, r := range ln.whole {
+		if len(r.lines) == 1 { // the other rows may have moved the column of values
+			r.lines = r.whole(l.Keys, l.indent, l.width, 1)
+		}
+		for _, line := range draw.Indent(r.lines, draw.Pad(r.mark, 2)) {
+			if r.current {
+				line = draw.WithStyle(draw.CurrentLine, draw.Pad(line, l.width+2))
+			}
+			lines = append(lines, line)
+		}
+	}
+	rows, omitted := l.otherRowsOf(task, ln.lines)
+	note := columns{waits: maxNoteWidth}.waiting(l.module.Waiting[task], l.Travel, &l.view.Animation)
+	note = cmp.Or(l.Sampled.note(task), draw.TrimRight(note), countOmitted(omitted))
+	for i, r := range rows {
+		last := ""
+		if i == len(rows)-1 && note != "" {
+			last = " " + note
+		}
+		line := r.brief(l.Keys, l.indent, l.width-draw.Width(last))
+		if l.hasQuestion && r.mark == "" {
+			line = draw.Muted.Render(ansi.Strip(line))
+		}
+		lines = append(lines, draw.Pad(r.mark, 2)+draw.Justify(line, last, l.width))
+	}
+	if len(lines) == 0 {
+		lines = []string{"  " + cmp.Or(note, draw.Muted.Render(cmp.Or(countData(l.module, task), "empty")))}
+	}
+	return lines
+}
+
+// margin returns the part of a journey's arrows for each line. starts has the task whose lane starts in each line.
+func margin(starts []int, j journey) []string {
+	ends := map[int]string{} // by line
+	for _, hop := range j.hops() {
+		from, to := slices.Index(starts, hop.Task), slices.Index(starts, hop.To)
+		if from < 0 || to < 0 {
+			continue
+		}
+		ends[from], ends[to] = cmp.Or(ends[from], "─"), "▶"
+		if j.lost(hop) {
+			ends[to] = "✗"
+		}
+	}
+	arrows := make([]string, len(starts))
+	if len(ends) == 0 {
+		return arrows
+	}
+	touched := slices.Sorted(maps.Keys(ends))
+	first, last := touched[0], touched[len(touched)-1]
+	for i := first; i <= last; i++ {
+		corner := "├"
+		switch {
+		case i == first:
+			corner = "╭"
+		case i == last:
+			corner = "╰"
+		case ends[i] == "":
+			corner = "│"
+		}
+		arrows[i] = draw.Arrow.Render(corner + ends[i])
+	}
+	return arrows
+}
