@@ -159,7 +159,7 @@ func TestNoKeyWritesRealData(t *testing.T) {
 	}
 	slices.Sort(keys)
 	keys = slices.DeleteFunc(slices.Compact(keys), func(k string) bool { return k == "e" }) // the editor is not ours
-	for _, id := range []string{"first-module", "three-nodes", "project"} {
+	for _, id := range []string{"mend-the-counts", "three-nodes", "project"} {
 		t.Run(id, func(t *testing.T) {
 			t.Parallel()
 			folder, err := workshop.Open(t.TempDir())

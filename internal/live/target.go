@@ -48,6 +48,7 @@ func (r *Run) follow(ctx context.Context, before string) {
 		r.note("Disconnected, because c is no longer the real cluster.")
 	case p.c.Address != before && p.c.Address != "":
 		r.cluster.Adopt(ctx, p.c.Address)
+		p.catalog.Modules = nil // they belong to the previous cluster
 	case !old.Connected:
 		return
 	case len(p.catalog.Modules) == 1 && old.Opened: // a short command has found the only module
