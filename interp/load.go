@@ -48,6 +48,7 @@ type Program struct {
 	interp  *yaegi.Interpreter
 	fast    map[string]reflect.Value // the functions that run as closures instead of on yaegi
 	trace   *traces
+	watcher host.Watcher
 	session *Session // nil for a program of its own
 	before  int64    // how many marks the programs before it have
 }
@@ -72,7 +73,7 @@ func (c *Checked) load(o LoadOptions, s *Session) (*Program, error) {
 		s.mark(c)
 	}
 	if c.funcs != nil {
-		with.Func = c.funcs.note
+		with.Func, with.Watcher = c.funcs.note, &p.watcher
 	}
 	l, err := link.Link(c.unit, with)
 	if err != nil {

@@ -75,6 +75,9 @@ func observeFunctions() *exampleLog {
 // Compiled implements dataflow.Observer.
 func (*exampleLog) Compiled([]dataflow.Stmt) {}
 
+// Evaluated implements dataflow.Observer.
+func (*exampleLog) Evaluated(dataflow.Pos, any) {}
+
 // Returned implements dataflow.Observer.
 func (l *exampleLog) Returned(g *dataflow.GoFunc, args, results []any) {
 	fn, args := g.Func(), slices.Clone(args)

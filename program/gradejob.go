@@ -125,7 +125,8 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 			}
 		},
 		Measuring: func(step string) { _ = sendAs(l, frameSearch, Search{Step: step}) },
-		Seeds:     r.Seeds, Folder: r.Folder, Where: where(l, checked), NameOf: nameIn(checked), Sources: sources,
+		Seeds:     r.Seeds, Folder: r.Folder, Where: where(l, checked), NameOf: nameIn(checked), Watch: p.Watch,
+		Sources: sources,
 		Journal: func(es []*journal.Entry) {
 			err = sendEntries(l, es)
 		},

@@ -169,7 +169,7 @@ var reviewCases = []reviewCase{
 	}))` + "\n" + sendOne, []string{"is 1 instead of 2"}, true},
 	{"microbatch ahead of a stream", source + `LocalTransform("$$a", Key("*k"), TermVal(1)))` + "\n" + batch +
 		`LocalSelect("$$a", Must("*k")),` + setM + ") // !invariant", latest("$$m") + sendOne,
-		[]string{"event 1 of a record fails", "stopped at a select of $$a"}, true},
+		[]string{"event 1 of a record fails", `stopped: Must("ana") found nothing`}, true},
 	{"expiry index", `setup.DeclareTickDepot("*tick", time.Second); s.DeclarePState("$$due", MapSchema(List, Bool), Private)` + "\n" + source +
 		`ops.Plus(ops.NowMillis(), 60000).Out("*at"), LocalTransform("$$a", Key("*k"), TermVal("*at")),
 		LocalTransform("$$due", Key(L{"*at", "*k"}), TermVal(true))) // !rerun
@@ -185,7 +185,13 @@ var reviewCases = []reviewCase{
 		}
 		t.Query("q", In("*k"), "*r", Select("$$m", Key("*k"), NilToVal(0)).Out("*n"), Call(shown, "*n").Out("*r"), OriginPartition())`,
 		`c.c.Invariant("x", invariant.After(func(r R, _, s S) error { return invariant.Diff(invariant.Query[int](s, "q", r.K), r.N) }))` +
-			"\n" + sendOne, []string{`Look at: main.go:16 in q("ana"): shown(500) returned 100`}, true},
+			"\n" + sendOne, []string{`if n > 100 true, with n = 500`, "returned 100"}, true},
+
+	{"doubling that overflows", batch + `LocalTransform("$$m", Key("*k"), NilToVal(1), Term(func(n int) int { return n * 2 }))) // !invariant`,
+		`c.c.Invariant("positive", func(s S) error {
+			for _, n := range invariant.PState[counts](s, "$$m") { if n <= 0 { return fmt.Errorf("a wait is %d", n) } }
+			return nil
+		})` + "\n" + sendOne, []string{"63. *d", "returned -9223372036854775808"}, false},
 
 	// Comments that accept findings.
 	{"accept hides no other write", source + accept + addA + "\n" + addB + ") // !rerun", sendOne, []string{"1 accepted"}, true},

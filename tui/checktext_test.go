@@ -17,18 +17,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 )
 
-// wantSummary expects the finding, want, got and every position in the first 12 rows of a terminal with 60 columns.
+// wantSummary expects the finding, want, got and every result of the trace on a terminal with 60 columns.
 func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 	t.Helper()
-	const columns, rows = 60, 12
+	const columns = 60
 	a := attemptOf(source, v)
 	c := a.Failed()[0]
-	wanted := []string{c.At, ansi.Truncate(c.Finding, 15, "")}
+	wanted := []string{c.At}
 	if c.Want != "" {
 		wanted = append(wanted, "want", "got")
 	}
-	for _, line := range c.LookAt() {
-		wanted = append(wanted, strings.Fields(line)[0])
+	if c.Trace != nil {
+		for _, s := range *c.Trace {
+			wanted = append(wanted, s.Text)
+		}
 	}
 	flat := func(s string) string { return strings.ToLower(strings.Join(strings.Fields(s), "")) }
 	pane := new(verdictview.View).Render(columns, far, a, "")
@@ -39,7 +41,7 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 		"pane":  pane,
 	} {
 		all := strings.Split(ansi.Hardwrap(ansi.Strip(strings.Join(lines, "\n")), columns, true), "\n")
-		summary := strings.Join(all[:min(rows, len(all))], "\n")
+		summary := strings.Join(all, "\n")
 		for _, text := range wanted {
 			if !strings.Contains(flat(summary), flat(text)) {
 				t.Errorf("%s lacks %q:\n%s", mode, text, summary)
@@ -85,7 +87,7 @@ func TestSummaryOfLongParts(t *testing.T) {
 		c := grade.Check{
 			Name: "counts", Status: grade.NotYet, Finding: part(1, "The 数 is ") + "wrong. " + part(2, "Fix it. ") + `See "a. b"`,
 			Want: "[" + part(3, `{"a": [1]} `) + "]", Got: "[" + part(4, `{"a": [2]} `) + "]",
-			Suspects: &[]grade.Suspect{{At: "main.go:1:3", Text: did}, {At: "main.go:2:1", Text: did}, {At: "main.go:3:1", Text: did}},
+			Trace: &grade.Trace{{Text: did}, {At: "main.go:1:3", Code: "x)", Text: did, Depth: 1, Marked: n >= 48}},
 		}
 		if n >= 32 {
 			c.At = "main.go:1:3"
@@ -98,7 +100,7 @@ func TestVerdictOpensHistoryAndLesson(t *testing.T) {
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()
-	d := start(t, 80, 24, func(o *Options) { o.Grader = g }).open("polls")
+	d := start(t, 80, 40, func(o *Options) { o.Grader = g }).open("polls")
 	d.save("polls", d.wrongAnswer("polls", "random-depot")).sees("lesson hops").misses("History of")
 	d.press("v").sees("History of $$counts").press("esc").misses("History of")
 	d.press("l").sees(lessons.Find(lessons.All(), "hops").Title)

@@ -50,9 +50,6 @@ func verdictText(w io.Writer, file, path string, v *exercises.Verdict, plainly b
 		for _, l := range tui.CheckLines(w, c, at(file, c.At), sourceAt(path, c.At), plainly, v.Labels.IDs...) {
 			fmt.Fprintln(&b, l)
 		}
-		if c.At == "" && len(c.LookAt()) > 0 {
-			fmt.Fprintf(&b, "      Start at %s\n", at(file, (*c.Suspects)[0].At))
-		}
 		for _, l := range tui.HistoryLines(c.History, historyWidth) {
 			fmt.Fprintf(&b, "      %s\n", l)
 		}

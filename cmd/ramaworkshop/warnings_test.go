@@ -142,8 +142,8 @@ var twice = RamaFn("twice", In("*n"), Emit(ops.Times(2, "n")))
 			t.Parallel()
 			text := strings.NewReplacer("KEY", test.key, "TERM", test.term).Replace(module) + test.more
 			run := exerciseWith(t, map[string]string{"main.go": "package main\n", "module.go": text})
-			// A suspect has a position of its own, followed by its text.
-			out := regexp.MustCompile(`"at": "\S+", "text"`).ReplaceAllString(run("", "check", "--json"), "")
+			// A suspect and a line of the trace have a position of their own, followed by their text or code.
+			out := regexp.MustCompile(`"at": "\S+", "(text|code)"`).ReplaceAllString(run("", "check", "--json"), "")
 			stray := strings.Contains(out, `"at": "module.go:15:`) || strings.Contains(out, `"at": "module.go:19:`) ||
 				strings.Contains(out, `"at": "module.go:21:`) || strings.Contains(out, "module.go:15:3: ")
 			if stray || !strings.Contains(out, test.at) || !strings.Contains(out, test.text) {

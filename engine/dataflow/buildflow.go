@@ -233,7 +233,7 @@ var errTwice = errcode.SecondContinue.Errorf(
 		"Continue")
 
 func buildContinue(n *nContinue) step {
-	args, l := buildAll(n.args), n.loop
+	args, l := buildObserved(n.at, n.args...), n.loop
 	return func(f *frame) error {
 		fl := &f.loops[l.id]
 		if fl.active && fl.again {
@@ -267,7 +267,7 @@ func buildContinue(n *nContinue) step {
 }
 
 func buildEmit(n *nEmit, k step) step {
-	args := buildAll(n.args)
+	args := buildObserved(n.at, n.args...)
 	var emit step
 	switch {
 	case n.loop != nil:

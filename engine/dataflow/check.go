@@ -31,11 +31,12 @@ type checker struct {
 
 	anchors     map[string][]*anchor // all anchors so far, by name
 	anchorCount int
-	unifies     int          // the number of Unify statements so far
-	shadows     map[int]int  // for a slot that rebinds a variable, the slot of the previous binding
-	copies      map[int]bool // see original
-	localOps    map[int]bool // the slots that are known to hold a LocalOp
-	inSingle    bool         // the current expression must emit exactly once
+	unifies     int                // the number of Unify statements so far
+	shadows     map[int]int        // for a slot that rebinds a variable, the slot of the previous binding
+	copies      map[int]bool       // see original
+	unread      map[int]*rebinding // by slot
+	localOps    map[int]bool       // the slots that are known to hold a LocalOp
+	inSingle    bool               // the current expression must emit exactly once
 
 	handles map[string]bool // the variables that stand for the records of a microbatch
 	temps   map[string]int  // what Batches keep for later ones: how many values a row has
@@ -197,6 +198,9 @@ func (c *checker) local(s *Local) {
 // lookup finds a variable of this body.
 func (c *checker) lookup(name string) (int, bool) {
 	slot, ok := c.vars[name]
+	if ok {
+		c.noteRead(name, slot)
+	}
 	return slot, ok
 }
 
@@ -294,6 +298,8 @@ func (c *checker) stmt(s Stmt) {
 			for _, name := range bindNames(s.Outs) { // so that their uses are not reported too
 				c.declare(name)
 			}
+		} else {
+			c.warnIfDropped(s)
 		}
 	case *If:
 		c.slips(s.At, s.Cond, nil)

@@ -35,11 +35,13 @@ func (c *checker) unify(bs []*block, ends []scope) {
 		c.out.ends = true
 		return
 	}
-	vars, moves := c.merge(scopes, c.vars)
+	before := c.vars
+	vars, moves := c.merge(scopes, before)
 	for i, end := range reach {
 		end.nodes = append(end.nodes, moves[i]...)
 	}
 	c.vars = vars
+	c.noteLostBindings(before, scopes)
 	c.leave(scopes[0], "only some of the preceding branches bind it; bind it in every branch, or before the conditional")
 }
 

@@ -280,6 +280,12 @@ func (c *checker) declare(name string) int {
 	}
 	slot := c.newBinding(name, old)
 	c.vars[name] = slot
+	if ok && Warn != nil && !c.dry {
+		if c.unread == nil {
+			c.unread = map[int]*rebinding{}
+		}
+		c.unread[slot] = &rebinding{at: c.around}
+	}
 	return slot
 }
 

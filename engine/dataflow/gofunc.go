@@ -103,13 +103,24 @@ func (g *GoFunc) callWith(first reflect.Value, args []any) ([]any, error) {
 	return g.apply(append(in, first.Convert(g.in[0])), args)
 }
 
-func (g *GoFunc) apply(in []reflect.Value, args []any) ([]any, error) {
+// Repeat makes a call again that an Observer has received. It returns nil if the function fails.
+func (g *GoFunc) Repeat(args []any) (results []any) {
+	defer Observe(nil)()
+	defer func() { _ = recover() }()
+	results, _ = g.call(args)
+	return results
+}
+
+func (g *GoFunc) apply(in []reflect.Value, args []any) (results []any, err error) {
 	for i, a := range args {
 		v, err := value.ToParam(a, g.fn.Type(), len(in))
 		if err != nil {
 			return nil, fmt.Errorf("argument %d of %s: %w", i+1, g.Name, err)
 		}
 		in = append(in, v)
+	}
+	if o := currentObserver(); o != nil {
+		defer func() { o.Returned(g, args, results) }()
 	}
 	out := g.fn.Call(in)
 	if g.fails {
@@ -119,13 +130,9 @@ func (g *GoFunc) apply(in []reflect.Value, args []any) ([]any, error) {
 	}
 	vs := make([]any, g.results)
 	for i := range vs {
-		var err error
 		if vs[i], err = value.From(out[i].Interface()); err != nil {
 			return nil, fmt.Errorf("result %d of %s: %w", i+1, g.Name, err)
 		}
-	}
-	if o := currentObserver(); o != nil {
-		o.Returned(g, args, vs)
 	}
 	return vs, nil
 }

@@ -6,8 +6,11 @@ import "sync/atomic"
 type Observer interface {
 	// Compiled receives the statements of a source or a query that is compiled for a journal.
 	Compiled(body []Stmt)
-	// Returned is called on the goroutine of a Go function, as soon as it has returned. It must not keep args.
+	// Returned is called on the goroutine of a Go function, as soon as it has ended. results is nil if the function
+	// failed. Returned must not keep args.
 	Returned(fn *GoFunc, args, results []any)
+	// Evaluated receives each value of a statement that has no journal entry: an Emit, a Continue, or a call without Out.
+	Evaluated(at Pos, v any)
 }
 
 // observer is global because a program defines its dataflow before any cluster has it.
@@ -31,4 +34,22 @@ func observeCompiled(body []Stmt, traced bool) {
 	if o := currentObserver(); o != nil && traced {
 		o.Compiled(body)
 	}
+}
+
+// buildObserved is buildAll for the expressions whose values an Observer receives.
+func buildObserved(at Pos, xs ...expr) []eval {
+	evals := buildAll(xs)
+	if currentObserver() == nil {
+		return evals
+	}
+	for i, x := range evals {
+		evals[i] = func(f *frame) (any, error) {
+			v, err := x(f)
+			if o := currentObserver(); o != nil && err == nil && f.prog.traced {
+				o.Evaluated(at, v)
+			}
+			return v, err
+		}
+	}
+	return evals
 }

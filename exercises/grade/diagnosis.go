@@ -9,7 +9,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
@@ -65,7 +64,10 @@ func (t *T) observeCode() (stop func()) {
 	if !t.journal.TellsSteps() {
 		return dataflow.Observe(nil)
 	}
-	t.code = &history.Code{Recorded: t.journal.Len, Where: t.options.Where, NameOf: t.options.NameOf}
+	t.code = &history.Code{Recorded: t.journal.Len}
+	env := runenv.Get()
+	env.PathReturned = t.code.PathReturned
+	runenv.Set(env) // the caller restores its own settings
 	return dataflow.Observe(t.code)
 }
 
@@ -73,33 +75,40 @@ func (t *T) observeCode() (stop func()) {
 // wrong value.
 func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, history.Explanation) {
 	warnings := emptyReads(ctx, grader, o, &graded)
-	graded, why := graded.withHistory(o.Sources)
+	graded, why := graded.withHistory(o)
 	failed := graded.failure()
 	if failed.isDueToSlip(why) { // which also explains the empty reads
 		return graded, why
 	}
 	for _, w := range warnings {
 		if !why.Excludes(w.At) && !why.IsCutShort() {
-			if why.IsOnWrongTask() { // the read, the write or one of their partitioners can be wrong
-				return graded.withFinding(failed.At, w.String()+"\n"+failed.Finding), why
-			}
 			at := cmp.Or(w.At, failed.At)
-			if len(why.Suspects) > 0 && strings.Contains(w.Text, why.Suspects[0].At) { // the read is only the victim
-				at, w.Text = why.Suspects[0].At, w.String()
+			if why.IsOnWrongTask() { // the read may be only the victim
+				at = cmp.Or(failed.At, w.At)
 			}
-			graded.Checks[slices.Index(graded.Checks, failed)].setSuspects(why.Top(at))
-			return graded.withFinding(at, w.Text+"\n"+failed.Finding), why
+			if w.At != at {
+				w.Text = w.String()
+			}
+			return graded.withFinding(at, graded.evidence.shorten(w.Text)+"\n"+failed.Finding), why
 		}
 	}
 	return graded, why
 }
 
-// isOnlySymptom reports whether the statement at a position wrote the wrong value without failing, and other lines can
-// be the cause. A grader sees only the wrong state, so it often points at such a write.
-func isOnlySymptom(x *history.Index, why history.Explanation, at string) bool {
-	i := slices.IndexFunc(why.Suspects, func(s history.Suspect) bool { return s.At == at })
-	isSlip := slices.ContainsFunc(runenv.ProbableMistakes(), func(w dataflow.Mistake) bool { return w.At == at })
-	return i >= 0 && len(why.Suspects) > 1 && !isSlip && x.Entry(why.Suspects[i].Entry).Kind == journal.Write
+// checkRows is the height that a failed check should have at 80 columns. Its name, want and got, its position, and the
+// lines about its history and its lesson take fixedRows of it.
+const checkRows, fixedRows = 20, 6
+
+// addTrace adds a trace to the first failed check, once its finding is complete.
+func (o outcome) addTrace(why history.Explanation) {
+	c := &o.Checks[slices.Index(o.Checks, o.failure())]
+	rows := checkRows - fixedRows
+	for line := range strings.Lines(c.Finding) {
+		rows -= 1 + len(line)/70
+	}
+	if trace := why.Trace(history.TraceOptions{Caret: c.At, Finding: c.Finding, Rows: rows}); len(trace) > 0 {
+		c.Trace = &trace
+	}
 }
 
 // withoutUnrelatedSlips removes the slips that are not on the chain from a finding and its position.
@@ -126,31 +135,20 @@ func (t *T) suspectSchema(c *Check) {
 	if i < 0 {
 		return
 	}
-	if d := history.Declaration(t.options.Sources, entries[i].Object); d.At != "" {
-		c.setSuspects([]history.Suspect{
-			{At: c.At, Text: "this line has the highest cost"}, {At: d.At, Text: "the schema of " + entries[i].Object},
-		})
-		c.At = ""
+	if at := history.Declaration(t.options.Sources, entries[i].Object); at != "" {
+		trace := Trace{
+			{At: c.At, Text: "has the highest cost", Depth: 1}, {At: at, Text: "the schema of " + entries[i].Object, Depth: 1},
+		}.WithCode(t.options.Sources)
+		c.At, c.Trace, c.Suspects = "", &trace, &[]Suspect{{trace[0].At, trace[0].Text}, {at, trace[1].Text}}
 	}
 }
-
-// singledOut returns the position that gets a caret, or "".
-func singledOut(suspects []history.Suspect) string {
-	if len(suspects) > 0 && suspects[0].Certain {
-		return suspects[0].At
-	}
-	return ""
-}
-
-// maxSuspectText keeps a suspect, with its position, on two rows of 60 columns.
-const maxSuspectText = 100
 
 func (c *Check) setSuspects(all []history.Suspect) {
 	var out []Suspect
 	for _, s := range all {
-		out = append(out, Suspect{s.At, value.Cut(s.Text, maxSuspectText)})
+		out = append(out, Suspect{s.At, s.Text})
 	}
 	if len(out) > 0 {
-		c.Suspects, c.Lesson = &out, history.LessonOf(all)
+		c.Suspects = &out
 	}
 }

@@ -5,11 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // About names the PState value that the check compares, so that a failure shows its history. task is the partition in
@@ -36,6 +38,8 @@ type evidence struct {
 	// continues is set if a check of the same name has just passed, and so may have looked at the same result.
 	continues bool
 	finding   string
+	// quiet is set if the learner may have to predict what the run does.
+	quiet bool
 }
 
 // noteEvidence keeps what is needed to explain the first failed check.
@@ -46,6 +50,7 @@ func (t *T) noteEvidence(c *C) {
 		t.evidence = &evidence{
 			journal: t.journal, entries: t.journal.Entries(), passes: t.passes, names: t.labeled.IDs, place: c.place,
 			compared: c.check.Want != "", code: t.code, continues: c.check.Name == t.lastPass, finding: c.check.Finding,
+			quiet: t.quiet,
 		}
 		t.evidence.got, _ = value.From(c.got) // what is not a value matches no entry
 		t.evidence.want, _ = value.From(c.want)
@@ -61,9 +66,9 @@ const (
 )
 
 // withHistory adds the history of the wrong value to the first failed check, and the lines to look at.
-func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.Explanation) {
+func (o outcome) withHistory(options Options) (_ outcome, why history.Explanation) {
 	e, failed := o.evidence, o.failure()
-	if e == nil || failed.Status != NotYet || len(e.entries) == 0 || history.IsTestPState(e.entries[len(e.entries)-1]) {
+	if e == nil || failed.Status != NotYet || len(e.entries) == 0 {
 		return o, why
 	}
 	first := slices.Index(o.Checks, failed)
@@ -79,10 +84,29 @@ func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.
 	if sameRun && failed.Faults == "" {
 		pointedAt = x.Entry(failed.Event)
 	}
-	q := &history.Question{Own: own, Sources: sources}
-	q.Fields, q.Got, q.Elements = firstDifference(e.got, e.want)
-	hs, certain := e.histories(x, failed, pointedAt, q)
-	if len(hs) == 0 {
+	q := &history.Question{
+		Own: own, Sources: options.Sources, NameOf: options.NameOf, Watch: options.Watch, Pointed: failed.At,
+		Until: int64(len(e.entries)), Recent: slices.Max(append([]int64{0}, e.passes...)),
+	}
+	q.Fields, _, q.Elements = firstDifference(e.got, e.want)
+	var hs []*history.History
+	certain := false
+	if history.IsTestPState(e.entries[len(e.entries)-1]) {
+		if !e.compared {
+			return o, why
+		}
+		q.Recent, q.Until = e.testedPState()
+	} else {
+		hs, certain = e.histories(x, failed, pointedAt, q)
+	}
+	if len(hs) == 0 { // the trace can only show what has run lately
+		if e.compared {
+			q.Recent = min(q.Recent, e.lastInput())
+		}
+		if !e.quiet {
+			q.Pointed = ""
+			why = x.Explain(e.code, *q)
+		}
 		return o, why
 	}
 	var texts []string
@@ -94,17 +118,17 @@ func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.
 	if !why.Complete {
 		finding += "\n" + history.CutShort
 	}
-	suspects := why.Top(at)
-	if failed.Code != keyCollision && isOnlySymptom(x, why, at) {
+	// A grader sees only the wrong state, so the statement that it points at may well be correct.
+	if why.Includes(at) && failed.Code != keyCollision && !e.isFactAt(at) {
 		at = ""
 	}
-	if certain {
-		at = cmp.Or(at, singledOut(suspects))
+	if certain || why.Caret() == failed.At {
+		at = cmp.Or(at, why.Caret())
 	}
 	o = o.withFinding(at, finding)
-	c := &o.Checks[first]
+	c, suspects := &o.Checks[first], why.Suspects
 	c.setSuspects(suspects)
-	c.History = strings.Join(texts, "\n")
+	c.History, c.Lesson = strings.Join(texts, "\n"), cmp.Or(why.Lesson, c.Lesson)
 	switch {
 	case !sameRun || c.Faults != "" || pointedAt != nil && own(pointedAt.At):
 	case len(suspects) > 0 && suspects[0].Entry != 0:
@@ -113,6 +137,13 @@ func (o outcome) withHistory(sources map[string][]byte) (_ outcome, why history.
 		c.Event = cmp.Or(landing(x, hs[0], at), c.Event)
 	}
 	return o, why
+}
+
+// isFactAt reports whether the statement at a position has failed, or has a warning.
+func (e *evidence) isFactAt(at string) bool {
+	failed := func(entry *journal.Entry) bool { return entry.Kind == journal.Error && entry.At == at }
+	return slices.ContainsFunc(runenv.ProbableMistakes(), func(w dataflow.Mistake) bool { return w.At == at }) ||
+		slices.ContainsFunc(e.entries, failed)
 }
 
 // landing returns the entry in the learner's code to which a verdict jumps, or 0. It prefers the position at.
@@ -126,6 +157,14 @@ func landing(x *history.Index, h *history.History, at string) (id int64) {
 		}
 	}
 	return 0
+}
+
+// shorten replaces the UUIDs in a text with their names. e may be nil.
+func (e *evidence) shorten(text string) string {
+	if e == nil || !strings.Contains(text, "-") {
+		return text
+	}
+	return e.idNames().Apply(text)
 }
 
 // idNames returns the names that the panes use at the failure.
@@ -178,10 +217,23 @@ func (e *evidence) histories(
 	case read == nil:
 		return nil, false
 	case read.Kind == journal.Select:
-		o.Until = read.ID
+		o.Until, q.Select = read.ID, read.ID
 		return ofValue(e.narrow(read, &o)), certain
 	}
 	return of(read.ID), certain
+}
+
+// testedPState returns the first and the last entry of the TestPState that the check is about. That is the one whose
+// select returned the compared value, or else the last.
+func (e *evidence) testedPState() (first, last int64) {
+	end := e.entries[len(e.entries)-1]
+	for _, entry := range e.entries {
+		if entry.Kind == journal.Select && returned(entry, e.got) {
+			end = entry
+		}
+	}
+	start := slices.IndexFunc(e.entries, func(entry *journal.Entry) bool { return entry.Module == end.Module })
+	return e.entries[start].ID, end.ID
 }
 
 // lastInput returns the ID of the last launch, or of the last append by the grader.
@@ -240,7 +292,9 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 			return r, true
 		}
 	}
-	return unchecked[0], false
+	return unchecked[max(0, slices.IndexFunc(unchecked, func(r *journal.Entry) bool {
+		return strings.Contains(e.finding, r.Object) && e.isNamed(r)
+	}))], false
 }
 
 // firstDifference returns the keys that lead to the first difference in two nested maps, and got's part there. If the
@@ -283,7 +337,7 @@ func (e *evidence) isNamed(read *journal.Entry) bool {
 			break
 		}
 	}
-	return len(keys) > 0 && strings.Contains(e.finding, value.Text(keys[0]))
+	return len(keys) > 0 && strings.Contains(e.finding, e.shorten(value.Text(keys[0])))
 }
 
 func equalTo(v any) func(any) bool { return func(w any) bool { return value.Equal(v, w) } }

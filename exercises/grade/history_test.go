@@ -102,7 +102,8 @@ func TestHistory(t *testing.T) {
 						t.Errorf("the jump to entry %d does not land in the learner's code", c.Event)
 					}
 					// The mistake is always on line 2.
-					suspected := strings.Contains(strings.Join(c.LookAt(), "\n"), "main.go:2 ")
+					suspected := strings.Contains(strings.Join(c.LookAt(), "\n"), "main.go:2 ") &&
+						strings.Contains(fmt.Sprint(c.Trace), "main.go:2 ") && c.Trace.HasCaret() == (c.At != "")
 					if !suspected || c.At != "" && c.At != m.at || !strings.HasSuffix(c.Finding, observed+m.advice) {
 						t.Errorf("at %s and %q: %s", c.At, c.LookAt(), c.Finding)
 					}

@@ -31,12 +31,14 @@ type Check struct {
 	// Finding says in sentences what the wrong state means, and Code names it.
 	Finding string `json:"finding,omitempty"`
 	Code    string `json:"code,omitempty"`
-	// Suspects are up to three lines to look at, with the most likely first. Only the first failed check has any.
-	// It is a pointer to keep Check comparable.
+	// Trace lists the statements that the failing record or query ran. Suspects are up to three of the lines that led to
+	// the wrong value. Only the first failed check has them. They are pointers to keep Check comparable.
+	Trace    *Trace     `json:"trace,omitempty"`
 	Suspects *[]Suspect `json:"suspects,omitempty"`
 	// History lists the records that affected the wrong value, on indented lines. Only the first failed check has one.
 	History string `json:"history,omitempty"`
-	// At is where in the learner's file, "file:line:col". It is empty if the run singles out none of the Suspects.
+	// At is where in the learner's file, "file:line:col". A check with a Trace has it only for a fact,
+	// such as an error or a write on the wrong task.
 	At string `json:"at,omitempty"`
 	// Lesson is the ID of a lesson that explains the finding, or "".
 	Lesson string `json:"lesson,omitempty"`
@@ -50,6 +52,9 @@ type Check struct {
 	hasCause bool
 	slipAt   string
 }
+
+// Trace is a list of statements that ran. Each has the fields At, Code, Text, Depth and Marked.
+type Trace = history.Trace
 
 // Suspect is a line that has contributed to a wrong value.
 type Suspect struct {

@@ -40,7 +40,7 @@ func (t *T) Search(s Search) *Violation {
 	if t.memory.isBrief() {
 		scope = review.Scope{}
 	}
-	p := review.Program{Main: s.Main, Where: runenv.Get().Where, LastStatement: t.options.Where, NameOf: t.options.NameOf}
+	p := review.Program{Main: s.Main, Where: runenv.Get().Where, NameOf: t.options.NameOf, Watch: t.options.Watch}
 	if show := t.options.Measuring; show != nil && scope != (review.Scope{}) {
 		p.Progress = func(_ string, soFar *review.Report) { show(fmt.Sprint("checking invariants: run ", soFar.Runs+1)) }
 	}
@@ -70,8 +70,11 @@ func (c *C) NoViolation(v *Violation) {
 	if r := v.finding.Replay; r != nil && c.t.evidence == nil {
 		c.check.History, c.t.evidence = v.finding.History, &evidence{}
 		c.check.setSuspects(v.finding.Suspects)
+		if trace := v.finding.Trace.WithCode(c.t.options.Sources); len(trace) > 0 {
+			c.check.Trace = &trace
+		}
 		if v.Code == report.Invariant {
-			c.check.At = singledOut(v.finding.Suspects)
+			c.check.At, c.check.Lesson = v.finding.Caret(), v.finding.Lesson
 		}
 		c.t.replayed, _ = r.Journals()
 	}

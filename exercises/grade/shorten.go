@@ -75,7 +75,7 @@ func (x *exploration) shorten() {
 	} else {
 		note += ":"
 		for n, i := range kept {
-			note += fmt.Sprintf("\n  %d. %s", n+1, value.Cut(show(offered[i]), maxSuspectText))
+			note += fmt.Sprintf("\n  %d. %s", n+1, value.Cut(show(offered[i]), maxRecordText))
 		}
 	}
 	t.checks[slices.Index(t.checks, firstFailure(t.checks))].Finding += note
@@ -93,3 +93,6 @@ func (x *exploration) trySubsets() {
 		}
 	}
 }
+
+// maxRecordText keeps a listed record on two rows of 60 columns.
+const maxRecordText = 100

@@ -52,6 +52,7 @@ type T struct {
 	cost    *cost.Report // set by ReportCost and RecordCost
 
 	budgeted bool // set by Budget
+	quiet    bool // set by Quiet
 }
 
 // finding is what Diagnose recognised first.
@@ -91,6 +92,14 @@ func (t *T) TestPState(s rama.Schema) *rama.TestPState {
 	tests := func(recorded bool) {
 		env := runenv.Get()
 		env.Tests = recorded
+		if where := t.options.Where; where != nil {
+			env.Where = func() string { // for the entries of the learner's own calls
+				if at := where(); own(at) {
+					return at
+				}
+				return ""
+			}
+		}
 		runenv.Set(env)
 	}
 	tests(true)
@@ -104,6 +113,7 @@ func (t *T) Quiet() {
 	env := runenv.Get()
 	env.Stdout = io.Discard
 	runenv.Set(env)
+	t.quiet = true
 }
 
 // Diagnose records that the state that a certain mistake leaves was recognised: code names the
@@ -257,10 +267,12 @@ type Options struct {
 	Progress func(covered sched.Coverage)
 	// Measuring, if not nil, is called with a description of each step of a Workload or a Search.
 	Measuring func(step string)
-	// Where, if not nil, returns the position of the last Go statement that ran. NameOf, if not nil, names a Go function.
-	Where  func() string
+	// Where, if not nil, returns the position of the last Go statement that ran.
+	Where func() string
+	// NameOf, if not nil, names a Go function. Watch, if not nil, provides the lines that a call of it ran.
 	NameOf func(fn any) string
-	// Sources, if not nil, has the text of the learner's files by name, so that a verdict can point to a declaration.
+	Watch  history.Watch
+	// Sources, if not nil, has the text of the learner's files by name, so that a trace can quote them.
 	Sources map[string][]byte
 }
 
@@ -297,6 +309,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	first.addAdvice(why)
 	if first.Status == NotYet && !o.FailFast {
 		first = withOtherWarnings(first, why)
+		first.addTrace(why)
 	}
 	if o.Journal != nil {
 		o.Journal(first.entries)

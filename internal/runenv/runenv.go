@@ -37,6 +37,8 @@ type Settings struct {
 	Where func() string
 	// MadeUUID, if set, is called with each result of rama.NewUUID.
 	MadeUUID func(id [16]byte)
+	// PathReturned, if not nil, receives each []rama.Nav that a function of the program returns, and its position.
+	PathReturned func(at string, path any)
 	// Defined is told of each module, function and operation that the program defines, with a function
 	// that returns it as an *engine.Module or a *dataflow.Def; nil where nobody asks.
 	Defined func(build func() (any, error))
@@ -112,6 +114,13 @@ func NextTest() int {
 func Defined(build func() (any, error)) {
 	if f := Get().Defined; f != nil {
 		f(build)
+	}
+}
+
+// NotePath calls PathReturned, if it is set.
+func NotePath(at string, path any) {
+	if f := Get().PathReturned; f != nil {
+		f(at, path)
 	}
 }
 

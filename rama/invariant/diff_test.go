@@ -29,6 +29,7 @@ func TestDiff(t *testing.T) {
 			"map[T]bool)"},
 		{[]string{""}, []string{}, `the value is [""] instead of []`},
 		{[]any{1}, []any{int64(1)}, "[0] is 1 (int) instead of 1 (int64)"},
+		{[2]byte{1, 2}, [2]byte{1, 3}, "the value is [1 2] instead of [1 3]"}, // as a UUID is
 		{math.NaN(), math.NaN(), "<nil>"},
 		{time.Unix(5, 0).UTC(), time.Unix(5, 0).In(time.FixedZone("", 3600)), "<nil>"},
 		{[]int{1}, []int{1, 2}, "the value is [1] instead of [1 2]"},

@@ -263,3 +263,27 @@ func search(t *grade.T, m *ModuleDef, s grade.Search, script func(c *Cluster, se
 	v := t.Search(s)
 	t.Check("the requirements hold for other inputs, and in races", func(k *grade.C) { k.NoViolation(v) })
 }
+
+// lateRetries fails each event of a post in turn. A later post and the microbatches proceed before the retry. The
+// module old is updated to m before the post, unless they are the same. Both posts are Alice's, with the tag "go".
+func lateRetries(t *grade.T, old, m *ModuleDef, check func(c client, event int)) {
+	for event, failed := 1, true; failed; event++ {
+		failed = false // a brief run skips the scenario
+		t.Separately(func(t *grade.T) {
+			c, late := launch(t, old), post("p1", alice, "go")
+			c.send(rename("r1", alice, red))
+			if m != old {
+				t.NoError("the update succeeds", c.c.Update(t.Context(), m))
+			}
+			t.Settle()
+			t.Together(c.c, m, func() { // the microbatches start as soon as this function returns
+				failed = t.Interrupted(event, func() { _, _ = c.c.Depot("Blog", "*posts").Append(t.Context(), late) })
+			})
+			if failed {
+				c.send(post("p2", alice, "go"))
+				t.Settle()
+				check(c, event)
+			}
+		})
+	}
+}

@@ -17,16 +17,25 @@ const (
 	lessonOnRetries = "at-least-once"
 )
 
-// A remark replaces the description and the weight of an entry.
+// A remark is added to the description of an entry. A line that has only a remark gets an entry of the Kind Launch.
 type remark struct {
 	text, lesson string
-	weight       float64
+	level        level
 }
 
-// mark puts an entry on the chain without following it. Of several remarks, it keeps the first with the most weight.
+// A level says how much a remark stands out. Only a fact gets a caret.
+type level int
+
+const (
+	note level = iota + 1
+	anomaly
+	fact
+)
+
+// mark puts an entry on the chain without following it. Of several remarks, it keeps the first with the highest level.
 func (c *chain) mark(e *journal.Entry, relevance float64, r remark) {
 	c.relevance[e] = max(c.relevance[e], relevance)
-	if r.weight > c.remarks[e].weight {
+	if r.level > c.remarks[e].level {
 		c.remarks[e] = r
 	}
 }
@@ -34,39 +43,51 @@ func (c *chain) mark(e *journal.Entry, relevance float64, r remark) {
 // markMisplaced handles a write that a read on another task has missed. read is nil for a client. The access that ran
 // on the task of its key is taken to be correct.
 func (c *chain) markMisplaced(write, read *journal.Entry, p Place, relevance float64) {
-	home, place := value.TaskOf(p.Keys[0], max(1, c.tasks[p.Module])), c.place(p.PState, p.Keys[:1])
+	home := value.TaskOf(p.Keys[0], max(1, c.tasks[p.Module]))
 	if read == nil || write.Task != home {
-		text := fmt.Sprintf("%s written here on task %d, but read on task %d", place, write.Task, p.Task)
+		text := fmt.Sprintf("written on task %d, but read on task %d", write.Task, p.Task)
 		c.markTask(write, relevance, text)
 	}
 	if read != nil && read.Task != home {
-		text := fmt.Sprintf("looked for %s on task %d, but it is on task %d", place, p.Task, write.Task)
+		text := fmt.Sprintf("read on task %d, but written on task %d", p.Task, write.Task)
 		c.markTask(read, c.relevance[read], text)
 	}
 }
 
 // markTask marks a statement that ran on the wrong task, and the partitioner or the depot that chose the task.
 func (c *chain) markTask(e *journal.Entry, relevance float64, text string) {
-	c.mark(e, relevance, remark{text, lessonOnTasks, anomalous})
+	c.mark(e, relevance, remark{text, lessonOnTasks, fact})
 	for _, p := range c.preceding(e) {
 		if p.Kind == journal.Hop && !c.isRoutine(p) {
-			c.mark(p, relevance*toOperand, remark{c.hop(p), lessonOnTasks, anomalous})
+			c.mark(p, relevance*toOperand, remark{"", lessonOnTasks, anomaly})
 			return
 		}
 	}
 	if r := c.trail(e.ID); r.record != nil {
-		depot := *r.start
-		depot.At = c.declarations[r.source.object].At
-		text = fmt.Sprintf("%s put the record on task %d, and no partitioner follows", r.source.object, depot.Task)
-		c.mark(&depot, relevance*toOperand, remark{text, lessonOnTasks, anomalous})
+		depot := &journal.Entry{ID: r.start.ID, Kind: journal.Launch, At: c.declarations[r.source.object]}
+		text = fmt.Sprintf("put the record on task %d; no partitioner follows", r.start.Task)
+		c.mark(depot, relevance*toOperand, remark{text, lessonOnTasks, anomaly})
 	}
 }
 
-// markTiming examines the stream records on the chain for races and interruptions.
+// markTiming examines the records on the chain for errors, races and interruptions.
 func (c *chain) markTiming() {
 	relevance := map[*trail]float64{}
 	for e, share := range c.relevance {
 		relevance[c.trail(e.ID)] = max(relevance[c.trail(e.ID)], share)
+		switch {
+		case e.Kind == journal.Error:
+			c.mark(e, share, remark{level: fact})
+		case c.stopsOnlyRetry(e):
+			r := remark{"only in the retry", lessonOnRetries, anomaly}
+			// The condition may be right if it is the hop that is unnecessary.
+			if hop := lostHop(c.firstAttempt(c.trail(e.ID))); e.Kind == journal.Stop && (hop == nil || hop.To != hop.Task) {
+				r.level = fact
+			}
+			c.mark(e, share, r)
+		case c.changesAgain(e):
+			c.mark(e, share, remark{"the first attempt has written this too", lessonOnRetries, anomaly})
+		}
 	}
 	for _, r := range c.trails {
 		share := relevance[r]
@@ -78,7 +99,7 @@ func (c *chain) markTiming() {
 			c.markRetry(r, first, share)
 		}
 		if c.isAbandoned(r) {
-			c.mark(r.start, 1, remark{"this source has not retried a record that lost a hop", lessonOnRetries, anomalous})
+			c.mark(r.start, 1, remark{"it lost a hop, and this source has not retried it", lessonOnRetries, anomaly})
 		}
 	}
 }
@@ -106,10 +127,8 @@ func (c *chain) markIdleSources(read *journal.Entry) {
 		}
 	}
 	for at := range idle {
-		source := *c.trail(read.ID).start
-		source.At = at
-		text := "this source writes " + read.Object + ", but has processed no record"
-		c.mark(&source, c.relevance[read], remark{text, "", logic})
+		source := &journal.Entry{ID: c.trail(read.ID).start.ID, Kind: journal.Launch, At: at}
+		c.mark(source, c.relevance[read], remark{"writes " + read.Object + ", but has processed no record", "", anomaly})
 	}
 }
 
@@ -132,7 +151,7 @@ func (c *chain) markRace(r *trail, relevance float64) {
 			}
 			if hop != nil && c.otherWriter(p, read, write) != nil {
 				text := "during this hop, another record changed " + c.place(p.PState, p.Keys) + " after it was read"
-				c.mark(hop, relevance, remark{text, lessonOnRaces, anomalous})
+				c.mark(hop, relevance, remark{text, lessonOnRaces, anomaly})
 			}
 			break
 		}
@@ -152,11 +171,7 @@ func (c *chain) otherWriter(p Place, from, to *journal.Entry) *trail {
 // markRetry marks the hop at which the first attempt was lost, and the source if a later record overtook the retry.
 func (c *chain) markRetry(retry, first *trail, relevance float64) {
 	if hop := lostHop(first); hop != nil {
-		weight := lookup
-		if hop.To == hop.Task { // the statements around it could have been one event
-			weight = logic * delegated
-		}
-		c.mark(hop, relevance, remark{"the first attempt ended at " + c.hop(hop), lessonOnRetries, weight})
+		c.mark(hop, relevance, remark{"the first attempt ended here", lessonOnRetries, note})
 	}
 	if slices.ContainsFunc(retry.until(c.Until), func(e *journal.Entry) bool {
 		if e.Kind != journal.Write || c.relevance[e] == 0 {
@@ -166,11 +181,46 @@ func (c *chain) markRetry(retry, first *trail, relevance float64) {
 		return other != nil && other.start.At == first.start.At && other.source.partition == first.source.partition &&
 			other.source.offset > first.source.offset && len(c.attempts[other]) == 1
 	}) {
-		c.mark(retry.start, relevance, remark{"a later record of this source overtook a retry", lessonOnRetries, logic})
+		c.mark(retry.start, relevance, remark{"a later record of this source overtook this retry", lessonOnRetries, anomaly})
 	}
 }
 
 // lostHop returns the hop after which nothing of an attempt ran, or nil.
 func lostHop(attempt *trail) *journal.Entry {
 	return last(attempt.entries[max(0, len(attempt.entries)-1):], journal.Hop)
+}
+
+// stopsOnlyRetry reports whether a statement kept a retry from work that the first attempt was on its way to do. That
+// is where the run first differs from one without the fault.
+func (c *chain) stopsOnlyRetry(e *journal.Entry) bool {
+	r := c.trail(e.ID)
+	first := c.firstAttempt(r)
+	if first == nil || first.source != r.source || !c.diverted[e] {
+		return false
+	}
+	reached := false
+	for _, earlier := range first.entries {
+		if outcomeOf(earlier) == outcomeOf(e) {
+			return false
+		}
+		reached = reached || earlier.At == e.At
+	}
+	return reached && (e.Kind == journal.Stop || c.skipsRest(e, first))
+}
+
+// skipsRest reports whether an attempt was interrupted inside the conditional e.
+func (c *chain) skipsRest(e *journal.Entry, attempt *trail) bool {
+	hop := last(attempt.entries, journal.Hop)
+	return hop != nil && c.code.at(hop.At).after[e.At]
+}
+
+// changesAgain reports whether a retry has repeated a write of its first attempt, and has changed the value again.
+func (c *chain) changesAgain(e *journal.Entry) bool {
+	r := c.trail(e.ID)
+	first := c.firstAttempt(r)
+	if first == nil || first.source != r.source || e.Kind != journal.Write {
+		return false
+	}
+	return e.Container != journal.InSet && !value.Equal(e.Old, e.New) &&
+		slices.ContainsFunc(first.entries, func(w *journal.Entry) bool { return w.At == e.At && !c.isUndone(w) })
 }

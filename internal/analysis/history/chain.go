@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -48,13 +49,15 @@ type chain struct {
 	remarks  map[*journal.Entry]remark
 	// tasks has the number of tasks of each module.
 	tasks map[string]int
-	// queryShare multiplies the score of a query's statements.
-	queryShare float64
 	// attempts has, for each trail of a record, all trails of equal records through the same source, in order.
 	attempts map[*trail][]*trail
 	// appends has the Append entry of each record that dataflow has sent, with the position of its DepotAppend.
 	appends map[location]*journal.Entry
-	steps   int
+	// skipped has, for a Stop, the position of the write that it kept the record from.
+	skipped map[*journal.Entry]string
+	// withPaths caches the results of located.
+	withPaths map[*journal.Entry]*journal.Entry
+	steps     int
 }
 
 // groupAttempts finds the retries and the resends.
@@ -63,11 +66,8 @@ func (c *chain) groupAttempts() {
 	groups := map[identity][]*trail{}
 	launches := map[string]int64{}
 	for _, e := range c.entries[:c.Until] {
-		switch e.Kind {
-		case journal.Launch:
+		if e.Kind == journal.Launch {
 			launches[e.Module], c.tasks[e.Module] = e.ID, e.To
-		case journal.Fault: // the queries were correct without it
-			c.queryShare = toBystander
 		}
 	}
 	for _, r := range c.trails {
@@ -97,6 +97,7 @@ func (c *chain) followResult(e *journal.Entry) {
 	switch r := c.trail(e.ID); {
 	case e.Kind == journal.Select:
 		c.followValue(PlaceOf(e), nil, e.ID, 1)
+		c.followPath(e)
 	case e.Kind == journal.Ack || e.Kind == journal.Append || e.Kind == journal.Fail:
 		for _, r := range c.trailsOf(e.Module, c.Until) {
 			if r.source == locationOf(e) {
@@ -113,6 +114,13 @@ func (c *chain) followResult(e *journal.Entry) {
 	}
 }
 
+// followPath adds the line that built the path of a client's select, if that is known. e may be nil.
+func (c *chain) followPath(e *journal.Entry) {
+	if e != nil {
+		c.relevance[c.located(e)] = 1
+	}
+}
+
 // followQuery follows every statement of a query, because each can affect its result. Of many executions, one that
 // concerns the focus is best.
 func (c *chain) followQuery(entries []*journal.Entry) {
@@ -126,15 +134,12 @@ func (c *chain) followQuery(entries []*journal.Entry) {
 	}
 	for _, e := range relevant {
 		isEmptyScan := e.Kind == journal.Stop && isRead(e) && emitted[e.At] && !involves(e, c.Focus)
-		if chosen[outcomeOf(e)] != e || isEmptyScan {
+		if chosen[outcomeOf(e)] != e || isEmptyScan || e.Why == "OriginPartition" {
 			continue
 		}
 		c.follow(e, 1)
 		if isRead(e) {
 			c.markIdleSources(e)
-		}
-		if isRead(e) && !c.code.at(e.At).computes && c.Got != nil && hasAny(e.Vals, []any{c.Got}) {
-			c.queryShare = toBystander // the wrong value was stored
 		}
 	}
 }
@@ -147,7 +152,7 @@ func (c *chain) followEnd(entries []*journal.Entry, missing string, relevance fl
 	end := entries[len(entries)-1]
 	if c.relevance[end] == 0 && end.Kind != journal.Stop && end.Kind != journal.Error && end.Kind != journal.Row {
 		c.follow(end, relevance)
-		c.mark(end, relevance, remark{"the record ended here, with no " + missing, "", logic})
+		c.mark(end, relevance, remark{"the record ended here, with no " + missing, "", note})
 	}
 	c.follow(last(entries, journal.Branch), relevance*toOperand)
 }
@@ -222,9 +227,6 @@ func (c *chain) followWrites(p Place, read *journal.Entry, entries []*journal.En
 	slices.Reverse(writes)
 	for _, e := range lists.FirstOfEach(writes, 1, func(e *journal.Entry) string { return e.At }) {
 		c.follow(e, relevance)
-		if contains(e.Old, c.Elements) && !contains(e.New, c.Elements) { // the state lost it before any query ran
-			c.queryShare = toBystander
-		}
 		if !p.isOn(e) && len(p.Keys) > 0 {
 			c.markMisplaced(e, read, p, relevance)
 		}
@@ -265,31 +267,36 @@ func (c *chain) followDiversions(r *trail, entries []*journal.Entry, target stri
 			continue
 		}
 		seen[outcomeOf(e)] = true
-		if c.diverts(e, target, done) {
+		if skipped, ok := c.diverts(e, target, done); ok {
 			c.diverted[e], found = true, true
 			c.follow(e, relevance)
+			if e.Kind == journal.Stop && c.skipped[e] == "" {
+				c.skipped[e] = skipped
+			}
 		}
 	}
 	return found
 }
 
-func (c *chain) diverts(e *journal.Entry, target string, done map[string]bool) bool {
+// diverts reports whether an entry kept a record from a target. skipped is the first such statement after it, or "".
+func (c *chain) diverts(e *journal.Entry, target string, done map[string]bool) (skipped string, ok bool) {
 	switch {
 	case e.Kind == journal.Unchanged:
-		return e.Object == target && !done[e.At]
+		return "", e.Object == target && !done[e.At]
 	case e.Kind != journal.Stop && e.Kind != journal.Error && !isChoice(e):
-		return false
+		return "", false
 	case e.Kind == journal.Error && c.code.at(e.At).target == target:
-		return true
+		return "", true
 	}
 	for at, s := range c.code.statements {
 		// An append to a depot can lead to a write in any PState.
 		affects := s.target == target || strings.HasPrefix(s.target, "*") && target != ack
-		if affects && s.after[e.At] && !done[at] {
-			return true
+		if affects && s.after[e.At] && !done[at] &&
+			(!ok || cmp.Or(len(s.after)-len(c.code.at(skipped).after), strings.Compare(at, skipped)) < 0) {
+			skipped, ok = at, true
 		}
 	}
-	return false
+	return skipped, ok
 }
 
 // reachedNothing reports whether the path of a transform ended early, as opposed to writing the same value again.
@@ -409,4 +416,28 @@ func (c *chain) locateAppends() {
 		}
 		c.appends[locationOf(e)] = &located
 	}
+}
+
+// located returns an entry with the position of the code behind it. That is a copy for an append by dataflow, and for
+// a client's access whose path the program has returned.
+func (c *chain) located(e *journal.Entry) *journal.Entry {
+	if e.Kind == journal.Append {
+		return cmp.Or(c.appends[locationOf(e)], e)
+	}
+	if c.withPaths[e] != nil || e.Event != 0 || e.Steps == nil {
+		return cmp.Or(c.withPaths[e], e)
+	}
+	var names []string
+	for _, step := range e.Steps {
+		names = append(names, step.Nav)
+	}
+	c.withPaths[e] = e
+	for _, p := range slices.Backward(c.code.paths) {
+		if fmt.Sprint(p.navigators) == fmt.Sprint(names) {
+			moved := *e
+			moved.At, c.withPaths[e] = p.at, &moved
+			break
+		}
+	}
+	return c.withPaths[e]
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
@@ -16,14 +17,16 @@ import (
 type Code struct {
 	// Recorded returns the number of entries in the journal so far.
 	Recorded func() int
-	// Where, if set, returns the position of the last Go statement that ran. NameOf, if set, names a Go function.
-	Where  func() string
-	NameOf func(fn any) string
 
 	mu         sync.Mutex
 	statements map[string]*statement
-	// calls are indexed by the ID of the entry that followed them.
-	calls map[int64][]goCall
+	// calls are indexed by the ID of the entry that followed them, and unrecordedCalls by an element of unrecorded.
+	calls           map[int64][]goCall
+	unrecordedCalls map[*journal.Entry][]goCall
+	// paths has the last paths that the program's functions have returned.
+	paths []returnedPath
+	// unrecorded has a Bind without Names for each statement that the journal omits. Its ID is that of the entry before.
+	unrecorded []*journal.Entry
 }
 
 // statement describes the dataflow at one position. The expansions of a macro share one statement.
@@ -36,20 +39,26 @@ type statement struct {
 	target string
 	// computes is set if it has an operation or a navigator that does more than look up a value.
 	computes bool
-	// isLibrary is set if many consecutive statements have this position, as those of package helpers do.
-	isLibrary bool
-	// parts are the positions of its nested expressions, and body those of the statements in the functions it calls.
-	parts, body []string
+	// body has the positions of the statements in the functions that it calls.
+	body []string
+	// isPartitioner is set for HashPartition and the like.
+	isPartitioner bool
+	// verb says what a statement without a journal entry does with its values.
+	verb string
 }
 
 // ack is the target of an AckReturn.
 const ack = "ack"
 
+type returnedPath struct {
+	at         string
+	navigators any
+}
+
 type goCall struct {
-	fn            *dataflow.GoFunc
+	fn *dataflow.GoFunc
+	// results is nil if the call failed.
 	args, results []any
-	// returnedAt is "" for a compiled function.
-	returnedAt string
 }
 
 // maxCallsPerEntry keeps the last calls of a statement that applies a function to many elements.
@@ -58,18 +67,43 @@ const maxCallsPerEntry = 4
 // Returned implements dataflow.Observer.
 func (c *Code) Returned(fn *dataflow.GoFunc, args, results []any) {
 	call := goCall{fn: fn, args: slices.Clone(args), results: slices.Clone(results)}
-	// Only a compiled function has a package in its name. It has not moved the interpreter's position.
-	if c.Where != nil && !strings.Contains(fn.Name, ".") {
-		call.returnedAt = c.Where()
-	}
 	next := int64(c.Recorded()) + 1
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.calls == nil {
-		c.calls = map[int64][]goCall{}
+		c.calls, c.unrecordedCalls = map[int64][]goCall{}, map[*journal.Entry][]goCall{}
 	}
 	calls := append(c.calls[next], call)
 	c.calls[next] = calls[max(0, len(calls)-maxCallsPerEntry):]
+}
+
+// Evaluated implements dataflow.Observer.
+func (c *Code) Evaluated(at dataflow.Pos, v any) {
+	id := int64(c.Recorded())
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	n := len(c.unrecorded)
+	switch {
+	case n >= journal.DefaultLimit:
+		return
+	case n == 0 || c.unrecorded[n-1].ID != id || c.unrecorded[n-1].At != string(at):
+		c.unrecorded = append(c.unrecorded, &journal.Entry{ID: id, Kind: journal.Bind, At: string(at), Vals: []any{v}})
+	case len(c.unrecorded[n-1].Vals) < maxListed:
+		c.unrecorded[n-1].Vals = append(c.unrecorded[n-1].Vals, v)
+	}
+	if calls, e := c.calls[id+1], c.unrecorded[len(c.unrecorded)-1]; len(calls) > 0 {
+		calls = append(c.unrecordedCalls[e], calls...)
+		c.unrecordedCalls[e] = calls[max(0, len(calls)-maxCallsPerEntry):]
+		delete(c.calls, id+1)
+	}
+}
+
+// PathReturned records that the return statement at a position has built a path, which is a slice of navigators.
+func (c *Code) PathReturned(at string, navigators any) {
+	const kept = 100
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.paths = append(c.paths[max(0, len(c.paths)-kept):], returnedPath{at, navigators})
 }
 
 // Compiled implements dataflow.Observer.
@@ -167,8 +201,12 @@ func (w walker) block(body []dataflow.Stmt, before []string) []string {
 func (w walker) call(c *dataflow.Call, before []string) []string {
 	var body []dataflow.Stmt
 	var operation any = c.Op
-	target := ""
+	target, verb := "", ""
 	switch op := c.Op.(type) {
+	case dataflow.EmitOp:
+		verb = "emitted"
+	case dataflow.ContinueOp:
+		verb = "continued with"
 	case dataflow.TransformOp:
 		target = op.PState
 	case dataflow.AppendOp:
@@ -186,7 +224,8 @@ func (w walker) call(c *dataflow.Call, before []string) []string {
 	inside := w.block(body, before)
 	at := w.add(c.At, inside, operation, c.Args)
 	s := w.statements[at]
-	s.target = cmp.Or(target, s.target)
+	s.target, s.verb = cmp.Or(target, s.target), verb
+	_, s.isPartitioner = c.Op.(dataflow.PartitionOp)
 	if len(inside) > len(before) {
 		s.body = inside[len(before):]
 	}
@@ -196,9 +235,6 @@ func (w walker) call(c *dataflow.Call, before []string) []string {
 	}
 	return after
 }
-
-// minLibraryRun is more than the usual number of consecutive calls of one macro.
-const minLibraryRun = 4
 
 // lookups are the navigators that only follow keys or store a value.
 var lookups = []string{"Key", "Must", "NilToVal", "Stay", "All", "TermVal", "NoneElem", "AfterElem"}
@@ -213,10 +249,6 @@ func (w walker) add(position dataflow.Pos, before []string, syntax ...any) strin
 	for _, other := range before {
 		s.after[other] = true
 	}
-	isOther := func(other string) bool { return other != at }
-	if n := len(before) - minLibraryRun; n >= 0 && !slices.ContainsFunc(before[n:], isOther) {
-		s.isLibrary = true
-	}
 	isLogic := func(n path.Nav) bool { return !slices.Contains(lookups, n.Name) }
 	dataflow.Inspect(syntax, func(part any) {
 		switch part := part.(type) {
@@ -224,12 +256,8 @@ func (w walker) add(position dataflow.Pos, before []string, syntax ...any) strin
 			if name := fmt.Sprint(part); strings.HasPrefix(name, "*") && !slices.Contains(s.uses, name) {
 				s.uses = append(s.uses, name)
 			}
-		case *dataflow.Call:
-			s.computes = true
-			if !slices.Contains(s.parts, string(part.At)) {
-				s.parts = append(s.parts, string(part.At))
-			}
-		case dataflow.Builtin, dataflow.AggOp, dataflow.LimitOp, dataflow.CompoundOp, dataflow.MakeOp:
+		case *dataflow.Call, *dataflow.GoFunc, dataflow.Builtin, dataflow.AggOp, dataflow.LimitOp, dataflow.CompoundOp,
+			dataflow.MakeOp:
 			s.computes = true
 		case dataflow.SelectOp:
 			s.computes = s.computes || slices.ContainsFunc(part.Path, isLogic)

@@ -19,6 +19,9 @@ const (
 	wholeChange = 70
 )
 
+// maxListed is the number of fields or values that one line lists.
+const maxListed = 6
+
 // format prints the beginning of a value, on one line.
 func (x *Index) format(v any) string { return x.formatUpTo(v, maxValue) }
 
@@ -298,12 +301,36 @@ func (x *Index) difference(keys []any, old, now any) string {
 				return x.difference(slices.Concat(keys, changed), dig(old, changed), dig(now, changed))
 			} else if len(changed) == 1 {
 				return "removed " + x.place("", slices.Concat(keys, changed)) + ", which was " + x.format(dig(old, changed))
+			} else if changesFields(old, now) {
+				return "changed " + x.changedFields(old, now) + x.at(keys)
 			}
 		} else if text := x.elements(keys, old, now, removed, added); text != "" {
 			return text
 		}
 	}
 	return "changed " + was + " → " + is + x.at(keys)
+}
+
+// changesFields reports whether two values are different maps, or different records of one type.
+func changesFields(old, now any) bool {
+	a, isRecord := old.(*value.Record)
+	b, _ := now.(*value.Record)
+	isMap := value.KindOf(old) == value.KindMap && value.KindOf(now) == value.KindMap
+	return (isMap || isRecord && b != nil && a.TypeName() == b.TypeName()) && len(slices.Concat(Differences(old, now))) > 0
+}
+
+// changedFields lists the keys in which two maps or records differ, each with both values.
+func (x *Index) changedFields(old, now any) string {
+	keys := distinct(slices.Concat(Differences(old, now)))
+	var parts []string
+	for _, k := range keys[:min(len(keys), maxListed)] {
+		name := strings.Trim(x.format(k), `"`)
+		parts = append(parts, name+" "+x.format(dig(old, []any{k}))+" → "+x.format(dig(now, []any{k})))
+	}
+	if n := len(keys) - maxListed; n > 0 {
+		parts = append(parts, fmt.Sprintf("and %d more", n))
+	}
+	return strings.Join(parts, ", ")
 }
 
 // elements describes the change of a set or list, or returns "" if it is not a change of a few elements.

@@ -27,7 +27,7 @@ func (r taskCheck) checkTasks() {
 		r.stopped(r.single, "Task counts were not compared, because the replay on one task stopped")
 		if o := r.single.Current; o.Failure != nil && r.Base.Of(o.Call).Failure == nil {
 			r.add(Finding{
-				Code: report.WrongTask, Level: Advice, At: o.Failure.At, Lesson: "routing",
+				Code: report.WrongTask, Level: Advice, At: o.Failure.At, Lesson: "hops",
 				Text:   fmt.Sprintf("On 1 task, but not on several, %s fails: %s.", o.Call, o.Failure.Text),
 				Remedy: "Do not assume a number of tasks. Use AllPartition, HashPartition or ops.NumTasks.",
 			})
@@ -87,7 +87,7 @@ func (r taskCheck) checkUnread() {
 		if home, err := def.TaskOf(tasks, a.Keys[0]); err == nil && home != a.Task {
 			place := replay.Leaf{Object: replay.PStateOf(a), Path: a.Keys[:1]}.Place()
 			r.add(Finding{
-				Code: report.WrongTask, Level: Advice, At: a.At, Place: place, Lesson: "routing",
+				Code: report.WrongTask, Level: Advice, At: a.At, Place: place, Lesson: "hops",
 				Text: fmt.Sprintf("This statement writes %s on task %d of %d, but a client would look on task %d. Main "+
 					"never reads %s.", place, a.Task, tasks, home, a.PState),
 				Remedy: "Put HashPartition with the PState's first key before this statement, or read with PKey.",
@@ -172,7 +172,7 @@ func (r taskCheck) explainTasks(
 		upTo = r.Trace[:slices.Index(r.Trace, o.Call)+1]
 	}
 	f := Finding{
-		Code: report.WrongTask, Level: Error, Lesson: "routing",
+		Code: report.WrongTask, Level: Error, Lesson: "hops",
 		Text: fmt.Sprintf("On %d tasks, %s (the result on 1 task).", got.Tasks, o.Contrast(want)),
 		Remedy: "Read and write each key on the same task. Put HashPartition with the PState's first key before this " +
 			"statement, or partition the depot by that key.",

@@ -16,7 +16,7 @@ import (
 // A rerun repeats the run of a finding with PathSteps. The question is nil unless an invariant says what is wrong.
 type rerun func() (*replay.Replay, *history.Question)
 
-// diagnose adds to each error the lines to look at, and the history of what its statement last did.
+// diagnose adds to each error a trace, and the history of what its statement last did.
 func (r *reviewer) diagnose() {
 	runs := r.report.Runs // these replays check nothing
 	for i := range r.report.Findings {
@@ -26,9 +26,7 @@ func (r *reviewer) diagnose() {
 			continue
 		}
 		p, q := r.reruns[f.Replay]()
-		if f.Code != report.WrongTask && f.Code != report.VolatileState { // their checks have found the cause
-			r.addSuspects(f, p, q)
-		}
+		r.addTrace(f, p, q)
 		if f.Level == Error {
 			f.History = historyOf(withoutCallers(p.Entries), *f)
 		}
@@ -36,18 +34,23 @@ func (r *reviewer) diagnose() {
 	r.report.Runs = runs
 }
 
-func (r *reviewer) addSuspects(f *Finding, p *replay.Replay, q *history.Question) {
-	first := ""
+// traceRows is the room for the trace of a finding.
+const traceRows = 2 * history.MaxSteps
+
+func (r *reviewer) addTrace(f *Finding, p *replay.Replay, q *history.Question) {
 	switch e := lastAt(p.Entries, f.At); {
 	case q != nil:
 	case f.Code == report.LostWork: // the statement has not run
 		q = &history.Question{Places: []history.Place{f.Lost}, Since: entryBefore(p.History[max(0, len(p.History)-1):])}
 	case e != nil:
-		q, first = &history.Question{Results: []int64{e.ID}}, f.At
+		q = &history.Question{Results: []int64{e.ID}, Pointed: f.At}
+	case len(f.Suspects) > 1 && lastAt(p.Entries, f.Suspects[1].At) != nil: // the finding is at a declaration
+		q = &history.Question{Results: []int64{lastAt(p.Entries, f.Suspects[1].At).ID}}
 	default:
 		return
 	}
 	q.Until, q.Sources = int64(len(p.Entries)), r.program.Sources
+	q.NameOf, q.Watch = r.program.NameOf, r.program.Watch
 	q.Own = func(at string) bool {
 		file, _, _ := strings.Cut(at, ":")
 		return r.program.Sources[file] != nil || len(r.program.Sources) == 0 && runenv.IsOwn(at)
@@ -56,11 +59,13 @@ func (r *reviewer) addSuspects(f *Finding, p *replay.Replay, q *history.Question
 	if !x.Complete {
 		f.Text, f.Brief = f.Text+" "+history.CutShort, cmp.Or(f.Brief, f.Text)+" "+history.CutShort
 	}
-	if len(x.Suspects) > 0 || !x.Complete {
-		f.Suspects = x.Top(first)
+	// The checks of tasks and restarts have found the cause themselves.
+	if (len(x.Suspects) > 0 || !x.Complete) && f.Code != report.WrongTask && f.Code != report.VolatileState {
+		f.Suspects = x.Suspects
 	}
+	f.Trace = x.Trace(history.TraceOptions{Caret: f.Caret(), Finding: f.Text, Rows: traceRows, Shrunk: true})
 	if f.Code == report.Invariant {
-		f.Lesson = cmp.Or(history.LessonOf(f.Suspects), f.Lesson)
+		f.Lesson = cmp.Or(x.Lesson, f.Lesson)
 	}
 }
 

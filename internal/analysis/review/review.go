@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
@@ -48,8 +49,8 @@ type Program struct {
 	Modules func() []*engine.Module
 	// Where, if set, returns the position of the statement that Main is running.
 	Where func() string
-	// LastStatement, if set, returns the position of the last Go statement that ran.
-	LastStatement func() string
+	// Watch, if set, provides the lines that a call of a Go function ran.
+	Watch history.Watch
 	// NameOf, if set, returns the name of a function of an interpreted program, or "".
 	NameOf func(fn any) string
 	// Explain, if set, finds the positions in an error of Main.
@@ -139,8 +140,7 @@ func Run(ctx context.Context, p Program) *Report {
 			r := &reviewer{
 				Runner: replay.Runner{
 					Ctx: ctx, Definitions: replay.DefinitionsOf(c.calls), Variables: c.variables, IDOffset: rec.idOffset,
-					HeldClock: c.heldClock, Macros: macros, Effort: p.Effort, Runs: &result.Runs, Where: p.LastStatement,
-					NameOf: p.NameOf,
+					HeldClock: c.heldClock, Macros: macros, Effort: p.Effort, Runs: &result.Runs,
 				},
 				program: &p, report: result, statements: &c.statements, watchdog: dog, covered: covered,
 				reruns:    map[*Replay]rerun{},

@@ -28,6 +28,8 @@ type Options struct {
 	Kept *Kept
 	// Func receives the function values that lower.Config.Func asks for. It is nil if that is nil.
 	Func func(number int, fn any)
+	// Watcher receives the reports of the unit's probes. It is nil if Func is.
+	Watcher *host.Watcher
 }
 
 // Linked is a program's surroundings.
@@ -81,6 +83,9 @@ func Link(u *lower.Unit, o Options) (*Linked, error) {
 			o.Func(number, fn)
 			return fn
 		})
+		l.vals["Watching"] = reflect.ValueOf(&o.Watcher.Active).Elem()
+		l.vals["Reached"], l.vals["Saw"] = reflect.ValueOf(o.Watcher.Reached), reflect.ValueOf(o.Watcher.Saw)
+		l.vals["ReturnsPath"] = reflect.ValueOf(runenv.NotePath)
 	}
 	l.functions()
 	if err := l.syms(); err != nil {

@@ -9,7 +9,9 @@ import (
 
 func (f *fun) stmts(list []ast.Stmt) {
 	for _, s := range list {
+		f.probe(s, nil, nil)
 		f.step(s.Pos(), func() { f.stmt(s) })
+		f.probeResults(s)
 	}
 }
 
@@ -106,6 +108,7 @@ func (f *fun) ifStmt(s *ast.IfStmt) {
 		defer f.shut()
 		f.step(s.Init.Pos(), func() { f.stmt(s.Init) })
 	}
+	f.probeOperands(s, s.Cond)
 	c := f.condition(s.Cond, f.typ(s.Cond))
 	f.open("if %s {", c.s)
 	f.stmts(s.Body.List)
@@ -125,9 +128,6 @@ func (f *fun) ifStmt(s *ast.IfStmt) {
 }
 
 func (f *fun) returnStmt(s *ast.ReturnStmt) {
-	if f.l.cfg.Func != nil { // the explanation of a wrong value names the line that returned it
-		f.mark(s.Pos())
-	}
 	results := f.sig.Results()
 	var vals []string
 	switch {
@@ -149,6 +149,7 @@ func (f *fun) returnStmt(s *ast.ReturnStmt) {
 			vals = append(vals, f.atom(v))
 		}
 	}
+	f.probeReturn(s, vals)
 	f.leave(vals)
 }
 

@@ -16,6 +16,9 @@ func (f *fun) switchStmt(s *ast.SwitchStmt, label string) {
 	if s.Init != nil {
 		f.step(s.Init.Pos(), func() { f.stmt(s.Init) })
 	}
+	if s.Tag != nil {
+		f.probeOperands(s, s.Tag)
+	}
 	tag := f.switchTag(s)
 	var clauses []*ast.CaseClause
 	for _, c := range s.Body.List {
@@ -76,6 +79,7 @@ func (f *fun) cases(clauses []*ast.CaseClause, tag *tag, t *target) {
 			last = c
 			continue
 		}
+		f.probeOperands(c, c.List...)
 		f.step(c.Pos(), func() { f.open("if %s {", f.anyCase(c, tag)) })
 		f.stmts(c.Body)
 		if i < len(clauses)-1 || last != nil {

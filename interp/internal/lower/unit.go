@@ -26,6 +26,8 @@ type Unit struct {
 	Variables []*types.Var
 	// Marks are P0, P1, ...: positions of statements.
 	Marks []token.Pos
+	// Probes are those that the text names in its calls of Reached and Saw.
+	Probes []Probe
 	// Tables are the methods that compiled code can call.
 	Tables []Table
 	// Impls are the program's interfaces that a compiled value is tested against.

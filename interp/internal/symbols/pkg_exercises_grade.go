@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "4aabb271999a09b6",
+		API:        "77a658e7f15528f0",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Advice":         reflect.ValueOf((*grade.Advice)(nil)),
@@ -62,6 +62,7 @@ func init() {
 				"Suspect":        reflect.ValueOf((*grade.Suspect)(nil)),
 				"T":              reflect.ValueOf((*grade.T)(nil)),
 				"TaskOf":         reflect.ValueOf(grade.TaskOf),
+				"Trace":          reflect.ValueOf((*grade.Trace)(nil)),
 				"Variables":      reflect.ValueOf(grade.Variables),
 				"Violation":      reflect.ValueOf((*grade.Violation)(nil)),
 				"Worker":         reflect.ValueOf((*grade.Worker)(nil)),

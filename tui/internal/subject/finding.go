@@ -61,9 +61,9 @@ type ReviewItem struct {
 	IsWarning bool
 }
 
-// Marked returns the position to show with its source, or "" if the item's suspects take its place.
+// Marked returns the position to show with its source, or "" if the item's trace takes its place.
 func (it ReviewItem) Marked() string {
-	if it.SuspectsText("") != "" && !it.IsSingledOut() {
+	if len(it.Trace) > 0 && it.Caret() != it.At {
 		return ""
 	}
 	return it.At
@@ -75,10 +75,8 @@ func (it ReviewItem) Body() string {
 		return strings.TrimSpace(it.Text)
 	}
 	text := it.Text + "\n"
-	for _, s := range it.Suspects {
-		if s.Text != "" {
-			text += "Look at " + s.String() + "\n"
-		}
+	for _, s := range it.Trace {
+		text += s.String() + "\n"
 	}
 	return text + it.InputText("") + it.HistoryText("") + "Remedy: " + it.Remedy +
 		"\nTo accept this finding, add above " + report.LineOf(it.At) + ":\n" + it.AcceptComment()

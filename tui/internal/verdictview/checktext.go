@@ -1,7 +1,6 @@
 package verdictview
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,12 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-const (
-	// summaryRows limits the start of a failed check: its name, a sentence, want and got, and the lines to look at.
-	summaryRows = 12
-	// leadRows is the room for short sentences after the first, which often only describes the scenario.
-	leadRows = 3
-)
+// checkRows is the height that a failed check should have. It includes two rows about its history and its lesson.
+const checkRows = 20
 
 // checkText lays out a failed check for the command check, plain mode and the Verdict pane.
 type checkText struct {
@@ -32,94 +27,33 @@ type checkText struct {
 	unwrapped bool
 }
 
-// lines returns the summary, followed by what did not fit in it.
+// lines returns the finding, want and got, the position and the trace.
 func (c checkText) lines() []string {
-	suspects, comparison := c.LookAt(), c.comparison
-	if len(c.position) > 0 && len(suspects) > 0 && (*c.Suspects)[0].At == c.At && (*c.Suspects)[0].Text != "" {
-		suspects[0] = (*c.Suspects)[0].Text // its position is right above it
-	}
-	if len(c.position) == 0 && len(suspects) > 0 {
-		c.position = []string{"Look at:"}
-	}
-	lead, rest := c.splitFinding()
-	free := summaryRows - c.used - c.height(c.position...) - len(suspects)
-	if len(suspects) == 0 && c.height(c.Finding)+c.height(comparison...) <= free {
-		lead, rest = c.Finding, ""
-	}
-	var details []string
-	if c.height(comparison...) > max(2, free-c.height(lead)-len(suspects)) {
-		comparison = valueview.CompareInTwoLines(c.Want, c.Got, c.width, c.ids...)
-		if comparison[0] != c.comparison[0] || comparison[1] != c.comparison[1] {
-			details = c.comparison
-		}
-	}
-	free -= c.height(comparison...)
-	if c.height(lead) > free {
-		lead, rest = cutToRows(lead, c.width, free), c.Finding
-	}
-	free -= c.height(lead)
-	out := slices.Concat(c.wrap(lead, ""), comparison, c.position)
-	const hanging = "  "
-	for i, s := range suspects {
-		left := len(suspects) - i
-		s = cutToRows(draw.OneLine(s), c.width-len(hanging), 1+(free+left-1)/left)
-		free -= len(draw.Wrap(s, c.width-len(hanging))) - 1
-		out = append(out, c.wrap(s, hanging)...)
-	}
-	return slices.Concat(out, c.wrap(rest, ""), details)
-}
-
-// sentenceBreak also matches quoted strings, so that their periods can be skipped.
-var sentenceBreak = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|\b(?:e\.g|i\.e)\. |\.\.\. |[.?][ \n]|$`)
-
-// splitFinding returns the first sentence of the finding with any others that fit in leadRows, and the remainder.
-func (c checkText) splitFinding() (lead, rest string) {
-	for _, m := range sentenceBreak.FindAllStringIndex(c.Finding, -1) {
-		if token := c.Finding[m[0]:m[1]]; len(token) > 2 || token == `""` {
-			continue
-		}
-		longer := strings.TrimSpace(c.Finding[:m[1]])
-		if lead != "" && c.height(longer) > leadRows {
-			return lead, rest
-		}
-		lead, rest = longer, c.Finding[m[1]:]
-	}
-	if lead == "" {
-		return c.Finding, ""
-	}
-	return lead, rest
-}
-
-func (c checkText) height(texts ...string) (rows int) {
-	for _, text := range texts {
-		if text != "" {
-			rows += len(draw.Wrap(text, c.width))
-		}
-	}
-	return rows
-}
-
-func (c checkText) wrap(text, hanging string) []string {
-	if text == "" {
-		return nil
-	}
+	finding := draw.Wrap(draw.Sanitize(c.Finding), c.width)
 	if c.unwrapped {
-		return strings.Split(strings.ReplaceAll(text, "\\\n", ""), "\n") // a command may continue on the next line
+		finding = strings.Split(strings.ReplaceAll(c.Finding, "\\\n", ""), "\n") // a command may continue on the next line
 	}
-	rows := draw.Wrap(draw.Sanitize(text), c.width-len(hanging))
-	for i := 1; i < len(rows); i++ {
-		rows[i] = hanging + rows[i]
+	if c.Finding == "" {
+		finding = nil
 	}
-	return rows
-}
-
-// cutToRows shortens a text until it wraps to n rows of w columns. It keeps at least one row.
-func cutToRows(text string, w, n int) string {
-	n = max(1, n)
-	for cells := w * n; cells > 0 && len(draw.Wrap(text, w)) > n; cells-- {
-		text = draw.Truncate(draw.OneLine(text), cells)
+	if c.Trace == nil {
+		return slices.Concat(finding, c.comparison, c.position)
 	}
-	return text
+	trace := c.Trace.Rows(c.width)
+	if c.unwrapped {
+		trace = nil
+		for _, s := range *c.Trace {
+			trace = append(trace, s.String())
+		}
+	}
+	if c.Trace.HasCaret() { // which takes the place of the excerpt
+		c.position = c.position[:min(1, len(c.position))]
+	}
+	n := len(draw.Wrap(strings.Join(c.comparison, "\n"), c.width))
+	if n > 2 && !c.unwrapped && c.used+len(finding)+n+len(c.position)+len(trace)+2 > checkRows {
+		c.comparison = valueview.CompareInTwoLines(c.Want, c.Got, c.width, c.ids...)
+	}
+	return slices.Concat(finding, c.comparison, c.position, trace)
 }
 
 // PrintedCheck returns the indented lines that follow the name of a failed check on a terminal of some columns.

@@ -336,9 +336,12 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case before && on && after:
 		d("no-history", "clients get this price for earlier days too. Old prices must be kept, so store a separate price "+
 			"for each day on which the shop set a price.")
-	case before:
+	case before && day < p.day:
 		d("later-prices", "clients get this price for day %d, before the price takes effect. The path must visit the "+
-			"entries up to the given day.", p.day-1)
+			"entries up to the given day.", day)
+	case before:
+		d("later-prices", "the prices for day %d are wrong. The path finds this price from an earlier day instead. It "+
+			"must visit the entries up to the given day.", day)
 	case !on && after:
 		d("day-itself", "clients get this price only from day %d onward, but they should already get it for day %d. By "+
 			"default, a range excludes its upper bound.", p.day+1, p.day)

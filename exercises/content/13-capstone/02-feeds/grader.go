@@ -62,10 +62,10 @@ func Grade(t *grade.T) {
 		c.check("after random requests", rules...)
 	})
 	everyFault(t, Blog, []record{early, account, post("p2", alice, "go")}, []record{first, remove("p2", alice)}, rules...)
-	for event, more := 1, true; more; event++ {
-		more = false // a brief run skips the scenario
-		t.Separately(func(t *grade.T) { more = lateRetry(t, event) })
-	}
+	lateRetries(t, Blog, Blog, func(c client, event int) {
+		c.expect(countsAreExact.name, c.query("count", "go"), 2, "late-retry-miscounted", `count("go") is wrong after `+
+			`event %d of the post "p1" failed, and "p2" was processed before its retry.`, event)
+	})
 	search(t, Blog, grade.Search{Inputs: 30}, func(c *Cluster, send func(...record)) error {
 		state(c, feedsAreCurrent, countsAreExact)
 		send(account, first, post("b1", bob, "go"), remove("p10", alice))
@@ -111,24 +111,4 @@ func paging(t *grade.T) {
 		}
 		unread = unread[n:]
 	}
-}
-
-// lateRetry fails one event of a post. A later post and the microbatches proceed before the retry. lateRetry reports
-// whether the post has that many events.
-func lateRetry(t *grade.T, event int) bool {
-	c, late := launch(t, Blog), post("p1", alice, "go")
-	c.send(rename("r1", alice, red))
-	t.Settle()
-	failed := false
-	t.Together(c.c, Blog, func() { // the microbatches start as soon as this function returns
-		failed = t.Interrupted(event, func() { _, _ = c.c.Depot("Blog", "*posts").Append(t.Context(), late) })
-	})
-	if !failed {
-		return false
-	}
-	c.send(post("p2", alice, "go"))
-	t.Settle()
-	c.expect(countsAreExact.name, c.query("count", "go"), 2, "late-retry-miscounted", `count("go") is wrong after `+
-		`event %d of the post "p1" failed, and "p2" was processed before its retry.`, event)
-	return true
 }

@@ -64,6 +64,10 @@ func Grade(t *grade.T) {
 		t.Settle()
 		c.check("once all retries have finished", rules...)
 	})
+	lateRetries(t, Blog, NewBlog, func(c client, event int) {
+		c.expect(authorsAreCounted.name, c.query("countOf", alice, "go"), 2, "late-retry-miscounted", `countOf is wrong `+
+			`after event %d of the post "p1" failed, and the microbatches ran before its retry.`, event)
+	})
 	search(t, Blog, grade.Search{Inputs: 15}, func(c *Cluster, send func(...record)) error {
 		send(account, first)
 		err := c.Update(t.Context(), NewBlog)

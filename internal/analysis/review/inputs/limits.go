@@ -17,6 +17,7 @@ const defaultLimit, shortLimit, maxLimit = 10, 50, 512
 
 // AddLimits learns the numbers in some source files that may limit a size: constants, bounds, and the operands of
 // comparisons. It finds 100 in "len(items) > 100" and in "RangeOptions{Max: 100}", but not in "Deposit{Cents: 100}".
+// Code that doubles a number adds wordBits.
 func (g *Generator) AddLimits(sources map[string][]byte) {
 	for name, text := range sources {
 		file, err := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution)
@@ -24,6 +25,9 @@ func (g *Generator) AddLimits(sources map[string][]byte) {
 			continue // not a part of the program, which has been compiled
 		}
 		for node := range ast.Preorder(file) {
+			if doubles(node) {
+				g.addLimit(wordBits)
+			}
 			for _, x := range boundsIn(node) {
 				if literal, ok := x.(*ast.BasicLit); ok {
 					n, _ := strconv.ParseInt(literal.Value, 0, 64) // 0 is not a limit
@@ -44,6 +48,34 @@ func (g *Generator) thresholdsNear(amount int64) []int64 {
 	return slices.SortedFunc(slices.Values(g.thresholds), func(a, b int64) int {
 		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a, b))
 	})[:min(most, len(g.thresholds))]
+}
+
+// wordBits is the number of doublings after which any Long has overflowed.
+const wordBits = 64
+
+// doubles reports whether some code shifts by a variable, computes a power, or multiplies a variable by a small number.
+func doubles(node ast.Node) bool {
+	isFactor := func(x ast.Expr) bool {
+		literal, ok := x.(*ast.BasicLit)
+		return ok && slices.Contains([]string{"2", "3", "4"}, literal.Value)
+	}
+	switch n := node.(type) {
+	case *ast.BinaryExpr:
+		_, leftIsLiteral := n.X.(*ast.BasicLit)
+		_, rightIsLiteral := n.Y.(*ast.BasicLit)
+		return (!leftIsLiteral || !rightIsLiteral) &&
+			(n.Op == token.SHL || n.Op == token.MUL && (isFactor(n.X) || isFactor(n.Y)))
+	case *ast.AssignStmt:
+		return n.Tok == token.SHL_ASSIGN || n.Tok == token.MUL_ASSIGN
+	case *ast.CallExpr:
+		isOp := func(x ast.Expr, name string) bool {
+			selector, ok := x.(*ast.SelectorExpr)
+			return ok && selector.Sel.Name == name
+		}
+		multiplies := isOp(n.Fun, "Times") || len(n.Args) > 0 && isOp(n.Args[0], "Times") // as in Term(ops.Times, 2)
+		return isOp(n.Fun, "Pow") || multiplies && slices.ContainsFunc(n.Args, isFactor)
+	}
+	return false
 }
 
 func boundsIn(node ast.Node) []ast.Expr {
@@ -87,7 +119,9 @@ func (g *Generator) series(s Step, long bool, record func(n int) Step, add func(
 			kind := "many"
 			if limit > shortLimit {
 				kind = "long"
-				if !long || limit < slices.Max(g.limits) || how != slices.Max(joins) {
+				isLongest := limit == slices.Max(g.limits) && how == slices.Max(joins)
+				// An overflow can be over by the end of a batch, so the invariants must see each doubling.
+				if !long || !isLongest && (limit != wordBits || how != Serially) {
 					continue
 				}
 			}

@@ -139,6 +139,9 @@ func (g *Generator) Singles() (ordinary, unusual []Mutant) {
 		}
 		if g.invents {
 			series(func(int) Step { return s.again() })
+			if isExample && !irrelevant && slices.Contains(g.limits, wordBits) { // the field taken for an ID may be the key
+				later("doubling", false, func() Input { return in.inserted(i+1, slices.Repeat(Input{s.again()}, wordBits+1)...) })
+			}
 		}
 		for _, wait := range g.waits {
 			add("wait", in.inserted(i+1, Step{Wait: wait}))

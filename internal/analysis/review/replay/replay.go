@@ -110,7 +110,7 @@ func (r *Runner) Run(s Scenario) *Replay {
 	}
 	var observer dataflow.Observer // nil suspends that of a grader
 	if s.PathSteps {
-		p.Code = &history.Code{Recorded: func() int { return len(p.Entries) }, Where: r.Where, NameOf: r.NameOf}
+		p.Code = &history.Code{Recorded: func() int { return len(p.Entries) }}
 		observer = p.Code
 	}
 	defer dataflow.Observe(observer)()

@@ -35,9 +35,6 @@ type Runner struct {
 	// HeldClock is set if Main controls the clock with a SimTime.
 	HeldClock bool
 	Macros    Macros
-	// Where and NameOf are those of history.Code.
-	Where  func() string
-	NameOf func(fn any) string
 
 	Trace []*Call
 	// Generates has the IDs of the calls that returned generated values.

@@ -4,7 +4,6 @@ package report
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
@@ -91,7 +90,8 @@ type Finding struct {
 	Test  string   `json:"test,omitempty"`
 	// TestImports are the packages that Test needs.
 	TestImports []string `json:"test_imports,omitempty"`
-	// Suspects are up to three lines to look at, with the most likely first.
+	// Trace lists the statements that the failing record or query ran. Suspects are up to three lines to look at.
+	Trace    history.Trace     `json:"trace,omitempty"`
 	Suspects []history.Suspect `json:"suspects,omitempty"`
 	// History lists the records behind the value that the statement wrote in the replay, on indented lines.
 	History string `json:"history,omitempty"`
@@ -123,22 +123,15 @@ func (f Finding) InputText(indent string) string {
 	return text
 }
 
-// IsSingledOut reports whether the finding's position gets a caret.
-func (f Finding) IsSingledOut() bool {
-	return len(f.Suspects) > 0 && f.Suspects[0].Certain && f.Suspects[0].At == f.At
-}
+// Caret returns the position that gets a caret, or "".
+func (f Finding) Caret() string { return history.Explanation{Suspects: f.Suspects}.Caret() }
 
-// SuspectsText returns the lines to look at, or "" if they add nothing to the finding's position.
-func (f Finding) SuspectsText(indent string) string {
-	if !slices.ContainsFunc(f.Suspects, func(s history.Suspect) bool { return s.Text != "" }) {
-		return ""
+// TraceText returns the indented rows of the finding's trace, or "" if it has none.
+func (f Finding) TraceText(indent string, width int) (text string) {
+	for _, row := range f.Trace.Rows(width - len(indent)) {
+		text += indent + row + "\n"
 	}
-	var b strings.Builder
-	b.WriteString(indent + "Look at:\n")
-	for _, s := range f.Suspects {
-		paragraph(&b, indent+"  ", indent+"    ", strings.TrimSpace(s.String()))
-	}
-	return b.String()
+	return text
 }
 
 // HistoryText returns the indented lines of the finding's history, or "" if it has none.
@@ -236,11 +229,11 @@ func (r *Report) Write(w io.Writer, place, excerpt func(at string) string) {
 			continue
 		}
 		explained[f.Text+f.Remedy] = i + 1
-		if f.IsSingledOut() {
+		if f.Caret() == f.At && !f.Trace.HasCaret() {
 			fmt.Fprint(w, excerpt(f.At))
 		}
 		paragraph(w, "  ", "  ", f.Text)
-		fmt.Fprint(w, f.SuspectsText("  "), f.InputText("  "), f.HistoryText("  "))
+		fmt.Fprint(w, f.TraceText("  ", 80), f.InputText("  "), f.HistoryText("  "))
 		paragraph(w, "  ", "  ", "Remedy: "+f.Remedy)
 		fmt.Fprintf(w, "  Lesson: ramaworkshop lesson %s\n\n", f.Lesson)
 	}
@@ -293,6 +286,9 @@ func (r *Report) MapPositions(place func(at string) string) {
 			list[i].At = place(list[i].At)
 			for j, s := range list[i].Suspects {
 				list[i].Suspects[j].At = place(s.At)
+			}
+			for j, s := range list[i].Trace {
+				list[i].Trace[j].At = place(s.At)
 			}
 		}
 	}
