@@ -14,7 +14,7 @@ import (
 )
 
 // warningTable says how often each command shows each warning of testdata/warnings. The manual explains the zeros
-// (docs/workshop.md). A review finds the key on the wrong task with its own check, and so does not repeat the warning.
+// (docs/modules/program.md). A review has its own check for a key on the wrong task, and does not repeat the warning.
 const warningTable = `
 text                          | run | step | native | check | review | explain | deploy | repl | workbench
 parameter user is never used  | 1   | 1    | 1      | 1     | 1      | 1       | 1      | 1    | 1
