@@ -110,8 +110,14 @@ func (b *workbench) arrange(msg tea.Msg) tea.Cmd {
 func (b *workbench) arrangePanes(msg tea.Msg) tea.Cmd {
 	watch := b.conn.follow()
 	notes := b.subject.Annotate(b.Run, b.focus)
-	b.Partitions.Selection.Focused, b.PStates.Selection.Focused = b.focus == pane.Partitions, b.focus == pane.PStates
-	b.Partitions.CanSkip, b.Partitions.KeyName = b.Again != nil && b.job == nil, b.Source.KeyName
+	focus := b.focus
+	if b.prompt.isFocused() {
+		focus = ""
+	}
+	b.ui.display.Focus = focus
+	b.Partitions.Selection.Focused, b.PStates.Selection.Focused = focus == pane.Partitions, focus == pane.PStates
+	b.Journal.Focused = focus == pane.Journal
+	b.Partitions.CanSkip, b.Partitions.KeyName = b.Again != nil && b.job == nil && focus != "", b.Source.KeyName
 	b.Partitions.Placement = nil
 	if notes.Placement {
 		b.Partitions.Placement = b.Source

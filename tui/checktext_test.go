@@ -33,7 +33,7 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 		}
 	}
 	flat := func(s string) string { return strings.ToLower(strings.Join(strings.Fields(s), "")) }
-	pane := new(verdictview.View).Render(columns, far, a, "")
+	pane := new(verdictview.View).Render(columns, far, a, verdictview.Keys{})
 	pane = pane[slices.IndexFunc(pane, func(l string) bool { return strings.Contains(l, draw.HereGlyph) }):]
 	for mode, lines := range map[string][]string{
 		"check": slices.Insert(verdictview.PrintedCheck(c.Check, c.At, string(source), columns, false), 0, "  ✗ "+c.Name),

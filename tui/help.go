@@ -19,23 +19,28 @@ func helpOverlay(k keymap, s scope.Set) *overlay {
 // A helpRow describes several actions in one row.
 type helpRow struct{ ids, text string }
 
-// firstKeys are the ten rows that the help of a workbench starts with.
-var firstKeys = []helpRow{
-	{"edit", "edit the file; every save is checked"},
-	{"repl", "open the prompt: append a record, and watch it move"},
-	{"pane.next pane.previous", "focus the next or previous pane"},
-	{"move.up move.down", "select a row, or scroll"},
-	{"step.back step.on", "step back or forward through the run"},
-	{"history", "list the records behind the selected value"},
-	{"main", "run Main and show its output"},
-	{"hint", "show the next hint"},
-	{"next", "go to the next lesson or exercise"},
-	{"leave", "go back"},
+// courseScopes has the scopes of the screens of a course.
+const courseScopes = scope.Home | scope.Lesson | scope.Marked | scope.SampleRun | scope.Exercise
+
+// basicKeys are the twelve keys that the first chapters need. The help starts with those that apply.
+var basicKeys = []action{
+	{keys: []string{"enter"}, in: courseScopes, long: "continue, or open what is selected"},
+	{keys: []string{"esc"}, in: courseScopes | scope.Stepper, long: "go back"},
+	{keys: []string{"up", "down"}, in: courseScopes | scope.Stepper, long: "select a row, or scroll"},
+	{keys: []string{"n"}, in: courseScopes, long: "go to the next lesson or exercise"},
+	{keys: []string{"e"}, in: courseScopes | scope.Project, long: "edit the sample or your file; every save is checked"},
+	{keys: []string{"x"}, in: courseScopes | scope.Stepper, long: "run the sample, or your file's Main"},
+	{keys: []string{"8"}, in: courseScopes | scope.Stepper, long: "open the prompt: append a record, and watch it move"},
+	{keys: []string{"left", "right"}, in: courseScopes | scope.Stepper, long: "step back or forward through a run"},
+	{keys: []string{"tab"}, in: courseScopes | scope.Stepper, long: "focus the next pane"},
+	{keys: []string{"h"}, in: courseScopes, long: "show a hint for an exercise"},
 }
 
 // sharedRows combine actions that differ only in a direction or a number.
 var sharedRows = []helpRow{
 	{"pane.1 pane.2 pane.3 pane.4 pane.5 pane.6 pane.7 pane.9", "focus a pane, even if its tab is hidden"},
+	{"pane.next pane.previous", "focus the next or previous pane"},
+	{"step.back step.on", "step back or forward through the run"},
 	{"pane.left pane.right", "scroll left or right"},
 	{"undo redo", "undo or redo the last reset"},
 	{"step.event.back step.event.on", "go to the previous or next event"},
@@ -51,8 +56,9 @@ var sharedRows = []helpRow{
 	{"quit quit.now", "quit"},
 }
 
-// merge replaces the row's actions in a list with a single one, which it also returns. That may be nil.
-func (r helpRow) merge(list []*action) (_ []*action, merged *action) {
+// merge replaces the row's actions in a list with a single one.
+func (r helpRow) merge(list []*action) []*action {
+	var merged *action
 	for _, id := range strings.Fields(r.ids) {
 		switch i := slices.IndexFunc(list, func(a *action) bool { return a.id == id }); {
 		case i < 0:
@@ -65,25 +71,21 @@ func (r helpRow) merge(list []*action) (_ []*action, merged *action) {
 			list = slices.Delete(list, i, i+1)
 		}
 	}
-	return list, merged
+	return list
 }
 
 // helpActions returns the rows of the help in order, each with the title of its section.
 func helpActions(k keymap, s scope.Set) []action {
 	var first, own, others []action
 	list := k.in(s)
-	if s&scope.Stepper != 0 {
-		for _, row := range firstKeys {
-			rest, merged := row.merge(list)
-			list = slices.DeleteFunc(rest, func(a *action) bool { return a == merged })
-			if merged != nil {
-				merged.section = "Start here"
-				first = append(first, *merged)
-			}
+	for _, row := range basicKeys {
+		if row.in&s != 0 {
+			row.section = "Start here"
+			first = append(first, row)
 		}
 	}
 	for _, row := range sharedRows {
-		list, _ = row.merge(list)
+		list = row.merge(list)
 	}
 	for _, a := range list {
 		if row := *a; belongsToPane(a, s) {

@@ -170,7 +170,7 @@ func TestHelpIsComplete(t *testing.T) {
 func TestHelpStartsWithTheMainKeys(t *testing.T) {
 	all := places(t)
 	for name, want := range map[string]string{
-		"exercise Exercise": "edit the file", "exercise Verdict": "jump to", "exercise PStates": "expand or collapse",
+		"exercise Exercise": "edit the sample or your file", "exercise Verdict": "jump to", "exercise PStates": "expand or collapse",
 		"step Journal": "filter the journal", "project Source": "Clojure", "step Partitions": "step back",
 	} {
 		sections := strings.Split(tuitest.PlainLines(helpLines(all[name].keymap, all[name].scope, 76)), "\n\n")

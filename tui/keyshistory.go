@@ -12,7 +12,13 @@ import (
 // historyAction returns the key binding that shows the history of the selected value.
 func (b *workbench) historyAction() *action {
 	return &action{
-		id: "history", keys: []string{"v"}, in: scope.Stepper, short: "history", rank: 10, why: b.noJournal,
+		id: "history", keys: []string{"v"}, in: scope.Stepper, short: "history", rank: 10,
+		why: func() string {
+			if b.paneHistory() != "" {
+				return ""
+			}
+			return b.noJournal()
+		},
 		long: "list the records behind the selected value, read, ack or query result",
 		do: func() tea.Cmd {
 			b.Playing = 0
@@ -22,11 +28,18 @@ func (b *workbench) historyAction() *action {
 	}
 }
 
+// paneHistory returns the history that the focused pane supplies, or "".
+func (b *workbench) paneHistory() string {
+	if history := b.find(b.focus).History; history != nil {
+		return history()
+	}
+	return ""
+}
+
 // showHistory opens the history of the selection. Searching in it shows the history of the typed keys, which need not
 // exist in the PState.
 func (b *workbench) showHistory() {
-	if own := b.find(b.focus).History; own != nil && own() != "" {
-		text := own()
+	if text := b.paneHistory(); text != "" {
 		b.ui.lay(&overlay{kind: scope.Notes, title: "History", text: func(w int) []string {
 			return verdictview.HistoryLines(text, w)
 		}})

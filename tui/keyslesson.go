@@ -42,7 +42,7 @@ func (s *lessonScreen) lessonKeys() []*action {
 			do:   func() tea.Cmd { s.pageDown(); return nil },
 		},
 		{
-			id: "lesson.notes", keys: []string{"d"}, in: scope.Lesson | scope.Marked,
+			id: "lesson.notes", keys: []string{"d"}, in: scope.Lesson | scope.Marked | scope.SampleRun,
 			long: "expand or fold the notes on differences from Rama",
 			why: func() string {
 				if s.hasNotes(s.body().w) {
@@ -109,8 +109,16 @@ func (s *lessonScreen) lessonKeys() []*action {
 		{
 			id: "lesson.find.all", keys: []string{"tab"}, in: scope.Lesson | scope.Marked | scope.Marking,
 			short: "search all", rank: 8,
-			long: "search all lessons and exercises",
-			do:   func() tea.Cmd { s.findInAll(); return nil },
+			long:  "search all lessons and exercises; while a sample runs, focus the next pane",
+			offer: func() bool { return s.bench == nil },
+			do: func() tea.Cmd {
+				if s.bench != nil {
+					s.bench.cycle(1)
+				} else {
+					s.findInAll()
+				}
+				return nil
+			},
 		},
 	}
 }

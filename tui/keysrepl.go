@@ -69,6 +69,11 @@ func (d *promptDock) keys() []*action {
 			do: onPane(func(p *prompt.Pane) { p.Scroll(-b.ui.h / 3) }),
 		},
 		{
+			id: "repl.go", keys: []string{"ctrl+g"}, in: scope.Repl, short: "show Go", rank: 5,
+			long: "show the Go for every short command, or only for its first use",
+			do:   onPane((*prompt.Pane).ToggleExpansions),
+		},
+		{
 			id: "repl.clear", keys: []string{"ctrl+l"}, in: scope.Repl, long: "clear the prompt's output",
 			do: onPane(func(p *prompt.Pane) { p.Clear() }),
 		},

@@ -23,6 +23,7 @@ func (s *lessonScreen) sampleKeys() []*action {
 		return &action{
 			id: "sample." + id, keys: []string{key}, in: scope.Lesson | scope.Marked, short: short, rank: 3,
 			long: "select the " + id + " sample", why: s.sampleReason,
+			offer: func() bool { return d > 0 && s.samples.Selected+d < len(s.lesson.Samples) && s.sampleReason() == "" },
 			do: func() tea.Cmd {
 				if s.alone {
 					s.closeSample()

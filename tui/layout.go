@@ -135,7 +135,7 @@ func layout(w, h int, a arrangement) frame {
 
 // belowSample completes the frame of a lesson in a narrow window: the sample, and a pane of its run if there is room.
 func (a arrangement) belowSample(f frame) frame {
-	const minPaneRows = 6
+	const minPaneRows = 4
 	w, room := f.foot.w, f.strip.y-1
 	f.head = rect{0, 0, w, 1}
 	f.panes = []placed{{id: pane.Task, rect: rect{0, 1, w, room}}}

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -19,9 +20,10 @@ type lessonView struct {
 	// notesOpen is set if the notes about differences from Rama are shown whole.
 	notesOpen bool
 	samples   sampleView
-	// alone is set while the running sample replaces the text, whose scroll position is then in textTop.
-	alone   bool
-	textTop int
+	// alone is set while the selected sample and its experiment replace the text, whose scroll position is then in
+	// textTop. Only the code scrolls, and codeRows of it are visible.
+	alone             bool
+	textTop, codeRows int
 
 	// paged says that the last page may have empty lines at its end, so that what is new on it
 	// begins at the top.
@@ -41,8 +43,8 @@ func (v *lessonView) unfolded(w int) []string {
 	return lines
 }
 
-// span is the range of rendered lines of a sample. focus is the cursor, or the start of the current line, within that
-// range. It may be nil.
+// span is the range of rendered lines of a sample. focus is the cursor, or the start of the current line or of the line
+// to change, within that range. It may be nil.
 type span struct {
 	from, to int
 	focus    *tea.Cursor
@@ -54,7 +56,7 @@ func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
 	if v.alone {
 		lines, focus := v.samples.block(v.samples.Selected, w)
 		places[v.samples.Selected] = span{0, len(lines), focus}
-		return append(lines, v.afterSample(w)...), places
+		return append(lines, v.afterSample(v.samples.Selected, w)...), places
 	}
 	source, next := strings.Split(v.lesson.Text, "\n"), 0
 	addProse := func(to int) {
@@ -64,7 +66,7 @@ func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
 		}
 		prose := v.md.Render(text, w)
 		if fold {
-			prose, _ = foldNotes(prose, w)
+			prose, _ = foldNotes(prose, w, v.samples.hasKeys)
 		}
 		if len(prose) > 0 {
 			lines = append(append(lines, prose...), "")
@@ -80,40 +82,83 @@ func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
 	return lines[:max(0, len(lines)-1)], places
 }
 
-// afterSample returns an empty line and the paragraph after the selected sample if that starts in bold, as an
-// experiment does. It is kept in view with the sample.
-func (v *lessonView) afterSample(w int) []string {
-	rest := strings.Split(v.lesson.Text, "\n")[v.lesson.Samples[v.samples.Selected].To:]
-	paragraph, _, _ := strings.Cut(strings.TrimSpace(strings.Join(rest, "\n")), "\n\n")
-	if !strings.HasPrefix(paragraph, "**") {
-		return nil
+// afterSample returns an empty line and the experiment of the ith sample, or nil if it has none.
+func (v *lessonView) afterSample(i, w int) []string {
+	if text := v.lesson.Experiment(i).Text; text != "" {
+		return append([]string{""}, v.md.Render(text, w)...)
 	}
-	return append([]string{""}, v.md.Render(paragraph, w)...)
+	return nil
 }
 
-// fit adapts the view to w by h cells. It follows the cursor and the running line, and selects the nearest sample if
-// the selected one is out of sight. current is the running line of the selected sample, counting from 1, or 0.
+// sampleRows returns the number of lines of the selected sample with its label, and that of its experiment.
+func (v *lessonView) sampleRows(w int) (sample, experiment int) {
+	block, _ := v.samples.block(v.samples.Selected, w)
+	return len(block), len(v.afterSample(v.samples.Selected, w))
+}
+
+// fit adapts the view to w by h cells. current is the running line of the selected sample, counting from 1, or 0.
 func (v *lessonView) fit(w, h, current int) {
 	s := &v.samples
 	moved := current != s.current
 	s.current = current
 	lines, places := v.compose(w, !v.notesOpen)
 	v.total, v.h, v.cursor = len(lines), h, nil
+	if v.alone {
+		v.fitCode(places[s.Selected], moved)
+		return
+	}
 	if !v.paged {
 		v.Clamp(len(lines), h)
 	}
-	if len(places) > 0 {
-		if at := places[s.Selected]; at.focus != nil && (s.editing || v.alone && moved) {
-			row := at.from + at.focus.Y
-			v.Top = max(0, row-h+1, min(v.Top, row-1))
-			if s.editing {
-				v.cursor = tea.NewCursor(at.focus.X, row-v.Top)
-			}
+	if s.editing {
+		at := places[s.Selected]
+		row := at.from + at.focus.Y
+		v.Top = max(0, row-h+1, min(v.Top, row-1))
+		v.cursor = tea.NewCursor(at.focus.X, row-v.Top)
+	} else if len(places) > 0 {
+		v.selectVisible(places, w)
+	}
+}
+
+// fitCode scrolls the code of a sample that is shown alone. It follows the cursor. When the size changes or the running
+// line has moved, it shows the running line, or else the line to change.
+func (v *lessonView) fitCode(at span, moved bool) {
+	const labelRows = 1
+	code := at.to - labelRows
+	rows := min(code, max(1, v.h-labelRows-(v.total-at.to)))
+	if at.focus != nil {
+		row := at.focus.Y - labelRows
+		if v.samples.editing && rows == v.codeRows {
+			v.Reveal(row, rows)
+		} else if (moved || rows != v.codeRows) && (row < v.Top || row >= v.Top+rows-1) {
+			v.Top = row - (rows-1)/2
 		}
 	}
-	distance := func(at span) int { return max(0, at.from-(v.Top+h-1), v.Top-(at.to-1)) }
-	for i, at := range places {
-		if !v.alone && distance(at) < distance(places[s.Selected]) {
+	v.codeRows = rows
+	v.Clamp(code, rows)
+	if v.samples.editing {
+		v.cursor = tea.NewCursor(at.focus.X, at.focus.Y-v.Top)
+	}
+}
+
+// selectVisible selects the sample whose experiment is on the screen, or else the nearest one. A sample that the
+// learner has chosen stays selected while it is visible.
+func (v *lessonView) selectVisible(places []span, w int) {
+	s := &v.samples
+	distance := func(from, to int) int { return max(0, from-(v.Top+v.h-1), v.Top-(to-1)) }
+	rank := func(i int) int {
+		at, after := places[i], len(v.afterSample(i, w))
+		switch {
+		case after == 0 || distance(at.to+1, at.to+after) > 0:
+			return distance(at.from, at.to)
+		case at.from >= v.Top && at.to+after <= v.Top+v.h: // all of it is visible
+			return -2
+		}
+		return -1
+	}
+	s.chosen = s.chosen && rank(s.Selected) <= 0
+	for i := range places {
+		if !s.chosen && rank(i) < rank(s.Selected) {
 			s.Selected, s.current = i, 0
 		}
 	}
@@ -121,7 +166,7 @@ func (v *lessonView) fit(w, h, current int) {
 
 func (v *lessonView) setAlone(alone bool) {
 	if alone && !v.alone {
-		v.textTop, v.Top, v.paged = v.Top, 0, false
+		v.textTop, v.Top, v.codeRows, v.paged = v.Top, 0, 0, false
 	} else if !alone && v.alone {
 		v.Top, v.paged = v.textTop, true
 	}
@@ -131,6 +176,13 @@ func (v *lessonView) setAlone(alone bool) {
 // Render draws the text.
 func (v *lessonView) Render(w, h int) []string {
 	lines := v.lines(w)
+	if v.alone {
+		sample, _ := v.sampleRows(w)
+		scroll := v.Scroll // the indicators belong to the code, and not to the pane
+		code := scroll.AddIndicators(draw.Box(scroll.Visible(lines[1:sample], w, v.codeRows), w, v.codeRows))
+		v.Above, v.Below = false, false
+		return slices.Concat(lines[:1], code, lines[sample:])
+	}
 	if v.words.Find(lines, w); len(v.words.Matches) > 0 {
 		v.Clamp(max(v.total, v.Top+h), h)
 		lines = v.words.Highlight(lines, v.Top, v.Top+h)

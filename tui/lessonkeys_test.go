@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"cmp"
 	"regexp"
 	"strings"
 	"testing"
@@ -37,7 +36,7 @@ func TestLessonKeys(t *testing.T) {
 			}
 			h.openScreenOf(i, sentence)
 			for _, m := range quotedKey.FindAllStringSubmatch(sentence[at[0]:], -1) {
-				key := cmp.Or(map[string]string{"←": "left", "→": "right", "↑": "up", "↓": "down"}[m[1]], m[1])
+				key := keyNamed(m[1])
 				if h.keys.find(key, h.scope()) == nil { // the keys are alternatives, and not a sequence
 					h.openScreenOf(i, sentence)
 				}
@@ -95,7 +94,7 @@ func TestFoldedNotesEndAtAWord(t *testing.T) {
 	t.Parallel()
 	note := []string{noteLabel + " Microbatches are acknowledged independently of everything", "│ else."}
 	for w := 50; w <= 80; w++ {
-		folded, _ := foldNotes(note, w)
+		folded, _ := foldNotes(note, w, true)
 		kept, _, _ := strings.Cut(ansi.Strip(folded[0]), "…")
 		if !strings.HasSuffix(kept, " ") || !strings.HasPrefix(note[0]+" ", kept) || draw.Width(folded[0]) > w {
 			t.Errorf("width %d: %q", w, folded[0])

@@ -16,10 +16,13 @@ const (
 	noteLabel   = quotePrefix + " Difference from Rama."
 )
 
-// foldNotes reduces each note to its first line, which then names the key that expands it. source has the index in
-// lines of each line of the result.
-func foldNotes(lines []string, w int) (folded []string, source []int) {
-	more := draw.Muted.Render(" (d expands)")
+// foldNotes reduces each note to its first line, which then names the key that expands it if hasKeys is set. source has
+// the index in lines of each line of the result.
+func foldNotes(lines []string, w int, hasKeys bool) (folded []string, source []int) {
+	more := ""
+	if hasKeys {
+		more = draw.Muted.Render(" (d expands)")
+	}
 	for i := 0; i < len(lines); i++ {
 		line, first := lines[i], i
 		if strings.HasPrefix(ansi.Strip(line), noteLabel) {
@@ -37,7 +40,7 @@ func foldNotes(lines []string, w int) (folded []string, source []int) {
 
 // toggleNotes expands or folds all notes of the lesson. The first visible line stays in place.
 func (v *lessonView) toggleNotes(w int) {
-	_, source := foldNotes(v.unfolded(w), w)
+	_, source := foldNotes(v.unfolded(w), w, true)
 	if v.notesOpen {
 		next, _ := slices.BinarySearch(source, v.Top+1)
 		v.Top = max(0, next-1)
@@ -49,7 +52,7 @@ func (v *lessonView) toggleNotes(w int) {
 
 // hasNotes reports whether the lesson has a note that can be folded.
 func (v *lessonView) hasNotes(w int) bool {
-	folded, _ := foldNotes(v.unfolded(w), w)
+	folded, _ := foldNotes(v.unfolded(w), w, true)
 	return len(folded) < len(v.unfolded(w))
 }
 

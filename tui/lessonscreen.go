@@ -99,8 +99,9 @@ func (s *lessonScreen) arrange(msg tea.Msg) (cmd tea.Cmd) {
 		return nil
 	}
 	s.md.SetBackticks(s.ui.display.Backticks)
+	s.samples.hasKeys = s.ui.keys.find("e", s.scope()) != nil
+	s.arrangeSample()
 	if s.bench != nil {
-		s.arrangeSample()
 		cmd = s.bench.arrangePanes(msg)
 	}
 	r := s.body()

@@ -79,7 +79,7 @@ func TestLessonSample(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d := startLive(t, size[0], size[1], withSampleLesson(t, `HashPartition("*name"),`))
 		d.sees("Hop").press("enter").sees("▸ sample 1 of 2", "Prose after").misses("Prompt")
-		d.press("x").sees(`"zoe": 1`, "task 3", `> select Key("zoe")`)
+		d.press("x").sees(`"zoe": 1`, "task 3", ` select Key("zoe")`)
 		d.press("e", "q", "enter").sees("line 1: qHashPartition", "edited", "stale")
 		d.press("e", "backspace", "// ", "enter").sees("nil (was 1)")
 		d.press("R").sees("1 (was nil)").misses("edited").press("u").sees("nil (was 1)", "// HashPartition")

@@ -28,6 +28,9 @@ func (d *promptDock) arrange() {
 	if d.mode == promptStepping && b.Run == b.recorded {
 		d.mode = promptClosed
 	}
+	if d.live != nil {
+		d.live.pane.SetFocused(d.isFocused())
+	}
 	switch {
 	case b.ui.promptReason() != "" || b.quiz.prediction != nil:
 		b.promptRows = 0
@@ -113,7 +116,7 @@ func (d *promptDock) strip(w int) string {
 		return b.strip(w)[1]
 	case matches != nil:
 		return " " + describePreview(matches, d.live.state.HasTasks)
-	case e == nil:
+	case e == nil, b.pinned && !b.stepping() && b.Travel.AtEnd(): // the transcript has the result
 		return ""
 	}
 	var where []string

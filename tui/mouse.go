@@ -79,7 +79,7 @@ func (b *workbench) click(at clickMsg) tea.Cmd {
 
 func (b *workbench) clickPanes(f frame, at clickMsg) {
 	if f.tabs.h > 0 && f.tabs.has(at.x, at.y) {
-		if id, ok := b.titleAt(b.tabsOf(b.paneIDs(), b.focus), at.x-f.tabs.x, f.tabs.w); ok {
+		if id, ok := b.titleAt(b.paneIDs(), b.focus, at.x-f.tabs.x, f.tabs.w); ok {
 			b.turnTo(id)
 		}
 		return
@@ -94,7 +94,7 @@ func (b *workbench) clickPanes(f frame, at clickMsg) {
 		return
 	}
 	if p.titled && at.y == p.y {
-		if id, ok := b.titleAt(b.tabsOf(p.group, p.id), at.x-p.x-1, p.w-2); ok {
+		if id, ok := b.titleAt(p.group, p.id, at.x-p.x-1, p.w-2); ok {
 			b.turnTo(id)
 			return
 		}
@@ -110,12 +110,12 @@ func (b *workbench) clickPanes(f frame, at clickMsg) {
 }
 
 // titleAt returns the pane whose title is at cell x of a line of titles that has a width.
-func (b *workbench) titleAt(ids []pane.ID, x, width int) (pane.ID, bool) {
-	titles, gap := b.tabTitles(ids, width)
-	for i, id := range ids {
-		w := draw.Width(titles[i]) + 1 + gap
+func (b *workbench) titleAt(group []pane.ID, top pane.ID, x, width int) (pane.ID, bool) {
+	tabs, gap := b.tabs(group, top, width)
+	for _, t := range tabs {
+		w := draw.Width(t.title) + 1 + gap
 		if x < w {
-			return id, x >= 0
+			return t.id, x >= 0
 		}
 		x -= w
 	}

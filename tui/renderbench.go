@@ -53,13 +53,11 @@ func (b *workbench) renderWith(head string) picture {
 	return picture{lines, cursor, b.promptRows, b.quiz.prediction != nil}
 }
 
-// tabsOf returns the panes of a group that get a tab: the one on top, and those with something to show. The keys of the
-// others still work.
-func (b *workbench) tabsOf(group []pane.ID, top pane.ID) []pane.ID {
-	return slices.DeleteFunc(slices.Clone(group), func(id pane.ID) bool { return id != top && b.isEmpty(id) })
-}
-
+// isEmpty reports whether a pane has nothing to show. Beside a pinned text, only the panes in use have something.
 func (b *workbench) isEmpty(id pane.ID) bool {
+	if b.pinned {
+		return b.shown[id] == 0 && !b.sees(id)
+	}
 	switch id { // tabs should not come and go while the first run is awaited
 	case pane.Partitions, pane.PStates:
 		d := b.describe()
@@ -71,47 +69,50 @@ func (b *workbench) isEmpty(id pane.ID) bool {
 	return empty != nil && empty()
 }
 
-// tabTitles returns the titles of the panes for a line of w cells, and the gap between them. Each title has a cell
-// before it, and includes the one after it if there is room. If there still is none, the longest names are abbreviated,
-// except that of the pane on top.
-func (b *workbench) tabTitles(panes []pane.ID, w int) (titles []string, gap int) {
-	fit := func(longest int, after string, gap int) bool {
-		titles = titles[:0]
+// tab is the title of a pane, with a cell of space after it if there is room.
+type tab struct {
+	id    pane.ID
+	title string
+}
+
+// tabs returns the tabs of a group of panes for a line of w cells, and the gap between them. Each has a cell before it.
+// Panes with nothing to show get none, nor do the last ones if the line is full. The pane on top always gets one, and
+// the keys of the others still work.
+func (b *workbench) tabs(group []pane.ID, top pane.ID, w int) (tabs []tab, gap int) {
+	group = slices.DeleteFunc(slices.Clone(group), func(id pane.ID) bool { return id != top && b.isEmpty(id) })
+	fit := func(after string, gap int) bool {
+		tabs = tabs[:0]
 		need := -gap
-		for _, id := range panes {
-			t := b.find(id).Title()
-			if id != b.focus && id != b.place(panes).id && len(t) > longest {
-				t = strings.TrimSpace(t[:longest])
-			}
-			titles, need = append(titles, t+after), need+1+len(t+after)+gap
+		for _, id := range group {
+			title := b.find(id).Title() + after
+			tabs, need = append(tabs, tab{id, title}), need+1+len(title)+gap
 		}
 		return need <= w
 	}
-	longest := len("3 Partitions")
-	if fit(longest, " ", 1) {
-		return titles, 1
+	if fit(" ", 1) {
+		return tabs, 1
 	}
-	if !fit(longest, " ", 0) {
-		for !fit(longest, "", 0) && longest > 1 {
-			longest--
+	for !fit(" ", 0) && !fit("", 0) && len(group) > 1 {
+		last := len(group) - 1
+		if group[last] == top {
+			last--
 		}
+		group = slices.Delete(group, last, last+1)
 	}
-	return titles, 0
+	return tabs, 0
 }
 
-// tabLine names all panes, the focused one marked.
+// tabLine names the panes, the focused one marked.
 func (b *workbench) tabLine(w int) string {
 	var out []string
-	panes := b.tabsOf(b.paneIDs(), b.focus)
-	titles, gap := b.tabTitles(panes, w)
-	for i, id := range panes {
-		t := titles[i]
-		if id == b.focus {
-			out = append(out, draw.Focused.Render(draw.HereGlyph+t))
-		} else if b.sees(id) {
-			out = append(out, draw.Title.Render(" "+t))
+	tabs, gap := b.tabs(b.paneIDs(), b.focus, w)
+	for _, t := range tabs {
+		if t.id == b.focus && !b.prompt.isFocused() {
+			out = append(out, draw.Focused.Render(draw.HereGlyph+t.title))
+		} else if b.sees(t.id) {
+			out = append(out, draw.Title.Render(" "+t.title))
 		} else {
-			out = append(out, draw.Muted.Render(" "+t))
+			out = append(out, draw.Muted.Render(" "+t.title))
 		}
 	}
 	return draw.Fit(strings.Join(out, draw.Spaces(gap)), w)
@@ -141,10 +142,9 @@ func (b *workbench) drawPane(p placed) []string {
 // placeTitle names the panes of a place on a line; the one on top is marked when it has the focus.
 func (b *workbench) placeTitle(p placed, border draw.BoxBorder) string {
 	s := ""
-	p.group = b.tabsOf(p.group, p.id)
-	titles, gap := b.tabTitles(p.group, p.w-2)
-	for i, id := range p.group {
-		t := titles[i]
+	tabs, gap := b.tabs(p.group, p.id, p.w-2)
+	for i, tab := range tabs {
+		id, t := tab.id, tab.title
 		switch {
 		case id == b.focus && id == p.id && !b.prompt.isFocused():
 			s += draw.Focused.Render(draw.HereGlyph + t)
@@ -153,7 +153,7 @@ func (b *workbench) placeTitle(p placed, border draw.BoxBorder) string {
 		default:
 			s += draw.Muted.Render(" " + t)
 		}
-		if i < len(p.group)-1 {
+		if i < len(tabs)-1 {
 			s += border.Rule(gap)
 		}
 	}

@@ -74,58 +74,65 @@ func (s *lessonScreen) focusDigit(key string, id pane.ID) tea.Cmd {
 	return s.bench.focusDigit(key, id)
 }
 
-// arrangeSample divides the window among the lesson, the run and the prompt.
+// arrangeSample divides the window among the lesson, the run and the prompt. In a narrow window, the instruction of an
+// experiment and the latest output get their rows first, and then the code and the pane of the run.
 func (s *lessonScreen) arrangeSample() {
 	const (
-		otherRows     = 3  // the header, the strip and the footer
-		boxRows       = 12 // the tabs, and two rows of boxes
-		dataRows      = 7  // the tabs, and a small PState
-		minPromptRows = 4
-		minSampleRows = 3
+		otherRows     = 3 // the header, the strip and the footer
+		runRows       = 9 // the tabs, and a lane for each of a few tasks
+		minPromptRows = 3
+		minSampleRows = 4 // with its label
 	)
-	b, v := s.bench, &s.lessonView
-	if b == nil {
-		return
-	}
-	b.prompt.arrange()
-	if b.focus == pane.Task {
-		b.zoom = false
-	}
+	b, editing := s.bench, s.samples.editing
 	narrow := s.ui.w < columnsWidth || s.ui.h < columnsHeight
-	v.setAlone(narrow && b.prompt.live.Sample != nil)
-	if !narrow || b.promptRows == 0 {
+	if b != nil {
+		b.zoom = b.zoom && b.focus != pane.Task
+		b.prompt.arrange()
+	}
+	if len(s.lesson.Samples) == 0 || !editing && !s.runsSelected() {
+		s.setAlone(false)
 		return
 	}
-	b.promptRows = b.prompt.height(minPromptRows)
-	room, wanted := s.ui.h-otherRows-b.promptRows, len(v.lines(s.ui.w-2))
-	switch best := b.prompt.live.bestPane(); {
-	case v.samples.editing:
-		b.promptRows, b.pinnedRows = minPromptRows, wanted
-	case b.prompt.live.state.Stale && !b.stepping(): // the error refers to the code
-		b.pinnedRows = min(wanted, room)
-	case best == pane.Partitions:
-		b.pinnedRows = min(wanted, max(minSampleRows, room-boxRows))
-	case best == pane.PStates || b.stepping():
-		b.pinnedRows = min(wanted, max(minSampleRows, min(room/2, room-dataRows)))
-	default: // the run has only output, so the prompt gets the space that the sample leaves
-		b.pinnedRows = min(wanted, room)
-		b.promptRows += room - b.pinnedRows
+	sample, experiment := s.sampleRows(s.body().w)
+	s.setAlone(narrow && b != nil || sample+experiment > s.body().h)
+	if !narrow || b == nil || b.promptRows == 0 {
+		return
 	}
+	rows, least := s.ui.h-otherRows, min(sample, minSampleRows)+experiment
+	best := b.prompt.live.bestPane()
+	showsRun := best == pane.Partitions || best == pane.PStates || b.stepping()
+	if editing || b.prompt.live.state.Stale && !b.stepping() { // an error refers to the code
+		showsRun = false
+	}
+	b.promptRows = min(b.prompt.height(minPromptRows), max(minPromptRows, rows-least))
+	if editing {
+		b.promptRows = minPromptRows
+	}
+	room := rows - b.promptRows
+	if showsRun {
+		b.pinnedRows = min(sample+experiment, max(least, room-runRows))
+		return
+	}
+	b.pinnedRows = min(sample+experiment, room)
+	b.promptRows += room - b.pinnedRows
 }
 
 // revealSample scrolls to the selected sample, unless all of it is visible.
 func (s *lessonScreen) revealSample() {
 	r, v := s.body(), &s.lessonView
-	if _, places := v.compose(r.w, !v.notesOpen); len(places) > 0 {
-		if at := places[v.samples.Selected]; at.from < v.Top || at.to+len(v.afterSample(r.w)) > v.Top+r.h {
-			v.Top, v.paged = at.from, !v.alone
+	v.samples.chosen = true
+	if _, places := v.compose(r.w, !v.notesOpen); len(places) > 0 && !v.alone {
+		_, experiment := v.sampleRows(r.w)
+		if at := places[v.samples.Selected]; at.from < v.Top || at.to+experiment > v.Top+r.h {
+			v.Top, v.paged = at.from, true
 		}
 	}
 }
 
-// runningLine returns the line of the selected sample that the panes show, counting from 1, or 0.
+// runningLine returns the line of the selected sample that the panes show, counting from 1. It is 0 unless the learner
+// steps through the run, so that a playback does not scroll the line to change away.
 func (s *lessonScreen) runningLine() int {
-	if !s.runsSelected() || s.bench.prompt.live.state.Stale {
+	if !s.runsSelected() || s.bench.prompt.live.state.Stale || s.bench.Playing != 0 || s.bench.Travel.AtEnd() {
 		return 0
 	}
 	e := s.bench.Travel.Current()

@@ -15,6 +15,10 @@ type sampleView struct {
 	*subject.Samples
 	// current is the line of the selected sample that the panes show, counting from 1, or 0.
 	current int
+	// chosen is set if the learner has selected, run or edited the selected sample, as opposed to scrolling to it.
+	chosen bool
+	// hasKeys is set while the keys for a sample apply.
+	hasKeys bool
 
 	// editor keeps its cursor between edits of the same text. editing is set while it has the keys.
 	editor  *prompt.Editor
@@ -28,9 +32,24 @@ func sampleGutter(int) string { return draw.Key.Render("┃ ") }
 func (s *sampleView) startEditing(w int) {
 	if code := s.Sample(s.Selected).Code; s.editor == nil || !subject.SameCode(s.editor.Value(), code) {
 		s.editor = prompt.NewEditor(prompt.EditorOptions{Gutter: sampleGutter, Width: w, Height: far})
-		s.editor.Load(code)
+		s.editor.Load(code, s.target(code))
 	}
-	s.editing = true
+	s.editing, s.chosen = true, true
+}
+
+// target returns the offset of the text that the selected sample's experiment asks to change. If the learner has edited
+// the sample, it is the same line and column of their code.
+func (s *sampleView) target(code string) int {
+	before := s.Lesson.Samples[s.Selected].Code[:s.Lesson.Experiment(s.Selected).Offset]
+	lines, n := strings.SplitAfter(code, "\n"), strings.Count(before, "\n")
+	if n >= len(lines) {
+		return len(code)
+	}
+	start, column := len(strings.Join(lines[:n], "")), before[strings.LastIndexByte(before, '\n')+1:]
+	if strings.HasPrefix(lines[n], column) {
+		return start + len(column)
+	}
+	return start
 }
 
 // update passes a key or pasted text to the editor.
@@ -46,6 +65,8 @@ func (s *sampleView) block(i, w int) (lines []string, focus *tea.Cursor) {
 		keys := " · x run · e edit"
 		if _, active := s.Edit(i); s.editing {
 			keys = " · editing"
+		} else if !s.hasKeys {
+			keys = ""
 		} else if active {
 			keys += " · R restore"
 		}
@@ -58,9 +79,12 @@ func (s *sampleView) block(i, w int) (lines []string, focus *tea.Cursor) {
 	}
 	code := s.Sample(i).Code
 	wrapped, currentRow := draw.WrapCode(code, w-2, true), -1
+	rowAfter := func(start string) int { return strings.Count(draw.WrapCode(start, w-2, true), "\n") }
 	if source := strings.SplitAfter(code, "\n"); selected && s.current > 0 && s.current <= len(source) {
-		currentRow = strings.Count(draw.WrapCode(strings.Join(source[:s.current-1], ""), w-2, true), "\n")
+		currentRow = rowAfter(strings.Join(source[:s.current-1], ""))
 		focus = tea.NewCursor(0, currentRow+1)
+	} else if selected {
+		focus = tea.NewCursor(0, rowAfter(code[:strings.LastIndexByte(code[:s.target(code)], '\n')+1])+1)
 	}
 	if s.highlighted[wrapped] == nil {
 		s.highlighted[wrapped] = draw.HighlightGo(wrapped)

@@ -47,7 +47,7 @@ func TestVerdictOrder(t *testing.T) {
     Same cause as above.
 
   ✓ 1 check passed`
-	if got := tuitest.PlainLines(v.Render(60, 10, a, "")); got != want {
+	if got := tuitest.PlainLines(v.Render(60, 10, a, verdictview.Keys{})); got != want {
 		t.Errorf("got\n%s", got)
 	}
 	if a.Summary(); !strings.Contains(tuitest.PlainLines([]string{a.Summary()}), "1 of 3 checks passed") {

@@ -135,7 +135,7 @@ func (v *View) clipRows(rows []string, w, h int) []string {
 	lines := v.Visible(rows, w, h-1)
 	more := "end of " + plural.Count(len(rows), "line")
 	if n := len(rows) - v.Top - (h - 1); n > 0 {
-		more = plural.Count(n, "more line") + " · enter to show all"
+		more = plural.Count(n, "more line")
 	}
 	return append(lines, draw.Muted.Render(draw.Truncate("… "+more, w)))
 }

@@ -82,3 +82,11 @@ func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 func hasMark(row, mark string) bool {
 	return strings.HasPrefix(ansi.Strip(ansi.Truncate(row, 2, "")), mark)
 }
+
+// Hint returns a text that offers a key of the pane, or "" if the pane does not have the focus.
+func (p *Selection) Hint(text string) string {
+	if !p.Focused {
+		return ""
+	}
+	return text
+}

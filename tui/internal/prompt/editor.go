@@ -346,8 +346,8 @@ func (m *Editor) Value() string { return m.buf.text }
 // EOF reports whether the user has ended the input with ctrl+d.
 func (m *Editor) EOF() bool { return m.eof }
 
-// Load replaces the text, and moves the cursor to its start.
-func (m *Editor) Load(text string) { m.buf.set(text, 0) }
+// Load replaces the text, and moves the cursor to an offset.
+func (m *Editor) Load(text string, at int) { m.buf.set(text, at) }
 
 // Rows draws the editor in w cells and at most h rows. The cursor is relative to the first row.
 func (m *Editor) Rows(w, h int) ([]string, *tea.Cursor) {

@@ -68,7 +68,7 @@ func TestEditing(t *testing.T) {
 func TestCursorIsOnItsCharacter(t *testing.T) {
 	const part = "func f(界 int) {\n\treturn a-very-long-word-that-does-not-fit + b\x1b\n\n}"
 	m := NewEditor(EditorOptions{})
-	m.Load(strings.Repeat(part, 3*window/len(part)))
+	m.Load(strings.Repeat(part, 3*window/len(part)), 0)
 	for m.buf.at = 2*window - len(part); m.buf.at < 2*window+len(part); m.buf.at = m.buf.right() {
 		rows, cursor := m.Rows(20, 10)
 		want := strings.TrimSpace(visible(m.buf.text[m.buf.at:m.buf.right()]))

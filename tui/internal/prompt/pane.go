@@ -133,7 +133,21 @@ func (p *Pane) Clear() { p.transcript.clear() }
 func (p *Pane) Say(o live.Output) { p.transcript.add(o) }
 
 // UseNames makes the pane abbreviate IDs as a run does.
-func (p *Pane) UseNames(names *valueview.KeyColors) { p.transcript.useNames(names) }
+func (p *Pane) UseNames(names *valueview.KeyColors) {
+	p.transcript.restyle(func() { p.transcript.names = names })
+}
+
+// SetFocused records whether keys go to the prompt. Without the focus, it shows only the transcript.
+func (p *Pane) SetFocused(focused bool) {
+	if t := p.transcript; t.focused != focused {
+		t.restyle(func() { t.focused = focused })
+	}
+}
+
+// ToggleExpansions switches between showing the Go for every short command, and only for the first use of each.
+func (p *Pane) ToggleExpansions() {
+	p.transcript.restyle(func() { p.transcript.expandAll = !p.transcript.expandAll })
+}
 
 // Matches returns the preview of the path that is being typed, or nil.
 func (p *Pane) Matches() *journal.Matches { return p.hint.Matches }

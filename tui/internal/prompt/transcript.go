@@ -24,6 +24,11 @@ type transcript struct {
 	changed chan struct{}
 	// names abbreviates the IDs in values as the panes do. It may be nil.
 	names *valueview.KeyColors
+	// focused is set while the prompt takes typing. Otherwise no row has a marker, which would invite it.
+	focused bool
+	// explained has the short commands whose expansion has been shown. It is nil until the user has entered something.
+	explained map[string]bool
+	expandAll bool // every input shows its expansion
 }
 
 // transcriptItem is one input or output in the prompt's transcript. It caches its rendered rows for one width.
@@ -31,6 +36,7 @@ type transcriptItem struct {
 	live.Output
 	// expansion is what an input stands for, and change the previous version of a result.
 	expansion, change string
+	isFirst           bool // the input is the first use of its command
 	endsGroup         bool // see transcript.mark
 	w                 int
 	rows              []string
@@ -64,7 +70,11 @@ func (t *transcript) add(s live.Output) {
 	case s.Kind == live.Printed:
 		t.print(s.Text)
 	case s.Kind == live.Expansion && last.Kind == live.Input:
-		last.expansion, last.rows = s.Text, nil
+		word, _, _ := strings.Cut(last.Text, " ")
+		last.expansion, last.isFirst, last.rows = s.Text, t.explained != nil && !t.explained[word], nil
+		if last.isFirst {
+			t.explained[word] = true
+		}
 	case s.Kind == live.Changed && last.Kind == live.Value:
 		last.change, last.rows = s.Text, nil
 	default:
@@ -129,7 +139,7 @@ func (t *transcript) view(w, h, offset int) (rows []string, clamped int) {
 func (t *transcript) rows(i, w int) []string {
 	item := t.items[i]
 	if item.rows == nil || item.w != w {
-		item.rows, item.w = item.render(w, t.names), w
+		item.rows, item.w = t.render(item, w), w
 	}
 	return item.rows
 }
@@ -159,11 +169,20 @@ func (t *transcript) latestRows(w, limit int) (n int) {
 	return min(n, limit)
 }
 
-// useNames makes the transcript abbreviate IDs as a run's panes do.
-func (t *transcript) useNames(names *valueview.KeyColors) {
+// startTyping notes that the following inputs are the user's own.
+func (t *transcript) startTyping() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.names = names
+	if t.explained == nil {
+		t.explained = map[string]bool{}
+	}
+}
+
+// restyle changes how the items are drawn.
+func (t *transcript) restyle(change func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	change()
 	for _, item := range t.items {
 		item.rows = nil
 	}
@@ -189,11 +208,16 @@ func styledLines(style lipgloss.Style, text string, w int) (out []string) {
 	return out
 }
 
-func (s *transcriptItem) render(w int, names *valueview.KeyColors) []string {
+func (t *transcript) render(s *transcriptItem, w int) []string {
+	names := t.names
 	switch s.Kind {
 	case live.Input:
+		rows := typedLines(s.Text, w, t.focused)
+		if !s.isFirst && !t.expandAll {
+			return rows
+		}
 		expansion := draw.OneLine(value.Cut(s.expansion, valueview.MaxFormatted))
-		return beside(typedLines(s.Text, w), draw.Muted.Render("  "+expansion), w)
+		return beside(rows, draw.Muted.Render("  "+expansion), w)
 	case live.Value:
 		rows := beside(valueLines(s.Value, w, names), draw.Muted.Render(" "+s.Text), w)
 		return beside(rows, draw.Changed.Render(names.Abbreviate(draw.OneLine(s.change))), w)
@@ -224,7 +248,7 @@ func wrapTruncated(line string, size, w int) []string {
 	return rows
 }
 
-func typedLines(text string, w int) (out []string) {
+func typedLines(text string, w int, marked bool) (out []string) {
 	lines := draw.SplitLines(text)
 	more := len(lines) - maxInputRows
 	if more > 1 {
@@ -234,7 +258,11 @@ func typedLines(text string, w int) (out []string) {
 		lines[i] = l[:min(len(l), valueview.MaxFormatted)]
 	}
 	for i, l := range draw.HighlightGo(strings.Join(lines, "\n")) {
-		out = append(out, draw.Indent(draw.TruncateLines(draw.Wrap(l, w-2), maxLineRows, w-2), Marker(i))...)
+		marker := "  "
+		if marked {
+			marker = Marker(i)
+		}
+		out = append(out, draw.Indent(draw.TruncateLines(draw.Wrap(l, w-2), maxLineRows, w-2), marker)...)
 	}
 	if more > 1 {
 		out = append(out, draw.Muted.Render(". … "+strconv.Itoa(more)+" more lines"))

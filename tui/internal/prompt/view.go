@@ -47,6 +47,9 @@ func (p *Pane) typingRows(w int) (rows []string, cursor *tea.Cursor) {
 	for _, text := range p.activity() {
 		rows = append(rows, draw.Muted.Render(draw.BusyGlyph+" "+draw.OneLine(text)))
 	}
+	if !p.transcript.focused {
+		return rows, nil
+	}
 	editor, cursor := p.editor.Rows(w, editorHeight)
 	if cursor != nil {
 		cursor.Y += len(rows)

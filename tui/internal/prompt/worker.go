@@ -237,6 +237,7 @@ func (w *worker) remember(text string) {
 func (w *worker) Enter(text string) {
 	w.addInput(func(ctx context.Context, c Console) (live.Outcome, error) {
 		w.remember(strings.TrimSpace(text))
+		w.transcript.startTyping()
 		return c.Enter(ctx, text)
 	})
 }

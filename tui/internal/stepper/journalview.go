@@ -11,6 +11,8 @@ import (
 
 // JournalView is the pane that lists the entries, or the program's output. The current entry is its selection.
 type JournalView struct {
+	// Focused is set while the keys of the pane apply.
+	Focused bool
 	draw.Scroll
 	// Filter restricts the list to entries that contain this text, ignoring case.
 	Filter string
@@ -63,17 +65,21 @@ func (v *JournalView) Step(s Entries, n, d int) int {
 	return list[max(0, min(i+d, len(list)-1))]
 }
 
+func (v *JournalView) hint(text string) string {
+	return (&draw.Selection{Focused: v.Focused}).Hint(text)
+}
+
 // Render draws the pane in w by h cells.
 func (v *JournalView) Render(w, h int, t *Travel, p Output) []string {
 	if v.ShowOutput {
 		return v.renderOutput(w, h, p)
 	}
-	head := "entries · o for output"
+	head := "entries" + v.hint(" · o for output")
 	switch {
 	case t.Covered:
 		head = "entries so far"
 	case v.Filter != "":
-		head = "entries matching “" + v.Filter + "” · esc to clear"
+		head = "entries matching “" + v.Filter + "”" + v.hint(" · esc to clear")
 	}
 	list := v.Positions(t.Visible)
 	body := max(1, h-1)
@@ -140,7 +146,7 @@ type Output struct {
 }
 
 func (v *JournalView) renderOutput(w, h int, p Output) []string {
-	lines := []string{draw.Muted.Render(draw.Truncate("output of "+p.Program+" · o for entries", w))}
+	lines := []string{draw.Muted.Render(draw.Truncate("output of "+p.Program+v.hint(" · o for entries"), w))}
 	if strings.TrimSpace(p.Text) == "" {
 		return append(append(lines, ""), draw.Wrap(p.Placeholder, w)...)
 	}

@@ -119,7 +119,7 @@ func (v *PartitionsView) Render(w, h int, t *Travel) []string {
 	if v.summary.processed() {
 		header, rows = v.summary.render(inView(v.lanes, v.Top, body, noCrossing), t, w)
 	} else {
-		header, rows = c.header(m, v.Object, w), v.drawTable(body, at, m, t, load, c)
+		header, rows = c.header(m, v.Object, w, v.Selection.Hint(", o for next")), v.drawTable(body, at, m, t, load, c)
 	}
 	lines := append([]string{header}, v.Selection.Mark(rows, v.Top, at)...)
 	if room := body - len(v.lanes); room > 0 && len(said) > 0 {
@@ -308,7 +308,7 @@ func (v *PartitionsView) VisibleDepots(m *journal.Module, w int) []*journal.Depo
 	return v.columns(m, w).depots
 }
 
-func (c columns) header(m *journal.Module, object, w int) string {
+func (c columns) header(m *journal.Module, object, w int, hint string) string {
 	line := draw.Fit("task", markWidth+c.number+1+gutterWidth+1)
 	if c.waits > 0 {
 		line = draw.Fit(line+draw.Fit("queue", c.waits+1)+"load", c.before())
@@ -317,7 +317,7 @@ func (c columns) header(m *journal.Module, object, w int) string {
 	for _, d := range c.depots {
 		name := d.Name
 		if total > len(c.depots) {
-			name += fmt.Sprintf(" · %d of %d, o for next", object%total+1, total)
+			name += fmt.Sprintf(" · %d of %d", object%total+1, total) + hint
 		} else if c.widthOf(d)+1 > len(name)+16 {
 			name += ", newest first"
 		}

@@ -81,7 +81,7 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 		header = m.Name
 	}
 	if len(names) > 1 {
-		header += fmt.Sprintf(" · %d of %d, o for next", v.Object%len(names)+1, len(names))
+		header += fmt.Sprintf(" · %d of %d", v.Object%len(names)+1, len(names)) + v.Selection.Hint(", o for next")
 	}
 	steps := append(stepLines(t, w, h/3), t.Sampled.pstateNotes(p.Name, w)...)
 	body := max(1, h-1-len(steps))
@@ -149,9 +149,10 @@ func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (ro
 	}
 	for _, task := range slices.Sorted(maps.Keys(tasks)) {
 		here := e != nil && e.Task == task && (HasTask(e) || isTestPState(e.Module))
-		tr := valueview.Tree{Width: w, Gutter: "  ", All: v.All, Limit: mostInTree, MoreHint: " (f to expand)", Keys: t.Keys}
+		tr := valueview.Tree{Width: w, Gutter: "  ", All: v.All, Limit: mostInTree, Keys: t.Keys}
+		tr.MoreHint = v.Selection.Hint(" (f to expand)")
 		if v.All {
-			tr.MoreHint = " (enter to show all)"
+			tr.MoreHint = v.Selection.Hint(" (enter to show all)")
 		}
 		if here && e.Kind == journal.Write && e.Object == p.Name {
 			tr.Write = e

@@ -93,7 +93,7 @@ func (s *Sampled) pstateNotes(name string, w int) (lines []string) {
 	}
 	add("not sampled", func(t SampledTask) bool { return t.Unread })
 	add("silent; the data may be stale", func(t SampledTask) bool { return !t.Unread && t.Silent >= time.Second })
-	add("first entries only; enter for more", func(t SampledTask) bool { return slices.Contains(t.Truncated, name) })
+	add("first entries only", func(t SampledTask) bool { return slices.Contains(t.Truncated, name) })
 	return append(lines, draw.Muted.Render(draw.Truncate(s.Schemas[name], w)))
 }
 

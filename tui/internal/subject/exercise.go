@@ -70,7 +70,13 @@ func (x *Exercise) Panes() []pane.Pane {
 	}
 	verdict := pane.Pane{
 		Keys: scope.Verdict, Scroll: &x.verdict.Scroll, Move: x.moveCheck,
-		Render:  func(w, h int, _ *runview.Run) []string { return x.verdict.Render(w, h, a, x.Continuation()) },
+		Render: func(w, h int, _ *runview.Run) []string {
+			keys := verdictview.Keys{Own: x.display.Focus == pane.Verdict}
+			if x.display.Focus != "" {
+				keys.Continuation = x.Continuation()
+			}
+			return x.verdict.Render(w, h, a, keys)
+		},
 		Copy:    func() (what, text string) { return "the finding", verdictview.Finding(x.verdict.Selected(a)) },
 		History: func() string { return x.Check().History },
 	}

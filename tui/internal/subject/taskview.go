@@ -9,14 +9,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// Display is what panes need to know about the terminal. It can change while they are open.
+// Display is what panes need to know about the window. It can change while they are open.
 type Display struct {
-	Backticks bool   // there are no colors, so code in text needs marks
-	Links     bool   // the terminal may be given links
-	Editor    string // the name of the learner's editor, or ""
+	Backticks bool // there are no colors, so code in text needs marks
+	Links     bool // the terminal may be given links
+	// Focus is the pane whose keys apply. It is "" while keys are typed at the prompt, so that no pane may offer any.
+	Focus  pane.ID
+	Editor string // the name of the learner's editor, or ""
 }
 
 // asksAboutThreads reports whether an exercise is about threads or workers, according to its title.
@@ -68,7 +71,7 @@ func fileLines(in taskInfo, w int) []string {
 		return lines
 	}
 	how := "Open it in any editor. Every save is graded."
-	if in.Editor != "" {
+	if in.Editor != "" && in.Focus != "" {
 		how = "Press e to open it in " + in.Editor + ", or use any editor. Every save is graded."
 	}
 	return append(lines, draw.Indent(draw.Wrap(how, w-7), draw.Spaces(7))...)

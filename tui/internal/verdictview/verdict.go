@@ -73,9 +73,16 @@ func (v *View) Selected(a *Attempt) *Checks {
 	return nil
 }
 
-// Render draws the verdict. goOn says how to go on from a pass.
-func (v *View) Render(w, h int, a *Attempt, goOn string) []string {
-	lines, from, to := v.lines(w, a, goOn)
+// Keys says which keys the pane may offer.
+type Keys struct {
+	Own bool // those of the selected check
+	// Continuation says how to continue after a pass. It is "" while the keys of the screen do not apply.
+	Continuation string
+}
+
+// Render draws the verdict.
+func (v *View) Render(w, h int, a *Attempt, keys Keys) []string {
+	lines, from, to := v.lines(w, a, keys)
 	if now := [2]int{v.Cursor + 1, h}; now != v.Followed && to > from {
 		v.Followed = now
 		v.Reveal(to-1, h)
@@ -88,14 +95,14 @@ func (v *View) Render(w, h int, a *Attempt, goOn string) []string {
 }
 
 // lines are all lines, and which of them are the selected check.
-func (v *View) lines(w int, a *Attempt, goOn string) (lines []string, from, to int) {
+func (v *View) lines(w int, a *Attempt, keys Keys) (lines []string, from, to int) {
 	switch {
 	case a == nil || a.Status() == "" && !a.Grading:
 		return draw.Wrap("Not graded yet. Save the file, or press c.", w), 0, 0
 	case a.Status() == "":
 		return []string{draw.Muted.Render(a.Working())}, 0, 0
 	}
-	if lines = headline(a, w, goOn); len(lines) > 0 {
+	if lines = headline(a, w, keys.Continuation); len(lines) > 0 {
 		lines = append(lines, "")
 	}
 	if a.Result.Verdict != nil {
@@ -103,13 +110,12 @@ func (v *View) lines(w int, a *Attempt, goOn string) (lines []string, from, to i
 			lines = append(lines, draw.Wrap(draw.Muted.Render(draw.Sanitize(note)), w)...)
 		}
 	}
-	hinted := false
 	for i, c := range a.Failed() {
 		mark := "  "
 		if i == v.Cursor {
 			from, mark = len(lines), draw.Current.Render(draw.HereGlyph)+" "
 		}
-		lines = append(lines, v.checkLines(c, mark, w, a, &hinted)...)
+		lines = append(lines, v.checkLines(c, mark, w, a, keys.Own && i == v.Cursor)...)
 		if i == v.Cursor {
 			to = len(lines)
 		}
@@ -132,7 +138,7 @@ func headline(a *Attempt, w int, goOn string) []string {
 	if say := outcome(a, goOn); say != "" {
 		out = append(out, draw.Wrap(say, w)...)
 	}
-	if hint := a.CostHint(); hint != "" {
+	if hint := a.CostHint(); hint != "" && goOn != "" {
 		out = append(out, draw.Wrap(hint, w)...)
 	}
 	return out
@@ -162,7 +168,7 @@ func outcome(a *Attempt, goOn string) string {
 	case a.Untouched:
 		return "This is the verdict for the unmodified start file."
 	case a.Status() == grade.Passed:
-		return goOn + " You can also keep experimenting: the exercise stays passed."
+		return strings.TrimSpace(goOn + " You can keep experimenting: the exercise stays passed.")
 	case a.Status() == grade.CouldNotJudge:
 		say := "Your file could not be graded. This is not your fault and does not count against you.\n"
 		if a.Result.Err != nil {
@@ -178,8 +184,8 @@ func outcome(a *Attempt, goOn string) string {
 }
 
 // checkLines draws a failed check: its status and name, what was wanted,
-// what came, and what that means. hinted is whether it was said that zooming draws trees.
-func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, hinted *bool) []string {
+// what came, and what that means. offersKeys adds the keys that show more.
+func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys bool) []string {
 	sg := StatusSign(c.Status)
 	head := mark + sg.Style.Render(sg.Glyph+" "+draw.Fit(sg.Word, len("not yet"))) + "  "
 	name := draw.Sanitize(c.Name)
@@ -193,8 +199,7 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, hinted *bool
 	shown := v.compare(text.Want, text.Got, text.width, text.ids)
 	text.comparison = shown.lines
 	var keys []string
-	if shown.cramped && !*hinted {
-		*hinted = true
+	if shown.cramped && offersKeys {
 		keys = append(keys, draw.Muted.Render("Press ")+draw.Key.Render("z")+draw.Muted.Render(" to compare them as trees."))
 	}
 	if c.At != "" {
@@ -202,7 +207,10 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, hinted *bool
 	}
 	body := append(slices.Clone(shown.lines), draw.Muted.Render("Same cause as above."))
 	if !c.Again {
-		body, keys = text.lines(), append(keys, checkKeys(c, a)...)
+		body = text.lines()
+	}
+	if offersKeys {
+		keys = append(keys, checkKeys(c, a)...)
 	}
 	for _, key := range keys {
 		body = append(body, draw.Wrap(key, text.width)...)

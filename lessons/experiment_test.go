@@ -1,0 +1,44 @@
+package lessons
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestFindQuote(t *testing.T) {
+	const code = "f(0), e, é(1)\ng(0), f(0), f(0)"
+	for instruction, want := range map[string]string{
+		"Press `e`, and delete `g`.":             "g(0), f(0), f(0)",
+		"Change `f(0)` to\n`f(10)`.":             "0), e, é(1)\ng(0), f(0), f(0)",
+		"Change `é(1)` to `è(1)`.":               "é(1)\ng(0), f(0), f(0)",
+		"Insert `h()` before the second `f(0)`.": "f(0), f(0)",
+		"Replace the last\n`f` with `ff`.":       "f(0)",
+		"Delete the second `g`.":                 "g(0), f(0), f(0)",
+		"Add `h()`.":                             code,
+	} {
+		if _, offset := findQuote(instruction, code); code[offset:] != want {
+			t.Errorf("%q points at %q, want %q", instruction, code[offset:], want)
+		}
+	}
+}
+
+func TestExperimentsQuoteTheirSamples(t *testing.T) {
+	for _, ch := range All() {
+		for _, l := range ch.Lessons {
+			found := 0
+			for i, s := range l.Samples {
+				e := l.Experiment(i)
+				if !strings.HasPrefix(e.Text, "**Try it.**") {
+					continue
+				}
+				found++
+				if e.Quote == "" {
+					t.Errorf("%s: the experiment does not quote the text to change", s.At)
+				}
+			}
+			if want := strings.Count(l.Text, "**Try it.**"); found != want {
+				t.Errorf("lesson %s: %d of %d experiments follow a sample", l.ID, found, want)
+			}
+		}
+	}
+}
