@@ -3,6 +3,8 @@ package lint
 import (
 	"fmt"
 	"go/types"
+	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -83,6 +85,31 @@ func TestGenericsStayHidden(t *testing.T) {
 		case p.PkgPath != control && found != "":
 			t.Errorf("%s exposes a library's generic types, which slows down the build; use a field of type any, or a "+
 				"function instead of a method, as storage/opaque.go does:%s", p.PkgPath, found)
+		}
+	}
+}
+
+// TestPebbleIsCompiledOnce finds what TestGenericsStayHidden cannot: the body of an inlinable function exposes the
+// types that it uses.
+func TestPebbleIsCompiledOnce(t *testing.T) {
+	t.Parallel()
+	pebbleCode := regexp.MustCompile(`(?m) T github\.com/cockroachdb/.*$`)
+	// Package storage imports Pebble, so it proves that the check can fail.
+	for name, want := range map[string]bool{"storage": true, "engine/depot": false, "engine/pstate": false} {
+		pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedExportFile}, module+name)
+		if err != nil || packages.PrintErrors(pkgs) > 0 {
+			t.Fatalf("cannot compile %s: %v", name, err)
+		}
+		symbols, err := exec.CommandContext(t.Context(), "go", "tool", "nm", pkgs[0].ExportFile).Output()
+		if err != nil {
+			t.Fatalf("cannot list the symbols of %s: %v", name, err)
+		}
+		switch found := pebbleCode.FindAllString(string(symbols), -1); {
+		case want && found == nil:
+			t.Errorf("the check found no function of Pebble in %s", name)
+		case !want && found != nil:
+			t.Errorf("%s compiles %d functions of Pebble again, such as%s; add //go:noinline to the functions of storage "+
+				"that use Pebble's types", name, len(found), found[0])
 		}
 	}
 }
