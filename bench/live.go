@@ -63,7 +63,8 @@ func livePanes(ctx context.Context) (f Figure, err error) {
 func (s *liveScreen) appendUsers(first, last int) (took []float64) {
 	for n := first; n <= last; n++ {
 		s.paste(fmt.Sprintf(`append CreateUser{NewUUID(), "user%d", "Name%[1]d"}`, n))
-		took = append(took, s.press("\r", fmt.Sprintf(`["user%d"]`, n)))
+		// The first frame describes the record, and the last one shows its entry.
+		took = append(took, s.press("\r", fmt.Sprintf(`username: "user%d"`, n), fmt.Sprintf(`["user%d"]`, n)))
 	}
 	return took
 }
@@ -88,7 +89,7 @@ func (s *liveScreen) previews() (took []float64) {
 func (s *liveScreen) samples() (took []float64) {
 	s.press("/lesson:"+liveLesson+"\r\r", "lesson ·")
 	for range 7 {
-		took = append(took, s.press("x", "task 3"))
+		took = append(took, s.press("x", "simulated"))
 		s.press(escapeKey, "Press enter")
 	}
 	return took

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -68,13 +69,13 @@ func (s *liveScreen) close() error {
 	return err
 }
 
-// press sends keys, and returns the milliseconds until a frame contains want.
-func (s *liveScreen) press(keys, want string) float64 {
+// press sends keys, and returns the milliseconds until a frame contains any of want.
+func (s *liveScreen) press(keys string, want ...string) float64 {
 	start := time.Now()
 	if _, err := io.WriteString(s.keys, keys); err != nil {
 		s.fail(err)
 	}
-	s.await(want)
+	s.await(want...)
 	return millis(start)
 }
 
@@ -83,9 +84,10 @@ func (s *liveScreen) paste(text string) {
 	s.press("\x1b[200~"+text+"\x1b[201~", text[strings.LastIndexByte(text, ' ')+1:])
 }
 
-func (s *liveScreen) await(want string) {
+func (s *liveScreen) await(want ...string) {
+	shown := func(text string) bool { return strings.Contains(*s.frame.Load(), text) }
 	timeout := time.After(2 * time.Minute)
-	for !strings.Contains(*s.frame.Load(), want) && s.ctx.Err() == nil {
+	for !slices.ContainsFunc(want, shown) && s.ctx.Err() == nil {
 		select {
 		case <-s.framed:
 		case <-s.ctx.Done():
