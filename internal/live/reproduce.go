@@ -60,7 +60,7 @@ func (r *Run) loadOffered(ctx context.Context) (reproduced bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	how := rerun{code: r.p.code, inputs: inputs, verbose: true, limit: r.o.ReplayLimit}
+	how := rerun{code: r.p.code, inputs: inputs, verbose: true, limit: loadLimit}
 	how.failure = f
 
 	// The output is held back until it is known which replay to show.
