@@ -38,7 +38,10 @@ func (t terminal) isPlain() bool {
 }
 
 func (t terminal) plainOptions(set settings) plain.Options {
-	return plain.Options{In: t.in, Out: t.out, Console: set.console, RunMain: set.runMain, StepMain: set.stepMain}
+	return plain.Options{
+		In: t.in, Out: t.out, Console: set.console, RunMain: set.runMain, StepMain: set.stepMain,
+		Scripted: !isTerminal(t.in, os.Stdin),
+	}
 }
 
 // isTerminal reports whether a stream, or what stands for it, is a terminal.

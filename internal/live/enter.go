@@ -141,6 +141,9 @@ func (r *Run) run(ctx context.Context, p *paste) (Outcome, error) {
 
 // ask asks for confirmation if a job deletes data, and reports whether it did. A paste can contain the answer.
 func (r *Run) ask(ctx context.Context, j *Job) bool {
+	if r.o.Scripted {
+		return false
+	}
 	what, p := j.command.Deletes(ctx), j.paste
 	if what == "" {
 		return false

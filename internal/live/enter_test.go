@@ -92,6 +92,19 @@ func TestOneTarget(t *testing.T) {
 	}
 }
 
+// A script that worked without an answer keeps working.
+func TestScriptIsNotAsked(t *testing.T) {
+	t.Parallel()
+	target := &clustercmd.Runner{Home: clustercmd.Target{Dir: t.TempDir()}}
+	var started []string
+	u := open(t, streamSource, func(o *live.Options) {
+		o.Cluster, o.Scripted, o.Start = target, true, func(j *live.Job) { started = append(started, j.Text) }
+	})
+	if u.enter("connect", "destroy M").state().Asking || len(started) != 1 {
+		t.Errorf("the script was asked, and started %q", started)
+	}
+}
+
 func TestReadOnlyRefusesGo(t *testing.T) {
 	t.Parallel()
 	u := open(t, streamSource, func(o *live.Options) { o.Cluster = &clustercmd.Runner{ReadOnly: true} })

@@ -39,6 +39,8 @@ type Options struct {
 	// Interactive is set for a prompt that stays open while the files are edited. It starts even if they have errors,
 	// and loading them cannot open real data.
 	Interactive bool
+	// Scripted is set if the inputs come from a pipe or a file. Commands that delete data then ask no question.
+	Scripted bool
 	// ReplayLimit bounds the replay of the inputs after a save. The default is two seconds.
 	ReplayLimit time.Duration
 	// Emit receives all output. Stderr, if set, receives the program's standard error instead.

@@ -22,6 +22,7 @@ type Options struct {
 	Out               io.Writer
 	Console           prompt.Config
 	RunMain, StepMain subject.Runner
+	Scripted          bool // In is not a terminal
 }
 
 // plain is the workshop in lines: words are typed, sentences come back. Nothing is drawn, nothing

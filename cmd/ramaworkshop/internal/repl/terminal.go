@@ -75,6 +75,7 @@ func (l *lineWriter) endLine() {
 func Run(ctx context.Context, t Terminal, o Options) error {
 	r := &repl{Options: o, term: t, out: &lineWriter{w: t.Out}, err: t.Escape(t.Err)}
 	r.printed, o.Emit, o.Stderr = t.Escape(r.out), r.print, r.err
+	o.Scripted = !r.isInteractive(t.In)
 	var err error
 	if r.run, err = live.Open(ctx, o.Options); err != nil {
 		return err
