@@ -212,6 +212,9 @@ func (c *chain) effect(e *journal.Entry) string {
 // shortDeadEnd is deadEnd with at most one navigator before the one that visited nothing.
 func (x *Index) shortDeadEnd(steps []path.Step) string {
 	i := slices.IndexFunc(steps, func(s path.Step) bool { return s.Visited == 0 })
+	if i < 0 && len(steps) > 0 && steps[len(steps)-1].Nav == "None" {
+		return "there was no value to remove"
+	}
 	if i < 0 && len(steps) > 0 && len(steps[len(steps)-1].First) > 0 {
 		return "the value was already " + x.list(steps[len(steps)-1].First[:1])
 	}
