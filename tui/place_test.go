@@ -107,7 +107,7 @@ func TestGradedRunStartsAtFirstLaunch(t *testing.T) {
 	v := &exercises.Verdict{Journal: twoLaunches()}
 	v.Status, v.Checks = grade.Passed, []grade.Check{{Name: "a", Status: grade.Passed}}
 	h.graded(v, grading.ByLoad)
-	h.press("1").has("Recorded a run of the start file: 4 entries.", "switch among 2 launches with m.")
+	h.press("1").has("Recorded a run of the start file.")
 	h.press("3").has("first", "Summary: 1 record", "m next launch").press("m").has("entry 3 of 4").press("right").has("second")
 	h.press("m").has("entry 1 of 4")
 	v.Status = grade.NotYet

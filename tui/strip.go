@@ -3,13 +3,11 @@ package tui
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // strip is the two lines under the panes: where in the journal this is, and what happened there.
@@ -31,11 +29,7 @@ func (b *workbench) strip(w int) []string {
 		return []string{"", ""} // the panes say why
 	}
 	if b.reading() {
-		how := "View it in panes 3 to 6. Step with → and ←."
-		if n := b.Travel.Launches; n > 1 {
-			how = "View it in panes 3 to 6. Step with → and ←, or switch among " + strconv.Itoa(n) + " launches with m."
-		}
-		return []string{draw.Fit(" "+draw.Muted.Render(b.recordedText()), w), draw.Fit(" "+draw.Muted.Render(how), w)}
+		return []string{"", draw.Fit(" "+draw.Muted.Render(b.recordedText()), w)}
 	}
 	e := b.Travel.Current()
 	first := draw.Title.Render(b.Travel.Status())
@@ -87,7 +81,7 @@ func (b *workbench) strip(w int) []string {
 // is of no interest.
 func (b *workbench) reading() bool {
 	alone := len(b.layout().panes) == 1
-	return alone && b.Travel.AtInitial() && !slices.Contains(pane.OfRun, b.focus)
+	return alone && (b.Travel.AtInitial() || b.Travel.AtCheck()) && !slices.Contains(pane.OfRun, b.focus)
 }
 
 // steps reports whether the position in a run is of interest, and its end no secret.
@@ -102,5 +96,5 @@ func (b *workbench) recordedText() string {
 	if b.Kind == runview.Live {
 		of = "your inputs"
 	}
-	return "Recorded a run of " + of + ": " + stepper.CountEntries(len(b.Travel.Visible)) + "."
+	return "Recorded a run of " + of + ". Press tab to see it."
 }

@@ -150,6 +150,9 @@ func (t *Travel) AtEnd() bool { return t.Pos == t.Limit }
 // AtInitial reports whether the position is the one at which the run was opened.
 func (t *Travel) AtInitial() bool { return t.Pos == t.rest }
 
+// AtCheck reports whether the position is the one that a failed check has chosen.
+func (t *Travel) AtCheck() bool { return t.wrongAt > 0 && t.Pos == t.wrongAt }
+
 // cover hides what comes after the position, and ends the way at an entry.
 func (t *Travel) cover(limit int) { t.Visible, t.Covered, t.Limit = t.All[:t.Pos], true, limit }
 
@@ -194,7 +197,7 @@ func (t *Travel) Status() string {
 	} else if e.Kind == journal.Replica {
 		s += " · worker " + strconv.Itoa(e.Partition)
 	}
-	if t.Pos == t.wrongAt && HasTask(e) { // the user has not stepped here
+	if t.AtCheck() && HasTask(e) { // the user has not stepped here
 		s = "task " + strconv.Itoa(e.Task)
 	}
 	return s + " · " + e.Kind.String()

@@ -202,7 +202,7 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys b
 	if shown.cramped && offersKeys {
 		keys = append(keys, draw.Muted.Render("Press ")+draw.Key.Render("z")+draw.Muted.Render(" to compare them as trees."))
 	}
-	if c.At != "" {
+	if marked := c.Trace != nil && c.Trace.HasCaret() && !a.Source.HasOthers(); c.At != "" && !marked {
 		text.position = PositionLines(a.Source, c.At, text.width)
 	}
 	body := append(slices.Clone(shown.lines), draw.Muted.Render("Same cause as above."))
