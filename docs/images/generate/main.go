@@ -81,6 +81,7 @@ func generate() (err error) {
 		return err
 	}
 	r.recordDemo()
+	r.recordTodo()
 	r.recordCost()
 	r.recordCluster()
 	if err := context.Cause(r.ctx); err != nil {

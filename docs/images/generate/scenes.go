@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
@@ -55,17 +56,33 @@ func (r *recorder) recordDemo() {
 		"The tour: a typed name moves between tasks, a count is fixed, and the data survives a crash")
 }
 
-// recordCost takes a screenshot of the cost report for an answer that is correct but wasteful.
-func (r *recorder) recordCost() {
-	e := exercises.All().Find("cart-total")
-	t := r.open(e.ID, 104, 37)
+// quickStart is the exercise of the quick start.
+const quickStart = "mend-the-counts"
+
+// recordTodo takes a screenshot of the to-do app with an answer that lacks its second hop.
+func (r *recorder) recordTodo() {
+	e := exercises.All().Find("share-list")
+	t := r.open(e.ID, 120, 24)
 	defer t.close()
-	r.save(e.ID, e.Costly()[0].Text)
-	t.await("on cost").press("9").await("grows-with-data").capture(0, "")
-	r.pictures["cost.svg"] = t.svg("The cost report of a wasteful answer")
+	for _, w := range e.Wrong() {
+		if w.Name == "no-second-hop" {
+			r.save(e.ID, w.Text)
+		}
+	}
+	t.await("but read on").capture(0, "")
+	r.pictures["todo.svg"] = t.svg("A verdict traces a record that was written on the wrong task")
 }
 
-// loadGenerator is the source of a program that keeps appending to the Guestbook module. The program runs until it is
+// recordCost takes a screenshot of the cost report for the answer of the quick start.
+func (r *recorder) recordCost() {
+	t := r.open(quickStart, 104, 30)
+	defer t.close()
+	r.save(quickStart, exercises.All().Find(quickStart).Solution)
+	t.await("✓ passed").await("9 Cost").press("9").await("Load of tasks").capture(0, "")
+	r.pictures["cost.svg"] = t.svg("The cost report of an answer")
+}
+
+// loadGenerator is the source of a program that keeps appending to the StreamModule module. The program runs until it is
 // killed.
 const loadGenerator = `package main
 
@@ -85,7 +102,7 @@ func Main(ctx context.Context) error {
 	for range 32 {
 		go func() {
 			for ctx.Err() == nil {
-				c.Depot("Guestbook", "*visits").Append(ctx, fmt.Sprint(NewUUID()))
+				c.Depot("StreamModule", "*depot").Append(ctx, M{"k1": fmt.Sprint(NewUUID()), "k2": "a"})
 				time.Sleep(50 * time.Millisecond)
 			}
 		}()
@@ -96,13 +113,13 @@ func Main(ctx context.Context) error {
 `
 
 // recordCluster takes two screenshots of a replicated module under load. One shows the web UI, and the other shows the
-// Cluster pane after a node is killed.
+// Cluster pane after a node is killed. The steps are those of the quick start.
 func (r *recorder) recordCluster() {
 	defer r.run(r.command(context.WithoutCancel(r.ctx), "cluster", "down"))
-	site := regexp.MustCompile(`http://\S+`).FindString(r.run(r.command(r.ctx, "cluster", "up")))
-	e := exercises.All().Find("first-module")
+	r.run(r.command(r.ctx, "cluster", "up"))
+	e := exercises.All().Find(quickStart)
 	r.run(r.command(r.ctx, "deploy", "--action", "launch", "--source", r.save(e.ID, e.Solution),
-		"--tasks", "8", "--threads", "4", "--workers", "3", "--replication-factor", "3"))
+		"--replication-factor", "3"))
 	r.ok(os.WriteFile(filepath.Join(r.home, "load.go"), []byte(loadGenerator), 0o644))
 	client := r.command(r.ctx, "run", "--timeout", "10m", "load.go")
 	if !r.ok(client.Start()) {
@@ -112,10 +129,25 @@ func (r *recorder) recordCluster() {
 	t := r.open(e.ID, 110, 28)
 	defer t.close()
 	t.press("7").await(`[▂-█]{6} [1-9]\S*/s`)
-	r.recordWebUI(site + "/modules/Guestbook")
-	r.run(r.command(r.ctx, "cluster", "kill", "node3"))
-	t.await("replacing node3").await("✗ node3").await("under-replicated").capture(0, "")
+	r.recordWebUI("http://" + r.httpAddress("node2") + "/modules/StreamModule")
+	r.run(r.command(r.ctx, "cluster", "kill", "node1"))
+	t.await("replacing node1").await("✗ node1").await("under-replicated").capture(0, "")
 	r.pictures["failover.svg"] = t.svg("A failover after a node was killed")
+}
+
+// httpAddress returns the address of the web UI of a node of the local cluster.
+func (r *recorder) httpAddress(name string) string {
+	c, err := local.At(filepath.Join(r.home, "ramaworkshop"))
+	if !r.ok(err) {
+		return ""
+	}
+	nodes, err := c.Nodes()
+	i := slices.IndexFunc(nodes, func(n *local.Node) bool { return n.Name == name })
+	if i < 0 {
+		r.cancel(fmt.Errorf("the local cluster has no node %s: %v", name, err))
+		return ""
+	}
+	return nodes[i].HTTP
 }
 
 func (r *recorder) recordWebUI(url string) {
@@ -137,7 +169,7 @@ func (r *recorder) recordWebUI(url string) {
 			err = fmt.Errorf("waiting for the figures of %s: %w", url, err)
 		}
 	}
-	if !strings.Contains(text, "$$visits") || strings.Contains(text, filepath.Base(r.home)) {
+	if !strings.Contains(text, "$$counts") || strings.Contains(text, filepath.Base(r.home)) {
 		r.cancel(fmt.Errorf("%s must show the module, and no temporary path:\n%s", url, text))
 	}
 	r.pictures["webui.png"], err = chromedp.Run(ctx, chromedp.CaptureScreenshot())
