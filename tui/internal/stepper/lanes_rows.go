@@ -195,6 +195,7 @@ func (t *Travel) otherRows(
 	for _, name := range m.Objects() {
 		if d := m.Depots[name]; d != nil {
 			if all := d.Records[task]; len(all) > 0 {
+				omitted += d.Count(task)
 				newest := all[len(all)-1]
 				records = append(records, recordRow(task, name, newest))
 				if newest.Entry > marked {
@@ -230,7 +231,6 @@ func (t *Travel) otherRows(
 	if len(changes)+len(entries) > 0 {
 		records = recent
 	}
-	omitted += len(records)
 	for _, r := range slices.Concat(entries, records) {
 		if shown(r.place) {
 			omitted--
