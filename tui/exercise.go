@@ -118,6 +118,8 @@ func (s *exerciseScreen) handle(ev grading.Event) tea.Cmd {
 // before the save; otherwise the learner keeps looking at what they look at.
 func (s *exerciseScreen) revealVerdict() {
 	switch {
+	case s.Kind == runview.Live && s.prompt.mode == promptClosed:
+		s.turnTo(pane.Verdict)
 	case s.Kind == runview.Live:
 		s.raise(pane.Verdict)
 	case s.focus == pane.Task, s.Kind == runview.Main && !s.exercise.KeepsMain():
