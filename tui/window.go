@@ -81,7 +81,6 @@ type basicScreen struct{ ui *window }
 
 func (basicScreen) title() string                 { return "" }
 func (basicScreen) typing() func(tea.Msg) tea.Cmd { return nil }
-func (basicScreen) arrange(tea.Msg) tea.Cmd       { return nil }
 func (basicScreen) rank(a *action) int            { return a.rank }
 func (basicScreen) move(int)                      {}
 func (s basicScreen) page() int                   { return s.ui.textPage() }
