@@ -43,6 +43,9 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 		all := strings.Split(ansi.Hardwrap(ansi.Strip(strings.Join(lines, "\n")), columns, true), "\n")
 		summary := strings.Join(all, "\n")
 		for _, text := range wanted {
+			if mode == "pane" && text == c.At && c.Trace != nil && c.Trace.HasCaret() {
+				text = draw.HereGlyph + strings.Split(c.At, ":")[1] // the marked line gives the position
+			}
 			if !strings.Contains(flat(summary), flat(text)) {
 				t.Errorf("%s lacks %q:\n%s", mode, text, summary)
 			}

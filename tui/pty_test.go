@@ -101,7 +101,7 @@ func TestEditor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := startPTY(t, func(o *Options) { o.Editor = script }).open(countsID).press("2").sees("main.go:19").press("e")
+	d := startPTY(t, func(o *Options) { o.Editor = script }).open(countsID).press("2").sees("▸ 19 ").press("e")
 	d.sees("undefined: depott", "e edit")
 	args, err := os.ReadFile(filepath.Join(dir, "args"))
 	if want := "+19 " + d.folder.File(d.exercise(countsID)) + "\n"; err != nil || string(args) != want {

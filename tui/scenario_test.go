@@ -48,7 +48,7 @@ func TestNewcomer(t *testing.T) {
 	d.sees("A Rama backend is a module").press("G", "enter")
 	d.sees("Launch your first module", "~/ramaworkshop/01-overview/first-module/main.go", "○ not started")
 	d.press("esc").sees("0 of 3 passed", "Predict partitions and threads").open(countsID)
-	d.save(countsID, "package main\n").sees("▸2 Verdict", "want 2", "got nil", "main.go:19").misses("grading")
+	d.save(countsID, "package main\n").sees("▸2 Verdict", "want 2", "got nil", "▸ 19 ").misses("grading")
 	d.press("enter").sees("▸4 PStates", `"a": nil → 1`, " task 14 · write")
 	d.press("right").sees("entry 6 of 77").press("left", "left").sees("entry 4 of 77 · task 14 · bind")
 	d.save(countsID, string(d.exercise(countsID).Solution)).sees("✓ passed. Press n to continue.", "▸4 PStates")

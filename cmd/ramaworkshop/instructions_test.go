@@ -34,7 +34,7 @@ import (
 var instructions = map[string]string{
 	"quickstart": `
 		esc => No filter to clear
-		? => take the five-minute tour
+		? => Start here
 		esc => Overview
 		/ => find:
 		type Fix the counts => find: Fix the counts
@@ -57,45 +57,47 @@ var instructions = map[string]string{
 		also x => input 4
 		← => input 3
 		also esc => Press enter
-		W => Names in Rama
+		also W => Names in Rama
 		also esc => lesson ·
-		t => Glossary`,
+		also t => Glossary`,
 	"lesson:stream-topologies": `
-		open exercise:find-the-counts
-		x => Main finished
-		F => stop task
-		s => Compare runs`,
+		open exercise:mend-the-counts
+		8 => simulated
+		run crash
+		also append Item{"a", "b"}
+		also enter => crashed`,
 	"lesson:two-places": `
 		open exercise:create-list
 		8 => simulated`,
 	"lesson:hops": `
 		solve mend-the-counts
 		open exercise:mend-the-counts => ✓ passed
-		9 => hops`,
+		also 6 => ▸6 Source
+		tab => hops`,
 	"lesson:refusals": `
 		poison mend-the-counts
 		open exercise:mend-the-counts
 		x => Main finished
-		K => was skipped`,
+		also K => was skipped`,
 	"lesson:subindexing": `
 		solve subindex
 		open exercise:subindex => ✓ passed
-		9 => 800`,
+		also 9 => 800`,
 	"lesson:first-module": `
 		open lesson:first-module
 		x => "alice": 2
 		e => editing
 		also ! => !var
 		enter => line 1:
-		R => Restored the sample
+		also R => Restored the sample
 		8 => ▸8 Prompt
 		run append "zoe" => "zoe": 1
 		esc => ? keys
 		esc => Try it`,
 	"lesson:running-a-module": `
 		open lesson:running-a-module
-		] => ▸ sample 2
-		[ => ▸ sample 1`,
+		also ] => ▸ sample 2
+		also [ => ▸ sample 1`,
 	"lesson:at-least-once": `
 		open exercise:exactly-once
 		also 8 => simulated

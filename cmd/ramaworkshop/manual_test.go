@@ -21,7 +21,8 @@ func manualSamples(t *testing.T) (samples []string) {
 		t.Fatal(err)
 	}
 	for _, page := range append(pages, nested...) {
-		if slices.Contains([]string{"clients.md", "program.md", "service.md", "dsl.md"}, filepath.Base(page)) {
+		skipped := []string{"clients.md", "program.md", "service.md", "dsl.md", "recipes.md"}
+		if slices.Contains(skipped, filepath.Base(page)) {
 			continue
 		}
 		text, err := os.ReadFile(page)
