@@ -93,6 +93,9 @@ func (c *appendCall) allowRetry(err error) bool {
 	if c.noReplyErr == nil {
 		c.noReplyErr = err
 	}
+	if a, ok := c.reply.(engine.AsyncReply); ok && time.Since(c.began) > unavailableTimeout {
+		a.Overdue(func() error { return c.noReplyErr }) // a caller that waits is not kept longer than a blocking call
+	}
 	return true
 }
 

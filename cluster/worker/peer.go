@@ -117,6 +117,18 @@ func (p *peer) Receive(*link.Link, [][]byte) {}
 // conductors report the new address. refusedRedialDelay is the pause between those attempts.
 const refusedRedialDelay = 500 * time.Millisecond
 
+// redialTimeout limits how long calls wait on a link that has replaced a lost one.
+const redialTimeout = 30 * time.Second
+
+// expire treats l as lost unless it is connected. A link that has never had a connection does not time out by itself,
+// so a request that a client has routed through this worker would wait for as long as the peer is down.
+func (p *peer) expire(l *link.Link) {
+	if !l.Connected() {
+		l.Close()
+		p.Gone(l, fmt.Errorf("still unreachable after %v", redialTimeout))
+	}
+}
+
 // Gone implements link.Handler. It redials the peer, which may still be running if only the network has failed.
 func (p *peer) Gone(l *link.Link, cause error) {
 	if errors.Is(cause, link.ErrRefused) { // wait, because an immediate retry would be refused again
@@ -131,7 +143,9 @@ func (p *peer) Gone(l *link.Link, cause error) {
 		return
 	}
 	p.open()
+	redialed := p.link
 	p.mu.Unlock()
+	time.AfterFunc(redialTimeout, func() { p.expire(redialed) })
 	p.w.cfg.Report(fmt.Errorf("worker %d of module %s: %w", p.i, p.w.module, cause))
 	p.handleLost(fmt.Errorf("%w (%w)", task.ErrLost, cause))
 }
