@@ -81,6 +81,10 @@ func Run(ctx context.Context, t Terminal, o Options) error {
 		return err
 	}
 	defer r.run.Close()
+	if !o.Scripted && o.Cluster != nil && o.Cluster.Selection().Connected {
+		fmt.Fprintf(r.err, "Inputs run on the real cluster at %s, and cannot be undone. Enter disconnect to leave it.\n",
+			o.Address)
+	}
 	if !r.term.Plain {
 		complete := func(text string, cursor int) (int, []live.Completion) { return r.run.Complete(ctx, text, cursor) }
 		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: syntax.Whole, Complete: complete, Typed: r.loadHistory()})
