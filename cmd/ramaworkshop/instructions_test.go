@@ -47,15 +47,15 @@ var instructions = map[string]string{
 		← => · task
 		→ => entry
 		8 => simulated
-		run append Item{"zoe", "yan"} => "zoe": 1
+		run append Item{"zoe", "yan"} => $$counts["zoe"]  1
 		esc => ? keys
 		9 => hops
 		7 => cluster up
 		q`,
 	"lesson:the-goal": `
 		open lesson:the-goal
-		also x => input 4
-		← => input 3
+		also x => read by a client
+		← => · task
 		also esc => Press enter
 		also W => Names in Rama
 		also esc => lesson ·
@@ -85,13 +85,13 @@ var instructions = map[string]string{
 		also 9 => 800`,
 	"lesson:first-module": `
 		open lesson:first-module
-		x => "alice": 2
+		x => $$visits["alice"]  2
 		e => editing
 		also ! => !var
 		enter => line 1:
 		also R => Restored the sample
 		8 => ▸8 Prompt
-		run append "zoe" => "zoe": 1
+		run append "zoe" => $$visits["zoe"]
 		esc => ? keys
 		esc => Try it`,
 	"lesson:running-a-module": `

@@ -163,7 +163,7 @@ func (r *run) changes(pstate string, task int, touched []string, was, is any) pa
 			in.stray = k
 		}
 	}
-	for k := range before {
+	for _, k := range sortedKeys(before) {
 		if _, ok := has[k]; !ok {
 			in.keys[r.nameOf(k)] = true
 		}

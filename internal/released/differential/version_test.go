@@ -93,7 +93,7 @@ func (v *version) interpret(t *testing.T, dir, target string) (stdout, stderr st
 	}
 	var printed strings.Builder
 	out, err := program.Run(t.Context(), files.First, program.RunOptions{
-		Beside: files.Beside, Stdout: &printed, Stderr: io.Discard, Timeout: timeLimit,
+		Beside: files.Beside, Stdout: &printed, Stderr: io.Discard, Timeout: timeLimit, RealData: true,
 	})
 	if err == nil && len(out.Mistakes) > 0 {
 		err = errors.New(out.Mistakes[0].String())

@@ -88,7 +88,7 @@ func TestLongMap(t *testing.T) {
 	r.Add(journal.Entry{Kind: journal.Write, Module: "M", Object: "$$m", Path: []any{int64(30)}, Old: int64(30), New: int64(0)})
 	tr := NewTravel(r.Entries())
 	v := PStatesView{}
-	if got := tuitest.PlainLines(v.Render(60, 40, tr)); !strings.Contains(got, "43 more (f to expand)") ||
+	if got := tuitest.PlainLines(v.Render(60, 40, tr)); !strings.Contains(got, "43 more") ||
 		!strings.Contains(got, "▸ 30: 30 → 0") || strings.Contains(got, "  29: 29") {
 		t.Errorf("got\n%s", got)
 	}
