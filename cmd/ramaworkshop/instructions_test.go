@@ -55,7 +55,7 @@ var instructions = map[string]string{
 	"lesson:the-goal": `
 		open lesson:the-goal
 		also x => read by a client
-		← => · task
+		← => · ack
 		also esc => Press enter
 		also W => Names in Rama
 		also esc => lesson ·
@@ -87,8 +87,8 @@ var instructions = map[string]string{
 		open lesson:first-module
 		x => $$visits["alice"]  2
 		e => editing
-		also ! => !var
-		enter => line 1:
+		also ! => NilToVal(!0)
+		enter => line 10:
 		also R => Restored the sample
 		8 => ▸8 Prompt
 		run append "zoe" => $$visits["zoe"]
