@@ -62,7 +62,7 @@ const quickStart = "mend-the-counts"
 // recordTodo takes a screenshot of the to-do app with an answer that lacks its second hop.
 func (r *recorder) recordTodo() {
 	e := exercises.All().Find("share-list")
-	t := r.open(e.ID, 120, 24)
+	t := r.open(e.ID, 132, 27)
 	defer t.close()
 	for _, w := range e.Wrong() {
 		if w.Name == "no-second-hop" {
