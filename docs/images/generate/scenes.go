@@ -82,8 +82,7 @@ func (r *recorder) recordCost() {
 	r.pictures["cost.svg"] = t.svg("The cost report of an answer")
 }
 
-// loadGenerator is the source of a program that keeps appending to the StreamModule module. The program runs until it is
-// killed.
+// loadGenerator is the source of a program that keeps appending to StreamModule. It runs until it is killed.
 const loadGenerator = `package main
 
 import (
