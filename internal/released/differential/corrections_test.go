@@ -46,6 +46,9 @@ var corrections = []correction{
 	{"sent", "v0.7.0", "sends a record even after its context ends", func(d difference) bool {
 		return d.key == "stored" && d.now == d.all["sent"]
 	}},
+	{"caret", "v0.7.0", "`certain` only if the run proves it", func(d difference) bool {
+		return strings.HasSuffix(d.key, ".suspects[].certain has the type bool") && d.now == missing
+	}},
 	{"siblings", "v0.6.0", "names them on standard error", func(d difference) bool {
 		return strings.Contains(d.all["included"], d.key+".go")
 	}},
