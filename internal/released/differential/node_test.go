@@ -103,7 +103,16 @@ func (n *node) signalWorkers(s syscall.Signal) (count int) {
 	for child := range strings.FieldsSeq(string(children)) {
 		if pid, err := strconv.Atoi(child); err == nil && syscall.Kill(pid, s) == nil {
 			count++
+			if s == syscall.SIGSTOP {
+				suite.Eventually(n.t, "the worker to stop", func() bool { return hasStopped(child) })
+			}
 		}
 	}
 	return count
+}
+
+// hasStopped reports whether a process is stopped or has exited. A process keeps running for a moment after SIGSTOP.
+func hasStopped(pid string) bool {
+	state, err := exec.Command("ps", "-o", "state=", "-p", pid).Output()
+	return err != nil || strings.ContainsAny(string(state), "TZ")
 }
