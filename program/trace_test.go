@@ -69,7 +69,7 @@ func TestTraceOfGoFunctions(t *testing.T) {
 	a.next = a
 	defer fmt.Print("not again")
 	return 7`, []string{`a = {text: "xxx`, "returned 7"}},
-		{"many lines", strings.Repeat("\n n++", 40) + "\n return n", []string{"more lines ran", "returned 40"}},
+		{"many lines", strings.Repeat("\n n++", 40) + "\n return n", []string{"more lines ran", "returned 120"}},
 	}
 	for _, c := range cases[:suite.Size(3, len(cases))] {
 		more := "\nvar calls int\nvar _ = strings.Repeat\nfunc next(n int) int {" + c.body + "\n}\n"
@@ -91,8 +91,8 @@ func TestTraceHasLinesOutsideTheJournal(t *testing.T) {
 		{"four-queries", "PredGt(2)", "PredGt(1)", "return Path(MapVals, MapVals, Selected("},
 		{"build-the-value", "L{0, 8}", "L{0, 9}", "b1 nil → [0 9]"},
 		{"cart-total", `HashPartition("*customer")`, "GlobalPartition()", "GlobalPartition()  → task 0"},
-		{"explode-map", `Emit("*key", "*value")`, `Emit("*value", "*key")`, `emitted 1, "a"`},
-		{"create-user", `If(ops.IsNil("*first"),`, `Filter("*first"), If(ops.IsNil("*first"),`, "did not run"},
+		{"explode-map", "\n\t" + `Emit("*key", "*value")`, "\n\t" + `Emit("*value", "*key")`, `emitted [], "b"`},
+		{"create-user", `If(ops.IsNil("*since"),`, `Filter("*first"), If(ops.IsNil("*since"),`, "did not run"},
 	}
 	for _, c := range cases[:suite.Size(2, len(cases))] {
 		if _, trace := traceOf(t, g, c.id, "", c.right, c.wrong); !strings.Contains(trace, c.want) {
