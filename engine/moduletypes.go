@@ -4,7 +4,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/agg"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -132,7 +131,7 @@ func (f *typeFinder) walk(v reflect.Value) {
 		if v.Type() == reflect.TypeFor[path.Nav]() {
 			f.navigates(v.Interface().(path.Nav))
 		}
-		for _, i := range syntaxFields(v.Type()) {
+		for _, i := range dataflow.SyntaxFields(v.Type()) {
 			f.walk(v.Field(i))
 		}
 	case reflect.Pointer:
@@ -274,20 +273,4 @@ func (f *typeFinder) refer(r recordtype.Ref) {
 		r.Usage = recordtype.Requires
 		f.classes[f.pstate] = append(f.classes[f.pstate], r)
 	}
-}
-
-var syntaxFieldCache sync.Map // reflect.Type → []int
-
-// syntaxFields returns the exported fields of one of the engine's structs, and nothing for any other struct.
-func syntaxFields(t reflect.Type) (fields []int) {
-	if cached, ok := syntaxFieldCache.Load(t); ok {
-		return cached.([]int)
-	}
-	for i := range t.NumField() {
-		if t.Field(i).IsExported() && strings.HasPrefix(t.PkgPath(), reflect.TypeFor[Module]().PkgPath()) {
-			fields = append(fields, i)
-		}
-	}
-	syntaxFieldCache.Store(t, fields)
-	return fields
 }

@@ -223,6 +223,37 @@ func TestWarningOfSeparatedData(t *testing.T) {
 	}
 }
 
+// A topology can store records on other tasks than an unchanged partitioner selects.
+func TestWarningMentionsDepotAppend(t *testing.T) {
+	for name, c := range map[string]struct {
+		copyRecord Stmt
+		warns      bool
+	}{
+		"on the record's task": {Atomic(DirectPartition(3), DepotAppend("*in", "*r")), false},
+		"on another task":      {Atomic(DirectPartition(1), DepotAppend("*in", "*r")), true},
+		"in a branch":          {If(true, DirectPartition(2), DepotAppend("*in", "*r")), true},
+	} {
+		m := Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*first", Random)
+			setup.DeclareDepot("*in", PartitionBy(func(_ any, n int) int { return n - 1 }))
+			topologies.Stream("copy").Source("*first", "*r", c.copyRecord)
+			s := topologies.Stream("s")
+			s.DeclarePState("$$seen", MapSchema(String, Long))
+			s.Source("*in", "*r", LocalTransform("$$seen", Key("*r"), TermVal(1)))
+		})
+		p := newPlanner(t, m)
+		pending, err := p.Append("M", "*first", "a", task.FullAck)
+		p.must(err)
+		_, err = pending.Wait(context.Background())
+		p.must(err)
+		plan := strings.Join(p.plan(m, false), "\n")
+		if strings.Contains(plan, "warn *in") != c.warns || strings.Contains(plan, "a DepotAppend") != c.warns {
+			t.Errorf("%s: the plan is\n%s", name, plan)
+		}
+		p.must(p.Close())
+	}
+}
+
 func TestWarningsOfOtherPlacements(t *testing.T) {
 	version := func(key string, rebuild bool, options ...Option) *ModuleDef {
 		return Module("M", func(setup *Setup, topologies *Topologies) {

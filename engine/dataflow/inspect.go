@@ -3,12 +3,13 @@ package dataflow
 import (
 	"reflect"
 	"strings"
+	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/op"
 )
 
 // enginePackages is the prefix of the import paths of the types that make up a syntax tree.
-var enginePackages = strings.TrimSuffix(reflect.TypeFor[op.Op]().PkgPath(), "op")
+var enginePackages = strings.TrimSuffix(reflect.TypeFor[op.Op]().PkgPath(), "/op")
 
 // Inspect calls visit for the statements, operations and names in a piece of syntax, including those in paths and in
 // the functions that it refers to. It uses reflection, so that it cannot miss a kind of navigator or aggregator.
@@ -31,20 +32,49 @@ func Inspect(syntax any, visit func(part any)) {
 				walk(v.Elem())
 			}
 		case reflect.Struct:
-			if !strings.HasPrefix(v.Type().PkgPath(), enginePackages) {
-				return
-			}
-			if v.CanAddr() && v.Addr().Type().Implements(reflect.TypeFor[Stmt]()) {
+			t := syntaxTypeOf(v.Type())
+			if v.CanAddr() && t.isStmt {
 				visit(v.Addr().Interface())
-			} else if v.Type().Implements(reflect.TypeFor[Callee]()) {
+			} else if t.isCallee {
 				visit(v.Interface())
 			}
-			for i := range v.NumField() {
-				if v.Type().Field(i).IsExported() {
-					walk(v.Field(i))
-				}
+			for _, i := range t.fields {
+				walk(v.Field(i))
 			}
 		}
 	}
 	walk(reflect.ValueOf(syntax))
+}
+
+// A syntaxType describes a struct type. It is empty unless the type belongs to the engine.
+type syntaxType struct {
+	isStmt, isCallee bool
+	fields           []int // the exported ones
+}
+
+// syntaxTypes caches syntaxTypeOf.
+var syntaxTypes = struct {
+	sync.Mutex
+	of map[reflect.Type]syntaxType
+}{of: map[reflect.Type]syntaxType{}}
+
+// SyntaxFields returns the exported fields of one of the engine's structs, and nothing for any other struct.
+func SyntaxFields(t reflect.Type) []int { return syntaxTypeOf(t).fields }
+
+func syntaxTypeOf(t reflect.Type) syntaxType {
+	syntaxTypes.Lock()
+	defer syntaxTypes.Unlock()
+	s, ok := syntaxTypes.of[t]
+	if ok || !strings.HasPrefix(t.PkgPath(), enginePackages) {
+		return s
+	}
+	s.isStmt = reflect.PointerTo(t).Implements(reflect.TypeFor[Stmt]())
+	s.isCallee = t.Implements(reflect.TypeFor[Callee]())
+	for i := range t.NumField() {
+		if t.Field(i).IsExported() {
+			s.fields = append(s.fields, i)
+		}
+	}
+	syntaxTypes.of[t] = s
+	return s
 }
