@@ -26,6 +26,7 @@ func ServeIfChild() {
 	for name, job := range jobs {
 		jobs[name] = func(ctx context.Context, req []byte, l *sandbox.Link) error {
 			runenv.GuardRealData(runenv.DenyRealData) // until the job finds a permission in its request
+			runenv.Interpreted.Store(true)
 			return job(ctx, req, l)
 		}
 	}

@@ -96,3 +96,30 @@ func TestIncompleteExploreDoesNotPass(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 }
+
+// A definition can have side effects, so no launch may reuse the result of an earlier one.
+func TestEveryLaunchCallsTheDefinition(t *testing.T) {
+	defined, launched := 0, 0
+	m := rama.Module("Numbered", func(setup *rama.Setup, topologies *rama.Topologies) {
+		defined++
+		setup.DeclareDepot("*in", rama.Random)
+		s := topologies.Stream("s")
+		s.DeclarePState("$$version", rama.Long, rama.Global)
+		s.Source("*in", "*record", rama.GlobalPartition(), rama.LocalTransform("$$version", rama.TermVal(defined)))
+	})
+	r := grade.Run(t.Context(), func(t *grade.T) {
+		t.Explore("stop; lose", 1, func(t *grade.T) {
+			c := t.Cluster()
+			t.WithoutFaults(func() { t.NoError("it launches", c.Launch(t.Context(), m, rama.Launch{Tasks: 2, Threads: 2})) })
+			launched++
+			_, _ = t.Deliver(c.Depot("Numbered", "*in"), "a")
+			t.Settle()
+			version, err := c.PState("Numbered", "$$version").SelectOne(t.Context(), rama.Stay)
+			t.NoError("it reads", err)
+			t.Check("it runs the latest definition", func(k *grade.C) { k.Equal(version, launched, "the version") })
+		})
+	}, grade.Options{})
+	if r.Status != grade.Passed || launched < 3 || defined != launched {
+		t.Errorf("%d definitions for %d launches: %+v", defined, launched, r)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
@@ -86,6 +87,10 @@ var (
 	mu      sync.Mutex
 	current Settings
 )
+
+// Interpreted is set in a process that runs only interpreted programs. The DSL then does not search the stack for
+// source positions, because the interpreter supplies them.
+var Interpreted atomic.Bool
 
 // Set changes the settings for what is made from now on and returns what they were.
 func Set(s Settings) (old Settings) {

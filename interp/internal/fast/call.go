@@ -9,7 +9,7 @@ import (
 // If there is only one result, the step may be nil. In that case, evaluating the result performs the call.
 func (c *compiler) call(e *ast.CallExpr) (do step, results []expr) {
 	if sel, ok := e.Fun.(*ast.SelectorExpr); ok {
-		return c.reflectCall(c.method(c.expr(sel.X), sel.Sel.Name), c.exprs(e.Args), e.Ellipsis.IsValid())
+		return c.methodCall(c.expr(sel.X), sel.Sel.Name, c.exprs(e.Args), e.Ellipsis.IsValid())
 	}
 	name := requireType[*ast.Ident](e.Fun).Name
 	if t := c.typeNamed(name); t != nil {
@@ -83,16 +83,17 @@ func (c *compiler) directCall(callee *function, args []expr) (step, []expr) {
 	}, results
 }
 
-// method compiles the method value x.name. The type of x must come from a precompiled Go package, not from the
-// interpreted program.
-func (c *compiler) method(x expr, name string) expr {
+// methodCall compiles x.name(args). The type of x must come from a precompiled Go package, not from the interpreted
+// program.
+func (c *compiler) methodCall(x expr, name string, args []expr, spread bool) (step, []expr) {
 	m, ok := x.typ.MethodByName(name)
 	require(ok && m.IsExported())
-	t, i, ref := m.Type, m.Index, c.toReflect(x)
 	if x.typ.Kind() != reflect.Interface {
-		t = reflect.Zero(x.typ).Method(i).Type() // the method's signature without the receiver
+		// Passing the receiver as an argument saves reflect from looking up the method at each call.
+		return c.reflectCall(constant(m.Func), append([]expr{x}, args...), spread)
 	}
-	return load(t, func(f *frame) reflect.Value { return ref(f).Method(i) })
+	ref := c.toReflect(x)
+	return c.reflectCall(load(m.Type, func(f *frame) reflect.Value { return ref(f).Method(m.Index) }), args, spread)
 }
 
 func (c *compiler) reflectCall(fn expr, args []expr, spread bool) (step, []expr) {
