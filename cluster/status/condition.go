@@ -63,11 +63,21 @@ func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 	e.Blocked, e.Leaders = len(h.Busy) > 0, h.leaderReports
 	for n := range m.Now().Workers {
 		silent := func(w Missing) bool { return w.Worker == n && !w.Partial }
-		if !h.blocked[n] && (h.Silent != "" || slices.ContainsFunc(h.Missing, silent)) {
+		if !h.blocked[n] && (h.Silent != "" || slices.ContainsFunc(h.Missing, silent) || h.leaderUnconfirmed(m, n)) {
 			e.Silent = append(e.Silent, n)
 		}
 	}
 	return e
+}
+
+// leaderUnconfirmed reports whether the recorded leader of worker n has sent no report for its term. The worker's tasks
+// may still have answered, because clients find a new leader before the conductors record it.
+func (h *Health) leaderUnconfirmed(m *meta.Module, n int) bool {
+	if h.queriedWorkers == nil || h.Outdated(m) {
+		return false
+	}
+	leader, report := m.Now().Leader(n), h.leaderReports[n]
+	return leader != nil && (report == nil || report.Term != leader.Leads.Term)
 }
 
 // Worker returns the condition of w, which is worker number n in a module's current instance. The states of the

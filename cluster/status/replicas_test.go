@@ -97,6 +97,28 @@ func TestReplicatedConditions(t *testing.T) {
 	}
 }
 
+// After a failover, the tasks answer through the new leader while the metadata still names the old one.
+func TestRecordedLeaderMustConfirm(t *testing.T) {
+	m := replicatedModule()
+	earlier := []meta.Worker{{Node: "b", State: meta.Serving}}
+	for _, c := range []struct {
+		name    string
+		reports map[int]*telemetry.Group
+		queried []meta.Worker
+		want    Condition
+	}{
+		{"its own term", map[int]*telemetry.Group{0: {Term: 2}}, m.Now().Workers, Condition(meta.Running)},
+		{"no report", nil, m.Now().Workers, Unknown},
+		{"a later term", map[int]*telemetry.Group{0: {Term: 3}}, m.Now().Workers, Unknown},
+		{"queried before the election", nil, earlier, Condition(meta.Running)},
+	} {
+		h := &Health{leaderReports: c.reports, queriedWorkers: c.queried}
+		if got := h.Evidence(m, false).Row(m); got.Condition != c.want {
+			t.Errorf("%s: the module %s, want %s", c.name, got.Summary(), c.want)
+		}
+	}
+}
+
 func TestNodeRows(t *testing.T) {
 	s := &meta.State{Modules: map[string]*meta.Module{"M": replicatedModule(), "N": replicatedModule("a")}}
 	rows := Nodes{{Name: "a"}, {Name: "b"}, {Name: "d"}}.Rows(s)
