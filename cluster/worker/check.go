@@ -40,16 +40,8 @@ func ServeCheck(
 			onSent(c)
 		}
 	})
-	return checkCaller{cancel: cancel}
+	return cancelHandler{cancel: cancel}
 }
-
-type checkCaller struct {
-	discardHandler
-	cancel func()
-}
-
-// Gone implements link.Handler.
-func (c checkCaller) Gone(*link.Link, error) { c.cancel() }
 
 // Damage returns an error if corruption has been found in the worker's stored data, by a check or by a normal read. It
 // ignores corruption in data that the worker no longer needs.

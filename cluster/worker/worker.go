@@ -239,8 +239,12 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 		return discardHandler{}, nil
 	}
 	if hello.Profile != "" {
-		w.goroutines.Go(func() { w.sendProfile(l, hello) })
-		return discardHandler{}, nil
+		ctx, cancel := context.WithCancel(w.alive)
+		w.goroutines.Go(func() {
+			defer cancel()
+			w.sendProfile(ctx, l, hello)
+		})
+		return cancelHandler{cancel: cancel}, nil
 	}
 	if hello.Backup {
 		return w.acceptBackup(l), nil
@@ -339,8 +343,11 @@ func (w *Worker) sendTraces(l *link.Link, rec trace.Record) {
 }
 
 // sendProfile sends a profile of this process.
-func (w *Worker) sendProfile(l *link.Link, hello client.Greeting) {
-	profile, err := telemetry.Profile(w.alive, hello.Profile, hello.Lasts)
+func (w *Worker) sendProfile(ctx context.Context, l *link.Link, hello client.Greeting) {
+	profile, err := telemetry.Profile(ctx, hello.Profile, hello.Lasts)
+	if ctx.Err() != nil {
+		return
+	}
 	b, err := task.EncodeAnswer(nil, task.Answered{V: profile}, err)
 	if err == nil {
 		err = l.Send(b)
@@ -355,6 +362,15 @@ type discardHandler struct{}
 
 func (discardHandler) Receive(*link.Link, [][]byte) {}
 func (discardHandler) Gone(*link.Link, error)       {}
+
+// cancelHandler ignores all messages, and cancels a request when its client has gone.
+type cancelHandler struct {
+	discardHandler
+	cancel func()
+}
+
+// Gone implements link.Handler.
+func (c cancelHandler) Gone(*link.Link, error) { c.cancel() }
 
 // A caller is the handler for one incoming link, from a client or from another worker.
 type caller struct {

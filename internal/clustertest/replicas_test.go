@@ -3,9 +3,11 @@ package clustertest_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -273,4 +275,30 @@ func TestSeal(t *testing.T) {
 		r.Abandon()
 	}
 	must(t, appendRecord(t.Context(), c, "*routed", "served again"))
+}
+
+func TestAbandonedProfileStops(t *testing.T) {
+	c := startLedger(t)
+	awaitLeader(t, c, 0)
+	profile := func(ctx context.Context, d time.Duration) error {
+		_, err := c.Workers().Profile(ctx, "Ledger", 0, "cpu", d)
+		return err
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	earliestEnd := time.Now().Add(time.Minute)
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		for ctx.Err() == nil { // it is refused if it meets the short profile below
+			_ = profile(ctx, time.Minute)
+		}
+	})
+	suite.Eventually(t, "the long profile runs", func() bool {
+		return strings.Contains(fmt.Sprint(profile(t.Context(), 0)), "in progress")
+	})
+	cancel()
+	wg.Wait()
+	suite.Eventually(t, "another profile is accepted", func() bool { return profile(t.Context(), 0) == nil })
+	if time.Now().After(earliestEnd) {
+		t.Error("the abandoned profile ran to its end")
+	}
 }

@@ -118,6 +118,9 @@ func (r *Runner) runProcess(ctx context.Context, t Target, args []string, write 
 	if len(out.partial) > 0 {
 		write(string(out.partial) + "\n")
 	}
+	if err != nil && ctx.Err() != nil && cmd.ProcessState.ExitCode() < 0 { // it ended before it could say so itself
+		return fmt.Errorf("%s: interrupted", args[0])
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", args[0], err)
 	}
