@@ -89,10 +89,13 @@ func (f *Folder) prune(e *exercises.Exercise, vs []string) error {
 	return nil
 }
 
-// Reset puts the start file back. Undo takes that back.
+// Reset restores the start file. Undo then restores the replaced file or, if it was missing, its last graded version.
 func (f *Folder) Reset(e *exercises.Exercise) error {
 	return f.exchange(e, func(r *Record, now string) (program, error) {
 		start := f.start(e)
+		if now == "" && r.Graded != "" && exists(f.version(e, r.Graded)) { // the file was deleted
+			now = r.Graded
+		}
 		if now != "" {
 			if old, err := stored(f.version(e, now)); err != nil || old.equal(start) {
 				return start, err
@@ -101,6 +104,16 @@ func (f *Folder) Reset(e *exercises.Exercise) error {
 		}
 		return start, nil
 	})
+}
+
+// HasGradedAnswer reports whether the last graded version of an exercise is stored, and is not the start file.
+func (f *Folder) HasGradedAnswer(e *exercises.Exercise) bool {
+	p, err := f.Progress()
+	if err != nil || p.Record(e.ID).Graded == "" {
+		return false
+	}
+	graded, err := stored(f.version(e, p.Record(e.ID).Graded))
+	return err == nil && !graded.equal(f.start(e))
 }
 
 // ErrNothingToUndo is the error of Undo without a reset before it, and of Redo without an undo.

@@ -78,6 +78,30 @@ func TestResetOfUneditedFile(t *testing.T) {
 	runSteps(t, f, e, "reset", "start", "undo", "nothing")
 }
 
+func TestUndoAfterResetOfDeletedFile(t *testing.T) {
+	for _, c := range []struct {
+		status    grade.Status
+		directory bool
+	}{{grade.Passed, false}, {grade.NotYet, false}, {grade.NotYet, true}} {
+		f := open(t, t.TempDir())
+		e := first(f)
+		if f.HasGradedAnswer(e) {
+			t.Error("a new folder has an answer")
+		}
+		deleted := f.File(e)
+		if c.directory {
+			deleted = filepath.Dir(deleted)
+		}
+		if err := errors.Join(f.Graded(e, []byte("mine"), c.status), os.RemoveAll(deleted)); err != nil {
+			t.Fatal(err)
+		}
+		if !f.HasGradedAnswer(e) {
+			t.Errorf("%+v: the answer is unknown", c)
+		}
+		runSteps(t, f, e, "reset", "start", "undo", "mine", "redo", "start")
+	}
+}
+
 // TestDeletedFileComesBack checks that Open restores the last graded version of a deleted file, and notifies the
 // learner.
 func TestDeletedFileComesBack(t *testing.T) {

@@ -16,11 +16,14 @@ import (
 // and looked for now and then, because some file systems do not tell.
 const settle = 15 * time.Millisecond // a save may be several events
 
+// missingAfter is how long a file must be absent to count as deleted, because some editors remove it during a save.
+const missingAfter = time.Second
+
 var poll = 2 * time.Second // tests look never
 
 // Saved is a file that a learner saved: Text is main.go's, Beside are the other files of its package, any of which
 // may be the one. Start says that all is as the exercise begins: it was reset, or the one that it continues has
-// passed. Err says why there is no text, or not all of it: a file is too long, or cannot be read.
+// passed. Err says why there is no text, or not all of it: a file is missing, too long, or cannot be read.
 type Saved struct {
 	Exercise *exercises.Exercise
 	Text     []byte
@@ -61,6 +64,8 @@ type save struct {
 	program
 	wrong string
 	err   error
+	// missingSince is when main.go was found missing. It is zero once that has been reported.
+	missingSince time.Time
 }
 
 func (s save) same(t save) bool { return s.wrong == t.wrong && s.equal(t.program) }
@@ -118,12 +123,18 @@ func (w *watcher) look(ctx context.Context) {
 	for _, e := range w.f.Catalog.Exercises {
 		at := time.Now()
 		now, err := readSave(w.f.File(e))
-		if err != nil { // gone, or being replaced just now
-			w.last[e.ID] = save{wrong: err.Error()} // so that it is reported when it returns, even if it is unchanged
+		last := w.last[e.ID]
+		switch {
+		case err == nil && now.same(last):
 			continue
-		}
-		if now.same(w.last[e.ID]) {
+		case err == nil:
+		case last.wrong != err.Error(): // the file is reported when it returns, even if it is unchanged
+			w.last[e.ID] = save{wrong: err.Error(), missingSince: at}
 			continue
+		case last.missingSince.IsZero() || at.Sub(last.missingSince) < missingAfter:
+			continue
+		default:
+			now = save{wrong: err.Error(), err: err}
 		}
 		w.last[e.ID] = now
 		s := Saved{Exercise: e, Text: now.main, Beside: now.beside, Err: now.err, At: at}

@@ -214,6 +214,20 @@ func TestMissingFileReturnsUnchanged(t *testing.T) {
 	f.expect(counts, Saved, Started)
 }
 
+func TestDeletedFileIsReported(t *testing.T) {
+	f := newFixture(t, Config{})
+	f.watch()
+	f.save(user, "main.go", "package mine\n")
+	f.expect(user, Saved, Started)
+	f.finish(user, grade.NotYet)
+	f.must(os.Remove(f.Folder.File(counts))) // the learner has not worked on it, so it is not reported
+	f.must(os.RemoveAll(filepath.Dir(f.Folder.File(user))))
+	if ev := f.expect(user, Verdict); !errors.Is(ev.Result.Unread, fs.ErrNotExist) {
+		t.Errorf("got %+v", ev.Result)
+	}
+	f.expectNothing()
+}
+
 func TestSaveBetweenTwoWatches(t *testing.T) {
 	f := newFixture(t, Config{})
 	stop := f.watch()

@@ -2,6 +2,8 @@ package grading
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -75,7 +77,8 @@ func (s *Session) noticed(save workshop.Saved) {
 	outdated := save.At.Before(a.accessed)
 	s.mu.Unlock()
 	files, err := Files{save.Text, save.Beside, save.Start}, save.Err
-	if outdated {
+	missing := save.Text == nil && errors.Is(err, fs.ErrNotExist)
+	if outdated || missing {
 		files, err = read(s.Folder, e)
 	}
 	s.mu.Lock()
@@ -83,6 +86,7 @@ func (s *Session) noticed(save workshop.Saved) {
 	// Start files count as a save if they replace an answer that this session has seen.
 	unsaved := files.Start && !a.answered
 	switch {
+	case missing && err != nil && (e != s.open && !a.answered || a.Result.Unread != nil): // no news for the learner
 	case err != nil:
 		s.unreadable(a, BySave, err)
 	case unsaved && e != s.open: // it is graded when it is opened

@@ -2,6 +2,7 @@ package subject
 
 import (
 	"errors"
+	"io/fs"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -67,10 +68,16 @@ func (w *Workshop) TaskText(e *exercises.Exercise) string {
 
 // ResetSays is what to say about a reset that is to be done; undo is how it is taken back.
 func ResetSays(f *workshop.Folder, e *exercises.Exercise, undo string) string {
-	if _, err := f.Read(e); err == nil && !f.Changed(e) {
+	_, err := f.Read(e)
+	if err == nil && !f.Changed(e) {
 		return "Nothing to reset: the file is already the start file."
 	}
-	say := "Restored the start file. " + undo + " to get your version back."
+	say := "Restored the start file."
+	if !errors.Is(err, fs.ErrNotExist) {
+		say += " " + undo + " to get your version back."
+	} else if f.HasGradedAnswer(e) {
+		say += " " + undo + " to get your last graded version back."
+	}
 	if e.Commands != "" {
 		say += " The cluster is unchanged."
 	}
