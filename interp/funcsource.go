@@ -23,6 +23,9 @@ type FuncSource struct {
 	// Text is the function's source code, followed by the program's functions, variables and constants that it uses.
 	// For an imported function, Text is only the qualified name, such as strings.ToUpper.
 	Text string
+	// Captured names the parameters and loop variables of enclosing functions that Text uses, separated by commas.
+	// Closures with the same source can have different values for them.
+	Captured string
 }
 
 // SourceOf returns the source code of the function fn, or false if it is unknown. Source code is recorded only if
@@ -139,15 +142,17 @@ func (s *funcSources) describe(n ast.Node) FuncSource {
 		// because each call can return a different function.
 		out.At, out.Text = s.fset.Position(n.Pos()).String(), s.text(n)+"\n\n"+out.Text
 	}
-	for _, text := range s.dependencies(n, shown) {
+	texts, captured := s.dependencies(n, shown)
+	for _, text := range texts {
 		out.Text += "\n\n" + text
 	}
+	out.Captured = strings.Join(captured, ", ")
 	return out
 }
 
 // dependencies returns the declarations of the functions, variables and constants that the nodes use, directly or
-// indirectly.
-func (s *funcSources) dependencies(nodes ...ast.Node) (texts []string) {
+// indirectly. captured names the parameters and loop variables among them.
+func (s *funcSources) dependencies(nodes ...ast.Node) (texts, captured []string) {
 	seen := map[types.Object]bool{}
 	for i := 0; i < len(nodes); i++ {
 		for n := range ast.Preorder(nodes[i]) {
@@ -179,13 +184,14 @@ func (s *funcSources) dependencies(nodes ...ast.Node) (texts []string) {
 					texts, nodes = append(texts, "var "+s.text(d)), append(nodes, d)
 				case *ast.AssignStmt:
 					texts, nodes = append(texts, s.text(d)), append(nodes, d)
-				default: // a parameter or a range variable
+				default: // a parameter or a loop variable
+					captured = append(captured, o.Name())
 					texts = append(texts, fmt.Sprintf("// %s is declared at %s.", o.Name(), s.fset.Position(o.Pos())))
 				}
 			}
 		}
 	}
-	return texts
+	return texts, captured
 }
 
 // funcName returns the identifier that names the function in the expression n, or nil if there is none. For example, it
@@ -219,9 +225,14 @@ func (s *funcSources) declaration(o types.Object) (found ast.Node) {
 			if n == nil || o.Pos() < n.Pos() || o.Pos() >= n.End() {
 				return false
 			}
-			switch n.(type) {
+			switch n := n.(type) {
 			case *ast.FuncDecl, *ast.FuncLit, *ast.ValueSpec, *ast.AssignStmt, *ast.TypeSpec:
 				found = n
+			case *ast.ForStmt:
+				if n.Init != nil && o.Pos() < n.Init.End() { // the initial value does not describe the variable
+					found = n
+					return false
+				}
 			}
 			return true
 		})

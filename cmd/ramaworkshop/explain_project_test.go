@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -40,6 +41,54 @@ func TestClojureExport(t *testing.T) {
 	}
 	if exists("never-written") {
 		t.Error("the export opened the program's data directory")
+	}
+}
+
+// Closures of one function literal become one stub, although they can capture different values.
+func TestClojureExportOfClosures(t *testing.T) {
+	t.Parallel()
+	const source = `package main
+
+import (
+	"context"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+var R = Module("R", func(setup *Setup, t *Topologies) {
+	setup.DeclareDepot("*d", Random)
+	s := t.Stream("core")
+	s.DeclarePState("$$n", Long, Global)
+	s.Source("*d", "*v", GlobalPartition(), LocalTransform("$$n", TermVal("*v")))
+})
+
+func plus(step int) Nav { return View(func(n int) int { return n + step }) }
+
+func Main(ctx context.Context) error {
+	c := NewCluster()
+	c.Launch(ctx, R, Launch{Tasks: 2})
+	c.Depot("R", "*d").Append(ctx, 10)
+	p := c.PState("R", "$$n")
+	%s
+	return nil
+}`
+	for _, reads := range []string{
+		"for _, step := range []int{1, 2} { p.Select(ctx, View(func(n int) int { return n + step })) }",
+		"for step := 1; step <= 2; step++ { p.Select(ctx, View(func(n int) int { return n + step })) }",
+		"for i := range 2 { p.Select(ctx, plus(i+1)) }",
+	} {
+		files := []exercises.File{{Name: "main.go", Text: fmt.Appendf(nil, source, reads)}}
+		out, err := program.ExportClojure(t.Context(), files)
+		if err != nil || out.Project == nil {
+			t.Fatalf("%s: %+v, %v", reads, out, err)
+		}
+		p := out.Project
+		if !strings.Contains(fmt.Sprint(p.ToCheck), "captures step") || !strings.Contains(fmt.Sprint(p.LeftOut), "repeats it") {
+			t.Errorf("%s: to check: %q; left out: %q", reads, p.ToCheck, p.LeftOut)
+		}
+		if test := p.Files["test/workshop_test.clj"]; !strings.Contains(test, "(matches? 12 (app/go-fn 10))") {
+			t.Errorf("%s: the stub is not tested with the last closure:\n%s", reads, test)
+		}
 	}
 }
 

@@ -36,6 +36,7 @@ const (
 	noteRecordKeys = "The keys of a record are keywords. Convert them to strings with name."
 	noteMirror     = " is defined elsewhere. Check its namespace, and whether its keys are keywords or strings."
 	noteEmits      = "To emit several values, or several times, write this as a deframaop."
+	noteCaptured   = "This function captures %s. Pass a value as an argument if it differs between uses."
 	noteLarge      = "This value may be too large for a JVM method. If so, read it from a file."
 	noteEscapedKey = "This key is spelled differently as a keyword, so a computed key does not match it."
 	noteBytes      = "Clojure compares byte arrays by identity, also as keys and elements."

@@ -42,6 +42,9 @@ func (t *translator) placeholder(fn any, name string) *form {
 			if !returnsOneValue(reflect.TypeOf(fn)) {
 				f.withNote(noteEmits)
 			}
+			if src.Captured != "" {
+				f.withNote(fmt.Sprintf(noteCaptured, src.Captured))
+			}
 		}
 		t.placeholders = append(append(t.placeholders, section(comment(about))...), t.render(f)...)
 	})

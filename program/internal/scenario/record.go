@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -128,7 +129,7 @@ func (r *recorder) add(c *Call, err error) error {
 	r.mu.Lock()
 	polls := read != "" && read == r.lastRead
 	if polls && len(r.calls) > 0 {
-		r.calls = r.calls[:len(r.calls)-1]
+		r.dropLastRead(c)
 	}
 	r.calls, r.lastRead = append(r.calls, c), read
 	r.mu.Unlock()
@@ -136,6 +137,30 @@ func (r *recorder) add(c *Call, err error) error {
 		r.sim.Advance(settleMillis)
 	}
 	return err
+}
+
+// dropLastRead removes the last call, which next repeats. If the results differ and the path has a Go function, the
+// two may be different reads, so the call remains as an omission. r.mu must be held.
+func (r *recorder) dropLastRead(next *Call) {
+	last := r.calls[len(r.calls)-1]
+	if !last.Omitted && last.Path != nil && hasGoFunction(last.Path.Nav()) &&
+		!value.Equal(last.Result, next.Result) {
+		last.omit("except the last time that Main repeats it: its Go function may capture other values each time")
+		return
+	}
+	r.calls = r.calls[:len(r.calls)-1]
+}
+
+func hasGoFunction(navs []path.Nav) bool {
+	isGo := func(f *path.Func) (ok bool) {
+		if f != nil {
+			_, ok = f.Origin.(*dataflow.GoFunc)
+		}
+		return ok
+	}
+	return slices.ContainsFunc(navs, func(n path.Nav) bool {
+		return isGo(n.Fn) || isGo(n.Fn2) || slices.ContainsFunc(n.Paths, hasGoFunction)
+	})
 }
 
 func (r *recorder) Launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
