@@ -71,7 +71,7 @@ func (s *Scroll) FollowRange(number, i, to, total, h int) {
 // Visible returns the part of lines that is visible in a view of w by h cells.
 func (s *Scroll) Visible(lines []string, w, h int) []string {
 	s.Clamp(len(lines), h)
-	out := make([]string, 0, h)
+	out := make([]string, 0, min(h, len(lines)))
 	s.Overflow = 0
 	for _, l := range lines[s.Top:min(s.Top+max(0, h), len(lines))] {
 		out = append(out, s.Clip(l, w))
@@ -82,7 +82,7 @@ func (s *Scroll) Visible(lines []string, w, h int) []string {
 // VisibleText is like Visible, but scrolls sideways only the paragraphs and diagrams that are wider than w.
 func (s *Scroll) VisibleText(lines []string, w, h int) []string {
 	s.Clamp(len(lines), h)
-	out := make([]string, 0, h)
+	out := make([]string, 0, min(h, len(lines)))
 	s.Overflow = 0
 	end := min(s.Top+max(0, h), len(lines))
 	for from := 0; from < end; {

@@ -26,3 +26,12 @@ func TestTextStaysInPlace(t *testing.T) {
 		t.Errorf("scrolled down: %q", got)
 	}
 }
+
+func TestVisibleAllocatesOnlyForItsLines(t *testing.T) {
+	lines := []string{"a", "b"}
+	for _, out := range [][]string{new(Scroll).Visible(lines, 10, 1000), new(Scroll).VisibleText(lines, 10, 1000)} {
+		if len(out) != 2 || cap(out) != 2 {
+			t.Errorf("got %q with capacity %d", out, cap(out))
+		}
+	}
+}
