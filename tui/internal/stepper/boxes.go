@@ -115,12 +115,12 @@ func (g grid) holdsValues(tallest int, m *journal.Module, t *Travel) bool {
 	if g.capacity() == 0 || t.showsWrong() {
 		return false
 	}
-	lines, needed := g.boxHeight-2, t.routes().widest[m.Name]
+	lines, width := g.boxHeight-2, g.boxWidth-draw.CardMargin
 	crowded := g.boxHeight < tallest
 	if crowded && lines < 2*len(m.Objects()) { // a value may share its line with the name of its depot or PState
-		needed += len(slices.MaxFunc(m.Objects(), func(a, b string) int { return len(a) - len(b) }))
+		width -= len(slices.MaxFunc(m.Objects(), func(a, b string) int { return len(a) - len(b) }))
 	}
-	return needed <= g.boxWidth-draw.CardMargin && (!crowded || lines >= len(m.Objects()))
+	return (!crowded || lines >= len(m.Objects())) && t.valuesFit(m.Name, width)
 }
 
 // drawBoxes draws a box for each task in v.lanes, and the arrow of the current entry. At the end of a journey, it

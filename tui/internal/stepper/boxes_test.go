@@ -160,7 +160,7 @@ func TestRandomBoxes(t *testing.T) {
 	for seed := range uint64(suite.Size(40, 1000)) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		tr := NewTravel(randomRun(rng, []int{1, 4, 16, 64, 5000}[seed%5]))
-		clear(tr.routes().widest) // the boxes must also cope with a value that was not sampled
+		tr.routes().unmeasured = nil // the boxes must also cope with a value that was not sampled
 		w, h := 110+rng.IntN(90), 20+rng.IntN(30)
 		var v PartitionsView
 		firstEdge := ""

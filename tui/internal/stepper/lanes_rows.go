@@ -156,7 +156,10 @@ func (t *Travel) changeRow(task int, p *journal.PState, c valueview.Change) lane
 
 // place formats a location in a PState as a verdict does.
 func (t *Travel) place(pstate string, keys []any) string {
-	text := draw.ObjectName(draw.OneLine(pstate))
+	return draw.ObjectName(draw.OneLine(pstate)) + t.subscripts(keys...)
+}
+
+func (t *Travel) subscripts(keys ...any) (text string) {
 	for _, key := range keys {
 		text += "[" + draw.Truncate(t.Keys.FormatKey(key), maxBoxWidth) + "]"
 	}
@@ -204,16 +207,16 @@ func (t *Travel) otherRows(
 			}
 			continue
 		}
-		p := m.PStates[name]
+		p, styled := m.PStates[name], t.place(name, nil)
 		v := p.Tasks[task]
 		var keys *value.Set
 		for _, c := range t.recentChanges(partition{m.Name, name, task}, v) {
-			if len(c.Path) > 0 && !shown(t.place(name, c.Path)) {
+			if len(c.Path) > 0 && !shown(styled+t.subscripts(c.Path...)) {
 				changes, keys = append(changes, t.changeRow(task, p, c)), keys.Add(c.Path[0])
 			}
 		}
 		if _, isMap := v.(*value.Map); !isMap && v != nil && !valueview.IsEmpty(v) && keys.Len() == 0 {
-			entries = append(entries, laneRow{task: task, place: t.place(name, nil), value: v})
+			entries = append(entries, laneRow{task: task, place: styled, value: v})
 			omitted++
 			continue
 		}
@@ -224,7 +227,8 @@ func (t *Travel) otherRows(
 		}
 		for _, key := range candidates {
 			if entry, ok := valueview.At(v, key); ok && !keys.Has(key) {
-				entries, keys = append(entries, laneRow{task: task, place: t.place(name, []any{key}), value: entry}), keys.Add(key)
+				entries = append(entries, laneRow{task: task, place: styled + t.subscripts(key), value: entry})
+				keys = keys.Add(key)
 			}
 		}
 	}

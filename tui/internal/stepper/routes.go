@@ -20,8 +20,9 @@ type routes struct {
 	// journeys maps the index of an entry to its journey, or to nil if the entry has no task.
 	journeys []*journey
 	// tallest is the height that the fullest box of each module may need, including its border, and widest is the width
-	// of its longest record or change.
+	// of its longest record or change, apart from the unmeasured ones.
 	tallest, widest map[string]int
+	unmeasured      []*journal.Entry
 }
 
 // A journey is the entries of one record with all its attempts, or of one query, microbatch or read.
@@ -29,7 +30,10 @@ type journey []*journal.Entry
 
 func (t *Travel) routes() *routes {
 	if t.routed == nil {
-		t.routed = &routes{journeys: journeysOf(t.All), tallest: tallestBoxes(t.before, t.All), widest: t.widestValues()}
+		t.routed = &routes{
+			journeys: journeysOf(t.All), tallest: tallestBoxes(t.before, t.All),
+			widest: map[string]int{}, unmeasured: t.sampleOfValues(),
+		}
 	}
 	return t.routed
 }
@@ -161,30 +165,42 @@ func isRetry(e *journal.Entry) bool {
 	return e.Kind == journal.Event && e.Cause == 0 && e.Object != ""
 }
 
-// widestValues returns the number of cells that the longest record or change of each module takes in a box. In a long
-// run, it looks at a sample.
-func (t *Travel) widestValues() map[string]int {
-	const samples = 500
-	widest := map[string]int{}
+// sampleOfValues returns the appends and writes of the run, or some of them if it is long. The latest come first.
+func (t *Travel) sampleOfValues() (sample []*journal.Entry) {
+	const size = 500
 	stored := lists.Filter(slices.Concat(t.before, t.All), func(e *journal.Entry) bool {
 		return e.Kind == journal.Append || e.Kind == journal.Write
 	})
-	for i := len(stored) - 1; i >= 0; i -= 1 + len(stored)/samples {
-		e := stored[i]
-		text := "#0 " + t.Keys.FormatWithin(e.New, 0) + " ✓"
-		if e.Kind == journal.Write {
-			c := changeOf(e).Narrowed()
-			text = formatPlace(c.Path, t.Keys, maxBoxWidth)
-			if !c.InSet {
-				text += ": " + t.Keys.FormatWithin(c.New, 0)
-			}
-			if !c.InSet && c.Old != nil {
-				text += " → " + t.Keys.FormatWithin(c.Old, 0)
-			}
-		}
-		widest[e.Module] = max(widest[e.Module], draw.Width("+ "+text))
+	for i := len(stored) - 1; i >= 0; i -= 1 + len(stored)/size {
+		sample = append(sample, stored[i])
 	}
-	return widest
+	return sample
+}
+
+// valuesFit reports whether each sampled record and change of a module takes at most width cells in a box. It measures
+// only as many as it needs to, because each input of a prompt starts a new Travel.
+func (t *Travel) valuesFit(module string, width int) bool {
+	r := t.routes()
+	for r.widest[module] <= width && len(r.unmeasured) > 0 {
+		e := r.unmeasured[0]
+		r.widest[e.Module], r.unmeasured = max(r.widest[e.Module], t.widthInBox(e)), r.unmeasured[1:]
+	}
+	return r.widest[module] <= width
+}
+
+func (t *Travel) widthInBox(e *journal.Entry) int {
+	if e.Kind == journal.Append {
+		return draw.Width("+ #0 " + t.Keys.FormatWithin(e.New, 0) + " ✓")
+	}
+	c := changeOf(e).Narrowed()
+	text := formatPlace(c.Path, t.Keys, maxBoxWidth)
+	if !c.InSet {
+		text += ": " + t.Keys.FormatWithin(c.New, 0)
+	}
+	if !c.InSet && c.Old != nil {
+		text += " → " + t.Keys.FormatWithin(c.Old, 0)
+	}
+	return draw.Width("+ " + text)
 }
 
 // tallestBoxes estimates the height that the fullest box of each module needs. Each write to a new top-level key counts
