@@ -126,7 +126,8 @@ func (c *Router) Flush() error {
 			if !c.flush(b) {
 				n = b.appends.Load()
 			}
-			if n += b.unreported.Load(); n > 0 {
+			n += b.unreported.Load()
+			if n > 0 {
 				errs[i] = fmt.Errorf("%w: module %s has not confirmed %s; call Wait on each append to learn its outcome",
 					ErrUndelivered, b.module, plural.Count(int(n), "asynchronous append"))
 			}

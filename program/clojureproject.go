@@ -123,7 +123,8 @@ func (l *exampleLog) bySource(sourceOf clojure.SourceFunc) map[interp.FuncSource
 	out, impure := map[interp.FuncSource][]clojure.Example{}, map[interp.FuncSource]bool{}
 	for _, fn := range l.order {
 		source, _ := sourceOf(fn.Interface()) // several closures can have one source
-		if source.Captured != "" { // one stub cannot match closures with different values, so it gets the last one's calls
+		// One stub cannot match closures with different values, so it gets the calls of the last one.
+		if source.Captured != "" {
 			delete(out, source)
 		}
 		for _, e := range l.calls[fn] {

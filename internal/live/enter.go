@@ -123,7 +123,8 @@ func (r *Run) run(ctx context.Context, p *paste) (Outcome, error) {
 		switch {
 		case command != nil:
 			j := &Job{Text: text, Background: syntax.InBackground(text), command: command, paste: p}
-			if j.target = r.cluster.Selection().Target; r.ask(ctx, j) || !r.startJob(ctx, j) {
+			j.target = r.cluster.Selection().Target
+			if r.ask(ctx, j) || !r.startJob(ctx, j) {
 				return p.Outcome, nil
 			}
 			if !j.Background && j.failed {

@@ -24,7 +24,8 @@ func (r *Run) bind(ctx context.Context) error {
 	var to program.Connection
 	if s.Connected {
 		address, _, err := s.Resolve()
-		if to.Address, to.TLSDir = address, s.TLSDir; err != nil {
+		to.Address, to.TLSDir = address, s.TLSDir
+		if err != nil {
 			to.Failure = err.Error()
 		}
 	}
@@ -55,7 +56,8 @@ func (r *Run) follow(ctx context.Context, before string) {
 		r.cluster.Replace("", p.catalog.Modules[0].Name)
 	}
 	now := r.cluster.Selection()
-	if p.bound, p.module = now.Version, now.Module; now.Connected && now.Version != old.Version {
+	p.bound, p.module = now.Version, now.Module
+	if now.Connected && now.Version != old.Version {
 		r.note("Commands now run on a real cluster, the one in c, and cannot be undone. Enter disconnect to leave it.")
 	}
 }

@@ -193,7 +193,8 @@ func (t *tracer) add(rows int, entries ...*journal.Entry) (added bool) {
 		if !added {
 			continue
 		}
-		if t.shown = append(t.shown, e); !t.fits(rows) {
+		t.shown = append(t.shown, e)
+		if !t.fits(rows) {
 			t.shown, added = t.shown[:len(t.shown)-1], false
 		}
 	}
@@ -235,7 +236,8 @@ func (t *tracer) expand(rows int, entries []*journal.Entry) {
 		lines = slices.DeleteFunc(lines, func(s Step) bool {
 			return s.At != "" && slices.ContainsFunc(all, func(o Step) bool { return o.Depth == s.Depth && o.At == s.At })
 		})
-		if t.nested[e] = t.shortened(lines, room); !t.fits(rows) {
+		t.nested[e] = t.shortened(lines, room)
+		if !t.fits(rows) {
 			t.nested[e] = nil
 		}
 	}

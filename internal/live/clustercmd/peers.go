@@ -58,7 +58,8 @@ func (p *peers) choose(home string, config *tls.Config) string {
 			// A node that has just started lists only some of the others.
 			l.addresses = slices.Compact(slices.Sorted(slices.Values(append(l.addresses, known.addresses...))))
 			p.latest.Store(l)
-			if best = l; l.hasLeader {
+			best = l
+			if l.hasLeader {
 				break
 			}
 		}

@@ -33,7 +33,7 @@ var (
 
 // Next reads the lines of one input, and returns the input without markers and without comments that precede it. The
 // input is "" for a line without code. ok is false if the lines ended first; the input is then incomplete, or "".
-// readLine is told whether an input is being continued.
+// The argument of readLine is true for every line but the first.
 func Next(readLine func(continued bool) (line string, ok bool)) (input string, ok bool) {
 	line, ok := readLine(false)
 	line = strings.TrimRight(line, "\r\n")

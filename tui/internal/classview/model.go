@@ -64,7 +64,8 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case classTickMsg:
 		tick := tea.Tick(PollInterval, func(t time.Time) tea.Msg { return classTickMsg(t) })
-		if m.now = time.Time(msg); !m.readingSince.IsZero() {
+		m.now = time.Time(msg)
+		if !m.readingSince.IsZero() {
 			return m, tick
 		}
 		m.readingSince = m.now

@@ -157,7 +157,8 @@ func (p *plain) future([]string) error {
 
 func (p *plain) showFinding(f *subject.FindingRuns) {
 	p.use(p.subject.Recorded())
-	if p.run.Futures, p.side = f.Comparison(), stepper.Faulty; p.run.Futures != nil {
+	p.run.Futures, p.side = f.Comparison(), stepper.Faulty
+	if p.run.Futures != nil {
 		p.printComparison(p.run.Futures)
 		p.say("This is the run %s. Type \"future\" to switch to the run %s.", f.Replay.GotLabel, f.Replay.WantLabel)
 	} else {

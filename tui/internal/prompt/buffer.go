@@ -70,7 +70,8 @@ func (b *buffer) edit(key string) bool {
 		if to != b.at && !continues {
 			b.killed = ""
 		}
-		if b.killing = true; to < b.at {
+		b.killing = true
+		if to < b.at {
 			b.killed = b.remove(to) + b.killed
 		} else {
 			b.killed += b.remove(to)

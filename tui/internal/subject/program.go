@@ -86,7 +86,8 @@ func (p *Program) Examine(ctx context.Context, update func(Results) bool) {
 	if !update(r) || err != nil {
 		return
 	}
-	if r.Measured = true; ran.Wrong == "" {
+	r.Measured = true
+	if ran.Wrong == "" {
 		r.Cost = p.Cost(ctx)
 	}
 	if !update(r) {

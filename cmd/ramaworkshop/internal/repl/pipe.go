@@ -46,7 +46,8 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 	}
 	for more := true; more; {
 		var text string
-		if text, more = syntax.Next(readLine); err != nil {
+		text, more = syntax.Next(readLine)
+		if err != nil {
 			return err
 		}
 		if discarded {
