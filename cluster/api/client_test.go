@@ -167,6 +167,7 @@ func TestUnreachable(t *testing.T) {
 // TestStalled checks the error for a node whose process is paused. The test imitates such a node with a listener that
 // never responds.
 func TestStalled(t *testing.T) {
+	suite.OnlyLong(t) // it waits for two timeouts, 8 seconds in all
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -67,6 +67,7 @@ func doRequest(t *testing.T, c *http.Client, r *http.Request) string {
 // TestTokens checks authorization on a node that has certificates. The role of a request's token must decide what the
 // request may do. Only the health probes may work without a token.
 func TestTokens(t *testing.T) {
+	t.Parallel()
 	n, c := openSecure(t, "127.0.0.1:0")
 	node := dialNode(t, n)
 	tokens := map[string]string{"": "", "wrong": "rama_x"}
@@ -128,6 +129,7 @@ func TestTokens(t *testing.T) {
 
 // TestSignIn checks that a browser sends the token in a cookie until the user signs out.
 func TestSignIn(t *testing.T) {
+	t.Parallel()
 	n, c := openSecure(t, "https://127.0.0.1:0")
 	if !strings.HasPrefix(n.HTTP(), "https://127.0.0.1:") {
 		t.Fatal(n.HTTP())
@@ -174,6 +176,7 @@ func TestSignIn(t *testing.T) {
 
 // TestTokensEnd checks that a token is permanently revoked when it expires.
 func TestTokensEnd(t *testing.T) {
+	t.Parallel()
 	n, _ := openSecure(t, "127.0.0.1:0")
 	_, hash := auth.NewToken()
 	create := &meta.CreateToken{Hash: hash, Role: meta.Read, For: time.Hour}

@@ -73,6 +73,7 @@ func TestOriginsBehindProxy(t *testing.T) {
 // TestRoutesWithPrefix sets the URL prefix /ops/rama. Requests must work with or without that prefix, but redirects and
 // the cookie must always include it.
 func TestRoutesWithPrefix(t *testing.T) {
+	t.Parallel()
 	cfg := config(t, "node1")
 	cfg.HTTP, cfg.HTTPPrefix, cfg.TLSDir = "127.0.0.1:0", "ops/rama/", filepath.Join(t.TempDir(), "tls")
 	must[bool](t)(certs.Create(cfg.TLSDir))
