@@ -256,3 +256,29 @@ func TestHeldAppends(t *testing.T) {
 		}
 	})
 }
+
+// The client waits in the background for a worker that has not responded. That must end if the attempt to connect
+// fails, or synctest reports the goroutine.
+func TestFailedConnectLeavesNoGoroutine(t *testing.T) {
+	withShop(t, func(t *testing.T, s *shop) {
+		for worker, address := range []string{"garbled", "silent"} {
+			h := link.New(link.Options{
+				Self: link.Peer{ID: WorkerID(1, worker), Incarnation: 1},
+				Accept: func(l *link.Link, _ []byte) (link.Handler, error) {
+					if address == "silent" {
+						return nopHandler{}, nil
+					}
+					return nopHandler{}, l.Send([]byte("no catalog"))
+				},
+			})
+			t.Cleanup(h.Close)
+			s.net.Listen(address, h)
+		}
+		s.setAddresses("garbled", "silent")
+		ctx, cancel := context.WithTimeout(t.Context(), 3*stragglerTimeout)
+		defer cancel()
+		if _, _, err := s.c.Module(ctx, "Shop"); err == nil {
+			t.Error("the client has connected")
+		}
+	})
+}

@@ -46,7 +46,7 @@ func (m *module) connect(ctx context.Context, place *Place, prev *routeTable) (*
 			// Close only the connections that this failed attempt has opened. Connections inherited from the previous
 			// route table stay open for the next attempt.
 			if w != nil && (prev == nil || !slices.Contains(prev.conns, w) && !slices.Contains(prev.unresponsive, w)) {
-				w.link.Close()
+				w.close(err)
 			}
 		}
 		return nil, err
