@@ -132,7 +132,7 @@ var reviewCases = []reviewCase{
 		`c.c.Invariant("kept for a minute", func(s S) error {
 			if len(invariant.PState[counts](s, "$$m")) == 0 && len(s.Records()) > 0 && s.Idle() < time.Minute { return fmt.Errorf("gone") }
 			return nil
-		})` + "\n" + sendOne + accepting("grows-with-data"), []string{"2. wait ", "*tick #0", "written here: removed"}, false},
+		})` + "\n" + sendOne + accepting("grows-with-data"), []string{"2. wait ", "*tick #0", `$$m["ana"]: removed`}, false},
 	{"assumption excludes it", batch + setM + ")", highest + sendOne + `c.c.Assume(func(r R) bool { return r.N > 0 })
 		c.c.Assume(invariant.Unique(func(r R) string { return r.K }))`, []string{"assumptions refused", "!incomplete"}, false},
 	{"assumption refuses Main", source + setA + ")", sendOne + `c.c.Assume(func(R) bool { return false })`,
