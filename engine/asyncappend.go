@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 
@@ -25,37 +24,51 @@ type AsyncReply interface {
 // has returned, the record is sent even if ctx ends, unless a Wait reports a failure.
 //
 // It blocks while the module's backlog is full. With NoAck, the result is nil unless there is an outcome to wait for.
+// An error that is known at once is accompanied by a Pending, and Close reports the record unless Wait is called.
 func (c *Router) AppendAsync(ctx context.Context, module, depot string, v any, level task.AckLevel) (Pending, error) {
-	r, unavailable := c.await(ctx, module)
-	if r == nil {
-		return nil, unavailable
-	} else if r.sender == nil {
-		return nil, fmt.Errorf("%w: %w", task.ErrNotStored, unavailable)
-	}
 	a := &asyncAppend{c: c, ctx: ctx, depot: depot, backlog: c.backlogs.of(module)}
 	a.m = task.Append{Value: v, Level: level, Reply: a}
+	if !a.backlog.begin(a) {
+		a.finish(nil, fmt.Errorf("%w: %w", task.ErrNotStored, task.ErrClosed), true)
+		return a, nil
+	}
+	defer a.backlog.unsent.Done()
 	var m task.Message = &a.m
 	var err error
-	if unavailable == nil {
+	r, unavailable := c.await(ctx, module)
+	switch {
+	case r == nil:
+		err = unavailable
+	case r.sender == nil:
+		err = fmt.Errorf("%w: %w", task.ErrNotStored, unavailable)
+	case unavailable == nil:
 		m, err = a.Address(r.prog)
-	} else if ctx.Err() == nil {
+	case ctx.Err() == nil:
 		a.overdue = fmt.Errorf("%w: %w", task.ErrNotStored, unavailable)
 	}
 	if err != nil {
-		return nil, err
+		a.finish(nil, err, true)
+		return a, err
 	}
-	err = c.backlogs.awaitRoom(ctx, a.backlog)
-	a.bytes = int64(value.Size(v) + AppendOverhead)
-	a.backlog.add(1, a.bytes)
-	if err != nil {
-		a.finish(nil, fmt.Errorf("%w: %w", task.ErrNotStored, err), !errors.Is(err, task.ErrClosed))
+	bytes := int64(value.Size(v) + AppendOverhead)
+	if err := a.backlog.reserve(ctx, bytes, r.pool != nil); err != nil {
+		a.finish(nil, fmt.Errorf("%w: %w", task.ErrNotStored, err), true)
 		return a, nil
 	}
+	a.bytes = bytes
 	r.sender.Send(m)
 	if level == task.NoAck && unavailable == nil {
 		return nil, nil
 	}
 	return a, nil
+}
+
+// RejectAsync accounts for an asynchronous append that has failed before it could be passed to AppendAsync. Close
+// reports the record unless Wait is called.
+func (c *Router) RejectAsync(module, depot string, err error) Pending {
+	a := &asyncAppend{c: c, depot: depot, backlog: c.backlogs.of(module)}
+	a.finish(nil, err, true)
+	return a
 }
 
 // asyncAppend holds an asynchronous append and its answer in one allocation.
@@ -73,21 +86,18 @@ type asyncAppend struct {
 	waiters    int32
 	queued     bool // see Withdrawable.Queued
 	finished   bool
+	counted    bool // in backlog.appends, until it has finished
 	unreported bool // counted in backlog.unreported
 }
 
-// finish sets the answer, unless there is one. lost says that the record could not be delivered. The caller holds a.mu,
+// finish sets the answer, unless there is one. lost says that the record may not be stored. The caller holds a.mu,
 // or is the only user of a.
 func (a *asyncAppend) finish(v any, err error, lost bool) {
 	if a.finished {
 		return
 	}
-	a.finished, a.unreported = true, lost && a.waiters == 0
-	if a.unreported {
-		a.backlog.unreported.Add(1)
-	}
-	a.backlog.add(-1, -a.bytes)
-	a.backlog.notify()
+	a.finished = true
+	a.backlog.end(a, lost && a.waiters == 0)
 	a.answer.Answer(v, err)
 }
 
@@ -111,8 +121,7 @@ func (a *asyncAppend) Wait(ctx context.Context) (any, error) {
 		return nil, err // not wrapped, because programs compare it with ==
 	}
 	if a.unreported {
-		a.unreported = false
-		a.backlog.unreported.Add(-1)
+		a.backlog.reported(a)
 	}
 	return a.answer.Result()
 }
@@ -121,7 +130,11 @@ func (a *asyncAppend) Wait(ctx context.Context) (any, error) {
 func (a *asyncAppend) Answer(v any, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.finish(v, err, errors.Is(err, task.ErrUnanswered) && !errors.Is(err, task.ErrStored))
+	stored := err == nil
+	if !stored {
+		stored, _ = task.AppendOutcome(err)
+	}
+	a.finish(v, err, !stored)
 }
 
 // GiveUp implements Pending.

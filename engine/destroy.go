@@ -26,6 +26,7 @@ func (c *Cluster) Destroy(ctx context.Context, module string) error {
 		return err
 	}
 	c.set(module, nil)
+	c.ForgetAppends(module)
 	why := fmt.Errorf("module %q was destroyed: %w", module, ErrModuleNotFound)
 	if err := r.pool.Stop(why); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
@@ -38,6 +39,9 @@ type Router struct {
 	closed  atomic.Bool
 
 	backlogs backlogs
+	shutdown sync.Once
+
+	mu sync.Mutex // held while a Cluster changes its modules
 }
 
 // NewRouter returns a client for modules that run in other processes.
@@ -70,7 +74,7 @@ type running struct {
 	replication sched.Replication
 }
 
-// set adds or replaces a module, or removes it if r is nil. The caller holds Cluster.mu.
+// set adds or replaces a module, or removes it if r is nil. The caller holds c.mu.
 func (c *Router) set(name string, r *running) {
 	next := maps.Clone(*c.modules.Load())
 	if r == nil {

@@ -24,6 +24,9 @@ type Future struct {
 // was not processed cleanly, not that the depot does not have it.
 func (f *Future) Wait(ctx context.Context) (Acks, error) {
 	if f.err != nil {
+		if f.p != nil {
+			_, _ = f.p.Wait(ctx) // returns at once, and records that the caller has the error
+		}
 		return nil, f.err
 	}
 	if f.p == nil { // NoAck
@@ -47,15 +50,19 @@ func (f *Future) Wait(ctx context.Context) (Acks, error) {
 // that cannot be one, is the error of Wait at every level of acknowledgement. Appends of one
 // client to one partition keep their order. The record is sent even if ctx ends afterwards, unless
 // Wait reports a failure. While the client's queue is full, the call blocks; if ctx ends first,
-// the append fails.
+// the append fails. [Cluster.Close] reports a failure that no Wait has returned.
 func (d *Depot) AppendAsync(ctx context.Context, v any, opts ...Option) *Future {
 	f := d.start(ctx, v, opts, true)
+	if router, ok := d.c.c.(asyncAppender); ok && f.err != nil && f.p == nil && router.Scheduler().RealTime() {
+		f.p = router.RejectAsync(d.module, d.name, f.err)
+	}
 	return &f
 }
 
 // asyncAppender is the part of engine.Router that is not in engine.Client.
 type asyncAppender interface {
 	AppendAsync(ctx context.Context, module, depot string, v any, level task.AckLevel) (engine.Pending, error)
+	RejectAsync(module, depot string, err error) engine.Pending
 	Scheduler() sched.Scheduler
 }
 
@@ -92,7 +99,7 @@ func (d *Depot) start(ctx context.Context, v any, opts []Option, async bool) Fut
 		}
 	}
 	if err != nil {
-		return unsent(err)
+		return Future{p: p, err: notStoredError{err}}
 	}
 	return Future{p: p}
 }

@@ -233,7 +233,8 @@ func (c *Cluster) Modules(ctx context.Context) ([]string, error) {
 
 // Close stops the modules and closes the cluster; it may be called twice. It waits for the events
 // that are running: a Go function in dataflow, or one of OnClose, that never returns holds it, and is told after a
-// while. A remote or OnDisk cluster first waits for asynchronous appends, and returns an error if any may be lost.
+// while. A remote or OnDisk cluster first waits for asynchronous appends, and returns an error if any may be lost
+// and no Wait has reported that. A second call waits for the first.
 func (c *Cluster) Close() error {
 	if c.err != nil || c.c == nil {
 		return nil

@@ -21,6 +21,12 @@ func Joined(dir string, workers int) *Cluster {
 	return &Cluster{c: c, sched: c.Scheduler()}
 }
 
+// ClientOf returns another client of a cluster that Joined has returned.
+func ClientOf(joined *Cluster) *Cluster {
+	c := joined.c.(*clustertest.Cluster).NewClient()
+	return &Cluster{c: c, sched: c.Scheduler()}
+}
+
 // CloseTold sets how long Close waits before it says for what.
 func CloseTold(d time.Duration) (old time.Duration) {
 	old, closeTold = closeTold, d

@@ -106,5 +106,6 @@ func (w *workerConn) releaseHeld() {
 	w.mu.Unlock()
 	for _, h := range held {
 		h.via.m.park(h.via, h.queuedMessage)
+		w.release(h.queuedMessage)
 	}
 }

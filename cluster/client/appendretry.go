@@ -130,7 +130,8 @@ func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
 	m, deduplicates := w.m, conn.prog != nil && conn.prog.Deduplicates
 	if route, ok := m.(*task.Route); ok {
-		m, deduplicates = route.Message, v.canDeduplicate
+		// A worker that does not redirect may forward the append to any other.
+		m, deduplicates = route.Message, v.canDeduplicate || deduplicates && conn.prog.Redirects
 	}
 	a, ok := m.(*task.Append)
 	switch {

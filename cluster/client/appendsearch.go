@@ -1,7 +1,6 @@
 package client
 
 import (
-	"context"
 	"errors"
 	"sync"
 	"time"
@@ -19,8 +18,8 @@ var errCannotSearch = errors.New("the module was updated, and its workers run a 
 
 // appendSearch collects the partitions' answers for one append.
 type appendSearch struct {
-	msg  queuedMessage
-	done chan struct{} // closed when msg has been queued again or refused
+	msg     queuedMessage
+	timeout *time.Timer
 
 	mu   sync.Mutex
 	left int // the number of missing answers; 0 when the result is known
@@ -40,29 +39,40 @@ func (v *routeTable) needsSearch(w queuedMessage) bool {
 	was := w.table.prog.Depots[a.Depot]
 	for _, d := range v.prog.Depots {
 		if d.Name == was.Name {
-			return d.Routed || d.Field != "" && d.Field != was.Field
+			return d.Routed || d.Field != "" && (was.Routed || d.Field != was.Field)
 		}
 	}
 	return false
 }
 
-// search finds the partition that has stored the append w, if any, and then sends w again. It returns a channel that is
-// closed at that point.
-func (v *routeTable) search(w queuedMessage) <-chan struct{} {
-	s := &appendSearch{done: make(chan struct{})}
+// search finds the partition that has stored the append w, if any, and then queues w again.
+func (v *routeTable) search(w queuedMessage) {
 	if !v.readdress(&w) {
-		close(s.done)
-		return s.done
+		return
 	}
+	v.m.searches.Add(1)
+	v.searching.Store(true)
 	a := task.ClientAppend(w.m)
 	depot, id, n := a.Depot, a.ID, v.prog.Partitions(v.prog.Depots[a.Depot].Global)
-	s.msg, s.left = w, n
+	s := &appendSearch{msg: w, left: n}
+	s.timeout = time.AfterFunc(unavailableTimeout, s.expire)
 	for i := range n {
 		v.forward(queuedMessage{table: v, seq: w.seq, m: &task.FindAppend{
 			Task: i, Depot: depot, ID: id, Reply: searchReply{s, i},
 		}})
 	}
-	return s.done
+}
+
+// expire ends a search that a task has not answered, because later appends are waiting for it.
+func (s *appendSearch) expire() {
+	s.mu.Lock()
+	running := s.left > 0
+	s.left = 0
+	s.mu.Unlock()
+	if running {
+		s.err = s.msg.table.m.unavailableError("a task has not reported whether it stored the record")
+		s.finish(false, 0)
+	}
 }
 
 // searchReply receives the answer of one partition.
@@ -87,12 +97,13 @@ func (r searchReply) Answer(offset any, err error) {
 	last := s.left == 0
 	s.mu.Unlock()
 	if last {
+		s.timeout.Stop()
 		s.finish(found, r.partition)
 	}
 }
 
 func (s *appendSearch) finish(found bool, partition int) {
-	defer close(s.done)
+	defer s.msg.table.m.endSearch()
 	w, err := s.msg, s.err
 	a := task.ClientAppend(w.m)
 	switch {
@@ -113,38 +124,21 @@ func (s *appendSearch) finish(found bool, partition int) {
 	}
 	m := w.table.m
 	m.mu.Lock()
-	m.dispatch(&m.waiting, w, m.active)
+	m.dispatch(&m.parked, w, nil)
 }
 
-// searchWait limits how long searches delay a module's other requests.
-const searchWait = 5 * time.Second
+// endSearch replaces the route table when the last search has ended, which sends the parked appends in order.
+func (m *module) endSearch() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.searches.Add(-1) == 0 {
+		m.invalidateLocked(m.latest)
+	}
+}
 
-// searchFirst starts the searches that the queued messages ws need, and reports whether there were any. If so, it
-// queues the other messages again and waits for the searches, so that no later append overtakes a retried one.
-func (v *routeTable) searchFirst(ws []queuedMessage) bool {
-	var searches []<-chan struct{}
-	var others []queuedMessage
-	for _, w := range ws {
-		if v.needsSearch(w) {
-			searches = append(searches, v.search(w))
-		} else {
-			others = append(others, w)
-		}
-	}
-	if searches == nil {
-		return false
-	}
-	for _, w := range others {
-		v.m.mu.Lock()
-		v.m.dispatch(&v.m.waiting, w, nil)
-	}
-	ctx, cancel := context.WithTimeout(v.m.c.ctx, searchWait)
-	defer cancel()
-	for _, done := range searches {
-		select {
-		case <-done:
-		case <-ctx.Done():
-		}
-	}
-	return true
+// awaitsSearch reports whether w must not overtake an append that is being searched for. That applies to appends, and
+// to the requests with which a closing client confirms their arrival.
+func (v *routeTable) awaitsSearch(w queuedMessage) bool {
+	_, isInfo := w.m.(*task.Info)
+	return (w.ordered || isInfo) && v.searching.Load()
 }

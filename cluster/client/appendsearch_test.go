@@ -32,17 +32,17 @@ func TestFailedSearch(t *testing.T) {
 		if c.routed {
 			w.m = &task.Route{Message: a}
 		}
-		s := &appendSearch{msg: w, done: make(chan struct{}), left: 2}
+		s := &appendSearch{msg: w, timeout: time.NewTimer(time.Hour), left: 2}
 		searchReply{s, 0}.Answer(nil, c.err)
 		searchReply{s, 1}.Answer(nil, nil)
 		if c.resent {
-			if len(m.waiting) != 1 || m.waiting[0].m != task.Message(a) || a.Task != 1 || !call.mayBeStored() {
-				t.Errorf("%s: the queue has %+v", c.name, m.waiting)
+			if len(m.parked) != 1 || m.parked[0].m != task.Message(a) || a.Task != 1 || !call.mayBeStored() {
+				t.Errorf("%s: the queue has %+v", c.name, m.parked)
 			}
 			continue
 		}
-		if err := resultError(t, f); len(m.waiting) > 0 || !errors.Is(err, task.ErrUnanswered) {
-			t.Errorf("%s: the append returns %v, and the queue has %+v", c.name, err, m.waiting)
+		if err := resultError(t, f); len(m.parked) > 0 || !errors.Is(err, task.ErrUnanswered) {
+			t.Errorf("%s: the append returns %v, and the queue has %+v", c.name, err, m.parked)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
@@ -18,6 +19,8 @@ type module struct {
 	c    *Cluster
 	name string
 	ids  appendIDs
+	// searches counts the running appendSearches.
+	searches atomic.Int64
 
 	mu      sync.Mutex
 	active  *routeTable // nil while the module is unavailable
@@ -65,6 +68,8 @@ func (m *module) awaitTable(ctx context.Context) (*routeTable, error) {
 		select {
 		case <-changed:
 		case <-ctx.Done():
+		case <-m.c.ctx.Done():
+			return nil, task.ErrClosed
 		case <-timeout.C:
 			return nil, m.unavailableError("none of its workers has responded")
 		}
@@ -143,6 +148,9 @@ func (m *module) invalidateLocked(v *routeTable) {
 	}
 }
 
+// replacementPollInterval is how often the client looks for the successor of a worker that refuses requests.
+const replacementPollInterval = 2 * time.Millisecond
+
 // connectLoop locates and connects to the module's workers, retrying as necessary. It then sends the queued messages.
 func (m *module) connectLoop(prev *routeTable) {
 	ctx := m.c.ctx
@@ -156,6 +164,9 @@ func (m *module) connectLoop(prev *routeTable) {
 				}
 				if m.activate(v) {
 					return
+				}
+				if v.workerLeaving.Load() {
+					time.Sleep(replacementPollInterval)
 				}
 				prev, n = v, -1
 				continue
@@ -179,6 +190,7 @@ func (m *module) activate(v *routeTable) bool {
 	m.mu.Lock()
 	m.waiting = append(m.waiting, m.parked...)
 	m.parked, m.latest = nil, v
+	v.searching.Store(m.searches.Load() > 0)
 	m.mu.Unlock()
 	for {
 		m.mu.Lock()
@@ -202,9 +214,6 @@ func (m *module) activate(v *routeTable) bool {
 		}
 		m.mu.Unlock()
 		slices.SortFunc(ws, func(a, b queuedMessage) int { return cmp.Compare(a.seq, b.seq) })
-		if v.searchFirst(ws) {
-			continue
-		}
 		for _, w := range ws {
 			if task.Abandoned(task.ReplyOf(w.m)) {
 				task.Refuse(w.m, withOutcome(w.m, engine.ErrAbandoned))
@@ -222,7 +231,7 @@ func (m *module) shutDown(cause error) {
 		m.mu.Unlock()
 		return
 	}
-	ws, v := append(m.waiting, m.parked...), m.active
+	ws, v := append(m.waiting, m.parked...), m.latest
 	m.closeErr, m.active, m.waiting, m.parked = cause, nil, nil, nil
 	m.notify()
 	m.mu.Unlock()

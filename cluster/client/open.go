@@ -86,6 +86,7 @@ func (o *Opened) Update(_ context.Context, m *engine.Module, _ []string) error {
 func (o *Opened) Destroy(ctx context.Context, module string) error {
 	done, err := o.Node().Do(ctx, &meta.Destroy{Module: module})
 	if err == nil {
+		o.ForgetAppends(module)
 		_, err = o.Node().Settled(ctx, module, done)
 	}
 	return changeError(ctx, destroyError(err))
@@ -200,8 +201,9 @@ func (o *Opened) Profile(
 
 // Close implements engine.Client. It first waits for the asynchronous appends.
 func (o *Opened) Close() error {
-	undelivered := o.Flush()
-	o.modules.Close()
-	o.host.Close()
-	return errors.Join(undelivered, o.Router.Close(), o.nodes.close())
+	return o.Shutdown(func() error {
+		o.modules.Close()
+		o.host.Close()
+		return errors.Join(o.Router.Close(), o.nodes.close())
+	})
 }

@@ -20,6 +20,8 @@ type queuedMessage struct {
 	since time.Time
 	// call tracks an append across its retries. It is nil until the append has been sent with an ID.
 	call *appendCall
+	// ordered is the result of isOrdered when the message was last given to a connection.
+	ordered bool
 }
 
 // queueCheckInterval is how often queued messages are checked for a timeout or a retry.

@@ -6,7 +6,6 @@ import (
 	"iter"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -27,6 +26,9 @@ type routeTable struct {
 	canDeduplicate bool
 	// workerLeaving is set when a worker has reported that it is being replaced.
 	workerLeaving atomic.Bool
+	// searching is set if a search was running while this table was in use. The table then sends no more appends, and is
+	// replaced when the last search ends.
+	searching atomic.Bool
 }
 
 var _ task.Sender = (*routeTable)(nil)
@@ -43,6 +45,9 @@ func (v *routeTable) available() iter.Seq[*workerConn] {
 }
 
 func (v *routeTable) unusable() bool {
+	if v.searching.Load() && v.m.searches.Load() == 0 {
+		return true
+	}
 	if v.workerLeaving.Load() || slices.ContainsFunc(v.unresponsive, (*workerConn).responsive) {
 		return true
 	}
@@ -91,32 +96,6 @@ func (v *routeTable) watchWorkers() {
 			return
 		default:
 			version, n = place.Version, 0
-		}
-	}
-}
-
-// drain waits up to a second for replies on the connections that the next route table drops. Waiting lets the client
-// resend rejected requests in their original order.
-//
-// A replicated module's old leader may be hung or unreachable. On timeout, drain closes that module's connections to
-// the old instance, which forces a retry.
-func (v *routeTable) drain(next *routeTable) {
-	for w := range v.available() {
-		if !slices.Contains(next.conns, w) {
-			w.releaseHeld()
-		}
-	}
-	hasPending := func(w *workerConn) bool {
-		return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits()
-	}
-	for end := time.Now().Add(time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if !slices.ContainsFunc(v.conns, hasPending) {
-			return
-		}
-	}
-	for _, w := range v.conns {
-		if v.place.Replicas != nil && w != nil && w.instance != next.place.Instance {
-			w.close(task.ErrCrashed)
 		}
 	}
 }
@@ -170,25 +149,31 @@ func (v *routeTable) forward(w queuedMessage) {
 		}
 	}
 	conn := v.conns[v.prog.Layout(len(v.conns)).WorkerOfTask(w.m.Dest())]
-	if conn == nil {
+	w.ordered = isOrdered(w.m)
+	switch {
+	case conn == nil, v.awaitsSearch(w), w.ordered && !conn.admit():
 		v.m.park(v, w)
-	} else if !conn.hold(v, w) {
+	case !conn.hold(v, w):
 		v.transmit(conn, w)
 	}
 }
 
-// transmit hands a message to a connection, unless its caller has stopped waiting.
-func (v *routeTable) transmit(conn *workerConn, w queuedMessage) {
+// prepare makes a message ready for a connection, or returns the reason that it must not be sent.
+func (v *routeTable) prepare(conn *workerConn, w *queuedMessage) error {
 	if !w.dequeue() {
-		task.Refuse(w.m, withOutcome(w.m, engine.ErrAbandoned))
-		return
-	}
-	if err := v.setAppendID(&w, conn); err != nil {
-		task.Refuse(w.m, err)
-		return
+		return withOutcome(w.m, engine.ErrAbandoned)
 	}
 	if _, ok := w.m.(*task.FindAppend); ok && !conn.prog.FindsAppends {
-		task.Refuse(w.m, errCannotSearch)
+		return errCannotSearch
+	}
+	return v.setAppendID(w, conn)
+}
+
+// transmit hands a message to a connection, unless its caller has stopped waiting.
+func (v *routeTable) transmit(conn *workerConn, w queuedMessage) {
+	if err := v.prepare(conn, &w); err != nil {
+		task.Refuse(w.m, err)
+		conn.release(w)
 		return
 	}
 	if watch, ok := w.m.(*task.Watch); ok {
@@ -196,7 +181,7 @@ func (v *routeTable) transmit(conn *workerConn, w queuedMessage) {
 			feed.SentOver(conn.link.Connected)
 		}
 	}
-	task.Redirect(w.m, func(caller task.Reply) task.Reply { return &retryingReply{v, w, caller} })
+	task.Redirect(w.m, func(caller task.Reply) task.Reply { return &retryingReply{v, conn, w, caller} })
 	conn.conn.Load().Send(w.m)
 }
 
@@ -204,12 +189,18 @@ func (v *routeTable) transmit(conn *workerConn, w queuedMessage) {
 // resent to that worker's replacement.
 type retryingReply struct {
 	table  *routeTable
+	conn   *workerConn
 	msg    queuedMessage
 	caller task.Reply
 }
 
 // Answer implements task.Reply.
 func (r *retryingReply) Answer(v any, err error) {
+	defer r.conn.release(r.msg)
+	if to, ok := v.(task.Located); ok {
+		r.redirect(to)
+		return
+	}
 	if err == nil {
 		r.caller.Answer(v, nil)
 		return

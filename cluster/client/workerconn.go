@@ -23,6 +23,10 @@ type workerConn struct {
 	respondedOnce sync.Once     // guards the closing of the responded channel
 	conn          atomic.Pointer[remote.Conn]
 	prog          *task.Program
+	// appends counts the appends that are held for the connection or in flight on it. dropped is set when a newer route
+	// table no longer uses the connection.
+	appends atomic.Int64
+	dropped atomic.Bool
 
 	// The worker's first message is its catalog, which describes the module's objects. Later messages are buffered
 	// until the catalog has been decoded. receiveMu guards the two fields below, and is held while a message is

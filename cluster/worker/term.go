@@ -110,6 +110,5 @@ func (w *Worker) fromClient(m task.Message) {
 			return
 		}
 	}
-	w.part.Program.Distrust(m)
 	w.part.Send(m)
 }

@@ -253,7 +253,7 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 		return w.startCopy(l, hello)
 	}
 	if hello.Worker == nil {
-		requests := newRequestHandler(w, l)
+		requests := newRequestHandler(w, l, hello.Catalog)
 		conn := remote.NewConn(w.part.Program, func(b []byte) error {
 			if w.isDefunct() {
 				return nil

@@ -17,6 +17,8 @@ type Real struct {
 	Now func() int64
 	// Nanos counts the time that passes, whatever is done to Now; nil means as the machine does.
 	Nanos func() int64
+
+	alarm atomic.Pointer[chan struct{}] // see stuckThread
 }
 
 // NowMillis implements Scheduler.
@@ -35,16 +37,25 @@ func (r *Real) Wait(ctx context.Context, f *task.Future) (any, error) {
 		return f.Result()
 	default:
 	}
-	select {
-	case <-done:
-		return f.Result()
-	case <-ctx.Done():
+	for {
 		select {
-		case <-f.Done(): // the answer was there first
+		case <-done:
 			return f.Result()
-		default:
+		case <-r.stuckThread():
+			if Caller() != TaskThread {
+				continue
+			}
+			if err := AwaitOnThread(ctx, done); err != nil {
+				return nil, err
+			}
+		case <-ctx.Done():
+			select {
+			case <-f.Done(): // the answer was there first
+				return f.Result()
+			default:
+			}
+			return nil, ctx.Err()
 		}
-		return nil, ctx.Err()
 	}
 }
 

@@ -28,7 +28,7 @@ func (p *Plan) Overtime() Overtime {
 // If a fault was injected, Finish also completes the pending retries, as a real cluster would. This advances the clock,
 // even if HoldAt has frozen it.
 func (s *Sim) Finish() {
-	s.mu.Lock()
+	s.lockForClient()
 	defer s.mu.Unlock()
 	deadline := s.now + maxDrainMillis
 	for n := 0; n < maxDrainTurns && !s.ended && (s.turn() || s.now < deadline && s.awaitReplicas()); n++ {

@@ -31,6 +31,8 @@ func (g *realPool) lookForStuck() {
 		w.mu.Unlock()
 		if elapsed < stuck {
 			next = min(next, stuck-elapsed)
+		} else {
+			g.clock.raiseAlarm()
 		}
 		if warn && g.env.Print != nil {
 			busy := w.th.Busy()

@@ -99,6 +99,10 @@ var answerKinds = [...]answerKind{
 		integer(w, &v.Epoch)
 		w.long(&v.ReusedFrom)
 	}),
+	answerOf(func(w *wire, v *Located) {
+		integer(w, &v.Task)
+		w.value(&v.Key)
+	}),
 }
 
 const errorAnswer = -1

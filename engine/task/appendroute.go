@@ -108,6 +108,15 @@ func (p *Program) Reroute(m Message) (Message, error) {
 	return out, nil
 }
 
+// Received prepares a message from a remote client that supports the given CatalogVersion.
+func (p *Program) Received(m Message, version int) {
+	if version < redirectsVersion {
+		p.Distrust(m)
+	} else if r, ok := m.(*Route); ok {
+		r.redirects = true
+	}
+}
+
 // Distrust marks m if it is an append whose partition a remote client has chosen although it cannot know the right one.
 // A client of v0.5.0 or earlier does that with the appends that an update has delayed.
 func (p *Program) Distrust(m Message) {

@@ -19,7 +19,11 @@ import (
 //   - Version 5 has no new fields. It signals that the worker supports exports (Program.Exports).
 //   - Version 6 has no new fields. It signals that the worker's depots have epochs (Program.Epochs).
 //   - Version 7 has no new fields. It signals that the worker accepts FindAppend (Program.FindsAppends).
-const CatalogVersion = 7
+//   - Version 8 has no new fields. It signals that both sides understand Located (Program.Redirects).
+const CatalogVersion = 8
+
+// redirectsVersion is the first CatalogVersion whose clients and workers understand Located.
+const redirectsVersion = 8
 
 // StoredCatalogVersion is the format version in which a worker stores catalogs. It is lower than CatalogVersion, so
 // that replicas that run an earlier release can read the stored catalogs.
@@ -66,6 +70,7 @@ func DecodeCatalog(b []byte) (*Program, error) {
 		return nil, err
 	}
 	p.Deduplicates, p.Exports, p.Epochs, p.FindsAppends = version > 3, version > 4, version > 5, version > 6
+	p.Redirects = version >= redirectsVersion
 	if p.Tasks < 1 || p.Threads < 1 || p.Threads > p.Tasks {
 		return nil, ErrCodec
 	}

@@ -73,7 +73,7 @@ func TestMigrationIsRoutedWithoutChangingSum(t *testing.T) {
 	d.Field, d.Partition = "k", depot.HashBy("", "k")
 	sum := p.Sum()
 	d.Migration = &depot.Migration{ID: "m"}
-	got, err := DecodeCatalog(EncodeCatalog(nil, p, CatalogVersion-1))
+	got, err := DecodeCatalog(EncodeCatalog(nil, p, 6))
 	if err != nil || !got.Depots[0].Routed || got.FindsAppends || p.Sum() != sum {
 		t.Errorf("the catalog is %+v, and the sum went from %d to %d: %v", got, sum, p.Sum(), err)
 	}

@@ -11,6 +11,16 @@ type Route struct {
 	Message Message
 	// If Message is a Select, Key is the PState key that determines the destination task.
 	Key any
+
+	redirects bool // the sender understands Located; see Program.Received
+}
+
+// Located answers a Route with an append whose partition is on another worker. Nothing was stored, and the client sends
+// the append there itself. If the task forwarded it, a restart of that worker could lose it, and deliver the following
+// appends before the client's retry.
+type Located struct {
+	Task int
+	Key  any // see Append.Key
 }
 
 // routable is a message that can be wrapped in a Route.
@@ -39,6 +49,11 @@ func (m *Route) run(t *Task) {
 			err = fmt.Errorf("%w: %w", ErrNotStored, err)
 		}
 		t.th.answer(*g.reply(), nil, err)
+		return
+	}
+	env := t.th.env
+	if a := ClientAppend(g); a != nil && m.redirects && !env.IsLocal(env.Program.ThreadOf(a.Task)) {
+		t.th.answer(a.Reply, Located{a.Task, a.Key}, nil)
 		return
 	}
 	t.th.sends = append(t.th.sends, g)

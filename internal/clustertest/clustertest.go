@@ -34,6 +34,9 @@ type Cluster struct {
 	// CrashesInUpdate, if set, selects the old workers that Update kills instead of letting them finish their work. It
 	// applies only to unreplicated modules.
 	CrashesInUpdate func(worker int) bool
+	// Delay, if set, is called for each frame on a connection that an unreplicated worker or a Client has dialed. It may
+	// block to make the connection slow. Set it before the launch.
+	Delay func(from int, address string)
 
 	dir     string
 	workers int
@@ -188,7 +191,7 @@ func (c *Cluster) startWorker(
 	}
 	w, err := worker.Start(ctx, worker.Config{
 		Instance: instance, Worker: i, Workers: l.Workers, Incarnation: at.Incarnation,
-		Dir: c.workerDir(m.Name, i), Where: where, Dial: c.Net.Dial, Provisional: l.After != nil,
+		Dir: c.workerDir(m.Name, i), Where: where, Dial: c.dialer(i), Provisional: l.After != nil,
 		Print: c.print, Report: func(error) {}, Memory: c.Memory,
 	}, m, l)
 	if err == nil {

@@ -1,0 +1,169 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// This file waits for the asynchronous appends when a client closes, and reports those that may be lost.
+
+const (
+	// flushTimeout is how long a closing client waits for the next answer.
+	flushTimeout = 30 * time.Second
+	// barrierRetryDelay is the pause before a failed barrier is repeated.
+	barrierRetryDelay = 100 * time.Millisecond
+)
+
+// ErrUndelivered is returned by Close if records may be lost, and their callers have not been told.
+var ErrUndelivered = errors.New("records may not have been stored")
+
+// Shutdown closes a client: it waits for the asynchronous appends, and then calls stop. Other calls of Shutdown wait
+// for the first. Each returns ErrUndelivered if records may be lost, and no Wait has reported that.
+func (c *Router) Shutdown(stop func() error) (err error) {
+	c.shutdown.Do(func() {
+		_ = c.Flush() // the result is computed again, because more appends can be refused until stop returns
+		err = stop()
+	})
+	return errors.Join(c.undelivered((*backlog).unconfirmed), err)
+}
+
+// Flush refuses further calls of AppendAsync, and waits until the earlier ones have arrived. It returns ErrUndelivered
+// if a module stops answering, or if an append has failed and no Wait has reported it.
+func (c *Router) Flush() error {
+	c.backlogs.closing.Store(true)
+	var flushing sync.WaitGroup
+	for _, b := range c.backlogs.all() {
+		flushing.Go(func() { c.flush(b) })
+	}
+	flushing.Wait()
+	return c.undelivered((*backlog).unconfirmed)
+}
+
+// unconfirmed counts the appends that may not be stored, apart from those that a Wait has reported.
+func (b *backlog) unconfirmed() int64 {
+	if b.stored {
+		return b.unreported
+	}
+	return b.unreported + b.appends
+}
+
+// undelivered returns ErrUndelivered for each backlog in which count finds appends. count runs with the backlog locked.
+func (c *Router) undelivered(count func(*backlog) int64) error {
+	var errs []error
+	for _, b := range c.backlogs.all() {
+		b.mu.Lock()
+		n, example := count(b), b.example
+		b.mu.Unlock()
+		if n == 0 {
+			continue
+		}
+		detail := ""
+		if example != nil {
+			<-example.answer.Done()
+			_, cause := example.answer.Result()
+			detail = fmt.Sprintf(". The error of one append to %s was: %v", example.depot, cause)
+		}
+		errs = append(errs, fmt.Errorf("%w: module %s has not confirmed %s; to learn the outcome of each, append with "+
+			"AppendAck or FullAck, and call Wait%s", ErrUndelivered, b.module, plural.Count(int(n), "asynchronous append"),
+			detail))
+	}
+	return errors.Join(errs...)
+}
+
+// flush waits until each append of b has an answer or is stored. It gives up if b has not shrunk for flushTimeout.
+func (c *Router) flush(b *backlog) {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.notify()
+	if b.appends > 0 {
+		go c.confirmStored(ctx, b)
+	}
+	for timedOut := false; b.appends > 0 && !b.stored && !timedOut; {
+		changed := b.watch()
+		b.mu.Unlock()
+		select {
+		case <-changed:
+		case <-time.After(flushTimeout):
+			timedOut = true
+		}
+		b.mu.Lock()
+	}
+}
+
+// confirmStored sets b.stored once a barrier has succeeded. Waiting for the answers is not enough: with FullAck, a
+// stored record is not answered while it waits for a slow or failing topology.
+func (c *Router) confirmStored(ctx context.Context, b *backlog) {
+	b.unsent.Wait()
+	for !c.barrier(ctx, b.module) {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(barrierRetryDelay):
+		}
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.stored = true
+	b.notify()
+}
+
+// A Forwarder is the task.Sender of a module in other processes.
+type Forwarder interface {
+	// ForwardsAppends reports whether a worker may pass this client's appends to another worker.
+	ForwardsAppends() bool
+}
+
+// barrier reports whether every append that this client has sent to a module is stored or refused.
+//
+// A task handles one client's requests in order, so the barrier asks every task a question, three times. The first
+// answers show that the task.Routes have run. A turn answers before it sends, so only the second answers show that the
+// routed appends are on their way to their partitions. The third questions follow them there.
+func (c *Router) barrier(ctx context.Context, module string) bool {
+	r, err := c.await(ctx, module)
+	if err != nil {
+		return false
+	}
+	if f, ok := r.sender.(Forwarder); ok && f.ForwardsAppends() {
+		return false // a question could overtake an append that travels between two workers
+	}
+	for range 3 {
+		if c.askPartitions(ctx, r) != nil {
+			return false
+		}
+	}
+	// After an update or a reconnection, the appends are routed again, and the answers prove nothing.
+	if r.pool != nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+	}
+	now, err := c.await(ctx, module)
+	return err == nil && now.sender == r.sender
+}
+
+// askPartitions sends a request to each task that has a partition of a depot, and waits for the answers.
+func (c *Router) askPartitions(ctx context.Context, r *running) error {
+	depot, partitions := 0, 0
+	for i, d := range r.prog.Depots {
+		if n := r.prog.Partitions(d.Global); n > partitions && d.Mirror == nil && d.Every == 0 {
+			depot, partitions = i, n
+		}
+	}
+	answers := make([]task.Future, partitions)
+	for i := range answers {
+		r.sender.Send(&task.Info{Task: i, Depot: depot, Reply: &answers[i]})
+	}
+	for i := range answers {
+		if _, err := c.wait(ctx, &answers[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
