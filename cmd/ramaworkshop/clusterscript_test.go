@@ -110,7 +110,7 @@ var Endless = Module("Endless", func(setup *Setup, _ *Topologies) { setup.Declar
 	interrupt(t, node, "deploy", "--action", "launch", "--source", file)
 }
 
-// TestOperatingProgram checks that the program in docs/cluster/clients.md runs exactly as written.
+// TestOperatingProgram checks that the programs in docs/cluster/clients.md run exactly as written.
 func TestOperatingProgram(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../docs/cluster/clients.md")
@@ -118,7 +118,7 @@ func TestOperatingProgram(t *testing.T) {
 		t.Fatal(err)
 	}
 	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(text, -1)
-	if len(blocks) != 1 {
+	if len(blocks) != 2 {
 		t.Fatalf("%d programs", len(blocks))
 	}
 	node := startNode(t, "node1")
@@ -165,6 +165,18 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 		}
 		if out, err := node.command(t, "run", file).Output(); err != nil || !strings.HasPrefix(string(out), c[1]) {
 			t.Errorf("with the record %s, it prints %q, %v", c[0], out, err)
+		}
+	}
+	// The second program appends a batch. Of the edited batch, only the boolean is not stored.
+	batch := strings.Replace(string(blocks[1][1]), "localhost:1973", node.address, 1)
+	edited := strings.NewReplacer("[]string", "[]any", `"one"`, "true, 7").Replace(batch)
+	for program, want := range map[string]string{batch: "[] []\n<nil>\n", edited: "[true] []\n<nil>\n"} {
+		file := filepath.Join(t.TempDir(), "main.go")
+		if err := os.WriteFile(file, []byte(program), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if out, err := node.command(t, "run", file).Output(); err != nil || string(out) != want {
+			t.Errorf("the batch prints %q, %v; want %q", out, err, want)
 		}
 	}
 }
