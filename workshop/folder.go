@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
@@ -74,6 +75,9 @@ func Open(dir string) (*Folder, error) {
 		default:
 			return nil, err
 		}
+	}
+	if c, err := local.At(f.Dir); err == nil {
+		c.IgnoreInGit()
 	}
 	if err := f.course(); err != nil {
 		return nil, err
@@ -361,7 +365,7 @@ func (f *Folder) carry(e *exercises.Exercise, p program) error {
 			continue
 		}
 		own, err := f.replaceable(next)
-		changed := err != nil || own.main != nil && !own.equal(f.start(next))
+		changed := err != nil || isDangling(f.File(next)) || own.main != nil && !own.equal(f.start(next))
 		if err := os.RemoveAll(f.ownStart(next)); err != nil {
 			return err
 		}

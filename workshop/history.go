@@ -82,7 +82,7 @@ func (f *Folder) prune(e *exercises.Exercise, vs []string) error {
 		if slices.Contains(r.Undo, v) || slices.Contains(r.Redo, v) {
 			continue
 		}
-		if err := os.RemoveAll(f.version(e, v)); err != nil {
+		if err := errors.Join(os.RemoveAll(f.version(e, v+linksSuffix)), os.RemoveAll(f.version(e, v))); err != nil {
 			return err
 		}
 	}
@@ -162,17 +162,24 @@ func (f *Folder) step(e *exercises.Exercise, now string, from, to *[]string) (pr
 	if now != "" {
 		*to = append(*to, now)
 	}
-	return stored(f.version(e, next))
+	p, err := stored(f.version(e, next))
+	p.links = f.keptLinks(e, next)
+	return p, err
 }
 
 // exchange replaces the learner's files. What is there is kept first, as the version now, "" when there is none;
 // and it is on record how to get it back before it is gone.
 func (f *Folder) exchange(e *exercises.Exercise, choose func(r *Record, now string) (program, error)) error {
 	return f.locked(func() error {
+		if _, err := linkTarget(f.File(e)); err != nil { // fail before the history changes
+			return err
+		}
 		old, err := f.replaceable(e)
 		now := ""
 		if err == nil && old.main != nil {
-			now, _, err = f.keep(e, old)
+			if now, _, err = f.keep(e, old); err == nil {
+				err = f.keepLinks(e, now, old)
+			}
 		}
 		if err != nil {
 			return explain(f.Dir, err)

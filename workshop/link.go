@@ -102,7 +102,8 @@ func Link(dir, clone string) (file, libraryDir string, err error) {
 		return "", "", err
 	}
 	save := func() error {
-		return writeChanged(file, []byte(strings.TrimPrefix(string(modfile.Format(mod.Syntax)), stubsComment+"\n")))
+		return writeChanged(throughLink(file),
+			[]byte(strings.TrimPrefix(string(modfile.Format(mod.Syntax)), stubsComment+"\n")))
 	}
 	if err := save(); err != nil {
 		return "", "", err
@@ -226,5 +227,5 @@ func addChecksums(to, from string) error {
 	}
 	lines := strings.FieldsFunc(string(own)+"\n"+string(added), func(r rune) bool { return r == '\n' || r == '\r' })
 	slices.Sort(lines)
-	return writeChanged(to, []byte(strings.Join(slices.Compact(lines), "\n")+"\n"))
+	return writeChanged(throughLink(to), []byte(strings.Join(slices.Compact(lines), "\n")+"\n"))
 }

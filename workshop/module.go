@@ -91,7 +91,7 @@ func (f *Folder) writeModule() error {
 	case err != nil:
 		return err
 	}
-	return writeChanged(path, updatedModule(mod, f.language()))
+	return writeChanged(throughLink(path), updatedModule(mod, f.language()))
 }
 
 // oldStubs is what earlier versions gave the folder besides: the declarations had types of this module.

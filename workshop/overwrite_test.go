@@ -87,3 +87,12 @@ func TestUnreadableLinksAreKept(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenHidesAnOlderClusterFromGit(t *testing.T) {
+	t.Chdir(open(t, t.TempDir()).Dir)
+	mustSucceed(t, os.Mkdir(".cluster", 0o755))
+	mustSucceed(t, os.WriteFile(".cluster/cluster.json", nil, 0o644))
+	open(t, ".")
+	_, err := os.Stat(".cluster/.gitignore")
+	mustSucceed(t, err)
+}

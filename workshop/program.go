@@ -17,6 +17,12 @@ import (
 type program struct {
 	main   []byte
 	beside []exercises.File
+	// links has the targets of the files that were symbolic links, by name. Only an undo or a redo sets it.
+	links map[string]string
+}
+
+func (p program) files() []exercises.File {
+	return append([]exercises.File{{Name: "main.go", Text: p.main}}, p.beside...)
 }
 
 // program reads the learner's files for an exercise.
@@ -32,7 +38,7 @@ func readProgram(path string) (program, error) {
 		return program{}, err
 	}
 	beside, err := exercises.Beside(path)
-	return program{textfile.Text(main), beside}, err
+	return program{main: textfile.Text(main), beside: beside}, err
 }
 
 func (p program) equal(q program) bool {
@@ -55,7 +61,7 @@ func store(dir, name string, p program) (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(tmp)
-	for _, file := range append([]exercises.File{{Name: "main.go", Text: p.main}}, p.beside...) {
+	for _, file := range p.files() {
 		if err := writeFile(filepath.Join(tmp, file.Name), file.Text); err != nil {
 			return "", err
 		}
@@ -81,12 +87,12 @@ func (f *Folder) replaceable(e *exercises.Exercise) (program, error) {
 	switch path := f.File(e); {
 	case absent(filepath.Dir(path)):
 		return program{}, nil
-	case absent(path):
+	case absent(path), isDangling(path):
 		beside, err := exercises.Beside(path)
 		if len(beside) == 0 {
 			return program{}, err
 		}
-		return program{f.start(e).main, beside}, nil
+		return program{main: f.start(e).main, beside: beside}, nil
 	}
 	p, err := f.program(e)
 	if p.main == nil {
@@ -102,11 +108,12 @@ func (f *Folder) put(e *exercises.Exercise, p program) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := writeFile(path, p.main); err != nil {
-		return err
-	}
-	for _, file := range p.beside {
-		if err := writeFile(filepath.Join(filepath.Dir(path), file.Name), file.Text); err != nil {
+	for _, file := range p.files() {
+		to := filepath.Join(filepath.Dir(path), file.Name)
+		if restoreLink(to, p.links[file.Name]) {
+			continue
+		}
+		if err := f.writeAnswer(e, to, file.Text); err != nil {
 			return err
 		}
 	}

@@ -183,7 +183,7 @@ func (f *Folder) save(p *Progress) error {
 	if err != nil {
 		return err
 	}
-	return explain(f.Dir, writeFile(f.state("progress.json"), append(b, '\n')))
+	return explain(f.Dir, writeFile(throughLink(f.state("progress.json")), append(b, '\n')))
 }
 
 // Status returns how far a learner is with an exercise.
@@ -203,7 +203,7 @@ func (f *Folder) Status(p *Progress, e *exercises.Exercise) grade.Status {
 // Graded records a verdict on the version of an exercise's file, and of those beside it. What is passed once stays
 // passed. A start file that nobody has touched is graded to show what it does: that is no attempt.
 func (f *Folder) Graded(e *exercises.Exercise, file []byte, s grade.Status, beside ...exercises.File) error {
-	return f.graded(e, program{file, beside}, s, func(*Record) {})
+	return f.graded(e, program{main: file, beside: beside}, s, func(*Record) {})
 }
 
 // graded is Graded with a further change to the record, which is stored in the same write.

@@ -24,7 +24,7 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	}
 	// Store the checks of a failed run only if the learner has edited the code. Exercises with Commands are the
 	// exception, because they are solved in the shell.
-	answer := program{file, beside}
+	answer := program{main: file, beside: beside}
 	untouched := answer.equal(f.start(e))
 	var checks []grade.Check
 	if result.Status != Passed && (!untouched || e.Commands != "") {

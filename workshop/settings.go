@@ -82,7 +82,7 @@ func (f *Folder) updateSettings(change func(s *settings)) error {
 		change(&s)
 		b, _ := json.MarshalIndent(s, "", "  ") // plain fields cannot fail to encode
 		if s.Share.Seed == "" {
-			return explain(f.Dir, writeChanged(f.state(settingsFile), append(b, '\n')))
+			return explain(f.Dir, writeChanged(throughLink(f.state(settingsFile)), append(b, '\n')))
 		}
 		perm := fs.FileMode(0o600) // the seed is the learner's credential for uploads
 		if s.Share.Dir != "" {

@@ -100,6 +100,7 @@ func (c *Cluster) read() (*clusterFile, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+	c.IgnoreInGit() // an earlier release may have created the cluster
 	k := &clusterFile{}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the local cluster: %w", err)

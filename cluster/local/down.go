@@ -47,6 +47,9 @@ func (c *Cluster) destroy(ctx context.Context, sig syscall.Signal) error {
 	}
 	if _, err := os.Stat(c.path("cluster.json")); errors.Is(err, fs.ErrNotExist) {
 		os.Remove(c.path("cluster.json.new"))
+		if left, _ := os.ReadDir(c.dir); len(left) == 1 {
+			os.Remove(c.path(ignoreFile))
+		}
 		if err := os.Remove(c.dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s was not deleted because it contains files that do not belong to the cluster", c.dir)
 		}
@@ -59,11 +62,15 @@ func (c *Cluster) destroy(ctx context.Context, sig syscall.Signal) error {
 	for _, e := range entries {
 		// Delete cluster.json last. If the deletion is interrupted, this file still marks the directory as a cluster
 		// directory.
-		if e.Name() != "cluster.json" {
+		if e.Name() != "cluster.json" && e.Name() != ignoreFile {
 			if err := os.RemoveAll(c.path(e.Name())); err != nil {
 				return err
 			}
 		}
+	}
+	// While cluster.json exists, another process would write ignoreFile again.
+	if err := os.Remove(c.path("cluster.json")); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
 	return os.RemoveAll(c.dir)
 }

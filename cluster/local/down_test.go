@@ -85,3 +85,23 @@ func TestDownKeepsDataOfRunningNode(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestDirectoryIgnoresItself(t *testing.T) {
+	c, _ := clusterWithNode(t)
+	ignored := func(when string, err error) {
+		t.Helper()
+		if b, _ := os.ReadFile(c.path(ignoreFile)); err != nil || !strings.HasSuffix(string(b), "\n*\n") {
+			t.Fatalf("%s: the rules are %q, and the error is %v", when, b, err)
+		}
+	}
+	_, err := c.Nodes()
+	ignored("a running cluster of an earlier release", err)
+	c, _ = At(t.TempDir())
+	for _, when := range []string{"a new cluster", "after an interrupted removal"} {
+		ignored(when, c.Create(t.Context(), []string{"node1"}))
+		os.Remove(c.path("cluster.json"))
+	}
+	if _, err := c.Down(t.Context()); err != nil {
+		t.Error(err)
+	}
+}

@@ -84,8 +84,9 @@ func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	// Refuse a directory that is not empty. Ignore cluster.json.new, a temporary file that a crash can leave behind.
-	if len(entries) > 1 || len(entries) == 1 && entries[0].Name() != "cluster.json.new" {
+	// Refuse a directory that is not empty. Ignore the files that a crash can leave behind.
+	isForeign := func(e fs.DirEntry) bool { return e.Name() != "cluster.json.new" && e.Name() != ignoreFile }
+	if slices.ContainsFunc(entries, isForeign) {
 		return nil, fmt.Errorf("cannot create the cluster in %s because the directory contains other files: move those "+
 			"files elsewhere", c.dir)
 	}
@@ -93,7 +94,9 @@ func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 		return nil, err
 	}
 	k := &clusterFile{Dir: c.dir}
-	return k, c.write(k)
+	err = c.write(k)
+	c.IgnoreInGit()
+	return k, err
 }
 
 // startNodes starts the given nodes, and waits until they have joined the cluster. It skips nodes that are already
