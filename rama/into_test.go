@@ -256,3 +256,32 @@ func TestRecordAsWithDoubt(t *testing.T) {
 		t.Error("a String was stored in an int")
 	}
 }
+
+// A key that is ignored must not leave the previous row's value in a reused variable.
+func TestIntoResetsAFieldWhoseKeyDoesNotFit(t *testing.T) {
+	type Address struct{ Zip int }
+	type order struct {
+		Address
+		ShipTo      Address
+		UserID, Own int
+	}
+	type stored struct{ Zip, Shipto, Userid any }
+	fixed := FixedKeys{"zip": Long, "ship-to": Object, "user-id": Object, "user_id": Long}
+	for _, test := range []struct {
+		schema Schema
+		row    any
+	}{
+		{fixed, M{"zip": nil, "ship-to": nil, "user-id": nil}},
+		{fixed, M{"ship-to": M{"zip": "none"}, "user-id": "guest"}},
+		{fixed, M{"user-id": 1, "user_id": 2}},
+		{Object, stored{}},
+	} {
+		p := NewTestPState(MapSchema(String, test.schema))
+		defer p.Close()
+		got, err := order{Address{1}, Address{2}, 3, 4}, p.Transform(Key("k"), TermVal(test.row))
+		warned := conversionWarnings(func() { err = errors.Join(err, p.SelectInto(&got, Key("k"))) })
+		if err != nil || got != (order{Own: 4}) {
+			t.Errorf("%v: got %+v, %v, %q", test.row, got, err, warned)
+		}
+	}
+}

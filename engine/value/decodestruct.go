@@ -116,6 +116,7 @@ func (d *decoding) decodeStruct(dst place, v any, s Shape) error {
 
 // decodeLoosely sets field i of a struct, whose own key m lacks, from another spelling or from the keys of promoted
 // fields. It reports whether m has such keys. If they do not fit, they probably mean something else, and are ignored.
+// The field is then reset as if they were missing, so that it does not keep a part of an earlier result.
 func (d *decoding) decodeLoosely(dst place, i int, m *Map, s Shape, possible []string) (found bool, err error) {
 	t, field, before := dst.Type(), dst.field(i), *d
 	d.guessing = true
@@ -136,7 +137,7 @@ func (d *decoding) decodeLoosely(dst place, i int, m *Map, s Shape, possible []s
 	} else if found {
 		return true, nil
 	}
-	if err == nil && field.old.IsValid() && !field.old.IsZero() && (possible == nil || !found) {
+	if err == nil && field.old.IsValid() && !field.old.IsZero() {
 		err = d.reset(field, s, possible, t, i)
 	}
 	return found, err
