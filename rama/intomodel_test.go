@@ -35,6 +35,8 @@ type intoCase struct {
 	value  any
 	schema Schema
 	fails  bool
+	// misfit is set if one of the keys has a value that does not fit. That rejects a loose match of the whole value.
+	misfit bool
 }
 
 // generateInto generates a value for the struct want, which holds the destination before the call, and changes want to
@@ -60,10 +62,8 @@ func generateInto(rng *rand.Rand, source string, want reflect.Value) (c intoCase
 			clearStored(field)
 		case choice == 4: // the value does not fit
 			entries[key], schema[key] = 1, Long
-			c.fails = c.fails || !loose
-			if source == "map" {
-				clearStored(field)
-			}
+			c.fails, c.misfit = c.fails || !loose, true
+			clearStored(field)
 		case f.Type.Kind() == reflect.String:
 			entries[key], schema[key] = "new", String
 			field.SetString("new")
@@ -75,10 +75,16 @@ func generateInto(rng *rand.Rand, source string, want reflect.Value) (c intoCase
 			inner := generateInto(rng, source, reflect.ValueOf(leaf).Elem())
 			entries[key], schema[key] = inner.value, inner.schema
 			c.fails = c.fails || inner.fails && !loose
+			ignored := loose && inner.misfit
 			switch {
-			case inner.fails && source == "map":
+			case ignored && source == "fixed" && f.Type.Kind() == reflect.Struct:
+				for declared := range inner.schema.(FixedKeys) {
+					if part := field.FieldByNameFunc(func(name string) bool { return strings.EqualFold(name, declared) }); part.IsValid() {
+						part.SetZero()
+					}
+				}
+			case ignored:
 				clearStored(field)
-			case inner.fails:
 			case f.Type.Kind() == reflect.Struct:
 				field.Set(reflect.ValueOf(*leaf))
 			default:
