@@ -36,6 +36,8 @@ type Exercise struct {
 	// Commands are what one types to solve an exercise that is done on the cluster of the learner's folder, and graded
 	// by looking at that; "" for all others.
 	Commands string
+	// BuiltIn is set for the exercises of All.
+	BuiltIn bool
 
 	// Start is nil where somebody is still writing what it is made of.
 	Start, Solution, Grader []byte
@@ -122,6 +124,9 @@ var All = sync.OnceValue(func() *Catalog {
 			err = c.flaw((*Exercise).Flaws) // wrong answers take longer than all else
 		}
 		if err == nil {
+			for _, e := range c.Exercises {
+				e.BuiltIn = true
+			}
 			return c
 		}
 	}

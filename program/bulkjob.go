@@ -49,7 +49,7 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	if len(problems) > 0 {
 		return exercises.NotRun("it compiles", "compile", mistakes(problems)...)
 	}
-	runenv.GuardRealData(runenv.DenyRealData) // revoke the permission of the previous file's grader
+	r.permitLoading() // replaces the permission of the previous file's grader
 	p, err := load(l, checked, r.source(checked), io.Discard)
 	if err != nil {
 		return exercises.NotRun("its definitions are valid", "definition", mistakesOf(err)...)

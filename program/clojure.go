@@ -50,9 +50,15 @@ func Clojure(ctx context.Context, files []exercises.File) (*Translation, error) 
 	return translate(ctx, clojureRequest{Own: files}, translateTimeout)
 }
 
+// ClojureWithRealData is like Clojure, with the permission of RunOptions.RealData.
+func ClojureWithRealData(ctx context.Context, files []exercises.File) (*Translation, error) {
+	return translate(ctx, clojureRequest{Own: files, RealData: true}, translateTimeout)
+}
+
 type clojureRequest struct {
-	Own    ownFiles
-	Export bool
+	Own      ownFiles
+	Export   bool
+	RealData bool
 }
 
 func translate(ctx context.Context, r clojureRequest, timeout time.Duration) (*Translation, error) {
@@ -97,6 +103,9 @@ func clojureJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	checked, problems := interp.Check(checkable(r.Own), interp.CheckOptions{FuncSources: true})
 	if len(problems) > 0 {
 		return sendResult(l, Translation{Mistakes: mistakes(problems)})
+	}
+	if r.RealData {
+		runenv.GuardRealData(runenv.AllowRealData)
 	}
 	var result runResult
 	examples := observeFunctions()

@@ -20,6 +20,7 @@ type gradeRequest struct {
 	Seeds       []uint64
 	Folder      string
 	OnCluster   bool          // set for a cluster exercise
+	BuiltIn     bool          // set for an exercise of the built-in course
 	Timeout     time.Duration // only for bulkJob, which has a limit for each request
 }
 
@@ -65,11 +66,22 @@ func checkable(files []exercises.File) []interp.File {
 	return out
 }
 
-// permitGrader gives the grader's statements access to real data. In a cluster exercise, the code that they call
-// has it too. Call it after package initialization. where returns the position of the running statement.
+// permitLoading sets the access to real data during package initialization. Only the built-in exercises are known to
+// need none.
+func (r gradeRequest) permitLoading() {
+	guard := runenv.AllowRealData
+	if r.BuiltIn {
+		guard = runenv.DenyRealData
+	}
+	runenv.GuardRealData(guard)
+}
+
+// permitGrader gives the grader's statements access to real data. In a cluster exercise and in a third-party course,
+// the code that they call has it too. Call it after package initialization.
+// where returns the position of the running statement.
 func (r gradeRequest) permitGrader(where func() string) {
 	runenv.GuardRealData(func(call string) error {
-		if !r.OnCluster && ownFiles(r.Own).has(where()) {
+		if r.BuiltIn && !r.OnCluster && ownFiles(r.Own).has(where()) {
 			return runenv.DenyRealData(call)
 		}
 		return nil
@@ -97,6 +109,7 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		return sendResult(l, exercises.NotRun("it compiles", "compile", mistakes(problems)...))
 	}
 	runenv.Set(runenv.Settings{Stdout: l.Stdout()})
+	r.permitLoading()
 	p, err := load(l, checked, r.source(checked), l.Stdout())
 	if err != nil {
 		ms := shortMistakes(mistakesOf(err))

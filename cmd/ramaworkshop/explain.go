@@ -123,7 +123,7 @@ func printClojure(cmd *cobra.Command, file string) error {
 	if err != nil {
 		return err
 	}
-	t, err := program.Clojure(cmd.Context(), files)
+	t, err := program.ClojureWithRealData(cmd.Context(), files)
 	if err != nil {
 		return err
 	}

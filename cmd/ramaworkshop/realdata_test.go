@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
@@ -82,7 +83,7 @@ func TestPermissionForRealData(t *testing.T) {
 
 	grader := program.NewGrader()
 	defer grader.Close()
-	e := &exercises.Exercise{Grader: fmt.Appendf(nil, `package main
+	e := &exercises.Exercise{BuiltIn: exercises.All().Exercises[0].BuiltIn, Grader: fmt.Appendf(nil, `package main
 import ("github.com/ramaworkshop/ramaworkshop/exercises/grade"; . "github.com/ramaworkshop/ramaworkshop/rama")
 func Grade(t *grade.T) { Touch("called"); NewCluster(OnDisk(%q)).Close() }`, filepath.Join(data, "grader"))}
 	_, err = grader.Grade(ctx, e, source, exercises.Options{Timeout: suite.Patience})
@@ -90,6 +91,13 @@ func Grade(t *grade.T) { Touch("called"); NewCluster(OnDisk(%q)).Close() }`, fil
 	e.Commands = "ramaworkshop cluster up"
 	_, err = grader.Grade(ctx, e, source, exercises.Options{Timeout: suite.Patience})
 	opened("the grader of a cluster exercise", err, "called", "grader")
+	e.Commands, e.BuiltIn = "", false
+	_, err = grader.Grade(ctx, e, source, exercises.Options{Timeout: suite.Patience})
+	opened("the grader of a third-party course", err, "called", "grader", "init")
+
+	for _, form := range []string{"--overview", "--clojure"} {
+		opened("explain "+form, exec.CommandContext(ctx, "ramaworkshop", "explain", form, file).Run(), "init")
+	}
 
 	ran, err := f.runMain(ctx, file)
 	opened("the key x", err, "init", "main")
