@@ -70,6 +70,7 @@ const (
 	frameTell                                  // to a session: tell what the last text did on tasks
 	frameStory                                 // of a session: what it tells, before the entries
 	frameRequest                               // to a session: a Request
+	frameFreeze                                // to a session: the argument of Session.Freeze
 	frameReopen                                // to a session: its files have changed
 	frameChances                               // where something can go wrong, as JSON
 	framePast                                  // what came of the histories until now, as JSON

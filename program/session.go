@@ -17,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 	"github.com/ramaworkshop/ramaworkshop/rama"
@@ -80,6 +81,8 @@ type Session struct {
 	// file name.
 	inputs  map[string]string
 	journal liveJournal // of a simulated session
+
+	frozen runenv.Freeze // the argument of Freeze
 }
 
 // Answer is the result of running one REPL input.
@@ -99,6 +102,8 @@ type Answer struct {
 	RealData bool
 	// C describes the variable c. It is nil if the child process did not answer.
 	C *ClusterKind
+	// Assigned is set if the input has stored another *rama.Cluster in c, or nil after trying to open one.
+	Assigned bool
 	// Restarted is set if the child process was replaced, which resets c.
 	Restarted bool
 	// Catalog is set in each answer of a simulated session that has no RealData, and by an empty Request.
@@ -149,7 +154,9 @@ const sessionMB = 2 * memoryMB
 // start starts the session's child process, and restores the user's earlier definitions in it.
 func (s *Session) start() (*Answer, error) {
 	ds, _, _ := s.restorable()
-	req, err := json.Marshal(sessionRequest{s.o.Files, s.o.Cluster, ds, s.o.Simulated, s.o.RealData, s.o.ReadOnly})
+	req, err := json.Marshal(sessionRequest{
+		s.o.Files, s.o.Cluster, ds, s.o.Simulated, s.o.RealData, s.o.ReadOnly, s.frozen,
+	})
 	if err != nil {
 		return nil, err
 	}

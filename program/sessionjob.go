@@ -27,6 +27,7 @@ type sessionRequest struct {
 	Simulated   *Simulation
 	RealData    bool
 	ReadOnly    bool
+	Frozen      runenv.Freeze
 }
 
 // completionRequest asks for completions of the name that ends at offset At in Text.
@@ -81,6 +82,9 @@ type sessionChild struct {
 	// typed is set while a typed input runs, and realData once such an input has opened real data.
 	typed, realData atomic.Bool
 	readOnly        bool
+	trusted         bool          // see SessionOptions.RealData
+	opens           atomic.Int64  // counts the attempts to open real data
+	unavailable     *rama.Cluster // stands in for the last target that could not be opened
 
 	mu        sync.Mutex
 	inputName string          // the name of the running input, or ""
@@ -98,7 +102,7 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if err != nil {
 		return err
 	}
-	s := &sessionChild{l: l, files: r.Files, journal: newSessionJournal(), readOnly: r.ReadOnly}
+	s := &sessionChild{l: l, files: r.Files, journal: newSessionJournal(), readOnly: r.ReadOnly, trusted: r.RealData}
 	s.out.Store(sandbox.NewOutput(l.Stdout(), 0))
 	s.Session = interp.NewSession(interp.LoadOptions{
 		Stdout: s, Stderr: l.Stderr(), Mark: l.Mark(),
@@ -116,9 +120,7 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		s.sim.configure(&env)
 	}
 	runenv.GuardRealData(s.guardRealData)
-	if r.RealData {
-		runenv.GuardRealData(runenv.AllowRealData)
-	}
+	runenv.FreezeRealData(r.Frozen)
 	runenv.Set(env)
 	if err := s.start(ctx, r); err != nil {
 		return err
@@ -150,6 +152,10 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 				if files, err := decode[[]exercises.File](f.Data); err == nil {
 					s.setRunning(reloadRequestName)
 					work <- func() error { return s.reopen(ctx, files) }
+				}
+			case frameFreeze:
+				if freeze, err := decode[runenv.Freeze](f.Data); err == nil {
+					runenv.FreezeRealData(freeze)
 				}
 			case frameStop:
 				s.stop(string(f.Data))
@@ -293,7 +299,7 @@ func (s *sessionChild) run(ctx context.Context, t Input) error {
 	reads := runenv.ObserveReads()
 	s.typed.Store(!t.Automatic)
 	s.SkipDeferred = t.Setup
-	before := s.modules()
+	before, cluster, opens := s.modules(), s.cluster(), s.opens.Load()
 	problems, err := s.Run(t.Name, t.Text, func(r interp.Typed) {
 		out.Ran = true
 		if t.Setup {
@@ -312,6 +318,12 @@ func (s *sessionChild) run(ctx context.Context, t Input) error {
 		}
 	})
 	s.typed.Store(false)
+	if c, ok := s.Variable("c"); ok && c.Type() == reflect.TypeOf(cluster) {
+		out.Assigned = s.cluster() != cluster
+		if s.cluster() == nil {
+			out.Assigned = s.opens.Load() > opens
+		}
+	}
 	out.Rejected = len(problems) > 0
 	if !t.Setup && !strings.Contains(t.Text, ".Launch(") && !strings.Contains(t.Text, ".Update(") {
 		after := s.modules()

@@ -70,6 +70,8 @@ type ModuleNames struct {
 	Name                     string
 	Tasks                    int
 	Depots, PStates, Queries []string
+	// Inputs has the number of arguments of each query.
+	Inputs map[string]int
 }
 
 // For returns the names that can follow the command append, select or query.
@@ -167,7 +169,7 @@ func (s *sessionChild) catalog() *Catalog {
 
 // NamesOf lists the objects of a module that a client can use.
 func NamesOf(p *task.Program) ModuleNames {
-	m := ModuleNames{Name: p.Name, Tasks: p.Tasks}
+	m := ModuleNames{Name: p.Name, Tasks: p.Tasks, Inputs: map[string]int{}}
 	for _, d := range p.Depots {
 		if d.Mirror == nil && d.Every == 0 && !d.Disallow {
 			m.Depots = append(m.Depots, d.Name)
@@ -180,6 +182,10 @@ func NamesOf(p *task.Program) ModuleNames {
 	}
 	for _, q := range p.Queries {
 		m.Queries = append(m.Queries, q.Name)
+		m.Inputs[q.Name] = q.Inputs
+		if q.Program != nil {
+			m.Inputs[q.Name] = q.Program.Inputs()
+		}
 	}
 	return m
 }

@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -21,16 +22,30 @@ type Connection struct {
 	Failure string
 }
 
-// ClusterKind describes the variable c. It is the zero value if c holds no usable cluster.
+// ClusterKind describes the variable c. It is the zero value if the user has assigned no usable cluster to c.
 type ClusterKind struct {
 	// Address is set for a real cluster, and InProcess for any other. InMemory is also set for a simulation in memory.
 	Address             string
 	InProcess, InMemory bool
+	// Unavailable is set if c stands in for a Connection that has failed.
+	Unavailable bool
 }
 
-// guardRealData allows only typed inputs to open a real cluster or data on disk.
+// Freeze applies f to all code of the session, whichever variable it uses.
+func (s *Session) Freeze(f runenv.Freeze) {
+	if s.frozen != f {
+		s.frozen = f
+		b, _ := json.Marshal(f)        // plain fields cannot fail to encode
+		_ = s.run.Send(frameFreeze, b) // if the child process has exited, the next one starts frozen
+	}
+}
+
+// guardRealData allows only typed inputs to open a real cluster or data on disk, unless the session is trusted.
 func (s *sessionChild) guardRealData(call string) error {
+	s.opens.Add(1)
 	switch {
+	case s.trusted:
+		return nil
 	case s.readOnly:
 		return errors.New("this prompt is read-only, so Go code cannot use real data; read with select and query")
 	case !s.typed.Load():
@@ -46,6 +61,7 @@ func (s *sessionChild) connect(to Connection) {
 	c, err := s.open(s.ctx, to)
 	if err != nil {
 		c = rama.NewCluster(runenv.Unavailable{Err: err})
+		s.unavailable = c
 	}
 	s.realData.Store(s.sim != nil) // even after a failure, c is no longer the simulation
 	s.setVariable("c", c)
@@ -73,7 +89,7 @@ const TLSVariable = "RAMAWORKSHOP_TLS_DIR"
 func (s *sessionChild) clusterKind() ClusterKind {
 	switch c := ramabridge.Client(s.cluster()).(type) {
 	case nil:
-		return ClusterKind{}
+		return ClusterKind{Unavailable: s.unavailable != nil && s.cluster() == s.unavailable}
 	case interface{ Address() string }:
 		return ClusterKind{Address: c.Address()}
 	case *simClient:

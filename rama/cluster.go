@@ -1,6 +1,7 @@
 package rama
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,8 @@ type Cluster struct {
 	// The slice and the function are held by pointer because Cluster must remain a comparable type.
 	wrong  *[]sched.Fault
 	closes *func() // notifies the program's runner that the cluster is about to close; nil without a runner
+	// realData is set by OpenCluster and OnDisk.
+	realData bool
 }
 
 // ClusterOption of NewCluster: OnDisk, MemoryBudget, Seed, Faults, CountCost.
@@ -155,7 +158,7 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 	if err != nil {
 		return &Cluster{err: fmt.Errorf("new cluster: %w", err)}
 	}
-	out := &Cluster{c: client, sched: cfg.Scheduler, plan: plan, wrong: &wrong, meter: cfg.Cost}
+	out := &Cluster{c: client, sched: cfg.Scheduler, plan: plan, wrong: &wrong, meter: cfg.Cost, realData: cfg.Dir != ""}
 	if env.Opened != nil {
 		if f := env.Opened(func(within time.Duration) []dataflow.Mistake { return hindered(c, within) }); f != nil {
 			out.closes = &f
@@ -200,7 +203,7 @@ func (c *Cluster) usable(ctx context.Context) error {
 //
 //	err := cluster.Launch(ctx, Words, Launch{Tasks: 4, Threads: 2})
 func (c *Cluster) Launch(ctx context.Context, m *ModuleDef, l Launch) error {
-	if err := c.usable(ctx); err != nil {
+	if err := cmp.Or(c.usable(ctx), c.changeable()); err != nil {
 		return err
 	}
 	def, err := m.build()
@@ -217,7 +220,7 @@ func (c *Cluster) Launch(ctx context.Context, m *ModuleDef, l Launch) error {
 // ErrInUse while other modules mirror its objects.
 // Whoever still waits for an answer of the module gets that error, too.
 func (c *Cluster) Destroy(ctx context.Context, module string) error {
-	if err := c.usable(ctx); err != nil {
+	if err := cmp.Or(c.usable(ctx), c.changeable()); err != nil {
 		return err
 	}
 	return c.c.Destroy(ctx, module)
@@ -275,7 +278,7 @@ func warnOfUndelivered(err error) error {
 var closeTold = 5 * time.Second
 
 // Depot returns a handle of a depot; whether it exists is told by its calls.
-func (c *Cluster) Depot(module, depot string) *Depot { return &Depot{c, module, depot} }
+func (c *Cluster) Depot(module, depot string) *Depot { return &Depot{c.forAppends(), module, depot} }
 
 // PState returns a handle of a PState; whether it exists is told by its calls.
 func (c *Cluster) PState(module, pstate string) *PState {

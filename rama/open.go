@@ -28,6 +28,9 @@ func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
 	if err := runenv.OpenRealData("OpenCluster"); err != nil {
 		return nil, fmt.Errorf("open the cluster: %w", err)
 	}
+	if err := runenv.DefaultFrozen(); err != nil && addr == "" { // the default is still the prompt's previous target
+		return nil, fmt.Errorf("open the default cluster: %w", err)
+	}
 	addr = cmp.Or(addr, os.Getenv("RAMAWORKSHOP_CLUSTER"), "localhost:1973")
 	var tlsConfig *tls.Config
 	if dir := os.Getenv("RAMAWORKSHOP_TLS_DIR"); dir != "" {
@@ -41,7 +44,7 @@ func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
 		return nil, fmt.Errorf("open the cluster: %w", rewordForPrograms(err, addr))
 	}
 	runenv.UsesRealTime()
-	return &Cluster{c: c, sched: c.Scheduler()}, nil
+	return &Cluster{c: c, sched: c.Scheduler(), realData: true}, nil
 }
 
 // rewordForPrograms rewrites errors that suggest a command-line flag, because those flags are not available to a

@@ -190,16 +190,16 @@ func (c *Cluster) WaitForMicrobatch(ctx context.Context, module, topology string
 // PauseMicrobatch pauses a microbatch topology and waits for the current microbatch to finish. The
 // topology stays paused, even after a relaunch, until ResumeMicrobatch is called.
 func (c *Cluster) PauseMicrobatch(ctx context.Context, module, topology string) error {
-	if c.err != nil {
-		return c.err
+	if err := c.changeable(); err != nil {
+		return err
 	}
 	return c.c.PauseMicrobatch(ctx, module, topology, true)
 }
 
 // ResumeMicrobatch resumes a paused microbatch topology, which then processes its backlog.
 func (c *Cluster) ResumeMicrobatch(ctx context.Context, module, topology string) error {
-	if c.err != nil {
-		return c.err
+	if err := c.changeable(); err != nil {
+		return err
 	}
 	return c.c.PauseMicrobatch(ctx, module, topology, false)
 }

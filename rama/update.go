@@ -34,8 +34,8 @@ type UpdateError = engine.UpdateError
 // object that does not fit, or what is wrong with the module. Without such a module it is
 // ErrModuleNotFound.
 func (c *Cluster) Update(ctx context.Context, m *ModuleDef, o ...UpdateOptions) error {
-	if c.err != nil {
-		return c.err
+	if err := c.changeable(); err != nil {
+		return err
 	}
 	def, err := m.build()
 	if err != nil {

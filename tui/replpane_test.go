@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -79,6 +80,8 @@ func (c *fakeConsole) Enter(ctx context.Context, text string) (live.Outcome, err
 }
 
 func (*fakeConsole) AcceptNames(*idnames.Table) {}
+
+func (*fakeConsole) Scope() syntax.Scope { return syntax.Scope{} }
 
 func (*fakeConsole) Offer(context.Context, *live.Failure) error { return nil }
 

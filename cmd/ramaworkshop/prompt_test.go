@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -129,6 +130,61 @@ func TestPromptOnCall(t *testing.T) {
 	w.expect(paste("destroy Log", `append "c"`), "deletes the module Log")
 	w.expect("yes\r", "Log no longer exists; launch it again, or enter use Other", "Log · REAL CLUSTER")
 	w.expect("use Other\r", "Other · REAL CLUSTER")
+}
+
+func TestFailedSelectionInEveryFrontEnd(t *testing.T) {
+	suite.OnlyLong(t)
+	d, _ := newDeployer(t, "deploy")
+	d.startCluster(1)
+	file := writeLogModule(t, t.TempDir(), "Log")
+	d.expect("", "deploy", "--action", "launch", "--source", file)
+	address := d.nodes()[0].Address
+	closed, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	closed.Close()
+	// Each script appends one "+", and no "x".
+	log := ""
+	script := func(failure string) []string {
+		log += "+"
+		return []string{
+			"connect " + address, `d := c.Depot("Log", "*in")`, failure, `append "x"`, `d.Append(ctx, "x")`,
+			`d.AppendAsync(ctx, "x").Wait(ctx)`, "destroy Log", "yes", "connect " + address, `d.Append(ctx, "+")`,
+			`v, _ := c.Query("Log", "log").Invoke(ctx, "k")`, `fmt.Sprint("<", v, ">")`,
+		}
+	}
+	repl, inspect := []string{"repl", "--cluster", address}, []string{"inspect", "--cluster", address}
+	unreachable := fmt.Sprint("connect ", closed.Addr())
+	for _, failure := range []string{
+		"use Typo", unreachable + "\nuse Log", fmt.Sprintf("c, _ = OpenCluster(ctx, %q)", closed.Addr()),
+		"connect a b\n" + `c, _ = OpenCluster(ctx, "")`,
+		"connect a b\n" + `go func() { panic(1) }(); time.Sleep(time.Hour)` + "\n" + `d := c.Depot("Log", "*in")`,
+	} {
+		for _, args := range [][]string{repl, append(inspect, "--plain")} {
+			out := pipe(t, script(failure), args...)
+			wantOutput(t, out, "<"+log+">")
+		}
+	}
+	out := pipe(t, append([]string{"", "prompt"}, script(unreachable)...), "--plain", file)
+	wantOutput(t, out, "<"+log+">")
+	for ready, args := range map[string][]string{"task 0": inspect, "Prompt": {"--no-motion", file}} {
+		w := openWindow(t, "ramaworkshop", args...)
+		w.expect("", ready)
+		keys := "8" + strings.Join(script(unreachable), "\r") + "\r"
+		w.expect(keys, "<"+log+">")
+	}
+	w := openWindow(t, "ramaworkshop", repl...)
+	awaitLastLine := func(line string) {
+		suite.Eventually(t, "the line "+line, func() bool { return strings.HasSuffix(strings.TrimSpace(w.text()), "\n"+line) })
+	}
+	for _, line := range script(unreachable) {
+		awaitLastLine(">")
+		w.expect(line)
+		awaitLastLine("> " + line)
+		w.expect("\r")
+	}
+	w.expect("", "<"+log+">")
 }
 
 // idle waits until the screen shows no activity, and has stayed the same for several polls.

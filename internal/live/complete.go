@@ -34,7 +34,7 @@ var (
 
 // Complete returns the completions at the cursor. Each can replace text[from:cursor].
 func (r *Run) Complete(ctx context.Context, text string, cursor int) (from int, list []Completion) {
-	p, scope := r.p, r.scope()
+	p, scope := r.p, r.Scope()
 	if kind := scope.Classify(text); r.o.Cluster != nil && (kind != syntax.Short || scope.Connected) {
 		// The arguments of a command line are not Go.
 		if from, list := r.cluster.Complete(text, cursor); len(list) > 0 || kind == syntax.Line {

@@ -81,7 +81,7 @@ func (r *Run) Enter(ctx context.Context, text string) (Outcome, error) {
 	if err := r.Reload(ctx); err != nil {
 		return Outcome{}, err
 	}
-	return r.run(ctx, &paste{inputs: syntax.SplitPaste(text, r.scope(), r.usesRealData())})
+	return r.run(ctx, &paste{inputs: syntax.SplitPaste(text, r.Scope(), r.usesRealData())})
 }
 
 func (r *Run) confirmed(ctx context.Context, j *Job) (Outcome, error) {
@@ -115,10 +115,12 @@ func (r *Run) run(ctx context.Context, p *paste) (Outcome, error) {
 		text := p.inputs[p.next].Text
 		p.next++
 		r.echo(text)
+		selector := r.Scope().Selector(text)
 		command, ok, err := r.route(ctx, p, text)
 		if err != nil {
 			return p.Outcome, err
 		}
+		r.trackSelection(selector, ok)
 		p.Failed = p.Failed || !ok
 		switch {
 		case command != nil:
@@ -205,7 +207,8 @@ func (r *Run) problem(err error) (ok bool) {
 	return err == nil
 }
 
-func (r *Run) scope() syntax.Scope {
+// Scope returns what the meaning of the next input depends on.
+func (r *Run) Scope() syntax.Scope {
 	s := r.cluster.Selection()
 	return syntax.Scope{Declares: r.p.session.Declares, Connected: s.Connected && !s.Opened}
 }
@@ -214,7 +217,7 @@ func (r *Run) scope() syntax.Scope {
 func (r *Run) route(ctx context.Context, p *paste, text string) (c *clustercmd.Command, ok bool, err error) {
 	s := r.cluster.Selection()
 	short, _ := syntax.Parse(text)
-	switch kind := r.scope().Classify(text); {
+	switch kind := r.Scope().Classify(text); {
 	case kind == syntax.Word:
 		r.word(p, text)
 		return nil, true, nil
@@ -248,10 +251,10 @@ func (r *Run) routeLine(ctx context.Context, p *paste, text string) (c *clusterc
 	lines, refused := syntax.CommandLines(text)
 	switch {
 	case refused != nil:
-	case r.o.Cluster == nil:
-		refused = errors.New("this prompt has no real cluster; enter the command at the prompt of an exercise, or in a shell")
 	case len(lines) == 1 && lines[0].Args[0] == "disconnect":
 		return nil, true, r.disconnect()
+	case r.o.Cluster == nil:
+		refused = errors.New("this prompt has no real cluster; enter the command at the prompt of an exercise, or in a shell")
 	case len(lines) == 1 && lines[0].Args[0] == "connect":
 		if refused = r.cluster.RunConnect(ctx, lines[0].Args[1:]); refused == nil {
 			r.note("Commands now run on a real cluster, and cannot be undone. In Go code, c is that cluster.")

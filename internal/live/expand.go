@@ -39,7 +39,11 @@ func (p *process) objects(word string) (all []object) {
 
 // withName recognizes the name in a command such as "select p PATH", where p is a TestPState.
 func (p *process) withName(c syntax.Command) syntax.Command {
-	return c.Among(namesOf(p.objects(c.Word)))
+	var inputs []map[string]int
+	for _, m := range p.catalog.Modules {
+		inputs = append(inputs, m.Inputs)
+	}
+	return c.Among(namesOf(p.objects(c.Word)), inputs...)
 }
 
 // resolve finds the object of a command. previous is the name that the command used before a replay, or "".

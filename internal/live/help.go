@@ -33,7 +33,7 @@ func (r *Run) word(p *paste, text string) {
 func (r *Run) help(word string) Output {
 	c, isCommand := syntax.Parse(word)
 	switch {
-	case word == "" && r.scope().Connected:
+	case word == "" && r.Scope().Connected:
 		return Output{Kind: Result, Text: clustercmd.Usage()}
 	case word == "":
 		return Output{Kind: Result, Text: usage()}

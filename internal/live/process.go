@@ -44,6 +44,8 @@ type input struct {
 	// result has the values, errors and printed text, for comparison with a replay.
 	result           string
 	failed, rejected bool
+	// assigned is set if the input has assigned a cluster to c.
+	assigned bool
 	// held is set for an append whose ack needs time to pass.
 	held bool
 	// loaded is set for an input of a Failure, and isFault if it requests a fault. want is the correct result, or "".
@@ -186,7 +188,7 @@ func (p *process) enter(ctx context.Context, in *input, typed bool) (err error) 
 	if err != nil {
 		return err
 	}
-	in.rejected = a.Rejected && !a.Ran
+	in.rejected, in.assigned = a.Rejected && !a.Ran, a.Assigned
 	p.answered(a)
 	isFailedRead := in.loaded && c.Word == "select" // the panes keep showing the record before it
 	if p.entries > in.start && !isFailedRead {

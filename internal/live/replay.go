@@ -151,9 +151,7 @@ func (r *Run) edit(ctx context.Context, c syntax.Command) (ok bool, err error) {
 		how.failure = nil
 		if ok, err = r.rerun(ctx, how); ok {
 			r.stale = false
-			if r.connected() {
-				r.cluster.Disconnect()
-			}
+			r.cluster.Disconnect()
 			r.note("Removed %s.", plural.Count(len(inputs), "input"))
 		}
 	case r.p.realData:

@@ -118,6 +118,9 @@ func (r *Run) evaluate(ctx context.Context, text string) (ok bool, err error) {
 		}
 	}
 	r.follow(ctx, address)
+	if in.assigned {
+		r.trackAssignment()
+	}
 	if !r.o.Simulated {
 		return !in.failed, nil
 	}

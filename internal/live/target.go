@@ -3,6 +3,8 @@ package live
 import (
 	"context"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -12,13 +14,49 @@ func (r *Run) connected() bool { return r.cluster.Selection().Connected }
 
 func (r *Run) usesRealData() bool { return r.connected() || r.p.realData }
 
+// trackSelection freezes real data if an input has failed to select a target. selector is its syntax.Scope.Selector.
+func (r *Run) trackSelection(selector string, ok bool) {
+	switch {
+	case selector == "use" && ok:
+		r.cluster.Unfreeze(clustercmd.UseFailed)
+	case selector == "" || ok:
+	case selector != "use":
+		r.freeze(clustercmd.ConnectFailed)
+	case !r.o.Simulated || r.usesRealData():
+		r.freeze(clustercmd.UseFailed)
+	}
+	r.sendFreeze()
+}
+
+func (r *Run) sendFreeze() {
+	s := r.cluster.Selection()
+	r.p.session.Freeze(runenv.Freeze{Message: s.Refusal(), NoDefault: s.Frozen == clustercmd.ConnectFailed})
+}
+
+func (r *Run) freeze(f clustercmd.Freeze) {
+	r.cluster.Freeze(f)
+	if r.usesRealData() {
+		r.note("For now, %s.", r.cluster.Selection().Refusal())
+	}
+}
+
+// trackAssignment treats an assignment to c like connect, which has failed if c holds no usable cluster.
+func (r *Run) trackAssignment() {
+	if c := r.p.c; c.Address != "" || c.InProcess {
+		r.cluster.Unfreeze(clustercmd.ConnectFailed)
+	} else if r.connected() {
+		r.freeze(clustercmd.OpenFailed)
+	}
+}
+
 // bind assigns the target to the variable c before Go code runs, if the target has changed.
 func (r *Run) bind(ctx context.Context) error {
 	p, s := r.p, r.cluster.Selection()
+	r.sendFreeze() // the process may be new, or a key may have selected a module
 	if s.Connected {
 		p.module = s.Module
 	}
-	if p.bound == s.Version && (p.c.Address != "" || !s.Connected) || !s.Connected && r.o.Simulated {
+	if p.bound == s.Version && !p.c.Unavailable || !s.Connected && r.o.Simulated {
 		return nil
 	}
 	var to program.Connection
@@ -65,6 +103,7 @@ func (r *Run) follow(ctx context.Context, before string) {
 // disconnect returns to the simulation. If Go code has run since it was left, the simulation is replayed in a new
 // process, so that no variable still refers to real data.
 func (r *Run) disconnect() error {
+	r.cluster.Unfreeze(clustercmd.ConnectFailed)
 	if !r.connected() && !(r.o.Simulated && r.p.realData) {
 		r.note("The prompt is not connected to a real cluster.")
 		return nil

@@ -46,3 +46,34 @@ func DenyRealData(call string) error {
 
 // AllowRealData is the guard of a process that has the permission.
 func AllowRealData(string) error { return nil }
+
+// A Freeze makes every call that would change real data fail with Message. The zero value allows such calls.
+type Freeze struct {
+	Message string
+	// NoDefault also refuses OpenCluster without an address.
+	NoDefault bool
+}
+
+var frozen atomic.Pointer[Freeze]
+
+// FreezeRealData applies f. A process that may freeze must call it once before it runs the user's code.
+func FreezeRealData(f Freeze) { frozen.Store(&f) }
+
+// CanFreeze reports whether FreezeRealData has been called.
+func CanFreeze() bool { return frozen.Load() != nil }
+
+// Frozen returns an error while real data must not change.
+func Frozen() error {
+	if f := frozen.Load(); f != nil && f.Message != "" {
+		return errors.New(f.Message)
+	}
+	return nil
+}
+
+// DefaultFrozen returns an error while OpenCluster needs an address.
+func DefaultFrozen() error {
+	if f := frozen.Load(); f != nil && f.NoDefault {
+		return errors.New(f.Message)
+	}
+	return nil
+}

@@ -76,13 +76,17 @@ var reading = []string{
 	"cluster logs", "token list",
 }
 
-// Permit refuses a command that can change a cluster, if the Runner is read-only.
+// Permit refuses a command that can change a cluster, if the Runner is read-only or frozen.
 func (r *Runner) Permit(args ...string) error {
 	isFlag := func(arg string) bool { return strings.HasPrefix(arg, "-") }
 	onlyHelp := args[len(args)-1] == "--help" && !slices.ContainsFunc(args[:len(args)-1], isFlag)
 	subcommand := strings.Join(args[:min(2, len(args))], " ")
-	if !r.ReadOnly || onlyHelp || slices.Contains(reading, args[0]) || slices.Contains(reading, subcommand) {
+	refusal := r.Selection().Refusal()
+	switch {
+	case !r.ReadOnly && refusal == "", onlyHelp, slices.Contains(reading, args[0]), slices.Contains(reading, subcommand):
 		return nil
+	case !r.ReadOnly:
+		return fmt.Errorf("%s did not run: %s", args[0], refusal)
 	}
 	return fmt.Errorf("%s can change the cluster, and this prompt is read-only; to allow it, start inspect without "+
 		"--read-only", args[0])

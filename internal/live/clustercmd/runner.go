@@ -40,6 +40,8 @@ type Selection struct {
 	Module string
 	// Version changes when an earlier connection to the cluster becomes useless.
 	Version int
+	// Frozen is set if the user has since failed to select another target.
+	Frozen Freeze
 }
 
 // Selection returns the target.
@@ -99,9 +101,12 @@ func (r *Runner) Target() (t Target, connected bool) {
 }
 
 // Use selects the module of the short commands.
-func (r *Runner) Use(module string) { r.change(func(s *Selection) { s.Module = module }) }
+func (r *Runner) Use(module string) {
+	r.change(func(s *Selection) { s.Module = module })
+	r.Unfreeze(UseFailed)
+}
 
-// Replace is like Use, but only if old is still selected. It reports whether that is so.
+// Replace selects a module if old is still selected, and reports whether that is so. Unlike Use, it ends no Freeze.
 func (r *Runner) Replace(old, module string) (replaced bool) {
 	r.change(func(s *Selection) {
 		if replaced = s.Module == old; replaced {
@@ -121,7 +126,7 @@ func (r *Runner) Status() string {
 		return ""
 	}
 	status := strings.TrimPrefix(s.Module+" · REAL CLUSTER ("+cmp.Or(s.Address, "local")+")", " · ")
-	if r.ReadOnly {
+	if r.ReadOnly || s.Frozen != NotFrozen {
 		status += " · read-only"
 	}
 	return status
@@ -147,7 +152,7 @@ func (r *Runner) RunConnect(ctx context.Context, args []string) (err error) {
 	switch state, err := t.State(ctx); {
 	case err == nil:
 		s.Module = NewestModule(state)
-	case t.Dir == "": // a local cluster need not be running, because the next command may start it
+	case t.Dir == "", ctx.Err() != nil: // a local cluster need not be running: the next command may start it
 		return fmt.Errorf("cannot connect: %w", err)
 	}
 	r.replace(s)

@@ -35,7 +35,8 @@ func (c *Command) expand(ctx context.Context, short syntax.Command) ([]string, e
 		if err != nil {
 			return nil, err
 		}
-		if short = short.Among(program.NamesOf(p).For(short.Word)); short.Name == "" {
+		names := program.NamesOf(p)
+		if short = short.Among(names.For(short.Word), names.Inputs); short.Name == "" {
 			short.Name, err = onlyName(p, short)
 		}
 		if err != nil {

@@ -85,6 +85,24 @@ func (s Scope) Classify(text string) Kind {
 	return Go
 }
 
+// selector matches the start of an input that is meant to select a target, and captures its command. The second
+// group is set for a Go assignment.
+var selector = regexp.MustCompile(
+	`^(?:` + Program + `\s+(?:-\S+\s+(?:\S+\s+)??)*)?(connect|disconnect|use)\b\s*(:?=|,)?`)
+
+// Selector returns "connect", "disconnect" or "use" if an input is that command, however malformed, and otherwise "".
+func (s Scope) Selector(text string) string {
+	m := selector.FindStringSubmatch(text)
+	if m == nil || m[2] != "" {
+		return ""
+	}
+	rest := text[len(m[0]):]
+	if s.Declares(m[1]) && s.Classify(text) == Go && (rest == "" || !isWordByte(rest[0])) { // two words are never Go
+		return ""
+	}
+	return m[1]
+}
+
 // Command is a short command, such as `select $$counts Key("zoe") --pkey "zoe"`.
 type Command struct {
 	// Text is the input, and Word its first word.
@@ -159,13 +177,13 @@ func (c *Command) cutName(m []string) {
 }
 
 // Among recognizes one of the given names in forms that could otherwise be a value: `query total("a")`,
-// `append "*visits" 1` and `select p MapKeys`.
-func (c Command) Among(names []string) Command {
+// `append "*visits" 1` and `select p MapKeys`. inputs has the number of arguments of each query, for each module.
+func (c Command) Among(names []string, inputs ...map[string]int) Command {
 	quoted, called := quotedName.FindStringSubmatch(c.Args), call.FindStringSubmatch(c.Args)
 	word, rest := cutWord(c.Args)
 	switch {
 	case c.Name != "":
-	case quoted != nil && slices.Contains(names, quoted[1]) && (c.Word != "append" || quoted[0] != c.Args):
+	case quoted != nil && slices.Contains(names, quoted[1]) && !c.isValue(quoted, inputs):
 		c.cutName(quoted)
 	case called != nil && slices.Contains(names, called[1]):
 		c.Name, c.Args, c.ArgsAt = called[1], called[2], c.ArgsAt+len(c.Args)-len(called[2])-1
@@ -173,6 +191,30 @@ func (c Command) Among(names []string) Command {
 		c.cutName([]string{c.Args[:len(c.Args)-len(rest)], word})
 	}
 	return c
+}
+
+// stringOperator matches what continues an expression after a string.
+var stringOperator = regexp.MustCompile(`^(\+\D|[=!]=|[<>][^-]|\[\w*:)`)
+
+// isValue reports whether a match of quotedName is the start of the first value, although it equals a name.
+func (c Command) isValue(quoted []string, inputs []map[string]int) bool {
+	rest, hasComma := c.Args[len(quoted[0]):], strings.HasSuffix(strings.TrimSpace(quoted[0]), ",")
+	switch {
+	case rest != "" && !hasComma:
+		return stringOperator.MatchString(rest)
+	case c.Word != "query":
+		return c.Word == "append" && rest == ""
+	}
+	others, fits := len(SplitValues(rest)), false
+	for _, queries := range inputs {
+		for name, n := range queries {
+			if name == quoted[1] && n == others {
+				return false
+			}
+			fits = fits || len(queries) == 1 && n == others+1 // only the name of a single query can be omitted
+		}
+	}
+	return fits
 }
 
 // InBackground reports whether an input ends with "&".

@@ -29,7 +29,10 @@ var (
 	quotedPart = regexp.MustCompile(`(?s)` + quoted)
 	unescaper  = strings.NewReplacer(`\"`, `"`, `\\`, `\`, `\$`, `$`)
 	// goOperator matches the second word of a Go statement, such as "nodes := 3" or "status == ok".
-	goOperator = regexp.MustCompile(`^([:=,(\[{]|([-+*/%!<>]=?|<-|<<|\+\+|\|\|)(\s|$)|&&$)`)
+	goOperator = regexp.MustCompile(`^([:=,(\[{]|([-+*/%!<>]=?|<-|<<|\+\+|\|\|)(\s|$)|&&$|` +
+		`([-+*/%&|^]|<<|>>|&\^)=|[&|^>].*[,({\[][ \t]*(\n|$))`)
+	// oddAddress matches an address that starts like a Go operator, such as :1973 and [::1]:1973.
+	oddAddress = regexp.MustCompile(`^(\[\S*\])?:\d`)
 	// quotedObject matches the arguments of `append Words '*words' 1`, and moduleAndObject also those without quotes.
 	quotedObject    = regexp.MustCompile(`^\pL[^\s"({]*\s+('[*$]|\\)`)
 	moduleAndObject = regexp.MustCompile(`^(--|\pL[^\s"({]*\s+['"]?[*$])`)
@@ -43,7 +46,9 @@ func isCommandLine(text string) bool {
 	switch word {
 	case "append", "select":
 		return quotedObject.MatchString(rest)
-	case Program, "connect", "disconnect", "inspect":
+	case "connect":
+		return oddAddress.MatchString(rest) || !goOperator.MatchString(rest)
+	case Program, "disconnect", "inspect":
 	default:
 		if !slices.Contains(CLICommands, word) {
 			return false

@@ -33,8 +33,8 @@ var (
 
 // Next reads the lines of one input, and returns the input without markers and without comments that precede it. The
 // input is "" for a line without code. ok is false if the lines ended first; the input is then incomplete, or "".
-// The argument of readLine is true for every line but the first.
-func Next(readLine func(continued bool) (line string, ok bool)) (input string, ok bool) {
+// The argument of readLine is true for every line but the first. scope is the zero value if it is not known.
+func Next(scope Scope, readLine func(continued bool) (line string, ok bool)) (input string, ok bool) {
 	line, ok := readLine(false)
 	line = strings.TrimRight(line, "\r\n")
 	m := lead.FindStringSubmatch(line)
@@ -44,6 +44,9 @@ func Next(readLine func(continued bool) (line string, ok bool)) (input string, o
 	var text strings.Builder
 	_, isShort := Parse(line)
 	s := lineState{shell: isCommandLine(line), short: isShort}
+	if scope.Declares != nil && scope.Classify(line) == Go {
+		s = lineState{}
+	}
 	for ok {
 		kept, complete := s.scan(line)
 		text.WriteString(kept + "\n")
@@ -100,7 +103,9 @@ func (s *lineState) scan(line string) (kept string, complete bool) {
 }
 
 // Split divides text into inputs, in linear time. whole is false if the last one is incomplete.
-func Split(text string) (inputs []Input, whole bool) {
+func Split(text string) (inputs []Input, whole bool) { return split(text, Scope{}) }
+
+func split(text string, scope Scope) (inputs []Input, whole bool) {
 	lines, n := strings.Split(text, "\n"), 0
 	readLine := func(bool) (string, bool) {
 		if n == len(lines) {
@@ -111,7 +116,7 @@ func Split(text string) (inputs []Input, whole bool) {
 	}
 	for n < len(lines) {
 		in := Input{First: n + 1}
-		if in.Text, whole = Next(readLine); in.Text != "" {
+		if in.Text, whole = Next(scope, readLine); in.Text != "" {
 			in.Last = in.First + strings.Count(in.Text, "\n")
 			inputs = append(inputs, in)
 		}
@@ -128,7 +133,7 @@ func Whole(text string) bool {
 // SplitPaste is like Split, but keeps consecutive declarations together, because they may refer to each other. A paste
 // of only Go is one input. With stepwise, that applies only if it has a defer or import statement.
 func SplitPaste(text string, scope Scope, stepwise bool) (joined []Input) {
-	inputs, _ := Split(text)
+	inputs, _ := split(text, scope)
 	isCommand := func(in Input) bool { return scope.Classify(in.Text) != Go }
 	spans := func(in Input) bool { return spansInput.MatchString(in.Text) }
 	together := !slices.ContainsFunc(inputs, isCommand) && (!stepwise || slices.ContainsFunc(inputs, spans))

@@ -162,7 +162,7 @@ func (p *plain) promptWith(failure subject.Failure) error {
 	defer p.stopClusterCommands()
 	p.say("Code that runs for more than %v is interrupted. Ctrl+C quits the workshop.", plainInputLimit)
 	for {
-		text, ok := syntax.Next(p.readInputLine)
+		text, ok := syntax.Next(p.live.Scope(), p.readInputLine)
 		if !ok && (text == "" || p.ctx.Err() != nil) {
 			return nil
 		}

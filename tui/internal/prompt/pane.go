@@ -26,6 +26,7 @@ type Console interface {
 	SetSample(ctx context.Context, s *lessons.Sample) error
 	Complete(ctx context.Context, text string, cursor int) (from int, list []live.Completion)
 	Hint(ctx context.Context, text string) live.Hint
+	Scope() syntax.Scope
 	State() (live.State, error)
 	Close()
 }

@@ -46,7 +46,7 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 	}
 	for more := true; more; {
 		var text string
-		text, more = syntax.Next(readLine)
+		text, more = syntax.Next(r.run.Scope(), readLine)
 		if err != nil {
 			return err
 		}
