@@ -68,8 +68,8 @@ type asyncAppender interface {
 
 // start starts an append. If async is set, or with NoAck, the append outlives ctx.
 func (d *Depot) start(ctx context.Context, v any, opts []Option, async bool) Future {
-	if d.c.err != nil {
-		return unsent(d.c.err)
+	if err := d.c.changeable(); err != nil {
+		return unsent(err)
 	} else if err := ctx.Err(); err != nil {
 		return Future{err: err} // not wrapped, because programs compare it with ==
 	}

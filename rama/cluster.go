@@ -279,7 +279,7 @@ func warnOfUndelivered(err error) error {
 var closeTold = 5 * time.Second
 
 // Depot returns a handle of a depot; whether it exists is told by its calls.
-func (c *Cluster) Depot(module, depot string) *Depot { return &Depot{c.forAppends(), module, depot} }
+func (c *Cluster) Depot(module, depot string) *Depot { return &Depot{c, module, depot} }
 
 // PState returns a handle of a PState; whether it exists is told by its calls.
 func (c *Cluster) PState(module, pstate string) *PState {

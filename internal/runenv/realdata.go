@@ -56,11 +56,8 @@ type Freeze struct {
 
 var frozen atomic.Pointer[Freeze]
 
-// FreezeRealData applies f. A process that may freeze must call it once before it runs the user's code.
+// FreezeRealData applies f.
 func FreezeRealData(f Freeze) { frozen.Store(&f) }
-
-// CanFreeze reports whether FreezeRealData has been called.
-func CanFreeze() bool { return frozen.Load() != nil }
 
 // Frozen returns an error while real data must not change.
 func Frozen() error {
