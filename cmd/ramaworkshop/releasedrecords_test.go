@@ -64,6 +64,21 @@ func testReleasedRecordTypes(t *testing.T, release string) {
 	}
 }
 
+// TestReleasedRemovedNode starts a node of v0.8.0 whose metadata records a removal, and then the removed node.
+func TestReleasedRemovedNode(t *testing.T) {
+	t.Parallel()
+	c := unpackReleased(t, "eighth/node")
+	c.start(1)
+	c.await("100", "Wallet", "$$batched", "Key(1)")
+	c.checkWallet()
+	if nodes := string(c.run("nodes")); strings.Contains(nodes, "node2") {
+		t.Errorf("the removed node is listed:\n%s", nodes)
+	}
+	startNode(t, "node2", "--data", c.dir+"/node2", "--tls-dir", c.dir+"/tls", "--roles", "supervisor",
+		"--join", c.nodes[0].gossip)
+	c.eventually("node2 has joined again", func() bool { return strings.Contains(string(c.run("nodes")), "node2") })
+}
+
 // checkWallet checks the lineage of a PState, and the marks of the rows that were written during a migration.
 func (c *releasedCluster) checkWallet() {
 	update := []string{"deploy", "--action", "update", "--source", releasedData + "seventh/wallet", "--module"}

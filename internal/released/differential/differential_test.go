@@ -72,7 +72,7 @@ func pick[T any](g generator, choices ...T) T { return choices[g.IntN(len(choice
 
 func TestReleases(t *testing.T) {
 	if *seed == 0 {
-		t.Skip("builds two releases: pass -seed")
+		t.Skip("builds the releases: pass -seed")
 	}
 	values, edits := valueProbes(newGenerator(*seed), 800), editProbes(newGenerator(*seed), 60)
 	calls, outages := outageProbes(newGenerator(*seed), 30)
@@ -133,7 +133,7 @@ func TestSample(t *testing.T) {
 					delete(recorded, release)
 				}
 			}
-			if len(recorded) != 2 {
+			if len(recorded) != comparedReleases {
 				t.Errorf("%s does not match the generated probes: run this test with -record", file)
 			}
 		})

@@ -27,14 +27,17 @@ type version struct {
 // timeLimit is reached only by a process that hangs.
 const timeLimit = 8 * time.Minute
 
-// buildReleases returns the last two releases, oldest first. Their commands are kept with their source.
+// comparedReleases is the number of the latest releases with which the current code is compared.
+const comparedReleases = 3
+
+// buildReleases returns the compared releases, oldest first. Their commands are kept with their source.
 func buildReleases(t *testing.T) (versions []*version) {
 	list, err := os.ReadFile("../releases.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(string(list)), "\n")
-	for _, line := range lines[len(lines)-2:] {
+	for _, line := range lines[len(lines)-comparedReleases:] {
 		fields := strings.Fields(line)
 		source := strings.TrimSpace(mustRun(t, exec.Command(root+"/.ci/extract", fields[1])))
 		versions = append(versions, build(t, fields[0], source, source))
