@@ -223,8 +223,8 @@ type evolution struct {
 	num *numbers
 	// incompatible joins the reasons to refuse the new version, other than its record types.
 	incompatible error
-	// abandoned counts the warnings that end when the running migrations finish.
-	abandoned int
+	// abandoned holds the object of each warning that ends when the running migrations finish.
+	abandoned []string
 	report    typeReport
 	confirmed *Confirmations
 	// reverted holds the objects whose failed migration is removed.

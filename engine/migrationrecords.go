@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
@@ -156,13 +155,13 @@ func (u *evolution) checkMigrations() (refused error) {
 			if failed {
 				state, advice = "failed", pstate.FailedMigrationAdvice(id, u.old.shapeBefore(object) != nil)
 			}
-			w := u.confirmed.Warning(object, "unfinished migration "+id, fmt.Sprintf("replaces the %s migration %q. "+
+			w := u.confirmed.Warning(object, abandonedPrefix+id, fmt.Sprintf("replaces the %s migration %q. "+
 				"The rows that it has not reached keep their old form, so the new function receives both converted and "+
 				"unconverted values. %s", state, id, advice))
 			switch {
 			case w.Action != ActionWarn:
 			case !failed:
-				u.abandoned++
+				u.abandoned = append(u.abandoned, object)
 			case u.num.hasMigration(object, pstate.UndoID(id)): // an undo expects only converted values
 				refused = pstate.Join(refused, &UpdateError{Object: object, Was: "being migrated", Do: "the undo " + w.Detail})
 				continue
@@ -195,24 +194,6 @@ func (u *evolution) checkIdempotence(sample depotSampler) {
 			u.note(u.confirmed.Warning(d.Name, "non-idempotent migration "+m.ID, fmt.Sprintf("has a migration %q that "+
 				"changes a sampled record again after converting it. New records also pass through the function, so make it "+
 				"return those that have the new form unchanged", m.ID)))
-		}
-	}
-}
-
-// awaitMigrations waits while the migrations of a module make progress.
-func (c *Cluster) awaitMigrations(ctx context.Context, module string, old *numbers) {
-	const interval, maxIdlePolls = 10 * time.Millisecond, 300
-	var last []Migrating
-	for idle := 0; idle < maxIdlePolls; idle++ {
-		all, _ := c.pendingMigrations(ctx, module, old) // after an error, the update finds them unfinished
-		if !slices.ContainsFunc(all, func(m Migrating) bool { return m.Done < m.Tasks && m.Err == "" }) {
-			return
-		}
-		if !slices.Equal(all, last) {
-			last, idle = all, 0
-		}
-		if c.sched.RealTime() { // a simulation runs during each poll
-			time.Sleep(interval)
 		}
 	}
 }

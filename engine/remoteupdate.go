@@ -34,6 +34,9 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 		return nil, err
 	}
 	num.readProgress(c.db)
+	if r := (*c.modules.Load())[module]; r != nil {
+		num.progress.Rewritten = new(rewrittenRows(r.prog))
+	}
 	var finished []any
 	for _, m := range ms {
 		if m.Done == m.Tasks {

@@ -23,6 +23,8 @@ type storedProgress struct {
 	Failed map[int]bool `json:"failed"`
 	// Unconverted holds the objects whose data has not changed since their migration began.
 	Unconverted map[int]bool `json:"unconverted"`
+	// Rewritten is MigrationFacts.Rewritten. No task stores it.
+	Rewritten *int64 `json:"rewritten,omitempty"`
 }
 
 // known is false for the metadata of a worker that runs v0.6.0 or earlier.
@@ -32,7 +34,8 @@ func (p *storedProgress) known() bool { return p.Depots != nil }
 // what it cannot read, because damage must not prevent the update that deletes it, and the tasks report it.
 func (n *numbers) readProgress(db *storage.DB) {
 	p := storedProgress{
-		map[int]map[int]task.Offsets{}, map[int]map[int]task.Position{}, map[int]int64{}, map[int]bool{}, map[int]bool{},
+		Depots: map[int]map[int]task.Offsets{}, Sources: map[int]map[int]task.Position{}, Committed: map[int]int64{},
+		Failed: map[int]bool{}, Unconverted: map[int]bool{},
 	}
 	for name, object := range n.objects {
 		if topology, _, isSource := strings.Cut(name, " source *"); isSource {
@@ -75,6 +78,11 @@ func (p *storedProgress) merge(other storedProgress) {
 	for object, partitions := range p.Sources {
 		maps.Copy(partitions, other.Sources[object])
 		p.Committed[object] = max(p.Committed[object], other.Committed[object])
+	}
+	if p.Rewritten != nil && other.Rewritten != nil {
+		*p.Rewritten += *other.Rewritten
+	} else {
+		p.Rewritten = nil
 	}
 	maps.Copy(p.Failed, other.Failed)
 	maps.DeleteFunc(p.Unconverted, func(object int, _ bool) bool { return !other.Unconverted[object] })

@@ -22,17 +22,28 @@ import (
 //
 // If the module replaces a migration that is still running, Update first waits for it, while the old version serves.
 func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
-	migrating, err := c.tryUpdate(ctx, m, del, true)
-	if migrating != nil {
-		c.awaitMigrations(ctx, m.Name, migrating)
-		_, err = c.tryUpdate(ctx, m, del, false)
+	var awaited *task.Program
+	for { // another update can start a migration during the wait
+		wait, err := c.tryUpdate(ctx, m, del, awaited)
+		if wait == nil {
+			return err
+		}
+		if err := c.awaitHosted(ctx, wait.prog, wait.objects); err != nil {
+			return err
+		}
+		awaited = wait.prog
 	}
-	return err
 }
 
-// tryUpdate is Update without the wait. If mayWait is set and waiting may help, it changes nothing, and returns the
-// metadata of the running version.
-func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string, mayWait bool) (*numbers, error) {
+// abandonment names the objects of a running version whose migrations an update would abandon.
+type abandonment struct {
+	prog    *task.Program
+	objects []string
+}
+
+// tryUpdate is Update without the wait. If waiting may help, it changes nothing, and returns what to wait for. awaited
+// is the version that the caller has already waited for, or nil.
+func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string, awaited *task.Program) (*abandonment, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -63,9 +74,9 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string, mayWai
 	u.remove(del, b)
 	data := u.data(nil, c.Router)
 	c.planUpdate(u, c.storedSampler(u.prog), c.storedRows(u.prog), data)
-	refused := u.incompatible != nil || u.report.refused != nil || m.RefuseWarnings && len(u.warnings()) > u.abandoned
-	if mayWait && u.abandoned > 0 && !refused {
-		return u.old, nil
+	refused := u.incompatible != nil || u.report.refused != nil || m.RefuseWarnings && len(u.warnings()) > len(u.abandoned)
+	if old.prog != awaited && len(u.abandoned) > 0 && !refused {
+		return &abandonment{old.prog, u.abandoned}, nil
 	}
 	if err = u.refusal(); err == nil {
 		err = c.replace(ctx, old, u, data, b)

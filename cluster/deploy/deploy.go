@@ -77,7 +77,7 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 }
 
 // Update replaces a running module with a new version, after checking that the versions are compatible. toDelete lists
-// the depots and PStates to delete.
+// the depots and PStates to delete. It first waits for the running migrations that the new version would abandon.
 //
 // Each returned Reading describes one effect of the update: a topology was removed, or a topology started or stopped
 // reading a depot.
@@ -89,6 +89,9 @@ func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*m
 	stopPolling := c.watchBacklog(ctx, m)
 	updated, err := c.submitAndWait(ctx, m.name, m.action)
 	backlog := stopPolling()
+	if errors.Is(err, meta.ErrVersion) { // another operation has replaced the instance since the check
+		return c.Update(ctx, code, toDelete)
+	}
 	if err != nil && updated != nil && updated.State == meta.Running {
 		err = fmt.Errorf("%w\nThe previous version is still running, and its data is intact. Fix the problem or retry the "+
 			"update", err)
@@ -97,12 +100,13 @@ func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*m
 }
 
 // approvedUpdate prepares an update, prints its warnings, and applies RefuseWarnings and Proceed. The cluster can
-// change while the user decides, so it then prepares the update again, and asks about any new warning.
+// change while a migration finishes or the user decides, so it then prepares the update again.
 func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []string) (*preparedUpdate, error) {
 	checker := *c
 	var approved []engine.Change
+	var awaited awaitedMigrations
 	for {
-		u, err := checker.prepareUpdate(ctx, code, toDelete, false)
+		u, err := checker.prepareUpdate(ctx, code, toDelete, awaited, false)
 		if err != nil {
 			return nil, err
 		}
@@ -111,6 +115,13 @@ func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []str
 		}
 		if err := u.plan.refusal(); err != nil {
 			return nil, err
+		}
+		checker.Stdout = nil // the notes of the check are printed once
+		if slices.ContainsFunc(u.plan.Changes, u.waitsFor) {
+			if awaited, err = c.awaitMigrations(ctx, u); err != nil {
+				return nil, err
+			}
+			continue
 		}
 		warnings := slices.DeleteFunc(u.plan.Changes, func(w engine.Change) bool {
 			same := func(a engine.Change) bool { return a.Object == w.Object && a.Name == w.Name }
@@ -125,7 +136,7 @@ func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []str
 		if !c.Proceed() {
 			return nil, fmt.Errorf("update %s: canceled; nothing was changed", u.name)
 		}
-		approved, checker.Stdout = append(approved, warnings...), nil
+		approved = append(approved, warnings...)
 	}
 }
 
@@ -135,10 +146,13 @@ type preparedUpdate struct {
 	state  *meta.State
 	plan   *Plan
 	action meta.Action
+	// migrations describes the running instance. mayWait is false if the update has already waited for that instance.
+	migrations engine.MigrationFacts
+	mayWait    bool
 }
 
 func (c *Cluster) prepareUpdate(
-	ctx context.Context, code *Code, toDelete []string, dryRun bool,
+	ctx context.Context, code *Code, toDelete []string, awaited awaitedMigrations, dryRun bool,
 ) (*preparedUpdate, error) {
 	var state *meta.State
 	var check *inspect.Check
@@ -148,6 +162,11 @@ func (c *Cluster) prepareUpdate(
 			return nil, err
 		}
 		check.DryRun = dryRun
+		if awaited.instance == state.Modules[module].Now().Number {
+			if check.After, err = engine.WithFinishedMigrations(module, check.After, awaited.finished); err != nil {
+				return nil, err
+			}
+		}
 		if code.Source != nil && state.Modules[module].Now().Binary != nil {
 			fmt.Fprintf(c.output(), "Note: the running version of %s is compiled, but this update is interpreted. To "+
 				"compile it, add --native.\n", module)
@@ -162,7 +181,7 @@ func (c *Cluster) prepareUpdate(
 		return nil, err
 	}
 	current := state.Modules[m.name]
-	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs}
+	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs, Replaces: current.Now().Number}
 	update.Binary, update.Settings = m.binary, check.Settings
 	if c.rollbackIsSafe(ctx, m, current.Now()) {
 		// Enable rollback by setting update.Back. No migration starts until all new workers have started.
@@ -179,7 +198,12 @@ func (c *Cluster) prepareUpdate(
 	if current.Switched() {
 		action = &meta.Mend{Update: *update}
 	}
-	return &preparedUpdate{m, state, c.plan(ctx, m, current, update.Deployment), action}, nil
+	u := &preparedUpdate{checkedModule: m, state: state, plan: c.plan(ctx, m, current, update.Deployment), action: action}
+	u.mayWait = awaited.instance != current.Now().Number
+	if slices.ContainsFunc(u.plan.Changes, engine.Change.AbandonsMigration) {
+		u.migrations, err = engine.ReadMigrationFacts(m.name, check.After)
+	}
+	return u, err
 }
 
 // planUpdate returns the current state of the cluster, and the checks that an update of the module must pass.

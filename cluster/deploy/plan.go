@@ -51,7 +51,7 @@ func (p *Plan) refusal() error {
 // DryRun returns the plan that Update would follow. It adds what Update learns only by submitting the update: the
 // backlogs that are lost, and the response of the conductors.
 func (c *Cluster) DryRun(ctx context.Context, code *Code, toDelete []string) (*Plan, error) {
-	u, err := c.prepareUpdate(ctx, code, toDelete, true)
+	u, err := c.prepareUpdate(ctx, code, toDelete, awaitedMigrations{}, true)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,9 @@ func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 		p.note(engine.ActionRefuse, "", err.Error())
 	}
 	for i := range p.Changes {
-		if change := &p.Changes[i]; c.RefuseWarnings && change.Action == engine.ActionWarn {
+		if change := &p.Changes[i]; u.waitsFor(*change) {
+			change.Detail = "is being migrated, so the update would wait. If the migration stalls, it " + change.Detail
+		} else if c.RefuseWarnings && change.Action == engine.ActionWarn {
 			change.Action, p.Refused = engine.ActionRefuse, true
 			change.Detail += " (to accept all warnings, omit --refuse-warnings)"
 		}

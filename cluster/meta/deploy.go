@@ -164,7 +164,22 @@ type Update struct {
 	// Back holds the Args for rolling back to the previous version if the new workers cannot run. If it is empty,
 	// rollback is impossible once the old workers have stopped.
 	Back json.RawMessage `json:"back,omitempty"`
+	// Replaces is the number of the instance that the update was checked against, or 0.
+	Replaces uint64 `json:"replaces,omitempty"`
 	Deployment
+}
+
+// CheckCurrent refuses an update that was checked against another instance than the module's only one. The leader calls
+// it before it commits the update. It is not part of apply, because conductors of earlier releases would disagree.
+func (u *Update) CheckCurrent(s *State) error {
+	switch m := s.Modules[u.Module]; {
+	case u.Replaces == 0 || m == nil || m.Now() == nil:
+	case m.Next() != nil:
+		return m.busy()
+	case m.Now().Number != u.Replaces:
+		return refuse(ErrVersion, "module %s has changed since the update was checked: repeat the update", u.Module)
+	}
+	return nil
 }
 
 func (u *Update) apply(d *draft) (uint64, error) { return u.applyUpdate(d, false) }
@@ -286,11 +301,14 @@ func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, e
 		return nil, nil, refuse(ErrNotFound, "%s is not running because its launch failed (%s): launch it again", module,
 			m.Reason)
 	case m.State != Running && (!allowStuck || !m.Switched() || d.revision == 0 && m.Stuck() == nil):
-		return nil, nil, refuse(ErrBusy, "module %s is busy (%s): wait for the current operation to finish (see "+
-			`"ramaworkshop status %s")`,
-			module, m.State, module)
+		return nil, nil, m.busy()
 	}
 	return m, m.Now().clone(), nil
+}
+
+func (m *Module) busy() error {
+	return refuse(ErrBusy, `module %s is busy (%s): wait for the current operation to finish (see "ramaworkshop status `+
+		`%[1]s")`, m.Name, m.State)
 }
 
 // Switched reports whether an update or scaling has stopped the old workers, and only waits for the new ones to start.

@@ -124,6 +124,11 @@ func admit(a meta.Action, s *meta.State, nodes []member, authErr error) error {
 	if native && authErr != nil {
 		return authErr
 	}
+	if update, ok := a.(interface{ CheckCurrent(*meta.State) error }); ok {
+		if err := update.CheckCurrent(s); err != nil {
+			return err
+		}
+	}
 	if d.Plain() {
 		return nil
 	}

@@ -4,6 +4,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -50,5 +51,20 @@ func TestOldVersionFailsDuringUpdate(t *testing.T) {
 	defer cancel()
 	if m, err := c.Settled(ctx, "todo", update); err != nil || m.Now().Source == old.Source {
 		t.Errorf("the update ended with %+v, %v", m, err)
+	}
+}
+
+// An update carries the metadata of the instance that it was checked against, so it must not replace a later one.
+func TestOutdatedUpdateIsRefused(t *testing.T) {
+	t.Parallel()
+	c := dialNode(t, open(t, config(t, "node1")))
+	first := must[*meta.Module](t)(doAndWait(t, c, "todo",
+		&meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 1, Nodes: []string{"node1"}})).Now()
+	update := meta.Update{Module: "todo", Source: []byte("two"), Replaces: first.Number}
+	must[*meta.Module](t)(doAndWait(t, c, "todo", &update))
+	for _, outdated := range []meta.Action{&update, &meta.Mend{Update: update}} {
+		if _, err := c.Do(t.Context(), outdated); !errors.Is(err, meta.ErrVersion) {
+			t.Errorf("%T: got %v, want a refusal", outdated, err)
+		}
 	}
 }

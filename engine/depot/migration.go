@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -18,6 +19,9 @@ var ErrMigration = errors.New("migration")
 
 // Migration makes new records of those that a depot has. Offsets stay.
 type Migration struct {
+	// rewritten is accessed atomically, and comes first to be aligned. An atomic.Int64 could not be copied.
+	rewritten int64
+
 	// ID names it: the same id goes on where it was, another one begins again.
 	ID string
 	// Fn makes a new record of an old one, or Tombstone. It is also given records that are new
@@ -39,6 +43,9 @@ type Migration struct {
 	// Undoes makes the migration skip new records, and those that the previous generation has not converted.
 	Undoes bool
 }
+
+// Rewritten counts the records that the partitions in this process have visited. Any goroutine may call it.
+func (m *Migration) Rewritten() int64 { return atomic.LoadInt64(&m.rewritten) }
 
 // moving is where a partition's records are rewritten: those from next on and before end are not.
 type moving struct {
@@ -167,6 +174,7 @@ func (p *Partition) Rewrite(b *storage.Batch, n int) (failed error) {
 			}
 		}
 		at.rows++
+		atomic.AddInt64(&p.mig.rewritten, 1)
 		return true, nil
 	})
 	if failed != nil {

@@ -248,6 +248,7 @@ func (p *Partition) migratePart(part *part, at *position, n int) (did int, err e
 			rowsOf(p).put(cellKey, out)
 		}
 		p.mig.next.Rows++
+		p.mig.m.rewritten.Add(1)
 		return 0, err
 	}
 	type row struct {
@@ -286,6 +287,7 @@ func (p *Partition) migratePart(part *part, at *position, n int) (did int, err e
 			return did, err
 		}
 		p.mig.next.Rows++
+		p.mig.m.rewritten.Add(1)
 		did++
 	}
 	return did, err
