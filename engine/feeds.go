@@ -243,7 +243,14 @@ func (u *evolution) checkFeeds(data *updateData) {
 		detail := fmt.Sprintf(findingTexts[f.Kind], f.Bound.String()+plural.Count(f.Count, "record"), f.Depot) +
 			choose(data.running, ". The count can change until the running version stops", "")
 		name := choose(f.Kind == lineage.Repeated, "repeated", "missed") + " records of " + f.Depot.String()
-		u.overlapsAndGaps = append(u.overlapsAndGaps, u.confirmed.OneTimeWarning(f.Target.String(), name, detail))
+		w := u.confirmed.OneTimeWarning(f.Target.String(), name, detail)
+		switch f.Kind {
+		case lineage.Resumed:
+			w.KeepsData = true
+		case lineage.Trimmed, lineage.Recreated: // an incomplete rebuild loses data only if it replaces the original
+			w.KeepsData = !slices.ContainsFunc(u.old.names(), func(o string) bool { return isObject(o) && !u.num.used[o] })
+		}
+		u.overlapsAndGaps = append(u.overlapsAndGaps, w)
 	}
 }
 

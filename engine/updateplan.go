@@ -20,7 +20,12 @@ type Change struct {
 	Name string `json:"name,omitempty"`
 	// Unverified is set if the versions could not be compared in this respect, so the effect is only possible.
 	Unverified bool `json:"unverified,omitempty"`
+	// KeepsData is set for a warning about an effect that neither loses stored data nor makes the module misread it.
+	KeepsData bool `json:"keeps_data,omitempty"`
 }
+
+// RisksData reports whether c warns that stored data would be lost or misread.
+func (c Change) RisksData() bool { return c.Action == ActionWarn && !c.Unverified && !c.KeepsData }
 
 // The actions of a Change.
 const (

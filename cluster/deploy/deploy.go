@@ -26,8 +26,8 @@ type Cluster struct {
 	Seen func(m *meta.Module)
 	// RefuseWarnings refuses an update whose dry run has a warning.
 	RefuseWarnings bool
-	// Proceed is optional. It is called after the warnings of an update's dry run have been printed, if there are any,
-	// and reports whether to apply the update.
+	// Proceed is optional. It is called after the warnings of an update's dry run have been printed, if stored data
+	// would be lost or misread. It reports whether to apply the update.
 	Proceed func() bool
 }
 
@@ -124,13 +124,13 @@ func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []str
 			continue
 		}
 		warnings := slices.DeleteFunc(u.plan.Changes, func(w engine.Change) bool {
-			same := func(a engine.Change) bool { return a.Object == w.Object && a.Name == w.Name }
+			same := func(a engine.Change) bool { return a.Object == w.Object && a.Name == w.Name && a.KeepsData == w.KeepsData }
 			return w.Action != engine.ActionWarn || slices.ContainsFunc(approved, same)
 		})
 		for _, w := range warnings {
 			fmt.Fprintln(c.output(), "Warning:", value.Escape(w.Object+" "+w.Detail))
 		}
-		if c.Proceed == nil || len(warnings) == 0 {
+		if c.Proceed == nil || !slices.ContainsFunc(warnings, engine.Change.RisksData) {
 			return u, nil
 		}
 		if !c.Proceed() {

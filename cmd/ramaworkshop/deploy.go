@@ -178,7 +178,7 @@ func newDeploy(f *flags) *cobra.Command {
 	fs.StringSliceVar(&del, "objects-to-delete", nil, "depots and PStates that the update deletes, such as '$$p,*d'")
 	fs.BoolVar(&dryRun, "dry-run", false, "print what the update would do or why it would be refused; change nothing")
 	fs.BoolVar(&refuseWarnings, "refuse-warnings", false, "refuse the update if its dry run has a warning")
-	fs.BoolVar(&yes, "yes", false, "on a terminal, do not ask for confirmation after a warning")
+	fs.BoolVar(&yes, "yes", false, "on a terminal, do not ask before stored data is lost or misread")
 	fs.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
 }

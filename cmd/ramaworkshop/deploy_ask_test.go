@@ -49,6 +49,15 @@ func TestDeployAsksOnATerminal(t *testing.T) {
 	run(update+"a.go --refuse-warnings", 2, "ConfirmTypeChange")
 	run(update+"a.go", 0, "is running", typing("yes\n"))
 	run(update+"a.go", 0, "is running")
+	// Neither adding nor removing these declarations endangers the stored data.
+	for _, added := range []string{
+		`topologies.Stream("mail").Source("*in", "*r")`,
+		`topologies.Stream("mail").SourceWith(SourceOptions{Depot: "*in", ID: "other"}, "*r")`,
+	} {
+		l.expectShell(`sed 's/s := /`+added+`; &/' a.go >added.go`, 0)
+		run(update+"added.go", 0, "Warning: topology mail would skip")
+	}
+	run(update+"a.go", 0, "is running")
 	run(update+"b.go --yes", 0, "is running")
 	run(update+"c.go | cat", 0, "is running")
 	run(update+"d.go </dev/null", 0, "is running")
