@@ -52,11 +52,12 @@ func (c Command) Encode() ([]byte, error) {
 			s.Do = name
 		}
 	}
-	if _, ok := c.Do.(*SetRemoved); ok {
-		s.Do, s.Optional = "found", s.Do
+	var with any = c.Do
+	if r, ok := c.Do.(*SetRemoved); ok {
+		s.Do, s.Optional, with = "found", s.Do, r.stored()
 	}
 	var err error
-	if s.With, err = json.Marshal(c.Do); err != nil {
+	if s.With, err = json.Marshal(with); err != nil {
 		return nil, refuse(ErrFormat, "encode command: %v", err)
 	}
 	return json.Marshal(s)

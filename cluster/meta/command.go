@@ -6,6 +6,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -111,12 +112,15 @@ func Hash(source []byte) string {
 }
 
 // Found is the Action that founds (bootstraps) a cluster by assigning its ID. Once the ID is set, the action has no
-// effect.
+// effect, except as described at rejoinedPrefix.
 type Found struct {
 	Cluster string `json:"cluster"`
 }
 
 func (f *Found) apply(d *draft) (uint64, error) {
+	if node, ok := strings.CutPrefix(f.Cluster, rejoinedPrefix); ok {
+		return (&SetRemoved{Node: node}).apply(d)
+	}
 	if d.Cluster == "" {
 		d.Cluster = f.Cluster
 	}

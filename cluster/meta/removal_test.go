@@ -52,3 +52,21 @@ func TestSetRemoved(t *testing.T) {
 		t.Errorf("an earlier release has %+v at version %d", earlier, s.Version)
 	}
 }
+
+// A leader of v0.7.0 commits only the fields that it knows.
+func TestRejoinUnderAnEarlierLeader(t *testing.T) {
+	c := Command{Do: &SetRemoved{Node: "a"}}
+	for range 2 { // to the leader, and then into its log
+		b, err := c.Encode()
+		if err == nil {
+			c, err = DecodeCommand(bytes.Replace(b, []byte(`"optional"`), []byte(`"unknown"`), 1))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	s, _, err := (&State{Cluster: "c", Removed: []string{"a", "b"}}).Apply(c)
+	if err != nil || s.Cluster != "c" || !slices.Equal(s.Removed, []string{"b"}) {
+		t.Errorf("got %+v, %v", s, err)
+	}
+}

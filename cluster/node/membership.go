@@ -130,6 +130,7 @@ func (t *maintainer) runOnce(ctx context.Context) {
 	if leads := c.Leads(); leads != t.isLeader {
 		t.isLeader, t.ready, t.leaderSince, t.downSince = leads, false, time.Now(), map[string]time.Time{}
 	}
+	defer t.readmit(ctx, c) // last, because it can wait for an unreachable node
 	if !t.isLeader {
 		return
 	}
@@ -191,9 +192,6 @@ func (t *maintainer) lead(ctx context.Context, c *conductor.Conductor) error {
 		return t.apply(ctx, &meta.Found{Cluster: uuid.NewString()})
 	}
 	nodes := t.members.all()
-	if err := t.readmit(ctx, state, nodes); err != nil {
-		return err
-	}
 	if err := t.markLostNodes(ctx, state, nodes); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/serf/serf"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
@@ -33,9 +34,15 @@ func (m *members) ReconnectTimeout(member *serf.Member, _ time.Duration) time.Du
 	return math.MaxInt64
 }
 
-// readmit deletes the record of a removal when the node has joined again.
-func (t *maintainer) readmit(ctx context.Context, state *meta.State, nodes []member) error {
-	for _, m := range nodes {
+// readmit deletes the record of a removal when the node has joined again. Every conductor does so, because a leader of
+// v0.7.0 or earlier does not know the record.
+func (t *maintainer) readmit(ctx context.Context, c *conductor.Conductor) {
+	v, _ := t.view()
+	state := c.State()
+	if c.Leader().ID == "" || state.Version < v.version() { // a lagging conductor would repeat the command
+		return
+	}
+	for _, m := range t.members.all() {
 		if !m.alive() || !slices.Contains(state.Removed, m.Name) {
 			continue
 		}
@@ -43,9 +50,8 @@ func (t *maintainer) readmit(ctx context.Context, state *meta.State, nodes []mem
 		if p, err := call(ctx, t.Node, m, (*api.Client).Conducts); err != nil || p.ID != m.ID && p.ID != "" {
 			continue
 		}
-		if err := t.apply(ctx, &meta.SetRemoved{Node: m.Name}); err != nil {
-			return err
+		if _, err := t.submit(ctx, &meta.SetRemoved{Node: m.Name}); err != nil {
+			t.log.Debug("could not record that node "+m.Name+" has joined again, and will retry", "reason", err)
 		}
 	}
-	return nil
 }
