@@ -83,6 +83,7 @@ func TestReleases(t *testing.T) {
 	for _, f := range []family{
 		values.compiled(), values.interpreted(), edits.compiled(), edits.interpreted(), outages,
 		layoutProbes(newGenerator(*seed), 80), commandProbes(t, newGenerator(*seed), releases[0].source, 30),
+		terminalProbes(newGenerator(*seed)), successionProbes(newGenerator(*seed)),
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
