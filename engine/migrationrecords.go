@@ -160,11 +160,11 @@ func (u *evolution) checkMigrations() (refused error) {
 				"unconverted values. %s", state, id, advice))
 			switch {
 			case w.Action != ActionWarn:
-			case !failed:
-				u.abandoned = append(u.abandoned, object)
-			case u.num.hasMigration(object, pstate.UndoID(id)): // an undo expects only converted values
+			case failed && u.num.hasMigration(object, pstate.UndoID(id)): // an undo expects only converted values
 				refused = pstate.Join(refused, &UpdateError{Object: object, Was: "being migrated", Do: "the undo " + w.Detail})
 				continue
+			default: // even after a failure, because the running version may have fixed the function
+				u.abandoned = append(u.abandoned, object)
 			}
 			u.note(w)
 		}

@@ -43,6 +43,7 @@ type MigrationWait struct {
 // have finished. The progress of any migration of the module counts, because a task runs them one after another.
 func (c *Router) AwaitMigrations(ctx context.Context, w MigrationWait) (finished []string, err error) {
 	var last []Migrating
+	rechecked := false
 	for {
 		now, err := c.nextProgress(ctx, w, last)
 		switch {
@@ -69,11 +70,15 @@ func (c *Router) AwaitMigrations(ctx context.Context, w MigrationWait) (finished
 				running = append(running, m)
 			}
 		}
-		if running == nil {
+		switch {
+		case running != nil:
+			if w.Report != nil {
+				w.Report(running)
+			}
+		case len(finished) == len(w.Objects) || rechecked:
 			return finished, nil
-		}
-		if w.Report != nil {
-			w.Report(running)
+		default: // until its first turn is committed, a task reports the error of the previous version's function
+			last, rechecked = nil, true
 		}
 	}
 }

@@ -91,3 +91,22 @@ func TestTwoUpdatesWaitForOneMigration(t *testing.T) {
 		t.Errorf("got %s, %v", got, err)
 	}
 }
+
+// The stored error of a migration outlasts the update that fixes its function.
+func TestUpdateWaitsForARepairedMigration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		module := pricedVersions["PState"]
+		c := launchWith(t, module("none", settingBit(0, 0)), 1)
+		update(t, c, module("first", func(int) int { panic("a mistake") }))
+		synctest.Wait()
+		if migrations(t, c)[0].Err == "" {
+			t.Fatal("the migration has not failed")
+		}
+		update(t, c, module("first", settingBit(2, time.Second)))
+		update(t, c, module("next", settingBit(4, 0)))
+		all, err := c.PState("M", "$$p").Select(t.Context(), MapVals)
+		if got := fmt.Sprint(all); strings.Count(got, "7") != pricedRows {
+			t.Errorf("got %s, %v", got, err)
+		}
+	})
+}

@@ -124,7 +124,9 @@ func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []str
 			continue
 		}
 		warnings := slices.DeleteFunc(u.plan.Changes, func(w engine.Change) bool {
-			same := func(a engine.Change) bool { return a.Object == w.Object && a.Name == w.Name && a.KeepsData == w.KeepsData }
+			same := func(a engine.Change) bool {
+				return a.Object == w.Object && a.Name == w.Name && a.KeepsData == w.KeepsData
+			}
 			return w.Action != engine.ActionWarn || slices.ContainsFunc(approved, same)
 		})
 		for _, w := range warnings {
@@ -149,6 +151,7 @@ type preparedUpdate struct {
 	// migrations describes the running instance. mayWait is false if the update has already waited for that instance.
 	migrations engine.MigrationFacts
 	mayWait    bool
+	dryRun     bool
 }
 
 func (c *Cluster) prepareUpdate(
@@ -199,7 +202,7 @@ func (c *Cluster) prepareUpdate(
 		action = &meta.Mend{Update: *update}
 	}
 	u := &preparedUpdate{checkedModule: m, state: state, plan: c.plan(ctx, m, current, update.Deployment), action: action}
-	u.mayWait = awaited.instance != current.Now().Number
+	u.mayWait, u.dryRun = awaited.instance != current.Now().Number, dryRun
 	if slices.ContainsFunc(u.plan.Changes, engine.Change.AbandonsMigration) {
 		u.migrations, err = engine.ReadMigrationFacts(m.name, check.After)
 	}

@@ -29,9 +29,11 @@ type awaitedMigrations struct {
 	finished []string
 }
 
-// waitsFor reports whether a change is a warning that the update avoids by waiting.
+// waitsFor reports whether a change is a warning that the update may avoid by waiting. A failure may predate a fix of
+// the function, which only the tasks can tell. A dry run does not ask them.
 func (u *preparedUpdate) waitsFor(c engine.Change) bool {
-	return u.mayWait && c.AbandonsMigration() && !u.migrations.Failed[c.Object]
+	failed := u.dryRun && u.migrations.Failed[c.Object]
+	return u.mayWait && c.AbandonsMigration() && !failed
 }
 
 // awaitMigrations waits for the migrations that an update would abandon, and prints their progress.
@@ -46,11 +48,15 @@ func (c *Cluster) awaitMigrations(ctx context.Context, u *preparedUpdate) (await
 	}
 	w.Objects = slices.Compact(w.Objects)
 	objects := value.Escape(strings.Join(w.Objects, ", "))
-	fmt.Fprintf(c.output(), "Waiting for the migration of %s, which this update would abandon. Interrupting the wait "+
-		"changes nothing.\n", objects)
+	allFailed := !slices.ContainsFunc(w.Objects, func(object string) bool { return !u.migrations.Failed[object] })
+	if !allFailed {
+		fmt.Fprintf(c.output(), "Waiting for the migration of %s, which this update would abandon. Interrupting the wait "+
+			"changes nothing.\n", objects)
+	}
 	w.Report, w.Advanced = c.progressPrinter(), c.rewriteWatcher(ctx, u)
 	finished, err := c.AwaitMigrations(ctx, w)
 	switch {
+	case errors.Is(err, errUnknownProgress) && allFailed:
 	case errors.Is(err, errUnknownProgress):
 		return awaitedMigrations{}, fmt.Errorf("update %s: the migration of %s %w\nNothing was changed. Repeat the command "+
 			`when "ramaworkshop status %[1]s" shows progress. If the new function also accepts unconverted values, add %[4]s`,

@@ -101,6 +101,16 @@ func TestDeployWaitsForASlowMigration(t *testing.T) {
 	l.expectPrices(rows, 1|2|4)
 }
 
+func TestDeployWaitsForARepairedMigration(t *testing.T) {
+	const rows = 600
+	l := pricesCluster(t, 1, rows, "--tasks 1")
+	l.expectShell(migratePrices(2, "invalid"), 0)
+	l.expectEventually("invalid duration", "status", "Prices")
+	l.expectShell(migratePrices(2, "25ms"), 0)
+	l.expectShell(migratePrices(4, "0"), 0, "has finished")
+	l.expectPrices(rows, 1|2|4)
+}
+
 func TestDeployReplacesAStalledMigration(t *testing.T) {
 	l := pricesCluster(t, 1, 10, "--tasks 1")
 	l.expectShell(migratePrices(2, "invalid"), 0)
