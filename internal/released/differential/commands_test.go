@@ -70,7 +70,7 @@ func clusterCommands(g generator, n int) (all []invocation) {
 	add(names, "nodes")
 	add(names, "deploy", "--action", "update", "--source", "log", "--dry-run")
 	add(names, "deploy", "--action", "update", "--source", "log")
-	add(names, "scale", "Log", "--threads", "2")
+	add(names, "scale", "--module", "Log", "--threads", "2")
 	add(names, "verify", "Log")
 	add(names, "backup", "Log", "--to", "backups")
 	add(names, "restore", "Log", "--from", "backups", "--check")

@@ -98,10 +98,10 @@ s.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "*n", steps...)`
 		{"", pick(g, reader, `topologies.Microbatch("mail").Source("*in", "%batch")`)},
 		{reader, `topologies.Stream("mail")`},
 		{"", `s.DeclarePState("$$last", Long); steps = append(steps, LocalTransform("$$last", TermVal("*n")))`},
-		{partitioned, partitioned},
+		{partitioned, partitioned + " // unchanged"},
 	} {
 		module := fmt.Sprint("Terminal", i)
-		other := pick(g, "status %s", "verify %s", "scale %s --threads 2", "backup %s --to backups",
+		other := pick(g, "status %s", "verify %s", "scale --module %s --threads 2", "backup %s --to backups",
 			"set-option %s topology.max.retries 3")
 		scripts[module] = deployScript(module, fmt.Sprintf(body, edit.before), launchCommand+" --tasks "+pick(g, "2", "4")) +
 			fmt.Sprintf("ramaworkshop append %s '*in' %d\n", module, g.IntN(100)) +
