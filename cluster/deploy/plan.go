@@ -77,7 +77,7 @@ func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 		}
 		w := p.confirmed.OneTimeWarning("topology "+r.Topology, name, detail)
 		// Only a counted backlog is known to be lost. A PState that would miss records has its own warning.
-		w.KeepsData = r.Left == nil
+		w.KeepsData, w.Unverified = !r.Gone, r.Gone && r.Left == nil
 		p.add(w)
 	}
 	if _, _, err := u.state.Apply(meta.Command{Revision: meta.Revision, Do: u.action}); err != nil {
