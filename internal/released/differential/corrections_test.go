@@ -49,10 +49,24 @@ var corrections = []correction{
 	{"caret", "v0.7.0", "`certain` only if the run proves it", func(d difference) bool {
 		return strings.HasSuffix(d.key, ".suspects[].certain has the type bool") && d.now == missing
 	}},
+	{"stale", "v0.6.0", "A field that the value could have, but lacks, becomes zero", isNoLongerStale},
+	{"stale", "v0.8.0", "whose value does not fit resets its field", isNoLongerStale},
+	{"misfit", "v0.8.0", "whose value does not fit resets its field", func(d difference) bool {
+		return strings.Contains(d.key, loose) && (d.now == missing || zeroValue.MatchString(d.now) ||
+			strings.HasSuffix(d.key, " is nil") && d.now == "true")
+	}},
+	{"variable", "v0.8.0", "keeps a value that you assign to `c`", func(d difference) bool {
+		return d.key == "output" && strings.HasPrefix(d.was, "a cluster") && !strings.Contains(d.now, "a cluster")
+	}},
 	{"siblings", "v0.6.0", "names them on standard error", func(d difference) bool {
 		return strings.Contains(d.all["included"], d.key+".go")
 	}},
 }
+
+func isNoLongerStale(d difference) bool { return d.key == "stale" && d.now == "false" }
+
+// zeroValue matches the printed zero values. "0 true" is a nil slice or map.
+var zeroValue = regexp.MustCompile(`^([-0]*|false|0 true|(map)?\[[0 ]*\]|<nil> <nil>)$`)
 
 var lossyArgument = regexp.MustCompile(`argument 1 of the Go function: .* to Go type (float32: 1e\+300 |main\.Hidden\d+$)`)
 
