@@ -72,7 +72,8 @@ func (b *backlog) begin(a *asyncAppend) bool {
 	return a.counted
 }
 
-// full reports whether an append must wait. A closing client accepts the appends that have begun. The caller holds b.mu.
+// full reports whether an append must wait. A closing client accepts the appends that have begun. The caller holds
+// b.mu.
 func (b *backlog) full() bool {
 	return b.bytes >= cmp.Or(b.owner.limit, MaxBacklog)+b.extra && !b.owner.closing.Load()
 }

@@ -43,7 +43,7 @@ type MigrationWait struct {
 // have finished. The progress of any migration of the module counts, because a task runs them one after another.
 func (c *Router) AwaitMigrations(ctx context.Context, w MigrationWait) (finished []string, err error) {
 	var last []Migrating
-	rechecked := false
+	rechecks := 0
 	for {
 		now, err := c.nextProgress(ctx, w, last)
 		switch {
@@ -56,7 +56,7 @@ func (c *Router) AwaitMigrations(ctx context.Context, w MigrationWait) (finished
 				return finished, err
 			}
 			continue
-		case slices.Equal(now, last):
+		case slices.Equal(now, last) && !c.waitsForMicrobatch(ctx, w, now):
 			return finished, nil
 		}
 		var running []Migrating
@@ -75,12 +75,48 @@ func (c *Router) AwaitMigrations(ctx context.Context, w MigrationWait) (finished
 			if w.Report != nil {
 				w.Report(running)
 			}
-		case len(finished) == len(w.Objects) || rechecked:
+		case len(finished) == len(w.Objects) || rechecks == failureRechecks:
 			return finished, nil
-		default: // until its first turn is committed, a task reports the error of the previous version's function
-			last, rechecked = nil, true
+		case slices.ContainsFunc(now, Migrating.running): // a repaired migration may be queued after this one
+		default:
+			last, rechecks = nil, rechecks+1
 		}
 	}
+}
+
+// failureRechecks is the number of further polls that confirm a failure. Until a task has committed the first slice of
+// a migration, it reports the error of the previous version's function.
+const failureRechecks = 3
+
+func (m Migrating) running() bool { return m.Done < m.Tasks && m.Err == "" }
+
+// waitsForMicrobatch reports whether an awaited migration is only held up by a slow microbatch. A topology's PStates
+// are not migrated while it has unapplied writes.
+func (c *Router) waitsForMicrobatch(ctx context.Context, w MigrationWait, all []Migrating) bool {
+	p, err := c.ProgramContext(ctx, w.Module)
+	if err != nil || !c.sched.RealTime() {
+		return false
+	}
+	for i, topology := range p.Microbatches {
+		awaited, failed := false, false
+		for _, m := range all {
+			owned := func(s task.PState) bool { return s.Name == m.Object && s.Owner == len(p.Streams)+i }
+			if slices.ContainsFunc(p.PStates, owned) {
+				awaited = awaited || m.running() && slices.Contains(w.Objects, m.Object)
+				failed = failed || m.Err != ""
+			}
+		}
+		if !awaited || failed {
+			continue
+		}
+		poll, cancel := context.WithTimeout(ctx, w.StallAfter)
+		tasks, _ := c.Progress(poll, w.Module, topology.Name) // the next poll deals with tasks that do not answer
+		cancel()
+		if !slices.ContainsFunc(tasks, func(t task.Progressed) bool { return t.Why != nil }) {
+			return true
+		}
+	}
+	return false
 }
 
 func moduleIsGone(err error) bool {

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -104,9 +105,64 @@ func TestUpdateWaitsForARepairedMigration(t *testing.T) {
 		}
 		update(t, c, module("first", settingBit(2, time.Second)))
 		update(t, c, module("next", settingBit(4, 0)))
-		all, err := c.PState("M", "$$p").Select(t.Context(), MapVals)
-		if got := fmt.Sprint(all); strings.Count(got, "7") != pricedRows {
-			t.Errorf("got %s, %v", got, err)
+		wantPrices(t, c)
+	})
+}
+
+func wantPrices(t *testing.T, c *Cluster) {
+	t.Helper()
+	all, err := c.PState("M", "$$p").Select(t.Context(), MapVals)
+	if got := fmt.Sprint(all); strings.Count(got, "7") != pricedRows {
+		t.Errorf("got %s, %v", got, err)
+	}
+}
+
+func TestUpdateWaitsForARepairedMigrationAfterAnother(t *testing.T) {
+	module := func(otherID, id string, fn func(int) int) *ModuleDef {
+		return version(logDepot(), state("$$other", MapSchema(Long, Migrated(Long, otherID, settingBit(0, 0)))),
+			state("$$p", MapSchema(Long, Migrated(Long, id, fn))),
+			sourceOn("*in", ops.Range(0, 8*pricedRows).Out("*k"), LocalTransform("$$other", Key("*k"), TermVal("*r")),
+				Filter(Call(func(k int) bool { return k < pricedRows }, "*k")), LocalTransform("$$p", Key("*k"), TermVal("*r"))))
+	}
+	synctest.Test(t, func(t *testing.T) {
+		c := launchWith(t, module("none", "none", settingBit(0, 0)), 1)
+		update(t, c, module("none", "first", func(int) int { panic("a mistake") }))
+		suite.Eventually(t, "the migration fails", func() bool { return migrations(t, c)[1].Err != "" })
+		update(t, c, module("other", "first", settingBit(2, 0)))
+		update(t, c, module("other", "next", settingBit(4, 0)))
+		wantPrices(t, c)
+	})
+}
+
+func TestUpdateWaitsDuringASlowMicrobatch(t *testing.T) {
+	module := func(id string, bit int) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random)
+			setup.DeclareDepot("*slow", Random)
+			mb := topologies.Microbatch("mb")
+			mb.DeclarePState("$$other", MapSchema(Long, Migrated(Long, id, settingBit(0, 0))))
+			mb.DeclarePState("$$p", MapSchema(Long, Migrated(Long, id, settingBit(bit, 0))))
+			mb.Source("*in", "%mb", Invoke("%mb").Out("*r"), ops.Range(0, 8*pricedRows).Out("*k"),
+				LocalTransform("$$other", Key("*k"), TermVal("*r")),
+				Filter(Call(func(k int) bool { return k < pricedRows }, "*k")), LocalTransform("$$p", Key("*k"), TermVal("*r")))
+			mb.Source("*slow", "%mb", Invoke("%mb").Out("*r"), LocalTransform("$$other", Key(0), TermVal("*r")),
+				Async(func(context.Context) (any, error) {
+					time.Sleep(25 * time.Second)
+					return nil, nil
+				}))
+		})
+	}
+	synctest.Test(t, func(t *testing.T) {
+		c := launchWith(t, module("none", 0), 1)
+		must(t, c.WaitForMicrobatch(t.Context(), "M", "mb", 1))
+		update(t, c, module("first", 2))
+		_, err := c.Depot("M", "*slow").Append(t.Context(), 1)
+		must(t, err)
+		began := time.Now()
+		update(t, c, module("next", 4))
+		if waited := time.Since(began); waited < 20*time.Second {
+			t.Errorf("the update returned after %v of virtual time, before the microbatch", waited)
 		}
+		wantPrices(t, c)
 	})
 }

@@ -3,9 +3,12 @@ package rama_test
 import (
 	"context"
 	"errors"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
@@ -73,20 +76,51 @@ var callsThatWait = map[string]func(c *Cluster) error{
 }
 
 func TestTopologyWaitsForItsOwnThread(t *testing.T) {
-	suite.OnlyLong(t) // each call takes up to 20 seconds to fail
-	t.Parallel()
 	for name, call := range callsThatWait {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c, result := NewCluster(OnDisk(t.TempDir())), make(chan error, 1)
+		synctest.Test(t, func(t *testing.T) {
+			c, result := NewCluster(), make(chan error, 1)
 			launchRunning(t, c, Call(sync.OnceFunc(func() { result <- call(c) })))
+			time.Sleep(time.Second) // virtual; the watchdog does not see a turn that begins at time 0
 			// This call waits for as long, but blocks no thread, so it must succeed.
 			_, err := c.Depot("M", "*in").Append(t.Context(), 1, AppendAck)
 			must(t, err)
 			if err := <-result; !errors.Is(err, sched.ErrBlocksThread) {
-				t.Errorf("the call returns %v", err)
+				t.Errorf("%s returns %v", name, err)
 			}
 			must(t, c.Close())
+		})
+	}
+}
+
+// TestTopologyWaitsForOthers makes calls that block a thread, but do not need it.
+func TestTopologyWaitsForOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := NewCluster()
+		defer c.Close()
+		must(t, c.Launch(t.Context(), Module("Slow", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random)
+			topologies.Stream("s").Source("*in", "*v", Call(func() { time.Sleep(40 * time.Second) }))
+		}), Launch{Tasks: 1}))
+		launchRunning(t, c, Call(func() (Acks, error) { return c.Depot("Slow", "*in").Append(context.Background(), 1) }))
+		time.Sleep(time.Second) // virtual; the watchdog does not see a turn that begins at time 0
+		_, err := c.Depot("M", "*in").Append(t.Context(), 1)
+		must(t, err)
+	})
+	simulated := NewCluster(Seed(1))
+	defer simulated.Close()
+	launchRunning(t, simulated, Call(runtime.Gosched))
+	var callers sync.WaitGroup
+	defer callers.Wait()
+	for range 4 {
+		c := NewCluster()
+		launchRunning(t, c, Call(func() (Acks, error) { return simulated.Depot("M", "*in").Append(t.Context(), 1) }))
+		callers.Go(func() {
+			defer c.Close()
+			for range 20 {
+				if _, err := c.Depot("M", "*in").Append(t.Context(), 1); err != nil {
+					t.Error(err)
+				}
+			}
 		})
 	}
 }

@@ -124,5 +124,8 @@ func (f *Folder) put(e *exercises.Exercise, p program) error {
 			}
 		}
 	}
+	if isDangling(path) { // it led to one of the removed files
+		return writeFile(path, p.main)
+	}
 	return nil
 }

@@ -94,3 +94,16 @@ func TestPassingKeepsLinks(t *testing.T) {
 	_, err := os.Readlink(progress)
 	mustSucceed(t, err)
 }
+
+func TestResetOfALinkToASibling(t *testing.T) {
+	f := open(t, t.TempDir())
+	e := f.Catalog.Exercises[0]
+	mustSucceed(t, os.WriteFile(filepath.Join(filepath.Dir(f.File(e)), "answer.go"), []byte(ownWork), 0o644))
+	symlink(t, "answer.go", f.File(e))
+	mustSucceed(t, f.Reset(e))
+	if b, err := os.ReadFile(f.File(e)); string(b) != string(e.Start) {
+		t.Errorf("after the reset: %.40q, %v", b, err)
+	}
+	mustSucceed(t, f.Undo(e))
+	checkKept(t, f.File(e))
+}

@@ -42,7 +42,7 @@ func (r *Real) Wait(ctx context.Context, f *task.Future) (any, error) {
 		case <-done:
 			return f.Result()
 		case <-r.stuckThread():
-			if Caller() != TaskThread {
+			if _, limited := ctx.Deadline(); limited || Caller() != TaskThread {
 				continue
 			}
 			if err := AwaitOnThread(ctx, done); err != nil {

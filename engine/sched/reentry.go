@@ -33,6 +33,11 @@ func funcName(f any) string { return runtime.FuncForPC(reflect.ValueOf(f).Pointe
 
 // Caller returns the origin of the calling goroutine. It takes microseconds, so call it only before blocking.
 func Caller() Origin {
+	return origins[innermost(func(function string) bool { return origins[function] != Outside })]
+}
+
+// innermost returns the name of the innermost function on the stack that matches, or "".
+func innermost(matches func(function string) bool) string {
 	pcs := make([]uintptr, 64)
 	n := runtime.Callers(1, pcs)
 	for n == len(pcs) {
@@ -42,8 +47,10 @@ func Caller() Origin {
 	frames := runtime.CallersFrames(pcs[:n])
 	for {
 		frame, more := frames.Next()
-		if origin := origins[frame.Function]; origin != Outside || !more {
-			return origin
+		if matches(frame.Function) {
+			return frame.Function
+		} else if !more {
+			return ""
 		}
 	}
 }
@@ -88,7 +95,8 @@ func (s *Sim) lockForClient() {
 	if s.mu.TryLock() {
 		return
 	}
-	if Caller() == TaskThread {
+	turn := funcName((*Sim).turn)
+	if Caller() == TaskThread && innermost(func(function string) bool { return function == turn }) != "" {
 		panic("a Go function in dataflow cannot call a simulated cluster, which runs one event at a time: use " +
 			"DepotAppend or Select in the dataflow, or call the cluster from a function passed to Async")
 	}

@@ -12,6 +12,10 @@ import (
 // The watchdog prints a warning if a thread runs dataflow code for this long in a single turn.
 const stuck = 10 * time.Second
 
+// A blocked thread with an empty inbox is probably waiting for slow work elsewhere, so its call is ended only after this
+// time. It can still be waiting for its own turn, such as for the ack of the record that it is processing.
+const hopeless = 5 * time.Minute
+
 // ErrEndless is the error from Pool.Leave if dataflow is stuck in a call to a Go function. The only way to stop such a
 // call is to exit the process.
 var ErrEndless = errors.New("a Go function in dataflow has not returned")
@@ -28,10 +32,11 @@ func (g *realPool) lookForStuck() {
 		if warn {
 			w.told = w.turns
 		}
+		needed := len(w.in) > 0 || elapsed >= hopeless
 		w.mu.Unlock()
 		if elapsed < stuck {
 			next = min(next, stuck-elapsed)
-		} else {
+		} else if needed {
 			g.clock.raiseAlarm()
 		}
 		if warn && g.env.Print != nil {

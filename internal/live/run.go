@@ -119,7 +119,7 @@ func (r *Run) evaluate(ctx context.Context, text string) (ok bool, err error) {
 	}
 	r.follow(ctx, address)
 	if in.assigned {
-		r.trackAssignment()
+		r.trackAssignment(address)
 	}
 	if !r.o.Simulated {
 		return !in.failed, nil

@@ -40,9 +40,14 @@ func (r *Run) freeze(f clustercmd.Freeze) {
 	}
 }
 
-// trackAssignment treats an assignment to c like connect, which has failed if c holds no usable cluster.
-func (r *Run) trackAssignment() {
-	if c := r.p.c; c.Address != "" || c.InProcess {
+// trackAssignment treats an assignment to c like connect, which has failed if c holds no usable cluster. before is the
+// previous address of c.
+func (r *Run) trackAssignment(before string) {
+	c := r.p.c
+	if c.Address != "" && c.Address == before && r.cluster.Selection().Frozen == clustercmd.UseFailed {
+		return // the previous module is still selected
+	}
+	if c.Address != "" || c.InProcess {
 		r.cluster.Unfreeze(clustercmd.ConnectFailed)
 	} else if r.connected() {
 		r.freeze(clustercmd.OpenFailed)

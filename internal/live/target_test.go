@@ -30,6 +30,7 @@ func TestFailedSelectionRefusesCommands(t *testing.T) {
 	for _, failure := range []string{
 		"connect a b", "connect --tls", "connect a --tls-dir missing", "connect [::1]:1 x", "connect 'a", "connect a; nodes",
 		`connect("a")`, "connect a & nodes", "ramaworkshop connect a b", "ramaworkshop --dir d connect", "disconnect | x",
+		"modules && connect a b", "modules; connect a b", "modules && use Typo",
 		"use Typo", "use --module M", `use("M")`, `c = NewCluster(OnDisk(""))`,
 	} {
 		u.enter("connect", failure)

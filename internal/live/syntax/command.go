@@ -90,8 +90,22 @@ func (s Scope) Classify(text string) Kind {
 var selector = regexp.MustCompile(
 	`^(?:` + Program + `\s+(?:-\S+\s+(?:\S+\s+)??)*)?(connect|disconnect|use)\b\s*(:?=|,)?`)
 
-// Selector returns "connect", "disconnect" or "use" if an input is that command, however malformed, and otherwise "".
+// Selector returns "connect", "disconnect" or "use" if an input has that command, however malformed, and otherwise "".
 func (s Scope) Selector(text string) string {
+	if s.Classify(text) != Line {
+		return s.leadingSelector(text)
+	}
+	for _, command := range commandSeparator.Split(quotedPart.ReplaceAllString(text, "x"), -1) {
+		if word := s.leadingSelector(command); word != "" {
+			return word
+		}
+	}
+	return ""
+}
+
+var commandSeparator = regexp.MustCompile(`[;&|]+\s*`)
+
+func (s Scope) leadingSelector(text string) string {
 	m := selector.FindStringSubmatch(text)
 	if m == nil || m[2] != "" {
 		return ""
