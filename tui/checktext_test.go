@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/answertest"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -60,18 +60,15 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 
 func TestSummariesOfWrongAnswers(t *testing.T) {
 	t.Parallel()
-	g := program.NewGrader()
-	defer g.Close()
+	verdicts := answertest.Open(t)
 	for _, e := range exercises.All().Exercises {
 		if e.Commands != "" || !suite.Long() && e.ID != "polls" && e.ID != "four-edits" {
 			continue
 		}
 		for _, w := range e.Wrong()[:suite.Size(2, len(e.Wrong()))] {
 			t.Run(e.ID+"/"+w.Name, func(t *testing.T) {
-				v, err := g.Grade(t.Context(), e, w.Text, exercises.Options{Chapters: lessons.All(), Timeout: 5 * time.Minute})
-				if err != nil || v.Status != grade.NotYet {
-					t.Fatal(err, v)
-				}
+				t.Parallel()
+				v := verdicts.Of(t, e.ID, w)
 				wantSummary(t, w.Text, v)
 				for _, c := range v.Checks {
 					if c.Status == grade.NotYet && c.Code != "compile" && lessons.Find(lessons.All(), c.Lesson) == nil {

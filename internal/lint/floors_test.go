@@ -78,6 +78,7 @@ var floors = map[string]int{
 	"program":                      6,
 	"workshop":                     6,
 	"cluster/node":                 7,
+	"internal/answertest":          7,
 	"internal/torture":             7,
 	"tui":                          7,
 	"bench":                        7,

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/answertest"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
-	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
 // answerPrompt is the prompt of an exercise whose file can be saved.
@@ -85,23 +85,20 @@ func (p *answerPrompt) want(got string, parts ...string) {
 }
 
 // gradeWrong grades a stored wrong answer, and returns its first failed check.
-func gradeWrong(t testing.TB, e *exercises.Exercise, name string) (*exercises.Verdict, grade.Check, []byte) {
+func gradeWrong(
+	t testing.TB, verdicts answertest.Verdicts, e *exercises.Exercise, name string,
+) (*exercises.Verdict, grade.Check, []byte) {
 	t.Helper()
 	all := e.Wrong()
-	text := all[slices.IndexFunc(all, func(w exercises.Wrong) bool { return w.Name == name })].Text
-	g := program.NewGrader()
-	defer g.Close()
-	v, err := g.Grade(t.Context(), e, text, exercises.Options{})
-	if err != nil || v.Status != grade.NotYet {
-		t.Fatalf("%s/%s: %v, %+v", e.ID, name, err, v)
-	}
-	return v, v.Checks[slices.IndexFunc(v.Checks, func(c grade.Check) bool { return c.Status == grade.NotYet })], text
+	w := all[slices.IndexFunc(all, func(w exercises.Wrong) bool { return w.Name == name })]
+	v := verdicts.Of(t, e.ID, w)
+	return v, v.Checks[slices.IndexFunc(v.Checks, func(c grade.Check) bool { return c.Status == grade.NotYet })], w.Text
 }
 
 func TestFailedCheckAtThePrompt(t *testing.T) {
 	t.Parallel()
 	e := exercises.All().Find("share-list")
-	v, c, text := gradeWrong(t, e, "only-owners")
+	v, c, text := gradeWrong(t, answertest.Verdicts{}, e, "only-owners")
 	p, f := openAnswer(t, text), live.FailedCheck(v, c)
 	p.enter(`append CreateUser{NewUUID(), "zoe", "Zoe"}`)
 	p.want(p.offer(f), "Enter load failure to replace your 1 input")
@@ -170,6 +167,7 @@ func TestNamesOfIDs(t *testing.T) {
 // without a fault, 90% must be reproduced. The solution must then change the result of the last input.
 func TestFailuresOfWrongAnswers(t *testing.T) {
 	t.Parallel()
+	verdicts := answertest.Open(t)
 	sample := []string{"route-selects/entries", "mend-the-counts/k2-first", "exactly-once/no-retry", "vans/no-van"}
 	var mu sync.Mutex
 	total, reproduced := map[string]int{}, map[string]int{}
@@ -184,7 +182,7 @@ func TestFailuresOfWrongAnswers(t *testing.T) {
 				}
 				t.Run(e.ID+"/"+w.Name, func(t *testing.T) {
 					t.Parallel()
-					kind, ok := loadWrongAnswer(t, e, w.Name)
+					kind, ok := loadWrongAnswer(t, verdicts, e, w.Name)
 					mu.Lock()
 					defer mu.Unlock()
 					total[kind]++
@@ -206,8 +204,10 @@ func isFault(e *journal.Entry) bool {
 	return e.Kind == journal.Fault || e.Kind == journal.Error && strings.Contains(e.Text, "the machine crashed")
 }
 
-func loadWrongAnswer(t *testing.T, e *exercises.Exercise, name string) (kind string, reproduced bool) {
-	v, c, text := gradeWrong(t, e, name)
+func loadWrongAnswer(
+	t *testing.T, verdicts answertest.Verdicts, e *exercises.Exercise, name string,
+) (kind string, reproduced bool) {
+	v, c, text := gradeWrong(t, verdicts, e, name)
 	kind = "value"
 	if c.Got == "" {
 		kind = "no value"

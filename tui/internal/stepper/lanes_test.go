@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/answertest"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
-	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
@@ -166,6 +166,7 @@ func leaves(v any) (all []string) {
 // has the sizes that it gets at 80×24 and 120×36. It must show all of got, and all of the current record.
 func TestValuesInQuestionAreWhole(t *testing.T) {
 	t.Parallel()
+	verdicts := answertest.Open(t)
 	sample := []string{"share-list/no-second-hop", "move-todo/no-bound"}
 	for _, e := range exercises.All().Exercises {
 		if e.Chapter != "todo-app" {
@@ -177,13 +178,7 @@ func TestValuesInQuestionAreWhole(t *testing.T) {
 			}
 			t.Run(e.ID+"/"+wrong.Name, func(t *testing.T) {
 				t.Parallel()
-				g := program.NewGrader()
-				defer g.Close()
-				v, err := g.Grade(t.Context(), e, wrong.Text, exercises.Options{})
-				if err != nil || v.Status != grade.NotYet {
-					t.Fatalf("%v, %+v", err, v)
-				}
-				checkWhole(t, v)
+				checkWhole(t, verdicts.Of(t, e.ID, wrong))
 			})
 		}
 	}
