@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
+	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/costview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
@@ -21,7 +22,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // PrintMarkdown writes a text of the workshop as a command prints it: with colours where w is a
@@ -53,7 +53,7 @@ func PrintOverview(w io.Writer, m *overview.Module, plainly bool) error {
 // PrintDiff writes how the lines of one text become those of another: - goes, + comes.
 func PrintDiff(w io.Writer, from, to string) error {
 	out := printer(w)
-	for _, l := range valueview.DiffLines(workshop.Diff(draw.SplitLines(from), draw.SplitLines(to))) {
+	for _, l := range valueview.DiffLines(linediff.Diff(draw.SplitLines(from), draw.SplitLines(to))) {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err
 		}

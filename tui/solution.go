@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
@@ -104,7 +105,7 @@ func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
 		return o
 	}
 	o.lead = valueview.DiffPrefixWidth
-	lines := valueview.DiffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution))))
+	lines := valueview.DiffLines(linediff.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution))))
 	o.text = func(w int) []string {
 		head := append(commandLines(w), draw.Wrap("Diff from your file (-) to the solution (+). Other solutions may "+
 			"also be correct.", min(w, draw.ProseWidth))...)

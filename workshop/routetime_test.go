@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -26,7 +27,7 @@ func TestHalfDayFitsFourHours(t *testing.T) {
 			e := exercises.All().Find(id)
 			words += len(strings.Fields(e.Task))
 			minutes += perExercise
-			for _, edit := range Diff(strings.Split(string(e.Start), "\n"), strings.Split(string(e.Solution), "\n")) {
+			for _, edit := range linediff.Diff(strings.Split(string(e.Start), "\n"), strings.Split(string(e.Solution), "\n")) {
 				if edit.Op == '+' {
 					minutes += perLine
 				}

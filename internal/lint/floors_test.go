@@ -18,6 +18,7 @@ var floors = map[string]int{
 	"internal/spelling":            1,
 	"internal/snapshot":            1,
 	"internal/analysis":            3,
+	"internal/linediff":            1,
 	"internal/lists":               1,
 	"internal/suite":               1,
 	"engine/value":                 1,

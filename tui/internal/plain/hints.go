@@ -3,6 +3,7 @@ package plain
 import (
 	"fmt"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
@@ -81,7 +82,7 @@ func (p *workshopMode) solution(args []string) error {
 	}
 	p.say("Diff from your file to the solution. Lines with a minus are only in your file, and lines with a plus are " +
 		"only in the solution.")
-	for _, l := range valueview.DiffLines(workshop.Diff(draw.SplitLines(string(text)),
+	for _, l := range valueview.DiffLines(linediff.Diff(draw.SplitLines(string(text)),
 		draw.SplitLines(string(e.Solution)))) {
 		fmt.Fprintln(p.out, spoken(l))
 	}

@@ -8,10 +8,10 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // EditTarget returns the file and line of the selected check, note or entry, or else the first line that the exercise
@@ -38,7 +38,7 @@ func (x *Exercise) EditTarget(shown *runview.Run, focus pane.ID) (file string, l
 	return x.prompt.File, workLine(x.Exercise, a.Files.Text)
 }
 
-// maxDiffLines limits the input of workshop.Diff, whose cost is quadratic.
+// maxDiffLines limits the input of linediff.Diff, whose cost is quadratic.
 const maxDiffLines = 3000
 
 // boilerplate matches a trimmed line that is blank, a comment, a closing bracket or part of the imports.
@@ -49,7 +49,7 @@ var boilerplate = regexp.MustCompile(`^(|//.*|import .*|(\S+ )?"[^"]*"|[)}]+,?)$
 func workLine(e *exercises.Exercise, text []byte) int {
 	start := trimmedLines(e.Start)
 	target, n := len(start), 1
-	for _, edit := range workshop.Diff(start, trimmedLines(e.Solution)) {
+	for _, edit := range linediff.Diff(start, trimmedLines(e.Solution)) {
 		if edit.Op != ' ' && !boilerplate.MatchString(edit.Text) {
 			target = min(n, target)
 			break
@@ -62,7 +62,7 @@ func workLine(e *exercises.Exercise, text []byte) int {
 		return target
 	}
 	own, line := trimmedLines(text), 1
-	for _, edit := range workshop.Diff(start, own) {
+	for _, edit := range linediff.Diff(start, own) {
 		if edit.Op != '+' {
 			if target--; target == 0 {
 				break

@@ -10,9 +10,9 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
+	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // Nested values are trees beside each other, aligned by key, where there is room for that.
@@ -335,7 +335,7 @@ func TestCompare(t *testing.T) {
 
 func TestDiff(t *testing.T) {
 	split := func(s string) []string { return strings.Fields(s) }
-	es := workshop.Diff(split("a b c d e f g h i"), split("a b c x e f g h i y"))
+	es := linediff.Diff(split("a b c d e f g h i"), split("a b c x e f g h i y"))
 	var a, b, ops []string
 	for _, e := range es {
 		ops = append(ops, string(e.Op)+e.Text)
@@ -352,7 +352,7 @@ func TestDiff(t *testing.T) {
 	if !slices.Contains(ops, "-d") || !slices.Contains(ops, "+x") || len(ops) != 11 {
 		t.Errorf("got %q", ops)
 	}
-	far := DiffLines(workshop.Diff(split("1 2 3 4 5 6 7 8 9 0"), split("1 2 3 4 5 6 7 8 9 x")))
+	far := DiffLines(linediff.Diff(split("1 2 3 4 5 6 7 8 9 0"), split("1 2 3 4 5 6 7 8 9 x")))
 	if got := tuitest.PlainLines(far); got != "…\n  7\n  8\n  9\n- 0\n+ x" {
 		t.Errorf("got\n%s", got)
 	}

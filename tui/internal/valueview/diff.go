@@ -1,8 +1,8 @@
 package valueview
 
 import (
+	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // diffContext is how many kept lines stand around what changes.
@@ -12,7 +12,7 @@ const diffContext = 3
 const DiffPrefixWidth = 2
 
 // DiffLines draws a line diff, omitting unchanged lines that are far from a change.
-func DiffLines(es []workshop.Edit) []string {
+func DiffLines(es []linediff.Edit) []string {
 	near := make([]bool, len(es))
 	for i, e := range es {
 		if e.Op == ' ' {

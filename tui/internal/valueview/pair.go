@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 )
 
 // The two sides of a comparison.
@@ -121,7 +121,7 @@ func listPairs(ws, gs []element) []pair {
 	}
 	w, g := 0, 0 // where those begin that wait for one that is the same
 	i, j := 0, 0
-	for _, e := range workshop.Diff(printedElements(ws), printedElements(gs)) {
+	for _, e := range linediff.Diff(printedElements(ws), printedElements(gs)) {
 		switch e.Op {
 		case '-':
 			i++

@@ -1,4 +1,5 @@
-package workshop
+// Package linediff compares two texts line by line.
+package linediff
 
 // Edit is a line of a difference: kept (' '), only in the first text ('-') or only in the second
 // ('+').
