@@ -13,7 +13,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakeclass"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
@@ -36,9 +36,9 @@ func watchClass(t testing.TB, dir string) *driver {
 func TestClassViewFollowsTheDirectory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	tuitest.WriteLearner(t, dir, 1, 0)
+	fakeclass.WriteLearner(t, dir, 1, 0)
 	d := watchClass(t, dir).sees("Pupil 1", "Nobody is stuck")
-	tuitest.WriteLearner(t, dir, 11, 0)
+	fakeclass.WriteLearner(t, dir, 11, 0)
 	d.sees("2 learners · 1 stuck", "Pupil 11  first-module  11 min  3 attempts  The check",
 		`2  first-module  The check "the counts" fails: wrong task.`)
 	if err := d.press("n").sees("show names").misses("Pupil").press("q").wait(); err != nil {
@@ -106,14 +106,14 @@ func TestLessonFollowsTheRoute(t *testing.T) {
 func BenchmarkClass200(b *testing.B) {
 	dir, all := b.TempDir(), len(exercises.All().Exercises)
 	for n := range 200 {
-		tuitest.WriteLearner(b, dir, n, all-1-n%(all/2))
+		fakeclass.WriteLearner(b, dir, n, all-1-n%(all/2))
 	}
 	// Measure the worst-case delay: a learner's progress file is written just after the directory was polled.
 	b.Run("write-to-screen", func(b *testing.B) {
-		tuitest.WriteLearner(b, dir, 0, 0)
+		fakeclass.WriteLearner(b, dir, 0, 0)
 		d := watchClass(b, dir).sees("200 learners")
 		for finished := 1; b.Loop(); finished = 1 - finished {
-			tuitest.WriteLearner(b, dir, 0, all-1+finished)
+			fakeclass.WriteLearner(b, dir, 0, all-1+finished)
 			d.sees(fmt.Sprintf("%d finished", finished))
 		}
 	})
@@ -151,7 +151,7 @@ func BenchmarkClassOf200(b *testing.B) {
 			for finished := 1; b.Loop(); finished = 1 - finished {
 				b.StopTimer()
 				for _, f := range folders[:c.changed] {
-					tuitest.WriteLearner(b, f.Dir, 0, len(catalog.Exercises)-1+finished)
+					fakeclass.WriteLearner(b, f.Dir, 0, len(catalog.Exercises)-1+finished)
 					must(os.Rename(filepath.Join(f.Dir, "0"), filepath.Join(f.Dir, ".ramaworkshop", "progress.json")))
 				}
 				b.StartTimer()

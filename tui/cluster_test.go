@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
 )
 
 // fakeCluster is a cluster whose state the test controls.
@@ -34,8 +34,8 @@ type fakeCluster struct {
 
 func newFakeCluster() *fakeCluster {
 	f := &fakeCluster{exists: true, changed: make(chan struct{})}
-	f.snapshot.At = tuitest.Clock(0)
-	f.snapshot.Nodes, f.snapshot.State = tuitest.Cluster()
+	f.snapshot.At = fakecluster.Clock(0)
+	f.snapshot.Nodes, f.snapshot.State = fakecluster.Cluster()
 	return f
 }
 
@@ -146,7 +146,7 @@ func (f *fakeCluster) watchCount() int {
 }
 
 // set replaces the fake cluster's snapshot with a changed copy, and notifies the watchers. The copy's timestamp is
-// tuitest.Clock(seconds).
+// fakecluster.Clock(seconds).
 func (f *fakeCluster) set(seconds int, change func(now *clusterview.Snapshot, words *meta.Module)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -155,12 +155,12 @@ func (f *fakeCluster) set(seconds int, change func(now *clusterview.Snapshot, wo
 	f.changed = make(chan struct{})
 }
 
-// nextSnapshot returns a changed copy of prev, with the timestamp tuitest.Clock(seconds).
+// nextSnapshot returns a changed copy of prev, with the timestamp fakecluster.Clock(seconds).
 func nextSnapshot(
 	prev clusterview.Snapshot, seconds int, change func(now *clusterview.Snapshot, words *meta.Module),
 ) clusterview.Snapshot {
-	now := clusterview.Snapshot{At: tuitest.Clock(seconds), Nodes: append([]api.Node{}, prev.Nodes...)}
-	now.State = tuitest.NextState(prev.State)
+	now := clusterview.Snapshot{At: fakecluster.Clock(seconds), Nodes: append([]api.Node{}, prev.Nodes...)}
+	now.State = fakecluster.NextState(prev.State)
 	change(&now, now.State.Modules["Words"])
 	return now
 }
@@ -204,7 +204,7 @@ func TestCluster(t *testing.T) {
 			d.sees("node2 is now the lead", "no leader for thread 0").golden(name("cluster-lost"))
 			d.press("enter").sees("Cluster at 09:00:09", "launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
 			f.set(12, func(now *clusterview.Snapshot, _ *meta.Module) {
-				*now = clusterview.Snapshot{At: tuitest.Clock(12), Err: clustercmd.ErrNoCluster}
+				*now = clusterview.Snapshot{At: fakecluster.Clock(12), Err: clustercmd.ErrNoCluster}
 			})
 			d.sees("The cluster no longer exists.", "ramaworkshop cluster up").golden(name("cluster-gone"))
 		})

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
 	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
@@ -108,7 +108,7 @@ func TestDeployScreens(t *testing.T) {
 			t.Parallel()
 			f := newFakeCluster()
 			running := f.snapshot
-			f.snapshot, f.exists = clusterview.Snapshot{At: tuitest.Clock(0), Err: clustercmd.ErrNoCluster}, false
+			f.snapshot, f.exists = clusterview.Snapshot{At: fakecluster.Clock(0), Err: clustercmd.ErrNoCluster}, false
 			d := start(t, size[0], size[1], func(o *Options) { o.Cluster = f }).open("sign-up").sees("not yet")
 			d.golden(name("deploy")).press("7").sees("▸7", "There is no cluster yet.", "ramaworkshop cluster up").golden(name("deploy-none"))
 			f.mu.Lock()

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
 )
 
 // TestClusterFailover checks that the pane shows each stage of a failover: the healthy cluster, the election, and the
@@ -21,19 +21,19 @@ func TestClusterFailover(t *testing.T) {
 			f.set(second, func(now *clusterview.Snapshot, words *meta.Module) {
 				change(now, words.Now())
 				now.WebUI = "http://127.0.0.1:8888"
-				now.Activity = &clusterview.Activity{Workers: tuitest.Counters(now.State.Modules["Words"], second)}
+				now.Activity = &clusterview.Activity{Workers: fakecluster.Counters(now.State.Modules["Words"], second)}
 			})
 		}
-		at(1, func(_ *clusterview.Snapshot, i *meta.Instance) { tuitest.Replicate(i, 3, 0) })
+		at(1, func(_ *clusterview.Snapshot, i *meta.Instance) { fakecluster.Replicate(i, 3, 0) })
 		d.press("7").sees("★ Words/0")
 		at(2, func(*clusterview.Snapshot, *meta.Instance) {})
 		d.sees("2.4k/s · 21 queued", "lag 2").golden(name("replicated"))
 		at(3, func(now *clusterview.Snapshot, _ *meta.Instance) {
 			now.Nodes[2] = api.Node{Name: "node3", State: "failed"}
-			now.State = tuitest.Lose(now.State, "node3")
+			now.State = fakecluster.Lose(now.State, "node3")
 		})
 		d.sees("Words is degraded", "electing").golden(name("electing"))
-		at(4, func(_ *clusterview.Snapshot, i *meta.Instance) { tuitest.Elect(i, 2, 1, 3) })
+		at(4, func(_ *clusterview.Snapshot, i *meta.Instance) { fakecluster.Elect(i, 2, 1, 3) })
 		d.sees("Words is under-replicated", "worker 2 of Words elected").golden(name("elected"))
 		d.press("enter").sees("Cluster at 09:00:04", "3 replicas on node3 are unreachable")
 	}

@@ -27,6 +27,7 @@ var forbiddenImports = []struct{ from, to, why string }{
 // tuiLayers lists the packages of the terminal UI from the bottom up. A package must not import a package that comes
 // later in the list.
 var tuiLayers = []string{
+	"tui/internal/tuitest/fakeclass", "tui/internal/tuitest/fakecluster",
 	"tui/internal/tuitest", "tui/internal/scope", "tui/internal/environ", "tui/internal/draw", "tui/internal/markdown",
 	"tui/internal/course", "tui/internal/valueview", "tui/internal/stepper", "tui/internal/runview", "tui/internal/pane",
 	"tui/internal/costview", "tui/internal/verdictview", "tui/internal/tour", "tui/internal/subject",

@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakeclass"
 	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
@@ -54,7 +55,7 @@ func TestClassViewReportsAMissingDirectory(t *testing.T) {
 func TestClassScreensFitAndHideNames(t *testing.T) {
 	dir := t.TempDir()
 	for n := range 60 {
-		tuitest.WriteLearner(t, dir, n, n%26)
+		fakeclass.WriteLearner(t, dir, n, n%26)
 	}
 	m := New(classOptions(dir), noEnv)
 	const odd = "\x1b[2J\n\u202e名"
@@ -112,7 +113,7 @@ func TestClassScreensFitAndHideNames(t *testing.T) {
 func BenchmarkClass200(b *testing.B) {
 	dir, all := b.TempDir(), len(exercises.All().Exercises)
 	for n := range 200 {
-		tuitest.WriteLearner(b, dir, n, all-1-n%(all/2))
+		fakeclass.WriteLearner(b, dir, n, all-1-n%(all/2))
 	}
 	for _, name := range []string{"all-changed", "unchanged"} {
 		b.Run(name, func(b *testing.B) {

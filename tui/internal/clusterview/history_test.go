@@ -6,7 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
 )
 
 // TestClusterChanges checks that comparing two cluster snapshots reveals what happened to nodes and workers in between.
@@ -49,16 +49,16 @@ func TestClusterChanges(t *testing.T) {
 	}
 }
 
-// healthy returns a snapshot of the healthy cluster that tuitest.Cluster describes.
+// healthy returns a snapshot of the healthy cluster that fakecluster.Cluster describes.
 func healthy() Snapshot {
-	nodes, state := tuitest.Cluster()
-	return Snapshot{At: tuitest.Clock(0), Nodes: nodes, State: state}
+	nodes, state := fakecluster.Cluster()
+	return Snapshot{At: fakecluster.Clock(0), Nodes: nodes, State: state}
 }
 
-// nextSnapshot returns a changed copy of prev, with the timestamp tuitest.Clock(seconds).
+// nextSnapshot returns a changed copy of prev, with the timestamp fakecluster.Clock(seconds).
 func nextSnapshot(prev Snapshot, seconds int, change func(now *Snapshot, words *meta.Module)) Snapshot {
-	now := Snapshot{At: tuitest.Clock(seconds), Nodes: append([]api.Node{}, prev.Nodes...)}
-	now.State = tuitest.NextState(prev.State)
+	now := Snapshot{At: fakecluster.Clock(seconds), Nodes: append([]api.Node{}, prev.Nodes...)}
+	now.State = fakecluster.NextState(prev.State)
 	change(&now, now.State.Modules["Words"])
 	return now
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
 )
 
 // replicated returns a snapshot with the given numbers of nodes and modules. One module is named Words. The replication
@@ -25,7 +26,7 @@ func replicated(nodes, modules int) Snapshot {
 			m.Name = fmt.Sprint("Orders", n)
 		}
 		if m.Now().Workers[1].Node = "node1"; nodes >= 3 {
-			tuitest.Replicate(m.Now(), nodes, 3*n)
+			fakecluster.Replicate(m.Now(), nodes, 3*n)
 		}
 		s.State.Modules[m.Name] = m
 	}
@@ -38,7 +39,7 @@ func TestPictureSizes(t *testing.T) {
 	for _, c := range [][2]int{{1, 1}, {3, 2}, {3, 12}, {5, 1}, {5, 4}, {30, 1}, {30, 12}} {
 		s, v := replicated(c[0], c[1]), View{}
 		if c[0] > 1 {
-			s.Nodes[1].State, s.State = "failed", tuitest.Lose(s.State, "node2")
+			s.Nodes[1].State, s.State = "failed", fakecluster.Lose(s.State, "node2")
 		}
 		v.Update(s)
 		for _, size := range [][2]int{{78, 17}, {38, 29}, {118, 29}, {20, 10}, {5, 3}, {1, 1}} {
@@ -82,11 +83,11 @@ func TestElections(t *testing.T) {
 		}
 	}
 	lose := func(node string) func(*Snapshot, *meta.Instance) {
-		return func(now *Snapshot, _ *meta.Instance) { now.State = tuitest.Lose(now.State, node) }
+		return func(now *Snapshot, _ *meta.Instance) { now.State = fakecluster.Lose(now.State, node) }
 	}
 	step(1, lose("node1"), "Words is missing replicas: 3 replicas on node1 are unreachable|worker 0 of Words is electing a leader",
 		"◌ Words/0 electing")
-	step(2, func(_ *Snapshot, i *meta.Instance) { tuitest.Elect(i, 0, 1, 3) },
+	step(2, func(_ *Snapshot, i *meta.Instance) { fakecluster.Elect(i, 0, 1, 3) },
 		"worker 0 of Words elected node2 in term 3, replacing node1", "★ Words/0 elected")
 	step(8, func(*Snapshot, *meta.Instance) {}, "", "★ Words/0 leader")
 	step(9, func(_ *Snapshot, i *meta.Instance) {
@@ -98,10 +99,10 @@ func TestElections(t *testing.T) {
 	if v.History()[0].bad {
 		t.Error("a handover is marked as a failure")
 	}
-	step(9, func(_ *Snapshot, i *meta.Instance) { tuitest.Elect(i, 0, 0, 4) },
+	step(9, func(_ *Snapshot, i *meta.Instance) { fakecluster.Elect(i, 0, 0, 4) },
 		"the leadership of worker 0 of Words returned to its preferred node, node1, in term 4, which spreads the leaders evenly",
 		"elected")
-	step(9, func(_ *Snapshot, i *meta.Instance) { tuitest.Elect(i, 0, 1, 5) },
+	step(9, func(_ *Snapshot, i *meta.Instance) { fakecluster.Elect(i, 0, 1, 5) },
 		"worker 0 of Words elected node2 in term 5, replacing node1", "elected")
 	step(10, func(_ *Snapshot, i *meta.Instance) {
 		r := &i.Replicas[0][0]
@@ -124,15 +125,15 @@ func TestMeters(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	want(&Activity{tuitest.Counters(m, 10)}, "")
-	second := &Activity{tuitest.Counters(m, 12)}
+	want(&Activity{fakecluster.Counters(m, 10)}, "")
+	second := &Activity{fakecluster.Counters(m, 12)}
 	want(second, "▇ 2.4k/s · 21 queued")
 	want(second, "▇ 2.4k/s · 21 queued")
-	silent := &Activity{tuitest.Counters(m, 13)}
+	silent := &Activity{fakecluster.Counters(m, 13)}
 	silent.Workers[2].Threads = nil
 	want(silent, "▇▄ 1.2k/s · ≥7 queued")
-	tuitest.Elect(m.Now(), 1, 1, 3)
-	want(&Activity{tuitest.Counters(m, 14)}, "▇▄▂ 400/s · 21 queued")
+	fakecluster.Elect(m.Now(), 1, 1, 3)
+	want(&Activity{fakecluster.Counters(m, 14)}, "▇▄▂ 400/s · 21 queued")
 	for n, want := range map[float64]string{0: "0", 999: "999", 1000: "1.0k", 9960: "10k", 999600: "1.0M"} {
 		if got := abbreviate(n); got != want {
 			t.Errorf("%v is %s, want %s", n, got, want)

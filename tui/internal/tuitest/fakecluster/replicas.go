@@ -1,4 +1,4 @@
-package tuitest
+package fakecluster
 
 import (
 	"strconv"

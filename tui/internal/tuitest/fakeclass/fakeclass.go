@@ -1,4 +1,5 @@
-package tuitest
+// Package fakeclass writes the progress files of a class for tests.
+package fakeclass
 
 import (
 	"fmt"
