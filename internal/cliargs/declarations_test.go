@@ -1,4 +1,4 @@
-package inspect_test
+package cliargs_test
 
 import (
 	"image"
@@ -37,11 +37,11 @@ type (
 
 // TestDeclarations checks that a record entered in a shell equals the same record built by compiled code.
 func TestDeclarations(t *testing.T) {
-	constants := map[string]any{"inspect_test.High": level(3), "model.Name": "a\n"}
-	d := inspect.Declare("inspect_test", []reflect.Type{reflect.TypeFor[Event]()}, constants, interp.DSLNames())
+	constants := map[string]any{"cliargs_test.High": level(3), "model.Name": "a\n"}
+	d := inspect.Declare("cliargs_test", []reflect.Type{reflect.TypeFor[Event]()}, constants, interp.DSLNames())
 	source := &bundle.Source{Files: []bundle.File{{Name: "types.go", Text: d.Text}}, Renamed: d.Renamed}
 	got, err := cliargs.Value(`Event{Point: image.Point{X: 1}, Level: High, Wait: 5, Next: &Event{},
-		Keys: map[string][]inspect_test.Key{"image.Point": {{Name: model.Name}}}}`,
+		Keys: map[string][]cliargs_test.Key{"image.Point": {{Name: model.Name}}}}`,
 		func() (*bundle.Source, error) { return source, nil })
 	if err != nil {
 		t.Fatalf("%v\n%s", err, d.Text)

@@ -1,4 +1,4 @@
-package process_test
+package bundle
 
 import (
 	"bufio"
@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
 )
 
@@ -19,7 +18,7 @@ func TestWorkerFails(t *testing.T) {
 		`{"args": {}, "before": {"instance": 1}}`: "the request to scale the module does not include the module's metadata",
 	} {
 		var out strings.Builder
-		err := process.Main(t.Context(), bundle.LoadPacked, strings.NewReader(line+"\n"), &out, io.Discard)
+		err := process.Main(t.Context(), LoadPacked, strings.NewReader(line+"\n"), &out, io.Discard)
 		if output := out.String(); err != nil || !strings.HasPrefix(output, "failed ") ||
 			!strings.Contains(output, want) {
 			t.Errorf("%s: it says %q, %v, want failed ...%s...", line, output, err, want)
@@ -32,7 +31,7 @@ func TestHeartbeatWithPendingOrders(t *testing.T) {
 	in, orders := io.Pipe()
 	printed, out := io.Pipe()
 	done := make(chan error)
-	go func() { done <- process.Main(t.Context(), bundle.LoadPacked, in, out, io.Discard) }()
+	go func() { done <- process.Main(t.Context(), LoadPacked, in, out, io.Discard) }()
 	lines := bufio.NewScanner(printed)
 	for _, order := range []string{`{"heartbeat": true}`, "ping", "run\nping", "leave\nping"} {
 		fmt.Fprintln(orders, order)
