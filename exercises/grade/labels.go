@@ -89,6 +89,18 @@ func (t *T) withNames(c Check) Check {
 	return c
 }
 
+// nameIDsInFindings replaces the UUIDs that the grader has named. They come from the errors and warnings that a finding
+// quotes.
+func (o outcome) nameIDsInFindings() {
+	names := idnames.New()
+	for _, n := range o.Labels.IDs {
+		names.Set(n.UUID(), n.Name)
+	}
+	for i, c := range o.Checks {
+		o.Checks[i].Finding = names.Apply(c.Finding)
+	}
+}
+
 func (t *T) labelFailure(check string) {
 	if t.labeled.Failed == nil {
 		t.labeled.Failed = map[string]int{}

@@ -311,6 +311,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 		first = withOtherWarnings(first, why)
 		first.addTrace(why)
 	}
+	first.nameIDsInFindings()
 	if o.Journal != nil {
 		o.Journal(first.entries)
 	}
