@@ -107,7 +107,9 @@ func (v *lessonView) fit(w, h, current int) {
 		v.fitCode(places[s.Selected], moved)
 		return
 	}
-	if !v.paged {
+	if v.paged && v.Top < len(lines) {
+		v.Top = max(0, v.Top)
+	} else {
 		v.Clamp(len(lines), h)
 	}
 	if s.editing {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -98,6 +99,32 @@ func TestFoldedNotesEndAtAWord(t *testing.T) {
 		kept, _, _ := strings.Cut(ansi.Strip(folded[0]), "…")
 		if !strings.HasSuffix(kept, " ") || !strings.HasPrefix(note[0]+" ", kept) || draw.Width(folded[0]) > w {
 			t.Errorf("width %d: %q", w, folded[0])
+		}
+	}
+}
+
+// TestProgressAfterTurningPages moves the position of a lesson beyond the start or the end of its text. The first
+// frame must already show the corrected position.
+func TestProgressAfterTurningPages(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 60, 20)
+	for name, move := range map[string]func(){
+		"top":     func() { h.press("g") },
+		"page up": func() { h.press("up", "up", "up", "pgup") },
+		"wider window": func() {
+			for h.lesson().more() {
+				h.press("enter")
+			}
+			h.send(tea.WindowSizeMsg{Width: 200, Height: 20})
+		},
+	} {
+		h.send(tea.WindowSizeMsg{Width: 60, Height: 20})
+		h.run(h.workshop.openItem(h.workshop.Course.Find("lesson:hops")))
+		h.press("g", "enter")
+		move()
+		first := h.text()
+		if h.draw(); h.text() != first {
+			t.Errorf("%s: the frame\n%s\nbecame\n%s", name, first, h.text())
 		}
 	}
 }
