@@ -112,7 +112,7 @@ func (v *PartitionsView) renderTasks(w, h int, m *journal.Module, t *Travel) []s
 // holdsValues reports whether the boxes can show the records and changes of a run without cutting them. The result is
 // the same at each position, except that the value which a check has rejected always gets a lane.
 func (g grid) holdsValues(tallest int, m *journal.Module, t *Travel) bool {
-	if g.capacity() == 0 || t.showsWrong() {
+	if g.capacity() == 0 || t.showsWrong() || t.showsLaterResult() {
 		return false
 	}
 	lines, width := g.boxHeight-2, g.boxWidth-draw.CardMargin

@@ -28,9 +28,14 @@ func (t *Travel) applyNames() {
 	}
 }
 
-// MarkWrong marks the value that a check has rejected, at the current position only.
+// MarkWrong marks the value that a check has rejected, at the current position only. If the check names no PState
+// value, the panes show what the current record or query is about to return.
 func (t *Travel) MarkWrong(l grade.Labels) {
 	t.wrong, t.wrongAt = nil, t.Pos
+	checked := slices.Min(append(slices.Collect(maps.Values(l.Failed)), t.Limit))
+	if t.laterResult = nil; len(l.Failed) > 0 && l.PState == "" {
+		t.laterResult = t.resultUntil(checked)
+	}
 	parsed, _ := value.Parse(l.Keys)
 	list, ok := parsed.(*value.List)
 	if m := t.Module(""); !ok || m == nil || m.Name != l.Module || m.PStates[l.PState] == nil {
@@ -43,12 +48,33 @@ func (t *Travel) MarkWrong(l grade.Labels) {
 		wrong.Locations[0] = keys
 	}
 	defer t.GoTo(t.Pos)
-	t.GoTo(slices.Min(append(slices.Collect(maps.Values(l.Failed)), t.Limit)))
+	t.GoTo(checked)
 	if m := t.fold.Modules[l.Module]; m != nil && m.PStates[l.PState] != nil {
 		t.wrong = wrong
 		t.wrongValue, _ = valueview.At(m.PStates[l.PState].Tasks[l.Task], keys...)
 	}
 }
+
+// resultUntil returns the last result of the current journey after the position and up to entry n, or nil.
+func (t *Travel) resultUntil(n int) *journal.Entry {
+	if t.Pos == 0 || t.routes().journeys[t.Pos-1] == nil {
+		return nil
+	}
+	for _, e := range slices.Backward(*t.routes().journeys[t.Pos-1]) {
+		if isResult(e) && int64(t.Pos) < e.ID && e.ID <= int64(n) {
+			return e
+		}
+	}
+	return nil
+}
+
+// isResult reports whether e returns a value to a client.
+func isResult(e *journal.Entry) bool {
+	return e.Kind == journal.AckReturn || e.Kind == journal.Answer && e.Text == ""
+}
+
+// showsLaterResult reports whether the panes show laterResult. They must not give it away during a prediction.
+func (t *Travel) showsLaterResult() bool { return t.laterResult != nil && t.AtCheck() && !t.Covered }
 
 // showsWrong reports whether the panes mark a value that a check has rejected.
 func (t *Travel) showsWrong() bool {

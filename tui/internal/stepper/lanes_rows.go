@@ -34,8 +34,8 @@ const (
 	maxSetShown = 8
 )
 
-// rowsInQuestion returns the rows that must not be cut, in order of importance: the marked values, the current entry,
-// the current record, and its other effects from newest to oldest.
+// rowsInQuestion returns the rows that must not be cut, in order of importance: the marked values or the later
+// result, the current entry, the current record, and its other effects from newest to oldest.
 func (t *Travel) rowsInQuestion(current *journal.Entry, j journey, m *journal.Module) (rows []laneRow) {
 	marked, glyph := t.marked()
 	if marked != nil && m.PStates[marked.PState] != nil {
@@ -50,6 +50,11 @@ func (t *Travel) rowsInQuestion(current *journal.Entry, j journey, m *journal.Mo
 	}
 	if current == nil {
 		return rows
+	}
+	if t.showsLaterResult() {
+		r, _ := t.rowOf(t.laterResult, j, m)
+		r.entry, r.place = t.laterResult.ID, draw.Muted.Render("will return")
+		rows = append(rows, r)
 	}
 	add := func(e *journal.Entry) {
 		r, ok := t.rowOf(e, j, m)
@@ -101,7 +106,7 @@ func (t *Travel) rowOf(e *journal.Entry, j journey, m *journal.Module) (r laneRo
 		} else if t.showsWrong() && isMisplaced(e, t.wrong) {
 			r.remark = "but read on task " + strconv.Itoa(t.wrong.Task)
 		}
-	case e.Kind == journal.AckReturn, e.Kind == journal.Answer && e.Text == "":
+	case isResult(e):
 		r = laneRow{task: e.Task, place: draw.Muted.Render("returns"), value: e.New}
 	case e.Kind == journal.Select && e.Why == "":
 		r = laneRow{task: e.Task, mark: draw.Current.Render(draw.HereGlyph), place: t.place(e.Object, e.Path)}

@@ -137,6 +137,31 @@ func TestRandomLanes(t *testing.T) {
 	}
 }
 
+func TestCheckShowsLaterResult(t *testing.T) {
+	t.Parallel()
+	entries := tuitest.Journal(4,
+		journal.Entry{Kind: journal.Append, Task: 1, Object: "*d", New: "x"},
+		journal.Entry{Kind: journal.Event, Task: 1, Cause: 2},
+		journal.Entry{Kind: journal.Hop, Task: 1, To: 3, Event: 3},
+		journal.Entry{Kind: journal.Event, Task: 3, Cause: 4},
+		journal.Entry{Kind: journal.AckReturn, Task: 3, Event: 5, New: "taken"},
+	)
+	for _, c := range []struct {
+		marked, failed, shown int
+		want                  bool
+	}{{3, 6, 3, true}, {5, 6, 5, true}, {3, 6, 4, false}, {3, 5, 3, false}, {6, 6, 6, false}} {
+		tr := NewTravel(entries)
+		tr.GoTo(c.marked)
+		tr.MarkWrong(grade.Labels{Failed: map[string]int{"the ack": c.failed}})
+		tr.GoTo(c.shown)
+		for _, w := range []int{56, 160} {
+			if got := renderTasks(tr, w, 30); strings.Contains(got, `will return  "taken"`) != c.want {
+				t.Errorf("%+v:\n%s", c, got)
+			}
+		}
+	}
+}
+
 // leaves returns the printed scalars in a value that a check compared. An ID is printed by its name.
 func leaves(v any) (all []string) {
 	if r, ok := v.(*value.Record); ok {
@@ -167,7 +192,7 @@ func leaves(v any) (all []string) {
 func TestValuesInQuestionAreWhole(t *testing.T) {
 	t.Parallel()
 	verdicts := answertest.Open(t)
-	sample := []string{"share-list/no-second-hop", "move-todo/no-bound"}
+	sample := []string{"share-list/no-second-hop", "move-todo/no-bound", "create-user/other-text"}
 	for _, e := range exercises.All().Exercises {
 		if e.Chapter != "todo-app" {
 			continue

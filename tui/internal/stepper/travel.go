@@ -48,6 +48,8 @@ type Travel struct {
 	wrongAt int
 	// wrongValue is what the check found there, which a later write may have stored.
 	wrongValue any
+	// laterResult is what the record or query at wrongAt returns between there and the failed check, or nil.
+	laterResult *journal.Entry
 
 	// Covered is set during a Prediction, which hides the entries that the user has not reached yet.
 	Covered bool
