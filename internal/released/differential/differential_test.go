@@ -72,7 +72,7 @@ func pick[T any](g generator, choices ...T) T { return choices[g.IntN(len(choice
 
 func TestReleases(t *testing.T) {
 	if *seed == 0 {
-		t.Skip("builds two releases: pass -seed")
+		t.Skip("builds the releases: pass -seed")
 	}
 	values, edits := valueProbes(newGenerator(*seed), 800), editProbes(newGenerator(*seed), 60)
 	calls, outages := outageProbes(newGenerator(*seed), 30)
@@ -83,6 +83,9 @@ func TestReleases(t *testing.T) {
 	for _, f := range []family{
 		values.compiled(), values.interpreted(), edits.compiled(), edits.interpreted(), outages,
 		layoutProbes(newGenerator(*seed), 80), commandProbes(t, newGenerator(*seed), releases[0].source, 30),
+		terminalProbes(newGenerator(*seed)), successionProbes(newGenerator(*seed)),
+		promptProbes(newGenerator(*seed), 60), courseProbes(newGenerator(*seed), 12), explainProbes(),
+		rowProbes(newGenerator(*seed), 100),
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
@@ -133,7 +136,7 @@ func TestSample(t *testing.T) {
 					delete(recorded, release)
 				}
 			}
-			if len(recorded) != 2 {
+			if len(recorded) != comparedReleases {
 				t.Errorf("%s does not match the generated probes: run this test with -record", file)
 			}
 		})
