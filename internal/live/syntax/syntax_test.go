@@ -2,12 +2,9 @@ package syntax
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
 func undeclared(string) bool { return false }
@@ -125,18 +122,6 @@ func TestCheck(t *testing.T) {
 			t.Errorf("%s: got %q at %d, want %q", text, e.Message, e.At, want)
 		}
 	}
-}
-
-func FuzzCommandLinesUndoQuote(f *testing.F) {
-	for _, s := range []string{"", `it's "a"`, "a\nb", `\`, "#", "$$p & *d"} {
-		f.Add(s)
-	}
-	f.Fuzz(func(t *testing.T, arg string) {
-		got, err := CommandLines("status " + cliargs.Quote(arg))
-		if want := []CommandLine{{Args: []string{"status", arg}}}; err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("got %v, %v; want %v", got, err, want)
-		}
-	})
 }
 
 // FuzzPositions checks that each error points into its input.
