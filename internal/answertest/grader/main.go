@@ -1,5 +1,5 @@
-// Grader grades an answer for package answertest. Its argument is the ID of the exercise. It reads the answer from
-// standard input, and writes the encoded verdict to standard output.
+// Command grader grades an answer for package answertest. Its argument is the ID of the exercise. It reads the answer
+// from standard input, and writes the encoded verdict to standard output.
 package main
 
 import (
