@@ -1,3 +1,5 @@
+//go:build medium
+
 package bench
 
 import (
@@ -124,7 +126,7 @@ func TestAsynchronousPostgresIsRejected(t *testing.T) {
 	suite.OnlyLong(t)
 	primary := findPostgres()
 	if primary == nil {
-		t.Skip("PostgreSQL is not installed")
+		t.Skip("install PostgreSQL to run this test")
 	}
 	checkNoLeaks(t)
 	q := newPostgresQuorum(primary)

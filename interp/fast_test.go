@@ -190,7 +190,7 @@ func compareWithYaegi(t *testing.T, name, text string) []string {
 }
 
 func TestFastPathAgreesWithYaegi(t *testing.T) {
-	for i := range uint64(suite.Size(12, 300)) {
+	for i := range uint64(suite.Few(t, 4, suite.Size(12, 300))) {
 		// Remove the generated Main function, because it calls recover. The test program should resemble a typical
 		// module, which never calls recover.
 		text, _, _ := strings.Cut(progen.Functions("main", *seed+i), "func Main()")

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/progen"
 )
@@ -28,6 +29,7 @@ var generators = map[string]func(string, uint64) string{
 
 // TestGenerated runs random programs that are stored with what the compiler's print.
 func TestGenerated(t *testing.T) {
+	suite.OnlyMedium(t)
 	for _, name := range programs(t, "testdata/generated") {
 		want := string(readFile(t, strings.TrimSuffix(name, ".go")+".out"))
 		out, err := runGenerated(readFile(t, name), interp.LoadOptions{})

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
 )
 
@@ -15,6 +16,7 @@ import (
 // must depend only on the answer and the seed. For example, a loop over a map must not append records, or stop at the
 // first mistake that it finds.
 func TestGradersDoNotDependOnMapOrder(t *testing.T) {
+	suite.OnlyMedium(t)
 	reported := map[string]bool{} // avoids duplicate reports for helper files that exercises share
 	for _, e := range exercises.All().Exercises {
 		fset := token.NewFileSet()

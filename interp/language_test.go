@@ -43,7 +43,11 @@ func TestLanguage(t *testing.T) {
 		if filepath.Base(dir) == "random" && !*write {
 			cases = cases[:suite.Size(8, len(cases))]
 		}
-		for _, c := range cases {
+		step := suite.Few(t, 6, 1)
+		for i, c := range cases {
+			if i%step != 0 && !*write {
+				continue
+			}
 			got := runCase(c, c.prelude(t))
 			if *write {
 				c.out, c.journal = got.out, got.journal

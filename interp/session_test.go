@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
@@ -82,6 +83,7 @@ func runTranscript(script string) string {
 // TestCorpusInSession loads each corpus program into a REPL session, and runs the program from the prompt. The output
 // must match that of a normal run.
 func TestCorpusInSession(t *testing.T) {
+	suite.OnlyMedium(t)
 	ran := 0
 	for _, name := range programs(t, corpus) {
 		want, err := os.ReadFile(strings.TrimSuffix(name, ".go") + ".out")

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/fingerprint"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/std"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
@@ -21,6 +22,7 @@ const (
 // What is generated from our own packages fits them as they are now. The standard library's may
 // be older: a later release only adds to it, and what has been added is not offered yet.
 func TestSymbolsAreUpToDate(t *testing.T) {
+	suite.OnlyMedium(t)
 	if _, err := exec.LookPath("go"); err != nil {
 		t.Skip("it needs the go command")
 	}

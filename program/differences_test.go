@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
@@ -42,6 +43,7 @@ func differencesIn(source string) ([]differs.Warning, error) {
 }
 
 func TestSolutionsArePortable(t *testing.T) {
+	suite.OnlyMedium(t)
 	for _, e := range exercises.All().Exercises {
 		warnings, err := differencesIn(string(e.Solution))
 		if err != nil {

@@ -79,6 +79,7 @@ var runModes = []struct {
 // TestHindered checks that every run mode reports a failing topology in Outcome.Hindered. The report must appear even
 // if the program never receives the error or never exits.
 func TestHindered(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name, key, depot, end string

@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestGraderReportsProgressOnlyOfSearches checks that a grader reports "Searching for failures" if and only if it
 // injects faults. Even a very short search must be reported.
 func TestGraderReportsProgressOnlyOfSearches(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := grader(t)
 	for id, searches := range map[string]bool{"create-user": true, "library": true, "arithmetic": false} {

@@ -52,14 +52,20 @@ func exercise(t *testing.T, id string) *exercises.Exercise {
 // every right answer. The long suite grades everything here, right answers with many seeds.
 func TestCatalog(t *testing.T) {
 	if testing.Short() {
-		t.Skip("it grades every exercise")
+		t.Skip("it grades every exercise: omit -short")
 	}
+	chapters := map[string]bool{}
 	for _, e := range interpreted() {
+		opensChapter := !chapters[e.Chapter]
+		chapters[e.Chapter] = true
 		t.Run(e.ID, func(t *testing.T) {
+			if !opensChapter {
+				suite.OnlyMedium(t)
+			}
 			t.Parallel()
 			all := suite.Long() || slices.Contains(sample, e.ID)
 			p := exercises.Proof{
-				IDs: []string{e.ID}, Solutions: all, Starts: true, Wrong: all,
+				IDs: []string{e.ID}, Solutions: all || opensChapter, Starts: true, Wrong: all,
 				Report: func(r exercises.ProofResult) {
 					if r.Problem != "" {
 						t.Errorf("%s, %s: %s", r.Exercise, r.File, r.Problem)
@@ -109,6 +115,7 @@ func TestCostReports(t *testing.T) {
 
 // An answer whose measurement does not finish is reported as too expensive. One that lacks an object gets no report.
 func TestCostOfUnusualAnswers(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	e := exercises.All().Find("connections")
 	measure := func(old, with string, o exercises.Options) *cost.Report {
@@ -131,7 +138,7 @@ func TestCostOfUnusualAnswers(t *testing.T) {
 	}
 }
 
-// sample are the exercises that stand for all in the default suite.
+// sample are the exercises that stand for all, except in the long suite.
 var sample = []string{"first-module", "hash-and-global", "edit-todo"}
 
 // interpreted returns the exercises that need no cluster.
@@ -236,6 +243,7 @@ func TestCancelled(t *testing.T) {
 
 // An endless loop ends at the deadline, with its place.
 func TestDeadline(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	e := exercise(t, "mend-the-counts")
 	endless := strings.Replace(string(e.Start), `setup.DeclareDepot("*depot", Random)`, "for {\n}", 1)
@@ -255,6 +263,7 @@ func TestDeadline(t *testing.T) {
 // So does an endless loop of dataflow, which the interpreter does not see: only the grader's line that
 // waits for it.
 func TestDeadlineInDataflow(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	e := exercise(t, "explode-map")
 	endless := strings.Replace(string(e.Solution), ").Out(\"*key\", \"*value\"),\n	Emit(\"*key\", \"*value\"),", ").Out(\"*k\", \"*v\"),", 1)
@@ -291,6 +300,7 @@ func TestBrokenGrader(t *testing.T) {
 }
 
 func TestManyAtOnce(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := grader(t)
 	if err := g.Warm(); err != nil {
@@ -314,6 +324,7 @@ const share = 16
 // The compiler comes to the same verdicts. RAMAWORKSHOP_LONG=SEED compiles some of all start files, solutions and wrong
 // answers, which the seed chooses.
 func TestNative(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := grader(t)
 	seed := os.Getenv(suite.Variable)
@@ -369,6 +380,7 @@ func sameVerdict(t *testing.T, g *program.Grader, e *exercises.Exercise, name st
 // What a learner's paths do to the TestPStates of a grader is in the journal; what the grader tries to recognise a
 // mistake is not.
 func TestJournalHasTheTestPStatesOfAGrader(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := grader(t)
 	for id, want := range map[string]int{"build-the-value": 4, "schema-errors": 5, "four-queries": 8, "four-edits": 8} {

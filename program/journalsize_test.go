@@ -98,6 +98,7 @@ func TestJournalOfAGrowingList(t *testing.T) {
 // TestJournalOfLargeRecords checks that a run with many records of 1 MB succeeds. Records must be stored in full until
 // the journal reaches its size limit, and truncated after that.
 func TestJournalOfLargeRecords(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
 		`appends(60, func(i int) any { return fmt.Sprint(i, strings.Repeat("x", 1_000_000)) })`, 5*time.Minute)

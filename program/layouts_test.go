@@ -92,6 +92,7 @@ func outputOf(t *testing.T, path string, native bool) string {
 }
 
 func TestLayoutsAgreeWithGoRun(t *testing.T) {
+	suite.OnlyMedium(t)
 	suite.ShareBuildCache(t)
 	for seed := range suite.Size[uint64](3, 24) {
 		files, entry, target := randomLayout(rand.New(rand.NewPCG(seed, 0)))

@@ -30,6 +30,7 @@ func firstFailure(t *testing.T, g *Grader, id, text string) (c grade.Check, ok b
 // TestSuggestionsFixTheMistake breaks a solution, replaces the mistake with what the verdict suggests, and expects
 // the result to pass.
 func TestSuggestionsFixTheMistake(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := NewGrader()
 	defer g.Close()

@@ -12,11 +12,13 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestNamesOfTheGrader checks that a learner's declarations do not clash with the grader's. It redeclares all of the
 // grader's names in the learner's file.
 func TestNamesOfTheGrader(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := grader(t)
 	for _, e := range sampled(t) {

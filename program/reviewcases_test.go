@@ -267,6 +267,7 @@ func latest(pstate string) string {
 func accepting(code string) string { return "\n//review:accept-file " + code + " not the subject\n" }
 
 func TestReviewCases(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, c := range reviewCases {
 		t.Run(c.name, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -118,6 +119,7 @@ func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 // TestSessionBeginsAgain checks that a REPL session restarts if the running code ignores an interrupt. Go variables are
 // lost, but other declarations, such as types and functions, are restored.
 func TestSessionBeginsAgain(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	p := newPrompt(t, 50*time.Millisecond, exercises.File{Name: "own.go", Text: []byte(
 		"package main\n\nvar start = 5\n\nfunc Twice(n int) int { return 2 * n }\n")})

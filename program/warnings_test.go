@@ -46,6 +46,7 @@ func gradeInProcess(t *testing.T, e *exercises.Exercise, file []byte) (grade.Res
 
 // TestNoSlipsInSolutions checks that correct answers produce no warnings about likely mistakes ("slips").
 func TestNoSlipsInSolutions(t *testing.T) {
+	suite.OnlyMedium(t)
 	for i, e := range exercises.All().Exercises {
 		// Skip the exercises that need a cluster. The default suite checks every 13th exercise.
 		if e.Commands != "" || i%suite.Size(13, 1) != 0 {

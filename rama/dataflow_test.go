@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -139,6 +140,7 @@ func TestSelectInAVariable(t *testing.T) {
 
 // A recursion that never ends fails its event, however much stack each call takes.
 func TestEndlessRecursion(t *testing.T) {
+	suite.OnlyMedium(t)
 	wide := []Stmt{}
 	for _, v := range []string{"*a", "*b", "*c", "*d", "*e", "*f", "*g", "*h", "*i", "*j"} {
 		wide = append(wide, ops.Explode(L{1}).Out(v))

@@ -13,6 +13,7 @@ type box struct{ In any }
 // TestValuesWithoutEnd checks that the depth limit stops a loop that keeps nesting a value. It tries every operation
 // that can nest values.
 func TestValuesWithoutEnd(t *testing.T) {
+	suite.OnlyMedium(t)
 	for name, next := range map[string]any{
 		"Tuple":       ops.Tuple("*v"),
 		"Conj":        ops.Conj(L{}, "*v"),
@@ -76,6 +77,7 @@ func TestCyclicGoData(t *testing.T) {
 // TestExpressionsWithoutEnd checks the nesting limit for expressions and statements. Code within the limit must run,
 // and deeper code must fail with a short error message.
 func TestExpressionsWithoutEnd(t *testing.T) {
+	suite.OnlyMedium(t)
 	deep := func(n int) (*Expr, Stmt) {
 		e, s := ops.Inc(1), Stmt(ops.Println())
 		for range n {

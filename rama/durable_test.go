@@ -224,7 +224,7 @@ func TestKilledProcess(t *testing.T) {
 		return
 	}
 	if testing.Short() {
-		t.Skip("starts a process")
+		t.Skip("starts a process: omit -short")
 	}
 	dir := t.TempDir()
 	last := map[string]int64{}

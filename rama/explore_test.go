@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -111,6 +112,7 @@ func TestExploreAgreesWithBruteForce(t *testing.T) {
 }
 
 func TestExploreNeverReportsWhatItDidNotCover(t *testing.T) {
+	suite.OnlyMedium(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	n := 0

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -55,12 +56,14 @@ func checkNoLostEvents(
 }
 
 func TestNoRecordWaits(t *testing.T) {
+	suite.OnlyMedium(t)
 	checkNoLostEvents(t, func(rng *rand.Rand) any {
 		return M{"list": rng.IntN(5), "user": fmt.Sprint("u", rng.IntN(3)), "gone": rng.IntN(3) == 0}
 	}, []*ModuleDef{owned()}, func(*Cluster, int) error { return nil })
 }
 
 func TestNoMicrobatchWaits(t *testing.T) {
+	suite.OnlyMedium(t)
 	checkNoLostEvents(t, func(rng *rand.Rand) any { return fmt.Sprint("w", rng.IntN(3)) },
 		[]*ModuleDef{countWords(), censusModule()},
 		func(c *Cluster, sent int) error {

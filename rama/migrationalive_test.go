@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -203,6 +204,7 @@ func TestDepotMigrationAndSources(t *testing.T) {
 // A client's select that takes many turns, and an event's, are answered whole, however often the module
 // is updated meanwhile, and while what they read migrates.
 func TestUpdateWhileReading(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const n = 5000
 	c := NewCluster()

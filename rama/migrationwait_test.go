@@ -139,6 +139,7 @@ func TestUpdateWaitsDuringASlowMicrobatch(t *testing.T) {
 		return Module("M", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*in", Random)
 			setup.DeclareDepot("*slow", Random)
+			setup.SetOption("mb", "topology.microbatch.poll.new.data.frequency.millis", 1) // start during the migration
 			mb := topologies.Microbatch("mb")
 			mb.DeclarePState("$$other", MapSchema(Long, Migrated(Long, id, settingBit(0, 0))))
 			mb.DeclarePState("$$p", MapSchema(Long, Migrated(Long, id, settingBit(bit, 0))))

@@ -34,10 +34,10 @@ func TestRandomPrograms(t *testing.T) {
 	})
 }
 
-// hundreds checks a property n hundred times, or as often as -rapid.checks says.
+// hundreds checks a property n hundred times, or as often as -rapid.checks says. In the default suite, n is 1.
 func hundreds(t *testing.T, n int, f func(t *rapid.T)) {
 	t.Helper()
-	if often := flag.Lookup("rapid.checks"); often.Value.String() != often.DefValue {
+	if often := flag.Lookup("rapid.checks"); often.Value.String() != often.DefValue || !suite.Medium(t) {
 		n = 1
 	}
 	for range n {

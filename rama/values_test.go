@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -150,6 +151,7 @@ func nested(levels int) any {
 
 // Large values go everywhere; those that nest deeper than 1000 levels nowhere.
 func TestLargeAndDeepValues(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 2, Random, func(s *StreamTopology) { s.DeclarePState("$$v", MapSchema(String, Object)) }, "*v",

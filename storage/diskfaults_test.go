@@ -186,6 +186,7 @@ var (
 // TestEveryFailure makes each file system operation fail, once or permanently. Acknowledged writes must survive, even
 // after a power loss. There must be no wrong results, hanging calls or leaked goroutines.
 func TestEveryFailure(t *testing.T) {
+	suite.OnlyMedium(t)
 	states := allStates()
 	for _, kind := range writeOps {
 		everyFailure(t, states, kind, true)

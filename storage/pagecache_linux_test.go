@@ -28,7 +28,7 @@ func TestScrubReadsTheDisk(t *testing.T) {
 	_, err = control.WriteString("data")
 	ok(t, errors.Join(err, control.Sync(), unix.Fadvise(int(control.Fd()), 0, 0, unix.FADV_DONTNEED)))
 	if diskReads(t, func() { _, _ = control.ReadAt(make([]byte, 1), 0) }) == 0 {
-		t.Skip("the temporary directory is not on a block device")
+		t.Skip("the temporary directory is not on a block device: set TMPDIR to a directory on a disk")
 	}
 
 	db := openForTest(t, Options{Dir: t.TempDir()})

@@ -59,6 +59,7 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 }
 
 func TestSummariesOfWrongAnswers(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	verdicts := answertest.Open(t)
 	for _, e := range exercises.All().Exercises {
@@ -81,6 +82,7 @@ func TestSummariesOfWrongAnswers(t *testing.T) {
 }
 
 func TestSummaryOfLongParts(t *testing.T) {
+	suite.OnlyMedium(t)
 	for n := range 64 {
 		part := func(bit int, text string) string { return strings.Repeat(text, 1+40*(n>>bit&1)) }
 		did := part(0, "it stopped ")

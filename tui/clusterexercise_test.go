@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
@@ -68,6 +69,7 @@ func TestMainAndTheCluster(t *testing.T) {
 
 // TestCommandsAreNotTruncated checks that the commands of a cluster exercise are not truncated at any window size.
 func TestCommandsAreNotTruncated(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	h := newHarness(t, 80, 24)
 	for _, e := range h.workshop.Folder.Catalog.Exercises {

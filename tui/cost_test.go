@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -21,6 +22,7 @@ func costlyAnswer(id, name string) string {
 // TestCostPane checks that a correct but wasteful solution passes, with a note about its cost. Pressing enter on the
 // note must jump to the expensive event. There, the Source pane must show how many rows the line reads.
 func TestCostPane(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()
@@ -37,6 +39,7 @@ func TestCostPane(t *testing.T) {
 }
 
 func TestLineCostsAfterThePrompt(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const id = "mend-the-counts"
 	g := program.NewGrader()

@@ -31,6 +31,7 @@ func lessonColumn(screen string) string {
 // TestExperimentsFitOnOneScreen reads each lesson until an experiment's instruction appears, and then runs and edits
 // the sample that the keys select. The default suite takes the lessons with a module, a long sample and two samples.
 func TestExperimentsFitOnOneScreen(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, ch := range lessons.All() {
 		for _, l := range ch.Lessons {

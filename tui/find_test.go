@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
@@ -33,6 +34,7 @@ func TestFind(t *testing.T) {
 
 // TestNames checks that the Names page opens from every screen, and returns to that screen when closed.
 func TestNames(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for name, scene := range map[string]func(h *harness){
 		"home": func(*harness) {}, "lesson": func(h *harness) { h.press("enter") },

@@ -10,6 +10,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
@@ -25,6 +26,7 @@ func startLive(t *testing.T, w, h int, change ...func(*Options)) *driver {
 
 // TestLivePanes makes a counter count twice, and repairs it, as a learner would.
 func TestLivePanes(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const id = "first-module"
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
@@ -110,6 +112,7 @@ func TestPlainSampleAndPrompt(t *testing.T) {
 // TestLiveKeysAtAllSizes presses every key of the keymap beside a running sample, where a lesson's keys and the panes'
 // keys meet.
 func TestLiveKeysAtAllSizes(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	h := newHarness(t, 80, 24)
 	h.set.console = realConsoles()
@@ -141,6 +144,7 @@ func TestLiveKeysAtAllSizes(t *testing.T) {
 }
 
 func TestFailedCheckOpensAtThePrompt(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const id = "share-list"
 	g := program.NewGrader()
@@ -153,6 +157,7 @@ func TestFailedCheckOpensAtThePrompt(t *testing.T) {
 }
 
 func TestPlainTriesFailedCheck(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()

@@ -283,7 +283,7 @@ func TestEverySizeFits(t *testing.T) {
 			t.Parallel()
 			h := newHarness(t, 80, 24)
 			scene(h)
-			n, thinned := 0, suite.Size(17, 1)
+			n, thinned := 0, suite.Few(t, 101, suite.Size(17, 1))
 			for w := 20; w <= 200; w++ {
 				for rows := 8; rows <= 60; rows++ {
 					// A part of all sizes for each scene, and all of those that are near a border.
@@ -400,7 +400,7 @@ func TestAnyKeys(t *testing.T) {
 		}
 	}
 	keys = append(keys, "backspace", "ä", "w", "enter", "enter", "esc", "3", "4", "5", "right", "right")
-	for seed := range uint64(4) {
+	for seed := range suite.Few(t, 1, uint64(4)) {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
 			rng := rand.New(rand.NewPCG(seed, 1))

@@ -32,6 +32,7 @@ func keyNamed(label string) string {
 // TestOfferedKeysWork opens every lesson and exercise, focuses each of its panes and its prompt, and checks each key that
 // the footer or a hint offers there. The default suite takes every eighth item.
 func TestOfferedKeysWork(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		t.Run(fmt.Sprint(size[0]), func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
@@ -50,6 +51,7 @@ func TestOutline(t *testing.T) {
 // TestOutlineFinds checks that a search matches keys and values, even in collapsed branches. Pressing the enter key
 // must jump to the match.
 func TestOutlineFinds(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{
 		{Key: valueview.Caption("users: "), Value: users(100_000)},
@@ -65,6 +67,7 @@ func TestOutlineFinds(t *testing.T) {
 
 // TestOutlineOfLongThings checks that a very long string can be expanded, scrolled and searched.
 func TestOutlineOfLongThings(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	text := strings.Repeat("0123456789 漢字 and so on\n", 40_000) + "the end"
 	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{

@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
@@ -103,6 +104,7 @@ func TestWorkbench(t *testing.T) {
 
 // A project has no exercise, course or folder, so no action may depend on one.
 func TestWorkbenchKeys(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	f := &fakeProject{}
 	f.text.Store("deposit()")

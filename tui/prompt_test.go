@@ -17,7 +17,7 @@ func startPrompt(t *testing.T, w, h int, typed ...string) (d *driver, got *[]str
 	t.Helper()
 	master, slave, err := pty.Open()
 	if err != nil {
-		t.Skip(err)
+		t.Skip("needs access to a pseudo-terminal:", err)
 	}
 	if err := pty.Setsize(master, &pty.Winsize{Rows: uint16(h), Cols: uint16(w)}); err != nil {
 		t.Fatal(err)

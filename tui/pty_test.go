@@ -18,7 +18,7 @@ func startPTY(t *testing.T, change func(o *Options)) *driver {
 	t.Helper()
 	master, slave, err := pty.Open()
 	if err != nil {
-		t.Skip(err)
+		t.Skip("needs access to a pseudo-terminal:", err)
 	}
 	if err := pty.Setsize(master, &pty.Winsize{Rows: 24, Cols: 80}); err != nil {
 		t.Fatal(err)

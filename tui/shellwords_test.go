@@ -16,7 +16,7 @@ import (
 // it may be an unquoted path.
 func TestEditorCommand(t *testing.T) {
 	if runtime.GOOS == "windows" {
-		t.Skip("the programs are scripts")
+		t.Skip("the programs are scripts: run this test on Unix")
 	}
 	home := t.TempDir()
 	subl := filepath.Join(home, "Sublime Text.app", "bin", "subl")

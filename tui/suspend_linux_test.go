@@ -7,11 +7,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestSuspendWhileStartingChildren acts as the shell of a job that starts children while it suspends itself. The shell
 // must see the job stop every time.
 func TestSuspendWhileStartingChildren(t *testing.T) {
+	suite.OnlyMedium(t)
 	const jobVariable, rounds = "RAMAWORKSHOP_TEST_SUSPEND", 300
 	if os.Getenv(jobVariable) != "" {
 		suspendForever(t)

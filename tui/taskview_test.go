@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
@@ -38,6 +39,7 @@ func TestTaskNamesTheFolder(t *testing.T) {
 // TestTasksFitTheirPane checks the code samples in every exercise's instructions. In a multi-pane layout, each sample
 // must wrap to fit the Exercise pane without losing any words.
 func TestTasksFitTheirPane(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	words := func(s string) string {
 		s = strings.NewReplacer("\\\n", " ", "//", " ").Replace(s)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -38,6 +39,7 @@ func (d *driver) openGraded(id string) *driver {
 
 // What comes of wrong answers in the chapter on PStates, as the real grader tells it.
 func TestTreeScreens(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()
@@ -124,6 +126,7 @@ func TestNoRun(t *testing.T) {
 }
 
 func TestPanesShowTheFailedCheck(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()

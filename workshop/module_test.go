@@ -63,6 +63,7 @@ func readFile(t *testing.T, path string) string {
 // TestChecksWithoutNetwork checks that Go tools work offline in a workshop folder. They must report no errors in the
 // exercises, in the API stubs, or in a program that uses the supported Go version.
 func TestChecksWithoutNetwork(t *testing.T) {
+	suite.OnlyMedium(t)
 	dir := t.TempDir()
 	prepareForVet(t, open(t, dir))
 	writeFile(t, filepath.Join(dir, "scratch", "main.go"), `package main
@@ -88,6 +89,7 @@ func main() {
 // TestEditorMarks checks the errors that an editor shows when it uses the DSL stubs. An invalid partitioner or option
 // must be reported at the right source position.
 func TestEditorMarks(t *testing.T) {
+	suite.OnlyMedium(t)
 	dir := t.TempDir()
 	prepareForVet(t, open(t, dir))
 	writeFile(t, filepath.Join(dir, "scratch", "main.go"), `package main
@@ -110,7 +112,7 @@ var _ = Module("M", func(setup *Setup, topologies *Topologies) {
 // or the installed Go version if that is older.
 func TestLanguage(t *testing.T) {
 	if runtime.GOOS == "windows" {
-		t.Skip("the commands are scripts")
+		t.Skip("the commands are scripts: run this test on Unix")
 	}
 	supported := "1.26"
 	for _, c := range []struct{ version, script, want string }{
@@ -156,6 +158,7 @@ replace (
 // TestModuleOfEarlierVersions opens a folder whose go.mod was written by an earlier release. The generated lines must
 // be updated, and all other lines preserved.
 func TestModuleOfEarlierVersions(t *testing.T) {
+	suite.OnlyMedium(t)
 	goLine := "go 1.26"
 	without := func(text string, parts ...string) string {
 		for _, p := range parts {
@@ -201,6 +204,7 @@ const own = "github.com/ramaworkshop/ramaworkshop/"
 
 // TestHoverTexts checks the doc comments that editors show for the DSL. Each comment must start with the declared name.
 func TestHoverTexts(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for pkg, keep := range map[string][]string{
 		"rama": nil, "rama/ops": {own + "rama"}, "rama/aggs": {own + "rama"}, "exercises/grade": {own + "rama"},
@@ -264,6 +268,7 @@ var (
 // TestExamplesInTexts type-checks the code examples in the doc comments of the API stubs. It treats each example as
 // input at the interactive prompt.
 func TestExamplesInTexts(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	dir := t.TempDir()
 	open(t, dir)

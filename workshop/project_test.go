@@ -9,10 +9,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 func TestProjectsShareAWorkspaceWithoutNetwork(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Chdir(t.TempDir())
 	dirs := []string{"./a/api", "./b/api", "./-x", "./my shop", "./店", "./log", "./type", "./main", "./v2", "./2go"}
 	for i, dir := range dirs {
@@ -74,6 +76,7 @@ func TestRefreshStubs(t *testing.T) {
 }
 
 func TestLinkedProjectCanMove(t *testing.T) {
+	suite.OnlyMedium(t)
 	clone, err := filepath.Abs("..")
 	mustSucceed(t, err)
 	t.Chdir(t.TempDir())

@@ -31,7 +31,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: 1.27.x # .ci/run uses Go 1.26
-      - run: go test -timeout 30m ./...
+      - run: go test -timeout 30m -tags medium -run . ./...
 
   # The tests have never run on these systems. Remove continue-on-error when they have passed.
   other-systems:
@@ -52,7 +52,7 @@ jobs:
         with:
           go-version: ${{ matrix.go }}
       - run: go run ./cmd/ramaworkshop check --solutions first-module
-      - run: go test -timeout 30m ${{ matrix.packages }}
+      - run: go test -timeout 30m -tags medium -run . ${{ matrix.packages }}
 
   vulnerabilities:
     runs-on: ubuntu-latest

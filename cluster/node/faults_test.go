@@ -27,7 +27,7 @@ var (
 // timing.
 func TestRandomFaults(t *testing.T) {
 	t.Parallel()
-	for seed := *faultSeed; seed < *faultSeed+*faultSeeds; seed++ {
+	for seed := *faultSeed; seed < *faultSeed+suite.Few(t, 1, *faultSeeds); seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			h := &faultRun{T: t, rack: newRack(t, 3), random: rand.New(rand.NewPCG(seed, 0)),
 				states: map[uint64]string{}, versions: map[uint64]uint64{}}

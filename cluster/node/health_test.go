@@ -113,6 +113,7 @@ func awaitPage(t *testing.T, n *Node, path, want string) {
 }
 
 func TestConductorWithStalledDiskGivesWay(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	disks := map[string]*sync.RWMutex{}
 	nodes := openThree(t, func(c *Config) {
@@ -179,6 +180,7 @@ func TestLeadershipLeavesCutLink(t *testing.T) {
 // TestUnreachableLeaderGivesWay checks that a leader is replaced if no node can call it, even though its outgoing calls
 // work.
 func TestUnreachableLeaderGivesWay(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	nodes := openThree(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })
 	at := awaitLeader(t, nodes)

@@ -276,6 +276,7 @@ func TestPlannedStopKeepsVoter(t *testing.T) {
 }
 
 func TestRestoredNodeWaits(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := newRack(t, 3)
 	before := r[0].launch("old", r[0]).Now().Workers[0].Incarnation
 	r[0].shutDown()
@@ -358,6 +359,7 @@ func TestDestroyAfterLostDisk(t *testing.T) {
 // TestLostQuorum crashes two of three conductors. It checks that the survivor restarts its worker without a quorum, and
 // that the cluster can be recovered on the survivor. When the other two return, they must join the recovered cluster.
 func TestLostQuorum(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := newRack(t, 3)
 	before := r[0].launch("words", r[0], r[1]).Now().Workers[0]
 	// Wait for r[0] to save the cluster state in the background. r[0] will need the saved state to restart without a

@@ -120,7 +120,7 @@ func TestPathSpellings(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, dir := range []string{"~/old", "nas:x", "~draft"} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
-			t.Skip(err)
+			t.Skip("needs a file system that allows this name:", err)
 		}
 	}
 	for path, want := range map[string]string{"~/old": "./~/old", "nas:x": "nas:x", "~draft": "~draft"} {

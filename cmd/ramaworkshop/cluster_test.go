@@ -125,6 +125,7 @@ func (l *learner) checkRemoved(pids []int) {
 }
 
 func TestClusterUpDown(t *testing.T) {
+	suite.OnlyMedium(t)
 	l := newLearner(t)
 	l.expect("has no cluster", "cluster", "down")
 	l.expect("!--nodes: expected 1 to 9", "cluster", "up", "--nodes", "0")
@@ -204,6 +205,7 @@ func TestClusterStop(t *testing.T) {
 // TestClusterAfterCrash checks recovery from a machine crash. After a crash, the cluster's files still refer to dead
 // processes.
 func TestClusterAfterCrash(t *testing.T) {
+	suite.OnlyMedium(t)
 	l := newLearner(t)
 	l.expect("node1 ", "cluster", "up", "--nodes", "1")
 	pids := l.pids()
@@ -230,6 +232,7 @@ func TestClusterAfterCrash(t *testing.T) {
 // TestClusterMoved checks the cluster commands in a workshop folder that was moved or copied. Such a folder still
 // contains the cluster files of the original folder.
 func TestClusterMoved(t *testing.T) {
+	suite.OnlyMedium(t)
 	l := newLearner(t)
 	l.expect("and keep their data", "cluster", "up", "--nodes", "1")
 	pids := l.pids()
@@ -363,6 +366,7 @@ func TestClusterLostWorker(t *testing.T) {
 // TestClusterPartition checks that both sides of a network partition keep running and report each other as gone. After
 // the partition heals, they must form one cluster again.
 func TestClusterPartition(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	l := newLearner(t)
 	l.startCluster(3)

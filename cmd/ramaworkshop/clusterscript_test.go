@@ -38,7 +38,7 @@ var Silent = Module("Silent", func(setup *Setup, _ *Topologies) { setup.DeclareD
 	}
 	worker, err := exec.Command("pgrep", "-P", strconv.Itoa(node.cmd.Process.Pid)).Output()
 	if err != nil {
-		t.Skip("there is no pgrep, which finds the worker: ", err)
+		t.Skip("install pgrep, which finds the worker, to run this test:", err)
 	}
 	pid, err := strconv.Atoi(strings.TrimSpace(string(worker)))
 	if err != nil {
@@ -112,6 +112,7 @@ var Endless = Module("Endless", func(setup *Setup, _ *Topologies) { setup.Declar
 
 // TestOperatingProgram checks that the programs in docs/cluster/clients.md run exactly as written.
 func TestOperatingProgram(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	text, err := os.ReadFile("../../docs/cluster/clients.md")
 	if err != nil {
@@ -206,8 +207,9 @@ func TestClusterScripts(t *testing.T) {
 		Dir: "testdata/cluster",
 		Setup: func(e *testscript.Env) error {
 			if filepath.Base(e.WorkDir) == "script-held" && !suite.Long() {
-				e.T().Skip("part of the long suite: its workers spin until updates time out")
+				e.T().Skip("part of the long suite, because its workers spin until updates time out: set " + suite.Variable + "=1")
 			}
+			sizeScript(t, e, "append", "tokens")
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("RAMAWORKSHOP_CLUSTER", node.address)
 			e.Setenv("EXAMPLES", examples)

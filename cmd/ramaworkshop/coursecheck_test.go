@@ -19,6 +19,7 @@ import (
 // TestDamagedExercises damages one exercise of a course. The course check must report the defect once, with its
 // position, and must still check the other exercises.
 func TestDamagedExercises(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()
@@ -133,6 +134,7 @@ func checkDraft(t *testing.T, g exercises.Grader, dir string) string {
 // TestGoesOnWithDamaged checks a course in which the second exercise starts from the first exercise's solution. If that
 // solution is broken, the course check must skip the second exercise's start file.
 func TestGoesOnWithDamaged(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	dir := t.TempDir()
 	for _, name := range []string{"01-first", "02-second"} {

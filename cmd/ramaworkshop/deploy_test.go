@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -123,6 +124,7 @@ func totalVisits(t *testing.T, c *rama.Cluster) int64 {
 // TestDeploy appends continuously to a module on three nodes. It checks that no append fails during an update or
 // scaling, that a killed worker is restarted, and that every acknowledged record is counted.
 func TestDeploy(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	first := startNode(t, "node1", "--bootstrap-expect", "3")
 	startNode(t, "node2", "--bootstrap-expect", "3", "--join", first.gossip)

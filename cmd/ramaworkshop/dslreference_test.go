@@ -58,6 +58,7 @@ var selfContained = regexp.MustCompile(`^((Run|SelectIn|TransformIn)\(.*\n?)+$`)
 //
 // The long suite also checks that the examples do not depend on each other, by running them in separate REPL sessions.
 func TestReferenceExamples(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	sessions := map[string][]*lessons.Entry{}
 	for _, e := range lessons.Reference() {

@@ -449,6 +449,7 @@ func quickAnswer(id, outcome string) answer { return answer{id: id, outcome: out
 func slowAnswer(id, outcome string) answer  { return answer{id: id, outcome: outcome, slow: true} }
 
 func TestFrontEndsAgree(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name, open string
@@ -514,7 +515,7 @@ func TestFrontEndsFollowTheModel(t *testing.T) {
 	t.Parallel()
 	ids := []string{countsID, selectsID, userID, profileID}
 	outcomes := []string{passes, passes, passes, fails, fails, fails, crashes, panics, dies, tooLarge}
-	for seed := range suite.Size[uint64](2, 40) {
+	for seed := range suite.Few(t, 1, suite.Size[uint64](2, 40)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			runHistory(t, "", func(r *workshopRun) {

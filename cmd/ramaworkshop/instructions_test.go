@@ -234,6 +234,7 @@ func parseInstruction(line string) (verb, arg, want string) {
 
 // TestInstructions runs the scripts against the real command, in a terminal of 80 by 24 cells.
 func TestInstructions(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for id, script := range instructions {
 		if name, ok := strings.CutPrefix(id, "exercise:"); ok && exercises.All().Find(name).Commands != "" {

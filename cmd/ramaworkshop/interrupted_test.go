@@ -14,6 +14,7 @@ import (
 	"github.com/creack/pty"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const sleeperSource = `package main
@@ -137,6 +138,7 @@ func TestTerminated(t *testing.T) {
 // TestProgramRemoved checks that the watch command keeps working when its executable is removed, as happens during "go
 // install".
 func TestProgramRemoved(t *testing.T) {
+	suite.OnlyMedium(t)
 	if _, err := os.Stat("/proc/self/exe"); err != nil {
 		t.Skip("only Linux can start a program that is gone")
 	}

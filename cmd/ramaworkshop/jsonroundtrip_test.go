@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const bankModule = `package bank
@@ -38,6 +40,7 @@ var Bank = Module("Bank", func(setup *Setup, topologies *Topologies) {
 // TestFaithfulJSON checks that JSON output preserves the types of values, and that saved records can be appended again.
 // It also checks that both the CLI and the REST API warn about a record that no topology handles.
 func TestFaithfulJSON(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	l := newLearner(t)
 	l.startCluster(1)

@@ -72,6 +72,7 @@ func TestReplaceDisk(t *testing.T) {
 }
 
 func TestRemoveNode(t *testing.T) {
+	suite.OnlyMedium(t)
 	l, _ := startWordsCluster(t, "3")
 	l.expect("!the nodes are node1, node2, node3", "node", "drain", "node9")
 	l.expect("!node3 is running", "node", "remove", "node3")

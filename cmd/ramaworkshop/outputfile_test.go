@@ -66,6 +66,7 @@ func startShopNode(t *testing.T, dir string) string {
 // TestEveryOutput checks the commands that write output files. It avoids the real /dev/stdout, because a buggy command
 // might replace that symbolic link with a file. The test creates equivalent links instead.
 func TestEveryOutput(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	descriptors := "/dev/fd"
 	if runtime.GOOS == "linux" {
@@ -128,6 +129,7 @@ func TestOutputReplacesOnlyAfterSuccess(t *testing.T) {
 }
 
 func TestImportFlagsAndSettings(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	dir := t.TempDir()
 	runScript(t, dir, `printf '"#__a"\n"#__b"\nbad\n"#__L4"\n' >in
@@ -147,6 +149,7 @@ func TestImportFlagsAndSettings(t *testing.T) {
 }
 
 func TestRunThatDoesNotStart(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{"shop.go": settingsShop, "nomain.go": "package main\n", "syntax.go": "func {"})

@@ -16,11 +16,13 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestWorkerIsLost checks the status reports of a module that has lost one worker. They must include the data of the
 // remaining workers, and state what is missing.
 func TestWorkerIsLost(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	l, _ := startWebClusterN(t, "3")
 	const visits = "Visits <b>"
@@ -77,6 +79,7 @@ var Endless = Module("Endless", func(setup *Setup, topologies *Topologies) {
 // TestEndlessIsNamed blocks a task thread with an infinite loop. The web UI's overview page must name the looping code
 // the first time that the page is loaded.
 func TestEndlessIsNamed(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	l := newLearner(t)
 	l.startCluster(1)

@@ -36,6 +36,7 @@ func TestHandMadeFolderIsAProject(t *testing.T) {
 
 // TestExamples checks that every example works with run, explain and review, or says that it must be compiled.
 func TestExamples(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	modules, err := filepath.Glob("../../examples/*/module.go")
 	if err != nil || len(modules) < 4 {

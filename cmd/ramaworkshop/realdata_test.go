@@ -66,6 +66,7 @@ func (w *writer) opened(run string, err error, want ...string) {
 }
 
 func TestPermissionForRealData(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	w, file := newWriter(t), filepath.Join(t.TempDir(), "main.go")
 	source, data, opened := []byte(writerHead+w.code), w.data, w.opened

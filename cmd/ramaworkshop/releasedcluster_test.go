@@ -25,6 +25,7 @@ import (
 // TestReleasedClusterStopped checks that this version can open the data of a cluster from an earlier release. That
 // cluster's nodes were shut down one after another, which left node3 as the only Raft voter.
 func TestReleasedClusterStopped(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	checkReleasedCluster(t, "stopped")
 }

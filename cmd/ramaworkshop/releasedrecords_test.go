@@ -12,6 +12,7 @@ import (
 // TestReleasedStructRecords starts a node whose interpreted modules stored structs without descriptions of their
 // types.
 func TestReleasedStructRecords(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	c := unpackReleased(t, "fourth/node")
 	c.start(1)
@@ -21,6 +22,7 @@ func TestReleasedStructRecords(t *testing.T) {
 // TestReleasedRecordTypes starts nodes of v0.5.0 and later, which also have anonymous and generic structs, a struct
 // with two fields of one key, and unfinished migrations.
 func TestReleasedRecordTypes(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, release := range []string{"fifth", "sixth", "seventh"} {
 		t.Run(release, func(t *testing.T) { testReleasedRecordTypes(t, release) })

@@ -19,6 +19,7 @@ const ledgerSource = releasedData + "second/ledger/ledger.go"
 // TestReleasedReplicasKilled checks that this version can open replica data from an earlier release. The replicas were
 // killed, so their latest records exist only in the write-ahead logs.
 func TestReleasedReplicasKilled(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	checkReleasedReplicas(t, "third/killed")
 }
@@ -50,6 +51,7 @@ func checkReleasedReplicas(t *testing.T, archive string) {
 }
 
 func TestReleasedBackupAndExport(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	c := unpackReleased(t, "third/saved")
 	c.start(1)

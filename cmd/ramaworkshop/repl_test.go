@@ -8,11 +8,14 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestPromptKeys checks that Ctrl+C interrupts the running code without exiting the REPL. Ctrl+D and SIGTERM must exit
 // the REPL.
 func TestPromptKeys(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	w := openWindow(t, "ramaworkshop", "repl").awaitText("Ctrl+D to exit")
 	// Wait for the next prompt, because the one that is closing ignores keys.

@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -91,6 +92,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		Setup: func(e *testscript.Env) error {
+			sizeScript(t, e, "way", "first_start", "verdict", "history", "progress", "repl", "explain", "cost", "clojure", "doctor")
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("USERPROFILE", e.WorkDir) // the home directory on Windows
 			e.Setenv("NO_COLOR", "1")
@@ -106,6 +108,14 @@ func TestScripts(t *testing.T) {
 		Condition:     scriptCondition,
 		UpdateScripts: *rewrite,
 	})
+}
+
+// sizeScript skips a script in the default suite, unless it is one of the given ones.
+func sizeScript(t *testing.T, e *testscript.Env, byDefault ...string) {
+	name := strings.TrimPrefix(filepath.Base(e.WorkDir), "script-")
+	if !slices.Contains(byDefault, name) && !suite.Medium(t) {
+		e.T().Skip("part of the medium suite: pass -run " + t.Name() + "/" + name)
+	}
 }
 
 func scriptCondition(name string) (bool, error) {

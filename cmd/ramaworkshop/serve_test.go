@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // nodeProcess is a running "ramaworkshop serve" process. It listens on free ports of 127.0.0.1.
@@ -79,6 +80,7 @@ func (s *nodeProcess) nodes(t *testing.T) []api.Node {
 // TestServe checks that three processes form a cluster, and that the node list distinguishes a killed node from a node
 // that shut down gracefully.
 func TestServe(t *testing.T) {
+	suite.OnlyMedium(t)
 	dir := filepath.Join(t.TempDir(), "tls")
 	if out, err := exec.Command("ramaworkshop", "tls", "init", "--tls-dir", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%s %v", out, err)

@@ -24,7 +24,7 @@ func TestServiceGuide(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
 	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip(err)
+		t.Skip("install curl to run this test:", err)
 	}
 	page, err := os.ReadFile("../../docs/modules/service.md")
 	if err != nil {

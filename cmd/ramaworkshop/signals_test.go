@@ -75,7 +75,7 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 	}
 	master, slave, err := pty.Open()
 	if err != nil {
-		t.Skip(err)
+		t.Skip("needs access to a pseudo-terminal:", err)
 	}
 	if err := pty.Setsize(master, &pty.Winsize{Rows: 24, Cols: 80}); err != nil {
 		t.Fatal(err)
@@ -222,6 +222,7 @@ const endless = "package main\n\nimport \"context\"\n\nfunc Main(ctx context.Con
 
 // TestSignals sends signals to the workshop in each UI state. The workshop must exit and restore the terminal.
 func TestSignals(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	states := map[string]func(t *testing.T) *window{
 		"tour":     func(t *testing.T) *window { return openWindow(t, "ramaworkshop").awaitText("quit") },
@@ -277,6 +278,7 @@ func TestSignals(t *testing.T) {
 // TestInterruptKey checks the effect of ctrl+c. While an editor is running, the key interrupts only the editor.
 // Otherwise, it makes the UI or the watch command exit with status 0.
 func TestInterruptKey(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	w := openWindow(t, "ramaworkshop").skipTour().openExercise()
 	for i := range 3 {
@@ -293,7 +295,7 @@ func TestStopped(t *testing.T) {
 	t.Parallel()
 	shell, err := exec.LookPath("bash")
 	if err != nil {
-		t.Skip(err)
+		t.Skip("install bash to run this test:", err)
 	}
 	w := openWindow(t, shell, "--norc", "--noprofile", "-i").awaitText("$ ").press("ramaworkshop\r").awaitText("q quit")
 	for range 2 {

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // startTLSNode starts a node with TLS certificates, and returns the URL of its web UI. The returned function runs a
@@ -40,6 +42,7 @@ func startTLSNode(t *testing.T, flags ...string) (site string, run func(args ...
 
 // TestToken checks that a token is printed once, authenticates a client, and can be revoked by name.
 func TestToken(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	site, run := startTLSNode(t)
 	text, stderr := run("token", "create", "--role", "read", "--name", "shop", "--for", "30d")
@@ -100,6 +103,7 @@ func TestToken(t *testing.T) {
 
 // TestProfile checks that the profile command writes a file in the format of "go tool pprof".
 func TestProfile(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	_, run := startTLSNode(t)
 	file := filepath.Join(t.TempDir(), "p")

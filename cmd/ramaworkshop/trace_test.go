@@ -1,4 +1,4 @@
-//go:build unix
+//go:build unix && medium
 
 package main
 
@@ -16,11 +16,14 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestTracePage enables tracing in the web UI. It checks that the next record's trace appears as text and as a diagram,
 // in wide and narrow windows.
 func TestTracePage(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	l, site := startWebCluster(t)
 	traces := site + "/modules/" + url.PathEscape("Visits <b>")

@@ -62,6 +62,7 @@ func warningFiles(t *testing.T) map[string]string {
 }
 
 func TestWarningsOfEveryCommand(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	commands := map[string]struct {
 		line, stdin string
@@ -85,7 +86,7 @@ func TestWarningsOfEveryCommand(t *testing.T) {
 			t.Parallel()
 			command := commands[name]
 			if command.long && !suite.Long() {
-				t.Skip("part of the long suite")
+				suite.OnlyLong(t)
 			}
 			args := strings.Fields(command.line)
 			if name == "deploy" {
@@ -107,6 +108,7 @@ func TestWarningsOfEveryCommand(t *testing.T) {
 
 // TestPositionOfVerdict checks which position a failed check gets when the module is not in main.go.
 func TestPositionOfVerdict(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const module = `package main
 

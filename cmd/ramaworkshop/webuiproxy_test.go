@@ -17,8 +17,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
-
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -140,22 +138,4 @@ func TestPagesBehindProxy(t *testing.T) {
 			t.Errorf("after signing out the first page is %.300s", got)
 		}
 	}
-}
-
-// TestBrowserBehindProxy checks that a browser signs in, submits forms and keeps refreshing the page behind a proxy.
-func TestBrowserBehindProxy(t *testing.T) {
-	b := newBrowser(t, 1280)
-	node, token := startPrefixedNode(t)
-	b.do(chromedp.Navigate(startProxy(t, node, true).URL + proxyPrefix + "/"))
-	b.do(chromedp.SendKeys(chromedp.CSS("input[name=token]"), token))
-	b.followLinks(navStep{"Sign in", "Throughput"}, navStep{"Visits", "microbatch"}, navStep{"total", "reads *visits"},
-		navStep{"Pause", "It is paused"})
-	status := b.evalNumber(
-		`fetch(document.querySelector("meta[name=root]").content + "rest/Visits%20a%2Fb/depot/*visits/append",
-		{method: "POST", headers: {"Content-Type": "application/json"}, body: '{"data": "home"}'}).then(r => r.status)`)
-	if status != http.StatusOK {
-		t.Errorf("an append gets %v", status)
-	}
-	b.awaitText("a lag of 1 record in 1 of 4 partitions") // the page refreshes itself
-	b.followLinks(navStep{"Sign out", "Anyone with a certificate"})
 }

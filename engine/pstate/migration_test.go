@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -114,6 +115,9 @@ func TestMigratedIsMapped(t *testing.T) {
 		}, 1, double},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.depth == 1 {
+				suite.OnlyMedium(t)
+			}
 			rapid.Check(t, func(rt *rapid.T) { migratedIsMapped(rt, t, c.old(), c.now, c.depth, c.fn) })
 		})
 	}

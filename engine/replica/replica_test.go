@@ -55,7 +55,7 @@ func runWithFaults(g *group, keepPercents ...int) {
 
 func TestSimRandomFaults(t *testing.T) {
 	acked, terms, chunks := 0, 0, 0
-	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
+	for seed := *firstSeed; seed < *firstSeed+uint64(suite.Few(t, 3, *seeds)); seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			g := newGroup(t, seed, 3)
 			runWithFaults(g, 0, 50, 100)

@@ -12,8 +12,8 @@ import (
 // The watchdog prints a warning if a thread runs dataflow code for this long in a single turn.
 const stuck = 10 * time.Second
 
-// A blocked thread with an empty inbox is probably waiting for slow work elsewhere, so its call is ended only after this
-// time. It can still be waiting for its own turn, such as for the ack of the record that it is processing.
+// A blocked thread with an empty inbox is probably waiting for slow work elsewhere, so its call is ended only after
+// this time. It can still be waiting for its own turn, such as for the ack of the record that it is processing.
 const hopeless = 5 * time.Minute
 
 // ErrEndless is the error from Pool.Leave if dataflow is stuck in a call to a Go function. The only way to stop such a

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -39,7 +40,7 @@ func TestSimTodo(t *testing.T) {
 
 // A seed decides everything that happens.
 func TestSimAgain(t *testing.T) {
-	for seed := range int64(12) {
+	for seed := range suite.Few(t, 3, int64(12)) {
 		first, again := told(t, seed), told(t, seed)
 		for i := range min(len(first), len(again)) {
 			if first[i] != again[i] {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -156,6 +157,7 @@ func TestRetryThatStopsIsSingledOut(t *testing.T) {
 }
 
 func TestCutChainNamesNoCause(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := grade.Run(t.Context(), func(g *grade.T) {
 		c := mustLaunch(g, scores(false, ops.Range(0, "*n").Out("*n")))
 		for range journal.DefaultLimit/800 + 1 { // each record has at least 800 entries

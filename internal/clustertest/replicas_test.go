@@ -93,6 +93,7 @@ func appendRecord(ctx context.Context, c *clustertest.Cluster, depot, record str
 // TestLargeRecordAndSnapshot checks that a replica catches up from a snapshot after missing a record too large for one
 // log entry. To prove this, the test kills the leader, so that a quorum needs the lagging replica.
 func TestLargeRecordAndSnapshot(t *testing.T) {
+	suite.OnlyMedium(t)
 	c := startLedger(t)
 	first := awaitLeader(t, c, 0)
 	lagging := c.Replicas("Ledger", 0)[first.ID%3]

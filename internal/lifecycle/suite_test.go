@@ -1,3 +1,5 @@
+//go:build medium
+
 package lifecycle
 
 import "github.com/ramaworkshop/ramaworkshop/internal/suite"

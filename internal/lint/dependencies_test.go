@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // slowPackages lists packages that ramaworkshop must not depend on. Each would add several percent to the time of the
@@ -15,6 +17,7 @@ var slowPackages = []struct{ path, instead string }{
 }
 
 func TestNoSlowDependencies(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", module+"cmd/ramaworkshop").CombinedOutput()
 	linked := strings.Fields(string(out))

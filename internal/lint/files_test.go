@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const root = "../.."
@@ -49,6 +51,7 @@ const (
 )
 
 func TestFiles(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, file := range goFiles(t) {
 		b, err := os.ReadFile(filepath.Join(root, file))

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // findLibraryGeneric searches for a third-party generic type that is reachable from t. It returns the chain of fields
@@ -92,6 +94,7 @@ func TestGenericsStayHidden(t *testing.T) {
 // TestPebbleIsCompiledOnce finds what TestGenericsStayHidden cannot: the body of an inlinable function exposes the
 // types that it uses.
 func TestPebbleIsCompiledOnce(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	pebbleCode := regexp.MustCompile(`(?m) T github\.com/cockroachdb/.*$`)
 	// Package storage imports Pebble, so it proves that the check can fail.

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const (
@@ -27,6 +29,7 @@ var lightTests = map[string][]string{
 }
 
 func TestLightTestsStayLight(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const control = "program" // contains every heavy package
 	args := []string{"list", "-test", "-f", `{{.ImportPath}} {{join .Deps " "}}`, module + control}

@@ -4,13 +4,16 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestLibraryIsCompiledOnceForTests guards the build time of the tests. If a package has both in-package tests and
 // external tests, the go command recompiles everything between the external tests and the package.
 func TestLibraryIsCompiledOnceForTests(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
-	out, err := exec.Command("go", "list", "-C", root, "-test", "-deps", "./...").Output()
+	out, err := exec.Command("go", "list", "-C", root, "-tags=medium", "-test", "-deps", "./...").Output()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -166,6 +166,7 @@ func TestNamesOfIDs(t *testing.T) {
 // TestFailuresOfWrongAnswers loads the first failed check of the stored wrong answers. Of those that compare a value
 // without a fault, 90% must be reproduced. The solution must then change the result of the last input.
 func TestFailuresOfWrongAnswers(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	verdicts := answertest.Open(t)
 	sample := []string{"route-selects/entries", "mend-the-counts/k2-first", "exactly-once/no-retry", "vans/no-van"}

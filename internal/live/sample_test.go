@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
@@ -27,7 +28,7 @@ func TestLessonSamples(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range chapters {
-		for _, l := range c.Lessons {
+		for _, l := range c.Lessons[:suite.Few(t, 1, len(c.Lessons))] {
 			t.Run(c.ID+"/"+l.ID, func(t *testing.T) {
 				t.Parallel()
 				for _, err := range l.SampleErrors {
@@ -48,6 +49,7 @@ func TestLessonSamples(t *testing.T) {
 
 // TestExercisePrompts checks that the data of an exercise's prompt loads beside its start file and its solution.
 func TestExercisePrompts(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, e := range exercises.All().Exercises {
 		for _, err := range e.PromptErrors {

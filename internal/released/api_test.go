@@ -11,6 +11,7 @@ import (
 	"golang.org/x/tools/go/packages"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/stubgen"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const module = "github.com/ramaworkshop/ramaworkshop/"
@@ -110,6 +111,7 @@ func typeText(e ast.Expr) string {
 
 // TestNames checks that every exported identifier of a release still exists with the same type.
 func TestNames(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	public, err := packages.Load(&packages.Config{Mode: packages.NeedName, Dir: "../.."}, "./rama/...", "./exercises/grade")
 	if err != nil {

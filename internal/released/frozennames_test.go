@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
@@ -35,6 +36,7 @@ const compatibilityPage = "../../docs/reference/compatibility.md"
 // TestNamesAreFrozen checks that package rama has no top-level name that v0.4.0 lacks. It also checks that the manual
 // lists the names that v0.1.0 lacks, and that an interpreted program can declare them.
 func TestNamesAreFrozen(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	first := topLevelNames(readText(t, "testdata/first/names.txt"))
 	frozen := topLevelNames(readText(t, "testdata/fourth/names.txt"))

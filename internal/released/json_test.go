@@ -11,11 +11,14 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestJSONFields checks that each command still prints the JSON fields of earlier releases. It reads the types from the
 // source, because many fields are printed only during a failure.
 func TestJSONFields(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadSyntax}, "../../cmd/ramaworkshop")
 	if err != nil || packages.PrintErrors(loaded) > 0 {

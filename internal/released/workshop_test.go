@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -142,6 +143,7 @@ func firstCatalog(t *testing.T) *exercises.Catalog {
 
 // TestExercises checks that the graders and solutions of the first release still compile and pass.
 func TestExercises(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	c := firstCatalog(t)
 	if len(c.Exercises) != 31 {

@@ -69,7 +69,7 @@ func Seeds(count int64) (from, to int64) {
 // EachReplicated is like Each, with ReplicaFaults and by default with fewer seeds.
 func EachReplicated(t *testing.T, f func(t *testing.T, seed int64, sim *sched.Sim)) {
 	t.Helper()
-	from, to := Seeds(suite.Size[int64](6, 80))
+	from, to := Seeds(suite.Few(t, 2, suite.Size[int64](6, 80)))
 	var all sched.Had
 	for seed := from; seed <= to && !t.Failed(); seed++ {
 		all = all.Plus(One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
@@ -86,7 +86,7 @@ func EachReplicated(t *testing.T, f func(t *testing.T, seed int64, sim *sched.Si
 // Each runs f with every seed, until one fails. The clusters that f makes run in sim.
 func Each(t *testing.T, f func(t *testing.T, seed int64, sim *sched.Sim)) {
 	t.Helper()
-	from, to := Seeds(*allSeeds)
+	from, to := Seeds(suite.Few(t, 6, *allSeeds)) // six seeds stress each kind of fault once
 	var all sched.Had
 	for seed := from; seed <= to && !t.Failed(); seed++ {
 		all = all.Plus(One(t, seed, f))

@@ -45,6 +45,7 @@ func do(t *testing.T, box *sandbox.Sandbox, w sandbox.Work) (sandbox.Outcome, st
 
 // What becomes of a job, and what is said about it. The place is that of the last mark.
 func TestOutcomes(t *testing.T) {
+	suite.OnlyMedium(t)
 	for _, c := range []struct {
 		job      string
 		deadline time.Duration

@@ -41,7 +41,7 @@ func TestReadFolder(t *testing.T) {
 	}
 	// Create a dangling symbolic link like the lock files of Emacs.
 	if err := os.Symlink("me@here.123", filepath.Join(dir, ".#a.go")); err != nil {
-		t.Skip(err)
+		t.Skip("needs the permission to create symbolic links:", err)
 	}
 	s, err := Read(dir)
 	if err != nil || len(s.Files) != 1 || s.Files[0].Name != "a.go" {

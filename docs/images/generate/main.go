@@ -1,6 +1,8 @@
+//go:build medium
+
 // Command generate runs ramaworkshop and records the pictures of the README. Run it in the root of the repository:
 //
-//	go run ./docs/images/generate [-binary PATH]
+//	go run -tags medium ./docs/images/generate [-binary PATH]
 //
 // It needs Linux or macOS, and Chromium. It works in a temporary home directory, where it starts a local cluster.
 package main

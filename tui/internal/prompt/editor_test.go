@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -66,6 +67,7 @@ func TestEditing(t *testing.T) {
 
 // TestCursorIsOnItsCharacter checks the rows at each position of a text, and across the edges of the window.
 func TestCursorIsOnItsCharacter(t *testing.T) {
+	suite.OnlyMedium(t)
 	const part = "func f(界 int) {\n\treturn a-very-long-word-that-does-not-fit + b\x1b\n\n}"
 	m := NewEditor(EditorOptions{})
 	m.Load(strings.Repeat(part, 3*window/len(part)), 0)

@@ -157,7 +157,7 @@ func boxAt(screen []string, glyphs string) string {
 // boxes must keep their size, the current task must have a box, and a hop's arrow must connect the correct boxes.
 func TestRandomBoxes(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(suite.Size(40, 1000)) {
+	for seed := range uint64(suite.Few(t, 6, suite.Size(40, 1000))) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		tr := NewTravel(randomRun(rng, []int{1, 4, 16, 64, 5000}[seed%5]))
 		tr.routes().unmeasured = nil // the boxes must also cope with a value that was not sampled

@@ -102,7 +102,7 @@ func TestHugeValueWrapsAroundItsDifference(t *testing.T) {
 func TestRandomLanes(t *testing.T) {
 	t.Parallel()
 	laneStart := regexp.MustCompile(`^(..) task (\d+) `)
-	for seed := range uint64(suite.Size(40, 1000)) {
+	for seed := range uint64(suite.Few(t, 6, suite.Size(40, 1000))) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		tr := NewTravel(randomRun(rng, []int{1, 4, 16, 64, 5000}[seed%5]))
 		tr.Live = seed%2 == 0
@@ -190,6 +190,7 @@ func leaves(v any) (all []string) {
 // TestValuesInQuestionAreWhole opens the stored wrong answers of the to-do app at their first failed check. The pane
 // has the sizes that it gets at 80×24 and 120×36. It must show all of got, and all of the current record.
 func TestValuesInQuestionAreWhole(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	verdicts := answertest.Open(t)
 	sample := []string{"share-list/no-second-hop", "move-todo/no-bound", "create-user/other-text"}
