@@ -137,8 +137,9 @@ func (s *Scheduler) delete(id, slot string) Stmt {
 // partitioners, emit any number of times, and schedule further items.
 func (s *Scheduler) Handle(binding any, body ...Stmt) {
 	// Record the source position of this call for error messages. Interpreted code provides none, so fall back to the
-	// position of the DeclareScheduler call.
-	call := declaration{s.name, cmp.Or(AtDeclaration(""), s.at)}
+	// position of the DeclareScheduler call. The name must be one that no program passes: a call such as
+	// HashingKeys("", 4) leaves its own position under its first argument.
+	call := declaration{s.name, cmp.Or(AtDeclaration("\x00Handle"), s.at)}
 	if s.hasHandler {
 		call.failf("Handle is called twice for %s: a scheduler has one handler", s.name)
 	}
