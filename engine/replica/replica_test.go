@@ -55,7 +55,8 @@ func runWithFaults(g *group, keepPercents ...int) {
 
 func TestSimRandomFaults(t *testing.T) {
 	acked, terms, chunks := 0, 0, 0
-	for seed := *firstSeed; seed < *firstSeed+uint64(suite.Few(t, 3, *seeds)); seed++ {
+	runs := suite.Few(t, 3, *seeds)
+	for seed := *firstSeed; seed < *firstSeed+uint64(runs); seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			g := newGroup(t, seed, 3)
 			runWithFaults(g, 0, 50, 100)
@@ -64,7 +65,7 @@ func TestSimRandomFaults(t *testing.T) {
 		})
 	}
 	t.Logf("%d acknowledged writes, %d terms, %d snapshot chunks", acked, terms, chunks)
-	if *seeds >= 10 && (acked < 50**seeds || terms < 2**seeds || chunks < 5**seeds) {
+	if runs >= 10 && (acked < 50*runs || terms < 2*runs || chunks < 5*runs) {
 		t.Error("the runs exercised too little")
 	}
 }
