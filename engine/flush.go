@@ -69,8 +69,8 @@ func (c *Router) undelivered(count func(*backlog) int64) error {
 			_, cause := example.answer.Result()
 			detail = fmt.Sprintf(". The error of one append to %s was: %v", example.depot, cause)
 		}
-		errs = append(errs, fmt.Errorf("%w: module %s has not confirmed %s; to learn the outcome of each, append with "+
-			"AppendAck or FullAck, and call Wait%s", ErrUndelivered, b.module, plural.Count(int(n), "asynchronous append"),
+		errs = append(errs, fmt.Errorf("%w: module %s has not confirmed %s; to learn the outcome of each, call Wait "+
+			"(with NoAck, Wait cannot tell)%s", ErrUndelivered, b.module, plural.Count(int(n), "asynchronous append"),
 			detail))
 	}
 	return errors.Join(errs...)

@@ -319,10 +319,7 @@ func (s *sessionChild) run(ctx context.Context, t Input) error {
 	})
 	s.typed.Store(false)
 	if c, ok := s.Variable("c"); ok && c.Type() == reflect.TypeOf(cluster) {
-		out.Assigned = s.cluster() != cluster
-		if s.cluster() == nil {
-			out.Assigned = s.opens.Load() > opens
-		}
+		out.Assigned = s.cluster() != cluster || cluster == nil && s.opens.Load() > opens
 	}
 	out.Rejected = len(problems) > 0
 	if !t.Setup && !strings.Contains(t.Text, ".Launch(") && !strings.Contains(t.Text, ".Update(") {

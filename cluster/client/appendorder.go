@@ -1,6 +1,7 @@
 package client
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -37,6 +38,8 @@ func (w *workerConn) release(msg queuedMessage) {
 // drainTimeout is how long the client waits for the next reply on a dropped connection.
 const drainTimeout = time.Second
 
+var errReplaced = errors.New("the worker was replaced")
+
 // drain waits for the replies on the connections that the next route table drops.
 //
 // A link may be slow, and a replicated module's old leader may be hung or unreachable. On timeout, drain closes such
@@ -56,7 +59,7 @@ func (v *routeTable) drain(next *routeTable) {
 		for _, w := range dropped {
 			w.releaseHeld()
 			if timedOut && (v.place.Replicas != nil || w.appends.Load() > 0) {
-				w.close(task.ErrCrashed)
+				w.close(errReplaced)
 			}
 			appends, waits = appends+w.appends.Load(), waits || w.conn.Load().Waits()
 		}

@@ -59,7 +59,8 @@ func (c *Cluster) awaitMigrations(ctx context.Context, u *preparedUpdate) (await
 	case errors.Is(err, errUnknownProgress) && allFailed:
 	case errors.Is(err, errUnknownProgress):
 		return awaitedMigrations{}, fmt.Errorf("update %s: the migration of %s %w\nNothing was changed. Repeat the command "+
-			`when "ramaworkshop status %[1]s" shows progress. If the new function also accepts unconverted values, add %[4]s`,
+			`when "ramaworkshop status %[1]s" shows progress. To fix the running version, keep its migration IDs. `+
+			"If the new function also accepts unconverted values, add %[4]s",
 			u.name, objects, err, strings.Join(confirmations, " and "))
 	case err != nil:
 		return awaitedMigrations{}, fmt.Errorf("update %s: %w; nothing was changed", u.name, err)
@@ -89,10 +90,7 @@ func (c *Cluster) progressPrinter() func([]engine.Migrating) {
 	}
 }
 
-var (
-	errUnknownProgress = errors.New("may still be running, but its progress is unknown")
-	errWorkerFailed    = errors.New("a worker has failed")
-)
+var errUnknownProgress = errors.New("may still be running, but its progress is unknown")
 
 // rewriteWatcher implements engine.MigrationWait.Advanced.
 func (c *Cluster) rewriteWatcher(ctx context.Context, u *preparedUpdate) func() (bool, error) {
@@ -100,8 +98,6 @@ func (c *Cluster) rewriteWatcher(ctx context.Context, u *preparedUpdate) func() 
 	return func() (bool, error) {
 		rows, err := c.rewrittenRows(ctx, u.name)
 		switch {
-		case errors.Is(err, errWorkerFailed): // only an update may be able to repair it
-			return false, nil
 		case err != nil:
 			return false, fmt.Errorf("%w: %w", errUnknownProgress, err)
 		case before != nil && rows == *before:
@@ -123,11 +119,7 @@ func (c *Cluster) rewrittenRows(ctx context.Context, module string) (int64, erro
 		return 0, errors.New("the module is not running")
 	}
 	for n, w := range m.Now().Workers {
-		switch {
-		case w.State == meta.Serving:
-		case slices.ContainsFunc(m.Now().Processes(n), func(p meta.Replica) bool { return p.State == meta.Down }):
-			return 0, errWorkerFailed
-		default:
+		if w.State != meta.Serving {
 			return 0, fmt.Errorf("worker %d on node %s has the state %q", n, w.Node, w.State)
 		}
 	}

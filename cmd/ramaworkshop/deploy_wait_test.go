@@ -119,3 +119,16 @@ func TestDeployReplacesAStalledMigration(t *testing.T) {
 	l.expectShell(migratePrices(8, "0"), 0, "is not making progress", `Warning: $$prices replaces the unfinished migration`)
 	l.expectPrices(10, 1|8)
 }
+
+// A worker that keeps crashing makes no progress, but its migration is intact.
+func TestDeployKeepsTheMigrationOfACrashingWorker(t *testing.T) {
+	const rows = 2000
+	l := pricesCluster(t, 1, rows, "--tasks 1")
+	l.expectShell(migratePrices(2, "10ms"), 0)
+	crashing := fmt.Sprintf("{ %s; } & d=$!; while kill -0 $d; do pkill -9 -P %d; sleep 0.2; done; wait $d",
+		migratePrices(8, "0"), l.pids()[0])
+	l.expectShell(crashing, 2, "Nothing was changed")
+	l.expectShell(migratePrices(2, "0"), 0)
+	l.expectShell(migratePrices(4, "0"), 0)
+	l.expectPrices(rows, 1|2|4)
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -120,6 +121,8 @@ func (r *Run) evaluate(ctx context.Context, text string) (ok bool, err error) {
 	r.follow(ctx, address)
 	if in.assigned {
 		r.trackAssignment(address)
+	} else if in.rejected && r.connected() && syntax.OpensTarget(text) {
+		r.freeze(clustercmd.OpenFailed)
 	}
 	if !r.o.Simulated {
 		return !in.failed, nil

@@ -31,6 +31,7 @@ func TestFailedSelectionRefusesCommands(t *testing.T) {
 		"connect a b", "connect --tls", "connect a --tls-dir missing", "connect [::1]:1 x", "connect 'a", "connect a; nodes",
 		`connect("a")`, "connect a & nodes", "ramaworkshop connect a b", "ramaworkshop --dir d connect", "disconnect | x",
 		"modules && connect a b", "modules; connect a b", "modules && use Typo",
+		`c = OpenCluster(ctx, "a:b:c")`, `c, undeclared = OpenCluster(ctx, "a:b:c")`, "var failed *Cluster; c = failed",
 		"use Typo", "use --module M", `use("M")`, `c = NewCluster(OnDisk(""))`,
 	} {
 		u.enter("connect", failure)

@@ -152,6 +152,8 @@ func (r *Runner) RunConnect(ctx context.Context, args []string) (err error) {
 	switch state, err := t.State(ctx); {
 	case err == nil:
 		s.Module = NewestModule(state)
+	case errors.Is(ctx.Err(), context.Canceled):
+		return errors.New("cannot connect: interrupted")
 	case t.Dir == "", ctx.Err() != nil: // a local cluster need not be running: the next command may start it
 		return fmt.Errorf("cannot connect: %w", err)
 	}

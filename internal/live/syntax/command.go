@@ -103,6 +103,11 @@ func (s Scope) Selector(text string) string {
 	return ""
 }
 
+var opensTarget = regexp.MustCompile(`(?m)^\s*(var\s+)?c\b[\w\s,:]*=\s*(rama\.)?OpenCluster\b`)
+
+// OpensTarget reports whether Go code, which need not compile, is meant to assign another real cluster to c.
+func OpensTarget(text string) bool { return opensTarget.MatchString(text) }
+
 var commandSeparator = regexp.MustCompile(`[;&|]+\s*`)
 
 func (s Scope) leadingSelector(text string) string {
