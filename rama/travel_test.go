@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -87,6 +88,7 @@ func TestNestedEmitsKeepTheirOrder(t *testing.T) {
 }
 
 func TestLongLoopsAndDeepRecursion(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	sum := RamaFn("sum", In("*n"),
 		Loop(In("*i", 0, "*acc", 0),

@@ -99,6 +99,7 @@ func TestSummaryOfLongParts(t *testing.T) {
 }
 
 func TestVerdictOpensHistoryAndLesson(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()

@@ -17,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
 )
@@ -184,6 +185,7 @@ func withCluster(t *testing.T, w, h int) (*driver, *fakeCluster) {
 
 // TestCluster checks that the pane shows a worker's crash and restart, and the loss of a node.
 func TestCluster(t *testing.T) {
+	suite.OnlyMedium(t)
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		w, h := size[0], size[1]
 		name := func(s string) string { return fmt.Sprintf("%s-%dx%d", s, w, h) }
@@ -214,6 +216,7 @@ func TestCluster(t *testing.T) {
 // TestLostWorkerIsSeen checks that a lost worker and its module stay visible when the pane is too small for all
 // modules.
 func TestLostWorkerIsSeen(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d, f := withCluster(t, size[0], size[1])
@@ -310,6 +313,7 @@ func TestClusterStartedLater(t *testing.T) {
 
 // TestClusterShowsTrouble checks that topology problems are shown next to the running workers.
 func TestClusterShowsTrouble(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d, f := withCluster(t, size[0], size[1])

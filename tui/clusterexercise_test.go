@@ -24,6 +24,7 @@ func (g *fakeGrader) gradings() int {
 // TestGradedWithCluster checks that an open cluster exercise is regraded when the cluster changes, and that its
 // solution is shown as a list of commands.
 func TestGradedWithCluster(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	f := newFakeCluster()
 	d := start(t, 80, 24, func(o *Options) { o.Cluster = f }).open("three-nodes").sees("not yet")
@@ -104,6 +105,7 @@ func TestCommandsAreNotTruncated(t *testing.T) {
 
 // TestDeployScreens checks that the pane explains how to start a cluster, and shows the cluster once it exists.
 func TestDeployScreens(t *testing.T) {
+	suite.OnlyMedium(t)
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		name := func(s string) string { return fmt.Sprintf("%s-%dx%d", s, size[0], size[1]) }
 		t.Run(name("deploy"), func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
 )
@@ -13,6 +14,7 @@ import (
 // TestClusterFailover checks that the pane shows each stage of a failover: the healthy cluster, the election, and the
 // new leader.
 func TestClusterFailover(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d, f := withCluster(t, size[0], size[1])

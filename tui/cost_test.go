@@ -51,6 +51,7 @@ func TestLineCostsAfterThePrompt(t *testing.T) {
 }
 
 func TestCostInPlainMode(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()

@@ -302,6 +302,7 @@ func TestEverySizeFits(t *testing.T) {
 
 // Parts of the layout stay within the window and do not lie over each other.
 func TestLayout(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	h := newHarness(t, 80, 24)
 	exercise := h.open(countsID).exercise().Panes()

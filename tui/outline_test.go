@@ -103,6 +103,7 @@ func TestRowSelection(t *testing.T) {
 
 // TestManyPartitions checks that an outline of 5,000 partitions opens at the selected task, and can be searched.
 func TestManyPartitions(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: 5000, Partition: 4, Vals: []any{"*d", "*e"}})

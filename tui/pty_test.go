@@ -11,6 +11,8 @@ import (
 
 	"github.com/charmbracelet/colorprofile"
 	"github.com/creack/pty"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // startPTY opens the workshop in a terminal as the kernel makes them.
@@ -77,6 +79,7 @@ func TestColours(t *testing.T) {
 
 // The sixteen colours of the terminal are all that is used.
 func TestProfiles(t *testing.T) {
+	suite.OnlyMedium(t)
 	for _, p := range []colorprofile.Profile{colorprofile.ASCII, colorprofile.ANSI, colorprofile.TrueColor} {
 		t.Run(p.String(), func(t *testing.T) {
 			t.Parallel()

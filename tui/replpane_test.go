@@ -143,6 +143,7 @@ func TestPromptPane(t *testing.T) {
 // TestPromptRestoresInput checks that reopening the prompt restores the unsubmitted input and the history. This must
 // work even after the prompt has exited, or has been used with another file.
 func TestPromptRestoresInput(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	d := start(t, 80, 24, func(o *Options) { o.Console = fakeConsoles() }).open(countsID)
 	d.press("8").sees("main.go: Counts.").press("one", "enter").sees("1 lines ran").press("draft", "esc").misses("▸8 Prompt")
@@ -156,6 +157,7 @@ func TestPromptRestoresInput(t *testing.T) {
 // TestPromptLongLine checks that an input line wider than the prompt is wrapped and fully visible, both before and
 // after the user presses Enter.
 func TestPromptLongLine(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	d := start(t, 60, 16, func(o *Options) { o.Console = fakeConsoles() }).open(countsID).press("8").sees("main.go: Counts.")
 	line := "begin " + strings.Repeat("and on ", 14) + "end"

@@ -8,11 +8,13 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 )
 
 // TestPanesStayInPlace checks that neither the focus, nor a verdict, nor stepping moves or resizes a box.
 func TestPanesStayInPlace(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, size := range [][2]int{{112, 20}, {120, 36}, {130, 50}, {200, 50}} {
 		h := newHarness(t, size[0], size[1]).open(countsID)

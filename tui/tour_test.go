@@ -13,6 +13,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
 )
 
@@ -50,6 +51,7 @@ func TestTourScreens(t *testing.T) {
 // TestKeysKeepTheirColors checks that a key has one colour on all screens of the tour, although the fix changes the
 // order in which the keys first appear.
 func TestKeysKeepTheirColors(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	h := newHarness(t, 80, 24).press("T")
 	colors := map[string]string{}

@@ -58,6 +58,7 @@ func TestTreeScreens(t *testing.T) {
 }
 
 func TestFailedFaultSearchOpensAtFault(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()

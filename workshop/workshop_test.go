@@ -82,7 +82,6 @@ func TestChapterRenumbered(t *testing.T) {
 }
 
 func TestDeclarationsAreUpToDate(t *testing.T) {
-	suite.OnlyMedium(t)
 	for file, args := range map[string][]string{
 		"rama": {own + "rama", own + "rama/invariant"}, "invariant": {own + "rama/invariant"},
 		"ops":  {own + "rama/ops", own + "rama"},

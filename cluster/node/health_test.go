@@ -207,6 +207,7 @@ func TestUnreachableLeaderGivesWay(t *testing.T) {
 }
 
 func TestUpdateDoesNotWaitForStuckReplica(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	nodes := openThree(t, nil)
 	awaitLeader(t, nodes)

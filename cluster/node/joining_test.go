@@ -101,6 +101,7 @@ func TestRememberedAddressOfAnotherCluster(t *testing.T) {
 // TestReplacementInAnotherCluster restarts a node on an empty disk and without --join, so that it forms a cluster of
 // its own. The original cluster must consider the old node dead, although the new one has the same name and address.
 func TestReplacementInAnotherCluster(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := newRack(t, 3)
 	id := r[2].self().ID
 	r[2].wipe()

@@ -233,6 +233,7 @@ func awaitLogWithoutLeader(t *testing.T, text string, machines ...*machine) {
 }
 
 func TestEmptyNodeDoesNotVote(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := newRack(t, 3)
 	r[2].crash()
 	r[0].launch("words", r[0])
@@ -252,6 +253,7 @@ func TestEmptyNodeDoesNotVote(t *testing.T) {
 }
 
 func TestSwappedAddresses(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := newRack(t, 3)
 	for _, m := range r {
 		m.crash()
@@ -267,6 +269,7 @@ func TestSwappedAddresses(t *testing.T) {
 // TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. Of three nodes, one is stopped and
 // another loses its data. Restarting the stopped node must restore the quorum.
 func TestPlannedStopKeepsVoter(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := newRack(t, 3)
 	r[0].shutDown()
 	r[1].launch("words", r[2])
@@ -308,6 +311,7 @@ func TestRestoredNodeWaits(t *testing.T) {
 // TestRemovedConductorFollows removes a conductor from the cluster during a network partition. The conductor is not
 // notified, and still considers itself a voter. It must nevertheless learn the current state once the partition heals.
 func TestRemovedConductorFollows(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := newRack(t, 3)
 	c := dialNode(t, r[0].Node)
 	must[meta.Answer](t)(c.Do(t.Context(), &meta.CreateToken{Hash: meta.Hash(nil), Name: "old", Role: "read"}))

@@ -217,6 +217,7 @@ func awaitLeader(t *testing.T, nodes []*Node) int {
 // TestThree checks that a three-node cluster keeps working when one node is killed or stopped gracefully. A killed
 // node's worker must be reported as lost, and must run again once the node is restarted.
 func TestThree(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	nodes := openThree(t, nil)
 	at := awaitLeader(t, nodes)
@@ -288,6 +289,7 @@ func launchAction(module string) *meta.Launch {
 // TestAllAtOnce crashes all nodes at once, as in a power failure, and checks that they find each other after a restart
 // without --join. It also checks a restart after a simultaneous graceful shutdown.
 func TestAllAtOnce(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	nodes := openThree(t, nil)
 	awaitLeader(t, nodes)
@@ -348,6 +350,7 @@ func TestReplaced(t *testing.T) {
 // TestFounding starts five nodes at once, any three of which may bootstrap a cluster. It checks that exactly one
 // cluster forms, and that all five nodes become voters.
 func TestFounding(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	first := config(t, "node5")
 	first.Expect = 3

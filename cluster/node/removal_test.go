@@ -22,6 +22,7 @@ func (m *machine) knows(name string) bool {
 
 // TestMissedRemoval removes n3 while n2 cannot hear the announcement, and then lets the name join again.
 func TestMissedRemoval(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	remove := func(r rack) {
 		c := dialNode(r[0].t, r[0].Node)

@@ -107,6 +107,7 @@ func TestEachDamagedFileOfTheStore(t *testing.T) {
 }
 
 func TestDamagedStoreIsFetched(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := newRack(t, 3)
 	r[2].crash()
 	r[0].launch("words", r[1]) // only r[0] and r[1] acknowledge this launch

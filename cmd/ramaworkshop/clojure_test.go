@@ -26,7 +26,6 @@ func clojureSamples(t *testing.T) []string {
 
 // TestClojure checks that each Go file in testdata/clojure translates to the .clj file with the same name.
 func TestClojure(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, file := range clojureSamples(t) {
 		var stderr strings.Builder // it names the other samples, which the command omits

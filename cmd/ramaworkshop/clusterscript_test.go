@@ -112,7 +112,6 @@ var Endless = Module("Endless", func(setup *Setup, _ *Topologies) { setup.Declar
 
 // TestOperatingProgram checks that the programs in docs/cluster/clients.md run exactly as written.
 func TestOperatingProgram(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	text, err := os.ReadFile("../../docs/cluster/clients.md")
 	if err != nil {

@@ -92,7 +92,8 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		Setup: func(e *testscript.Env) error {
-			sizeScript(t, e, "way", "first_start", "verdict", "history", "progress", "repl", "explain", "cost", "clojure", "doctor")
+			sizeScript(t, e, "way", "first_start", "verdict", "history", "progress", "repl", "explain", "cost", "clojure", "doctor",
+				"mutate", "review", "share")
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("USERPROFILE", e.WorkDir) // the home directory on Windows
 			e.Setenv("NO_COLOR", "1")

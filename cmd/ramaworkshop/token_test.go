@@ -42,7 +42,6 @@ func startTLSNode(t *testing.T, flags ...string) (site string, run func(args ...
 
 // TestToken checks that a token is printed once, authenticates a client, and can be revoked by name.
 func TestToken(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	site, run := startTLSNode(t)
 	text, stderr := run("token", "create", "--role", "read", "--name", "shop", "--for", "30d")

@@ -283,6 +283,7 @@ func TestAppendsOfEarlierClients(t *testing.T) {
 // TestRetriesAcrossUpdates crashes the workers during updates, which change the partitioner, while appends are
 // unanswered. Some of these are stored, and the others have not arrived.
 func TestRetriesAcrossUpdates(t *testing.T) {
+	suite.OnlyMedium(t)
 	type history struct {
 		routings    []routing
 		replication int
