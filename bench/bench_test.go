@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// BenchmarkAll prints every figure once: go test -bench . ./bench
+// BenchmarkAll prints every figure once: go test -tags medium -bench . ./bench
 func BenchmarkAll(b *testing.B) {
 	for _, m := range Benchmarks {
 		b.Run(m.Name, func(b *testing.B) {

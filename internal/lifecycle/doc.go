@@ -5,5 +5,5 @@
 // write, lookup and equality. A history runs in the simulator, or on the workers of package clustertest if it needs
 // operations that the simulator lacks. A failing history is shrunk, and printed with the command that repeats it.
 //
-//	go test ./internal/lifecycle -v -for 10m -first-seed 5000
+//	go test -tags medium ./internal/lifecycle -v -for 10m -first-seed 5000
 package lifecycle

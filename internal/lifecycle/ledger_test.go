@@ -39,7 +39,7 @@ func exploreLedgers(t *testing.T) {
 	seed, last := simtest.Seeds(suite.Size[int64](4, 8))
 	for ; *duration == 0 && seed <= last || time.Now().Before(end); seed++ {
 		if !t.Run(fmt.Sprint(seed), func(t *testing.T) { runLedger(t, uint64(seed)) }) && !*keepGoing {
-			t.Fatalf("to repeat it: go test ./internal/lifecycle -run LifeCycles -seed %d", seed)
+			t.Fatalf("to repeat it: go test -tags medium ./internal/lifecycle -run LifeCycles -seed %d", seed)
 		}
 	}
 }

@@ -128,7 +128,7 @@ func report(t *testing.T, h history, err error) {
 		return failure != nil
 	})
 	summary, _, _ := strings.Cut(err.Error(), "\n")
-	t.Errorf("%s\nto repeat it: go test ./internal/lifecycle -run LifeCycles -history '%v'", summary, h)
+	t.Errorf("%s\nto repeat it: go test -tags medium ./internal/lifecycle -run LifeCycles -history '%v'", summary, h)
 }
 
 func replay(t *testing.T, text string) {
