@@ -125,8 +125,9 @@ func TestDeployKeepsTheMigrationOfACrashingWorker(t *testing.T) {
 	const rows = 2000
 	l := pricesCluster(t, 1, rows, "--tasks 1")
 	l.expectShell(migratePrices(2, "10ms"), 0)
-	crashing := fmt.Sprintf("{ %s; } & d=$!; while kill -0 $d; do pkill -9 -P %d; sleep 0.2; done; wait $d",
-		migratePrices(8, "0"), l.pids()[0])
+	crashing := fmt.Sprintf(`%s >deploy.log 2>&1 & d=$!
+		while kill -0 $d; do grep -qs 'rows migrated' deploy.log && pkill -9 -P %d; sleep 0.2; done
+		cat deploy.log; wait $d`, migratePrices(8, "0"), l.pids()[0])
 	l.expectShell(crashing, 2, "Nothing was changed")
 	l.expectShell(migratePrices(2, "0"), 0)
 	l.expectShell(migratePrices(4, "0"), 0)
