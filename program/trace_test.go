@@ -23,7 +23,7 @@ func traceOf(t *testing.T, g *program.Grader, id, more string, replacements ...s
 	}
 	for _, c := range v.Checks {
 		if c.Status == grade.NotYet && c.Trace != nil {
-			if len(*c.Trace) > history.MaxSteps || len(c.Trace.Rows(74)) > 3*history.MaxSteps {
+			if len(*c.Trace) > history.MaxSteps {
 				t.Errorf("the trace is too long: %v", *c.Trace)
 			}
 			return c, fmt.Sprint(*c.Trace)

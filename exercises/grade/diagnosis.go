@@ -100,13 +100,14 @@ func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome)
 const checkRows, fixedRows = 20, 6
 
 // addTrace adds a trace to the first failed check, once its finding is complete.
-func (o outcome) addTrace(why history.Explanation) {
+func (o outcome) addTrace(why history.Explanation, sources map[string][]byte) {
 	c := &o.Checks[slices.Index(o.Checks, o.failure())]
 	rows := checkRows - fixedRows
 	for line := range strings.Lines(c.Finding) {
 		rows -= 1 + len(line)/70
 	}
-	if trace := why.Trace(history.TraceOptions{Caret: c.At, Finding: c.Finding, Rows: rows}); len(trace) > 0 {
+	trace := Trace(why.Trace(history.TraceOptions{Caret: c.At, Finding: c.Finding, Rows: rows})).WithCode(sources)
+	if len(trace) > 0 {
 		c.Trace = &trace
 	}
 }

@@ -309,7 +309,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	first.addAdvice(why)
 	if first.Status == NotYet && !o.FailFast {
 		first = withOtherWarnings(first, why)
-		first.addTrace(why)
+		first.addTrace(why, o.Sources)
 	}
 	first.nameIDsInFindings()
 	if o.Journal != nil {

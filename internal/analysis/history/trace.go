@@ -43,7 +43,7 @@ type tracer struct {
 
 // Trace lists the statements that the failing record or query ran. If they are too many, it prefers those on the chain.
 // It fills the remaining room with other records on the chain. It may call the program's Go functions again.
-func (e Explanation) Trace(o TraceOptions) Trace {
+func (e Explanation) Trace(o TraceOptions) []Step {
 	if !e.Complete {
 		return nil
 	}
@@ -214,11 +214,8 @@ func (t *tracer) repeats(e, shown *journal.Entry) bool {
 
 func (t *tracer) fits(rows int) bool {
 	steps := t.steps()
-	return len(steps) <= MaxSteps && len(steps.Rows(reportWidth)) <= rows
+	return len(steps) <= MaxSteps && len(steps) <= rows
 }
-
-// reportWidth is the room for a trace in a verdict of 80 columns.
-const reportWidth = 74
 
 // expand adds the lines of the Go functions that some entries called. A function is expanded once.
 func (t *tracer) expand(rows int, entries []*journal.Entry) {
@@ -264,7 +261,7 @@ func (t *tracer) shortened(lines []Step, n int) []Step {
 }
 
 // steps returns the lines so far. Each trail has a heading, and the trails are in the order of their first lines.
-func (t *tracer) steps() (out Trace) {
+func (t *tracer) steps() (out []Step) {
 	// A statement that is shown for several executions has the place of the first, so that a loop keeps its order.
 	places := map[*journal.Entry]*journal.Entry{}
 	for _, e := range t.shown {
@@ -286,6 +283,7 @@ func (t *tracer) steps() (out Trace) {
 				continue
 			}
 			s := Step{At: positionOf(e), Text: t.result(e), Depth: inTrail, Marked: marked >= 0 && e == t.shown[marked]}
+			s.Deciding, s.DeadEnd = e == t.shown[max(0, marked)], t.deadEndOf(e)
 			if all := t.executions(e); len(all) > 0 {
 				s.Text += fmt.Sprintf(" (%d of %d)", slices.Index(all, e)+1, len(all))
 			}
@@ -301,7 +299,7 @@ func (t *tracer) steps() (out Trace) {
 			}
 		}
 	}
-	return out.WithCode(t.Sources)
+	return out
 }
 
 func (t *tracer) heading(r *trail) Step {

@@ -64,6 +64,7 @@ func (r *reviewer) addTrace(f *Finding, p *replay.Replay, q *history.Question) {
 		f.Suspects = x.Suspects
 	}
 	f.Trace = x.Trace(history.TraceOptions{Caret: f.Caret(), Finding: f.Text, Rows: traceRows, Shrunk: true})
+	f.Trace.WithCode(r.program.Sources)
 	if f.Code == report.Invariant {
 		f.Lesson = cmp.Or(x.Lesson, f.Lesson)
 	}

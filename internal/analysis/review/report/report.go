@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -91,7 +92,7 @@ type Finding struct {
 	// TestImports are the packages that Test needs.
 	TestImports []string `json:"test_imports,omitempty"`
 	// Trace lists the statements that the failing record or query ran. Suspects are up to three lines to look at.
-	Trace    history.Trace     `json:"trace,omitempty"`
+	Trace    traceview.Trace   `json:"trace,omitempty"`
 	Suspects []history.Suspect `json:"suspects,omitempty"`
 	// History lists the records behind the value that the statement wrote in the replay, on indented lines.
 	History string `json:"history,omitempty"`

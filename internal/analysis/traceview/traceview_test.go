@@ -1,18 +1,18 @@
-package history_test
+package traceview_test
 
 import (
 	"strings"
 	"testing"
 	"unicode/utf8"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 )
 
 func TestRowsKeepEveryResult(t *testing.T) {
 	files := map[string][]byte{"main.go": []byte("\tf(\"\x1b[2J\", " + strings.Repeat("x", 200) + "),\r\n")}
 	for _, text := range []string{"", "true", strings.Repeat("found nothing ", 12), strings.Repeat("数", 100)} {
 		for width := range 100 {
-			trace := history.Trace{
+			trace := traceview.Trace{
 				{Text: text}, {At: "main.go:1:2", Text: text, Depth: 1, Marked: true}, {At: "b.go:999:9", Text: text, Depth: 2},
 			}.WithCode(files)
 			rows := trace.Rows(width)

@@ -1,0 +1,103 @@
+package history
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// result says what a statement did, without repeating its code.
+func (c *chain) result(e *journal.Entry) string {
+	var parts []string
+	for _, call := range c.ownCalls(e) {
+		// The statement's own text has a result that it has bound or written.
+		isKnown := len(call.results) == 1 &&
+			(hasAny(e.Vals, call.results) || e.Kind == journal.Write && hasAny([]any{e.New}, call.results))
+		if text, isChange := c.describeCall(call); call.results != nil && (!isKnown || isChange && e.Kind != journal.Write) {
+			parts = append(parts, text)
+		}
+	}
+	parts = append(parts, c.effect(e), c.remarks[e].text)
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
+}
+
+func (c *chain) effect(e *journal.Entry) string {
+	keys, with := PlaceOf(e).Keys, ""
+	place := c.place(e.Object, keys)
+	if len(e.Names) > 0 {
+		with = ", with " + c.variables(e)
+	}
+	switch stopped := e.Kind == journal.Stop; {
+	case e.Kind == journal.Launch || e.Kind == journal.Event || e.Kind == journal.Read: // it has only a remark
+		return ""
+	case e.Kind == journal.Write && len(e.Path) == len(keys) && changesFields(e.Old, e.New):
+		return place + ": " + c.changedFields(e.Old, e.New) + c.rollback(e)
+	case e.Kind == journal.Write:
+		return place + ": " + c.change(e, keys) + c.rollback(e)
+	case e.Kind == journal.Unchanged:
+		return "wrote nothing: " + c.shortDeadEnd(e.Steps)
+	case e.Kind == journal.Select && len(e.Vals) == 0 && len(e.Steps) > 0:
+		return c.shortDeadEnd(e.Steps)
+	case e.Kind == journal.Select:
+		return "selected " + c.format(value.NewList(e.Vals...)) + " from " + place
+	case e.Kind == journal.Bind && e.Names == nil && c.code.at(e.At).verb != "":
+		return c.code.at(e.At).verb + " " + c.list(e.Vals)
+	case e.Kind == journal.Bind && e.Names == nil && (len(c.callsOf(e)) > 0 || e.Vals[0] == nil):
+		return "" // it may be called for its effect
+	case e.Kind == journal.Bind && e.Names == nil:
+		return "dropped the result " + c.list(e.Vals)
+	case e.Kind == journal.Bind && e.Object != "":
+		return c.variables(e) + " from " + place
+	case e.Kind == journal.Bind && c.code.at(e.At).computes:
+		return c.variables(e)
+	case e.Kind == journal.Hop:
+		text := strings.TrimPrefix(strings.TrimPrefix(c.hop(e), e.Why), " ")
+		return strings.Replace(strings.TrimPrefix(text, "("), ") → task", " → task", 1)
+	case e.Kind == journal.Row:
+		return cmp.Or(c.variables(e), "a row") + fmt.Sprintf(" → task %d", e.To)
+	case e.Kind != journal.Branch && !stopped:
+		return c.describe(e)
+	case e.Why == journal.WhySelect && len(e.Steps) > 0 && stopped:
+		return "stopped: " + c.shortDeadEnd(e.Steps)
+	case e.Why == journal.WhySelect && len(e.Steps) > 0:
+		return "found a value in " + place
+	case e.Why == journal.WhyFilter && stopped:
+		return "stopped: false" + with
+	case e.Why == journal.WhyElse:
+		return "false" + with
+	case e.Why == journal.WhyIf || e.Why == journal.WhyCase || e.Why == journal.WhyFilter:
+		return "true" + with
+	}
+	return c.Decision(e)
+}
+
+// shortDeadEnd is deadEnd with at most one navigator before the one that visited nothing.
+func (x *Index) shortDeadEnd(steps []path.Step) string {
+	i := slices.IndexFunc(steps, func(s path.Step) bool { return s.Visited == 0 })
+	if i < 0 && len(steps) > 0 && steps[len(steps)-1].Nav == "None" {
+		return "there was no value to remove"
+	}
+	if i < 0 && len(steps) > 0 && len(steps[len(steps)-1].First) > 0 {
+		return "the value was already " + x.list(steps[len(steps)-1].First[:1])
+	}
+	return x.deadEnd(steps[max(0, i-1):])
+}
+
+// deadEndOf returns where the path of an entry ended, or the zero value if it reached something.
+func (x *Index) deadEndOf(e *journal.Entry) DeadEnd {
+	i := slices.IndexFunc(e.Steps, func(s path.Step) bool { return s.Visited == 0 })
+	if i < 0 || e.Kind == journal.Write || e.Kind == journal.Bind || e.Kind == journal.Branch {
+		return DeadEnd{}
+	}
+	d := DeadEnd{Navigator: x.navigators(e.Steps[i : i+1]), Index: i, Length: len(e.Steps), Received: 1}
+	if i > 0 {
+		before := e.Steps[i-1]
+		d.Received, d.First = before.Visited, x.list(before.First[:min(1, len(before.First))])
+	}
+	return d
+}
