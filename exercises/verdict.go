@@ -20,6 +20,9 @@ type Verdict struct {
 	DurationMS int64  `json:"duration_ms"`
 	// Omitted explains why files of the answer were not graded.
 	Omitted []string `json:"omitted,omitempty"`
+	// SolutionChecks is the number of checks that the reference solution passes, or 0 if that is not recorded. A wrong
+	// answer can get fewer checks, because a grader may stop at a failure.
+	SolutionChecks int `json:"solution_checks,omitempty"`
 
 	// Journal is what happened in the run that the checks are of.
 	Journal []*journal.Entry `json:"-"`
@@ -71,5 +74,7 @@ func NotRun(check, code string, ms ...dataflow.Mistake) grade.Result {
 
 // NewVerdict returns an empty verdict on an exercise.
 func NewVerdict(e *Exercise) *Verdict {
-	return &Verdict{ID: e.ID, Chapter: e.Chapter, Result: grade.Result{Checks: []grade.Check{}}}
+	return &Verdict{
+		ID: e.ID, Chapter: e.Chapter, Result: grade.Result{Checks: []grade.Check{}}, SolutionChecks: e.solutionChecks(),
+	}
 }

@@ -70,6 +70,9 @@ func TestCatalog(t *testing.T) {
 					if r.Problem != "" {
 						t.Errorf("%s, %s: %s", r.Exercise, r.File, r.Problem)
 					}
+					if n := len(r.Verdict.Checks); r.File == "solution" && n != r.Verdict.SolutionChecks {
+						t.Errorf("exercises/checkcounts.txt needs the line \"%s %d\"", r.Exercise, n)
+					}
 				},
 			}
 			p.Options.Timeout = patient.Timeout

@@ -29,6 +29,11 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 	}
 	if c.Trace != nil {
 		for _, s := range *c.Trace {
+			if d := s.DeadEnd; s.Deciding && d.Text != "" {
+				before, after, _ := strings.Cut(s.Text, d.Text)
+				wanted = append(wanted, before, d.Navigator, d.First, after)
+				continue
+			}
 			wanted = append(wanted, s.Text)
 		}
 	}
@@ -45,6 +50,8 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 		for _, text := range wanted {
 			if mode == "pane" && text == c.At && c.Trace != nil && c.Trace.HasCaret() {
 				text = draw.HereGlyph + strings.Split(c.At, ":")[1] // the marked line gives the position
+			} else if mode == "pane" && text == c.At && c.Trace != nil && traceview.Shows(*c.Trace, c.At) {
+				text = strings.Split(c.At, ":")[1] + "│"
 			}
 			if !strings.Contains(flat(summary), flat(text)) {
 				t.Errorf("%s lacks %q:\n%s", mode, text, summary)

@@ -100,7 +100,7 @@ func gradeCounts(body []rama.Stmt) func() *exercises.Verdict {
 	return sync.OnceValue(func() *exercises.Verdict {
 		countsMu.Lock()
 		defer countsMu.Unlock()
-		v := &exercises.Verdict{ID: countsID, Chapter: "streams"}
+		v := &exercises.Verdict{ID: countsID, Chapter: "streams", SolutionChecks: 8}
 		v.Result = grade.Run(context.Background(), countsGrader(body), grade.Options{
 			Journal: func(es []*journal.Entry) { v.Journal = es },
 		})

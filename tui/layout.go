@@ -2,7 +2,6 @@ package tui
 
 import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // Below this size only a notice is drawn.
@@ -29,8 +28,11 @@ const (
 	minRunWidth = 32
 )
 
-// verdictWidth is what the Verdict pane needs to compare two values as trees, including its border and indentation.
-const verdictWidth = valueview.MinSideBySide + 8
+// From twoPanesWidth on, the box of the Verdict pane is at least verdictWidth wide: 80 columns and its border.
+const (
+	twoPanesWidth = 160
+	verdictWidth  = 82
+)
 
 // rect is a part of the screen.
 type rect struct{ x, y, w, h int }

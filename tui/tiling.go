@@ -34,7 +34,7 @@ func (a arrangement) stepping() bool { return a.asking || slices.Contains(pane.O
 // of the panes, so the panes stay where they are. Texts are on the left, and the run is on the right.
 func (a arrangement) boxes(w, h int) tiling {
 	if a.asking {
-		return sideBySide(45, tabs(pane.Task, pane.Verdict, pane.Partitions, pane.PStates, pane.Journal),
+		return sideBySide(textShare(45, w), tabs(pane.Task, pane.Verdict, pane.Partitions, pane.PStates, pane.Journal),
 			tabs(pane.Source, pane.Cluster, pane.Cost))
 	}
 	return a.tiling(a, w, h)
@@ -53,7 +53,7 @@ var (
 
 func exerciseTiling(a arrangement, w, h int) tiling {
 	if h >= tallHeight {
-		return a.besideRun(stacked(50, tabs(pane.Task), reportsBox), w, h)
+		return a.besideRun(stacked(40, tabs(pane.Task), reportsBox), w, h)
 	}
 	return a.besideRun(textsBox, w, h)
 }
@@ -66,15 +66,23 @@ func projectTiling(a arrangement, w, h int) tiling {
 func (a arrangement) besideRun(texts tiling, w, h int) tiling {
 	switch {
 	case h < stackedHeight:
-		return sideBySide(45, textsBox, tabs(pane.OfRun...))
+		return sideBySide(textShare(45, w), textsBox, tabs(pane.OfRun...))
 	case w >= wideWidth && h >= tallHeight:
-		return sideBySide(34, texts, wholeRun)
+		return sideBySide(textShare(34, w), texts, wholeRun)
 	}
 	dataShare := 58
 	if a.promptRows > 1 { // the boxes keep their height
 		dataShare = 68
 	}
-	return sideBySide(max(42, min(50, (100*verdictWidth+w-1)/w)), texts, stacked(dataShare, dataBox, sourceBox))
+	return sideBySide(textShare(50, w), texts, stacked(dataShare, dataBox, sourceBox))
+}
+
+// textShare returns the share of the column with the Verdict pane: the usual one, or more if the verdict needs it.
+func textShare(usual, w int) int {
+	if w < twoPanesWidth {
+		return usual
+	}
+	return max(usual, (100*verdictWidth+w-1)/w)
 }
 
 // clusterExerciseTiling gives the cluster a column, and the task room for long commands.

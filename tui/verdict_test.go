@@ -38,6 +38,7 @@ func TestVerdictOrder(t *testing.T) {
 		grade.Check{Name: "first", Status: grade.Passed},
 		grade.Check{Name: "second", Status: grade.NotYet, Finding: "Because.", At: "main.go:3:2"},
 		grade.Check{Name: "third", Status: grade.NotYet, Finding: "Because.", At: "main.go:3:2"})
+	a.Result.Verdict.SolutionChecks = 3
 	var v verdictview.View
 	want := `▸ • not yet  second
     Because.
@@ -54,6 +55,7 @@ func TestVerdictOrder(t *testing.T) {
 		t.Errorf("got %q", a.Summary())
 	}
 	one := attemptAt("", nil, grade.Check{Name: "first", Status: grade.NotYet, Code: "x"})
+	one.Result.Verdict.SolutionChecks = 1
 	if got := tuitest.PlainLines([]string{one.Summary()}); got != "• not yet · 0 of 1 check passed" {
 		t.Errorf("got %q", got)
 	}
@@ -188,5 +190,50 @@ func TestMoreAboveAndBelow(t *testing.T) {
 	}
 	if h.press("G"); at(3) != draw.AboveGlyph || at(19) != " " {
 		t.Errorf("at the end: %q, %q", at(3), at(19))
+	}
+}
+
+func TestTallCheckScrollsBeforeTheNextIsSelected(t *testing.T) {
+	a := attemptAt("", nil,
+		grade.Check{Name: "first", Status: grade.NotYet, Finding: strings.Repeat("a row\n", 30) + "the advice"},
+		grade.Check{Name: "second", Status: grade.NotYet})
+	var v verdictview.View
+	var last string
+	for i := 0; v.Cursor == 0 && i < 50; i++ {
+		last = tuitest.PlainLines(v.Render(60, 10, a, verdictview.Keys{}))
+		v.Move(1, a)
+	}
+	if v.Cursor != 1 || !strings.HasSuffix(last, "the advice") {
+		t.Errorf("check %d is selected after\n%s", v.Cursor, last)
+	}
+}
+
+func TestLateTraceMovesNothingAboveIt(t *testing.T) {
+	c := grade.Check{Name: "n", Status: grade.NotYet, Finding: "Wrong. Fix it.", Want: "1", Got: "2", At: "main.go:1:1"}
+	rows := func() []string {
+		return new(verdictview.View).Render(60, 20, attemptAt("f()", nil, c), verdictview.Keys{})
+	}
+	before := rows()
+	c.Trace = &grade.Trace{{Text: "a record"}, {At: c.At, Code: "f()", Depth: 1, Deciding: true}}
+	after := rows()
+	at := slices.IndexFunc(after, func(row string) bool { return strings.Contains(row, "f()") })
+	inOrder := regexp.MustCompile(`(?s)Wrong.*want.*got.*f\(\).*a record.*Fix it`)
+	if !inOrder.MatchString(tuitest.PlainLines(after)) || !slices.Equal(before[:at], after[:at]) {
+		t.Errorf("before:\n%s\nafter:\n%s", tuitest.PlainLines(before), tuitest.PlainLines(after))
+	}
+}
+
+func TestProgressCountsChecksThatHaveNotRun(t *testing.T) {
+	for total, want := range map[int]string{
+		15: "1 of 15 checks passed; More checks follow once these pass.",
+		2:  "1 of 2 checks passed; ",
+		1:  "1 of 2 checks passed; ",
+		0:  "1 check passed so far; More checks may follow once these pass.",
+	} {
+		a := attemptAt("", nil, grade.Check{Status: grade.Passed}, grade.Check{Status: grade.NotYet})
+		a.Result.Verdict.SolutionChecks = total
+		if got := a.Holding() + "; " + a.Result.Verdict.Outlook(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

@@ -58,6 +58,9 @@ func verdictText(w io.Writer, file, path string, v *exercises.Verdict, plainly b
 		}
 	}
 	b.WriteString(passed)
+	if note := v.Outlook(); note != "" {
+		fmt.Fprintf(&b, "  %s\n", note)
+	}
 	if v.Output != "" && v.Status != grade.Passed {
 		fmt.Fprintf(&b, "  Program output:\n      %s\n", indent(printedText(v.Output)))
 	}

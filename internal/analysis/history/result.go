@@ -99,5 +99,6 @@ func (x *Index) deadEndOf(e *journal.Entry) DeadEnd {
 		before := e.Steps[i-1]
 		d.Received, d.First = before.Visited, x.list(before.First[:min(1, len(before.First))])
 	}
+	d.Text = x.shortDeadEnd(e.Steps)
 	return d
 }

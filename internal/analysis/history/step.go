@@ -14,6 +14,8 @@ type Step struct {
 	// Code is the start of its source code, and Text says what it did.
 	Code string `json:"code,omitempty"`
 	Text string `json:"text"`
+	// Source is the whole statement, on its own lines. Of a statement with a body, such as If, it is only the head.
+	Source string `json:"source,omitempty"`
 	// Depth is 0 for the heading of a record or a query, 1 for a statement, and 2 for a line of a Go function.
 	Depth int `json:"depth"`
 	// Marked is set for the line with the caret.
@@ -34,6 +36,8 @@ type DeadEnd struct {
 	// Received is the number of values that the navigator received. First is the first of them, or "" for a whole PState.
 	Received int    `json:"received"`
 	First    string `json:"first,omitempty"`
+	// Text is the part of the step's Text that describes the dead end.
+	Text string `json:"text,omitempty"`
 }
 
 const inTrail, inFunction = 1, 2

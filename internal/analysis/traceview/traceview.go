@@ -1,10 +1,11 @@
-// Package traceview lays out the steps that package history has selected.
+// Package traceview lays out the steps that package history has selected. The deciding statement comes first, and the
+// other steps follow in the order in which they ran.
 package traceview
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -14,112 +15,102 @@ import (
 // Trace is a list of the statements that ran, in order.
 type Trace []history.Step
 
-// maxCode limits the Code of a step.
-const maxCode = 90
-
 // HasCaret reports whether a line is marked.
 func (t Trace) HasCaret() bool {
 	return slices.ContainsFunc(t, func(s history.Step) bool { return s.Marked })
 }
 
-// WithCode sets the Code of each statement from the text of the files, and returns t.
-func (t Trace) WithCode(files map[string][]byte) Trace {
-	for i, s := range t {
-		file, line, column := splitPosition(s.At)
-		lines := strings.SplitN(string(files[file]), "\n", line+1)
-		if s.Depth > 0 && 0 < line && line <= len(lines) && column <= len(lines[line-1]) {
-			code := strings.TrimRight(lines[line-1][max(0, column-1):], " \t\r,{")
-			t[i].Code = value.Cut(strings.Join(strings.Fields(strings.ToValidUTF8(code, "")), " "), maxCode)
-		}
-	}
-	return t
-}
-
-func splitPosition(at string) (file string, line, column int) {
-	file, rest, _ := strings.Cut(at, ":")
-	_, _ = fmt.Sscanf(rest, "%d:%d", &line, &column) // 0 for what is missing
-	return file, line, column
-}
-
-// Rows lays the trace out in columns for the line number, the code and the result. It cuts code, and wraps results.
-// If the lines are in several files, a row names the file wherever it changes.
+// Rows lays the trace out for a terminal of some width, starting with the deciding statement. If the lines are in
+// several files, a row names the file wherever it changes.
 func (t Trace) Rows(width int) []string {
-	wide, narrow := t.layOut(width, width/3), t.layOut(width, min(width/3, cells("LocalTransform(…")))
-	if len(narrow) < len(wide) {
-		return narrow
-	}
-	return wide
+	plain := func(text ...string) string { return text[0] }
+	lines := func(code string) []string { return strings.Split(code, "\n") }
+	return Styled(t, width, Style{Code: lines, Muted: plain, Accent: plain})
 }
 
-func (t Trace) layOut(width, maxCodeWidth int) (rows []string) {
-	numberWidth, codeWidth, files := 0, 0, map[string]bool{}
-	for _, s := range t {
-		if file, line, _ := splitPosition(s.At); s.At != "" {
-			numberWidth, files[file] = max(numberWidth, len(strconv.Itoa(line))), true
-		}
-		codeWidth = max(codeWidth, min(cells(s.Code)+2*max(0, s.Depth-1), maxCodeWidth))
+// Shows reports whether a trace points out the statement at a position, which then needs no excerpt.
+func Shows(t Trace, at string) bool {
+	return slices.ContainsFunc(t, func(s history.Step) bool { return s.Marked || s.Deciding && s.At == at })
+}
+
+// restTitle separates the deciding statement from the other steps.
+const restTitle = "Trace:"
+
+// split returns the deciding statement with the lines of its Go functions, and the trace with a reference in their
+// place. If the trace has several records or attempts, owner names that of the statement.
+func (t Trace) split() (lead Trace, owner string, rest Trace) {
+	from := slices.IndexFunc(t, func(s history.Step) bool { return s.Deciding && s.Depth > 0 })
+	if from < 0 {
+		return nil, "", t
 	}
-	lastFile := ""
-	for _, s := range t {
-		file, line, _ := splitPosition(s.At)
-		mark, number := " ", ""
-		if s.Marked {
-			mark = "▸"
-		}
-		if s.At != "" {
-			number = strconv.Itoa(line)
-		}
-		if s.At != "" && file != lastFile && len(files) > 1 {
-			rows, lastFile = append(rows, value.Escape(file)+":"), file
-		}
-		start := fmt.Sprintf("%s %*s ", mark, numberWidth, number)
-		hanging := cells(start) + 4
+	to := from + 1
+	for to < len(t) && t[to].Depth > t[from].Depth {
+		to++
+	}
+	lead = slices.Clone(t[from:to])
+	lead[0].Text = outcome(lead[0])
+	if len(lead) == len(t) {
+		return lead, "", nil
+	}
+	headings := 0
+	for i, s := range t {
 		if s.Depth > 0 {
-			code := strings.Repeat("  ", s.Depth-1) + value.Escape(s.Code)
-			if cells(code) > codeWidth {
-				code = prefix(code, codeWidth-1) + "…"
+			continue
+		}
+		headings++
+		if i < from {
+			owner = "for " + s.Text
+		}
+	}
+	if headings == 1 {
+		owner = ""
+	}
+	reference := history.Step{At: t[from].At, Depth: t[from].Depth, Text: "(shown before the trace)"}
+	return lead, owner, slices.Concat(t[:from], Trace{reference}, t[to:])
+}
+
+// outcome returns the text of a step. It describes a dead end by the navigator and the first value that it received.
+func outcome(s history.Step) string {
+	d := s.DeadEnd
+	if d.Text == "" {
+		return s.Text
+	}
+	words := d.Navigator + " found nothing"
+	if d.Received > 1 {
+		words += fmt.Sprintf(" in %d values; the first is %s", d.Received, d.First)
+	} else if d.First != "" {
+		words += " in " + d.First
+	}
+	return strings.Replace(s.Text, d.Text, words, 1)
+}
+
+// Spoken returns the content of Rows for screen readers, without columns, wrapping or underlining.
+func Spoken(t Trace) (lines []string) {
+	say := func(steps Trace) {
+		for _, s := range steps {
+			source := strings.Split(cmp.Or(s.Source, s.Code), "\n")
+			for i := range source {
+				source[i] = strings.TrimSpace(source[i])
 			}
-			start += " " + code + strings.Repeat(" ", max(0, codeWidth-cells(code))+1)
-		}
-		row, rest := breakText(value.Escape(s.Text), width-cells(start))
-		rows = append(rows, strings.TrimRight(start+row, " "))
-		if s.Depth > 0 && cells(start)+cells(rest) <= width { // a longer rest gets more room than its column
-			hanging = cells(start)
-		}
-		for rest != "" {
-			row, rest = breakText(rest, width-hanging)
-			rows = append(rows, strings.Repeat(" ", hanging)+row)
+			s.Code = strings.Join(source, " ")
+			lines = append(lines, s.String())
 		}
 	}
-	return rows
+	lead, owner, rest := t.split()
+	say(lead)
+	if lead != nil && lead[0].DeadEnd.Length > 0 {
+		lines = slices.Insert(lines, 1, whereItEnded(lead[0].DeadEnd))
+	}
+	if owner != "" {
+		lines = append(lines, value.Escape(owner))
+	}
+	if lead != nil && rest != nil {
+		lines = append(lines, restTitle)
+	}
+	say(rest)
+	return lines
 }
 
-// breakText splits a text before the first word that does not fit in a width.
-func breakText(text string, width int) (row, rest string) {
-	row = prefix(text, max(2, width))
-	if i := strings.LastIndexByte(text[:min(len(text), len(row)+1)], ' '); len(row) < len(text) && i > 0 {
-		row = text[:i]
-	}
-	return row, strings.TrimLeft(text[len(row):], " ")
-}
-
-// prefix returns the start of a text that fits in a width.
-func prefix(text string, width int) string {
-	for i, r := range text {
-		if width -= cells(string(r)); width < 0 {
-			return text[:i]
-		}
-	}
-	return text
-}
-
-// cells returns the width of a text on a terminal. It errs on the wide side for East Asian scripts and emoji.
-func cells(text string) (n int) {
-	for _, r := range text {
-		n++
-		if r >= 0x2600 || 0x1100 <= r && r < 0x1160 {
-			n++
-		}
-	}
-	return n
+func whereItEnded(d history.DeadEnd) string {
+	return fmt.Sprintf("The path ended at navigator %d of %d.", d.Index+1, d.Length)
 }

@@ -115,14 +115,11 @@ func (v *View) Render(w, h int, dirHint string) []string {
 		return lines
 	}
 	lines = append(lines, "")
-	for i, n := range history {
-		if room := h - len(lines); room <= 0 {
-			break
-		} else if text := eventLines(n, w); i == 0 || len(text) <= room {
-			lines = append(lines, text[:min(room, len(text))]...)
-		} else {
+	for _, n := range history {
+		if len(lines) >= h {
 			break
 		}
+		lines = append(lines, draw.TruncateLines(eventLines(n, w), h-len(lines), w)...)
 	}
 	return lines
 }

@@ -159,6 +159,9 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 	for _, c := range a.Checks() {
 		p.checkWords(c, a)
 	}
+	if note := a.Result.Verdict.Outlook(); note != "" {
+		p.say("%s", note)
+	}
 }
 
 func (p *workshopMode) checkWords(c verdictview.Checks, a *verdictview.Attempt) {

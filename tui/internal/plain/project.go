@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 )
 
 // projectMode is plain mode with a program of the user's own.
@@ -118,8 +119,8 @@ func (p *projectMode) sayReview() {
 			continue
 		}
 		p.say("%s.", draw.Capitalize(it.Heading))
-		p.sayPosition(p.project.Source, it.Marked())
-		for _, line := range draw.SplitLines(it.Body()) {
+		position := verdictview.SpokenPosition(p.project.Source, it.Marked(), verdictview.ExcerptWidth)
+		for _, line := range draw.SplitLines(it.Body(position...)) {
 			p.say("  %s", line)
 		}
 		if it.Replay != nil {

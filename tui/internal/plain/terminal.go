@@ -14,8 +14,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 )
 
 // terminal reads lines and writes sentences.
@@ -126,13 +124,6 @@ func (p *terminal) sayLines(text string) {
 	}
 	for _, line := range draw.SplitLines(text) {
 		p.say("%s", line)
-	}
-}
-
-// sayPosition prints a position with its source.
-func (p *terminal) sayPosition(s *stepper.SourceFile, at string) {
-	for _, line := range verdictview.SpokenPosition(s, at, verdictview.ExcerptWidth) {
-		p.say("  %s", line)
 	}
 }
 

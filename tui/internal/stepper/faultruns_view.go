@@ -147,7 +147,7 @@ func (v *FaultRunsView) Render(w, h int) []string {
 	for _, s := range v.Outcome {
 		out = append(out, draw.Wrap(v.ids.Apply(s), inner)...)
 	}
-	out = draw.TruncateLines(out, max(2, h/4), inner)
+	out = draw.TruncateLines(out, max(2, h/4, h-4-v.count()), inner)
 	for i, l := range out {
 		out[i] = draw.Notice.Render(l)
 	}

@@ -83,7 +83,8 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 	if len(names) > 1 {
 		header += fmt.Sprintf(" · %d of %d", v.Object%len(names)+1, len(names)) + v.Selection.Hint(", o for next")
 	}
-	steps := append(stepLines(t, w, h/3), t.Sampled.pstateNotes(p.Name, w)...)
+	notes := t.Sampled.pstateNotes(p.Name, w)
+	steps := append(stepLines(t, w, h/3), notes...)
 	body := max(1, h-1-len(steps))
 	var rows []string
 	at, to := -1, -1
@@ -96,8 +97,13 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 		}
 	}
 	if len(rows) == 0 {
+		steps = append(stepLines(t, w, h-4-len(notes)), notes...)
 		empty := t.Sampled.emptyMessage(p.Name)
 		return append([]string{draw.Muted.Render(draw.Truncate(header, w)), "", empty, ""}, steps...)
+	}
+	if len(rows) < body { // the path gets the rows that the data leaves
+		steps = append(stepLines(t, w, h-1-len(rows)-len(notes)), notes...)
+		body = h - 1 - len(steps)
 	}
 	v.FollowRange(t.Pos, at, to, len(rows), body)
 	v.Selection.Follow(&v.Scroll, t.Pos, at, len(rows), body)

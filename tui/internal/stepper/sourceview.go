@@ -2,6 +2,7 @@ package stepper
 
 import (
 	"cmp"
+	"math"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -190,42 +191,22 @@ func (v *SourceView) render(
 	w, h, n, at int, t *Travel, now variables, notes map[int][]string, line func(i int) (string, int),
 ) []string {
 	digits := len(strconv.Itoa(n))
-	type row struct {
-		line int
-		note string
-		rest string // the continuation of a marked line
-	}
 	room := w - digits - 4
-	// The marked statement is wrapped instead of cut. It continues as long as the lines are indented further.
-	wrapped, extra := map[int][]string{}, 0
-	if v.Mark > 0 && at > 0 && at <= n && v.Left == 0 {
-		first, _ := line(at - 1)
-		for i := at - 1; i < min(n, at+h/3); i++ {
-			text, _ := line(i)
-			if i >= at && indentOf(text) <= indentOf(first) {
-				break
+	// The omitted indentation affects the wrapping, and thus which lines are visible and what they share.
+	var rows []sourceRow
+	shared, scroll := math.MaxInt, v.Scroll
+	for omitted := -1; omitted != shared; {
+		omitted, v.Scroll = shared, scroll
+		rows = v.visibleRows(room, h, n, at, omitted, notes, line)
+		for _, r := range rows {
+			if text, _ := line(r.line); !draw.IsBlank(text) {
+				shared = min(shared, indentOf(text))
 			}
-			wrapped[i] = wrapStatement(text, room)
-			extra += max(1, len(wrapped[i]))
 		}
 	}
-	rows, marked := make([]row, 0, n), -1
-	for i := range n {
-		if i+1 == at {
-			marked = len(rows)
-		}
-		rows = append(rows, row{line: i})
-		for j := 1; j < len(wrapped[i]); j++ {
-			rows = append(rows, row{line: i, rest: wrapped[i][j]})
-		}
-		for _, note := range notes[i+1] {
-			rows = append(rows, row{line: i, note: note})
-		}
-	}
-	v.FollowRange(at, marked, marked+max(0, extra-1)+len(notes[at]), len(rows), h)
 	var out []string
 	v.Overflow = 0
-	for _, r := range rows[min(v.Top, len(rows)):min(v.Top+h, len(rows))] {
+	for _, r := range rows {
 		i := r.line
 		if r.note != "" {
 			out = append(out, draw.Spaces(digits+4)+draw.Warning.Render(v.Clip("↳ "+r.note, room)))
@@ -236,8 +217,9 @@ func (v *SourceView) render(
 			continue
 		}
 		text, goLine := line(i)
-		if wrapped[i] != nil {
-			text, goLine = wrapped[i][0], 0
+		text = outdent(text, shared)
+		if r.start != "" {
+			text, goLine = r.start, 0
 		}
 		text = v.Clip(text, room)
 		if left := room - draw.Width(text) - len(heldGap); left > 0 {
@@ -255,6 +237,49 @@ func (v *SourceView) render(
 	}
 	return out
 }
+
+// sourceRow is a row of the Source pane: a line, a note below it, or the start or the rest of a wrapped line.
+type sourceRow struct {
+	line              int
+	note, start, rest string
+}
+
+// visibleRows scrolls to the line at, and returns the rows in view if some cells of indentation are omitted.
+func (v *SourceView) visibleRows(
+	room, h, n, at, omitted int, notes map[int][]string, line func(i int) (string, int),
+) []sourceRow {
+	// The marked statement is wrapped instead of cut. It continues as long as the lines are indented further.
+	wrapped, extra := map[int][]string{}, 0
+	if v.Mark > 0 && at > 0 && at <= n && v.Left == 0 {
+		first, _ := line(at - 1)
+		for i := at - 1; i < min(n, at+h/3); i++ {
+			text, _ := line(i)
+			if i >= at && indentOf(text) <= indentOf(first) {
+				break
+			}
+			wrapped[i] = wrapStatement(outdent(text, omitted), room)
+			extra += max(1, len(wrapped[i]))
+		}
+	}
+	rows, marked := make([]sourceRow, 0, n), -1
+	for i := range n {
+		if i+1 == at {
+			marked = len(rows)
+		}
+		rows = append(rows, sourceRow{line: i, start: cmp.Or(wrapped[i]...)})
+		for j := 1; j < len(wrapped[i]); j++ {
+			rows = append(rows, sourceRow{line: i, rest: wrapped[i][j]})
+		}
+		for _, note := range notes[i+1] {
+			rows = append(rows, sourceRow{line: i, note: note})
+		}
+	}
+	v.FollowRange(at, marked, marked+max(0, extra-1)+len(notes[at]), len(rows), h)
+	return rows[min(v.Top, len(rows)):min(v.Top+h, len(rows))]
+}
+
+// outdent removes up to n cells of indentation.
+func outdent(line string, n int) string { return draw.DropLeft(line, min(n, indentOf(line))) }
 
 // wrapStatement breaks a line of code into lines of w cells, at its own indentation. It returns nil if the line fits.
 func wrapStatement(line string, w int) []string {

@@ -3,11 +3,13 @@ package subject
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -63,23 +65,27 @@ type ReviewItem struct {
 
 // Marked returns the position to show with its source, or "" if the item's trace takes its place.
 func (it ReviewItem) Marked() string {
-	if len(it.Trace) > 0 && it.Caret() != it.At {
+	if len(it.Trace) > 0 && it.Caret() != it.At || traceview.Shows(it.Trace, it.At) {
 		return ""
 	}
 	return it.At
 }
 
-// Body returns the text below the heading.
-func (it ReviewItem) Body() string {
+// Texts returns the text that precedes the item's position and trace, and the text that follows them.
+func (it ReviewItem) Texts() (first, rest string) {
 	if it.Remedy == "" {
-		return strings.TrimSpace(it.Text)
+		return strings.TrimSpace(it.Text), ""
 	}
-	text := it.Text + "\n"
-	for _, s := range it.Trace {
-		text += s.String() + "\n"
-	}
-	return text + it.InputText("") + it.HistoryText("") + "Remedy: " + it.Remedy +
+	first, rest = it.SplitText()
+	return first, strings.TrimLeft(rest+"\n", "\n") + it.InputText("") + it.HistoryText("") + "Remedy: " + it.Remedy +
 		"\nTo accept this finding, add above " + report.LineOf(it.At) + ":\n" + it.AcceptComment()
+}
+
+// Body returns the text below the heading, for plain mode and the clipboard. position describes it.Marked().
+func (it ReviewItem) Body(position ...string) string {
+	first, rest := it.Texts()
+	lines := slices.Concat([]string{first}, position, traceview.Spoken(it.Trace), []string{rest})
+	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
 
 // Items lists the review's problems, findings, accepted findings and gaps. Until the review ends, it lists the

@@ -60,7 +60,7 @@ func (p *Project) Panes() []pane.Pane {
 		Keys: scope.Review, Scroll: &p.review.Scroll,
 		Render: func(w, h int, _ *runview.Run) []string { return p.review.Render(w, h, p) },
 		Move: func(d int) {
-			p.review.move(d, len(p.Items()))
+			p.review.Step(d, len(p.Items()))
 			p.run.ShowLine(p.Selected().At)
 		},
 		Copy: func() (what, text string) {
@@ -132,8 +132,8 @@ func (p *Project) Update(r Results) (first bool) {
 
 // Selected returns the selected item of the review, or the zero value if there are none.
 func (p *Project) Selected() ReviewItem {
-	if items := p.Items(); p.review.cursor < len(items) {
-		return items[p.review.cursor]
+	if items := p.Items(); p.review.Cursor < len(items) {
+		return items[p.review.Cursor]
 	}
 	return ReviewItem{}
 }

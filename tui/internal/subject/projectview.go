@@ -11,21 +11,7 @@ import (
 )
 
 // reviewView is the Verdict pane of a project.
-type reviewView struct {
-	draw.Scroll
-	cursor int
-	// above and below are the numbers of lines of the selected item that were out of view at the last Render.
-	above, below int
-}
-
-// move selects another of the n items. If the selected item is longer than the pane, move first scrolls through it.
-func (v *reviewView) move(d, n int) {
-	if d > 0 && v.below > 0 || d < 0 && v.above > 0 {
-		v.By(max(-v.above, min(d, v.below)))
-		return
-	}
-	v.cursor = max(0, min(v.cursor+d, n-1))
-}
+type reviewView struct{ verdictview.List }
 
 // Render draws the pane in w by h cells.
 func (v *reviewView) Render(w, h int, p *Project) []string {
@@ -36,21 +22,12 @@ func (v *reviewView) Render(w, h int, p *Project) []string {
 	var from, to int
 	for i, it := range p.Items() {
 		start := len(lines)
-		lines = append(append(lines, ""), it.lines(w, p, i == v.cursor)...)
-		if i == v.cursor {
-			if to = len(lines); i > 0 {
-				from = start
-			}
+		lines = append(append(lines, ""), it.lines(w, p, i == v.Cursor)...)
+		if i == v.Cursor {
+			from, to = start, len(lines)
 		}
 	}
-	if now := [2]int{v.cursor + 1, h}; now != v.Followed && to > from {
-		v.Followed = now
-		v.Reveal(to-1, h)
-		v.Reveal(from, h)
-	}
-	lines = v.Visible(lines, w, h)
-	v.above, v.below = max(0, v.Top-from), max(0, to-v.Top-h)
-	return lines
+	return v.Show(lines, from, to, w, h)
 }
 
 func (it ReviewItem) lines(w int, p *Project, selected bool) []string {
@@ -64,15 +41,22 @@ func (it ReviewItem) lines(w int, p *Project, selected bool) []string {
 	case review.Advice:
 		style = draw.Warning
 	}
-	lines := []string{mark + style.Render(it.Heading)}
+	first, rest := it.Texts()
+	body := draw.Wrap(draw.Sanitize(first), w-2)
 	if it.Marked() != "" {
-		lines = append(lines, draw.Indent(verdictview.PositionLines(p.Source, it.At, w-2), "  ")...)
+		body = append(body, verdictview.PositionLines(p.Source, it.At, w-2)...)
+	} else if p.Source.HasOthers() && it.At != "" {
+		it.Heading += " at " + draw.OneLine(it.At)
 	}
-	text := draw.Sanitize(it.Body())
+	body = append(body, verdictview.TraceLines(it.Trace, w-2)...)
+	rest = draw.Sanitize(rest)
 	if l := it.FindLesson(); l != nil {
-		text += "\n" + draw.Muted.Render("Lesson: "+l.Title)
+		rest += "\n" + draw.Muted.Render("Lesson: "+l.Title)
 	}
-	return append(lines, draw.Indent(draw.Wrap(text, w-2), "  ")...)
+	if rest != "" {
+		body = append(body, draw.Wrap(rest, w-2)...)
+	}
+	return append([]string{mark + style.Render(it.Heading)}, draw.Indent(body, "  ")...)
 }
 
 // Status describes the state of the review in a few words.

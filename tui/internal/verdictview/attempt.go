@@ -183,13 +183,16 @@ func NothingRan(a *Attempt) string {
 	return "The run launched no module, so there is nothing to step through."
 }
 
-// Holding says how many checks hold.
+// Holding says how many checks have passed. It gives a total only if that includes the checks that have not run.
 func (a *Attempt) Holding() string {
 	held, all := a.Held()
-	if all == 1 {
-		return strconv.Itoa(held) + " of 1 check passed"
+	if v := a.Result.Verdict; v.Status != grade.Passed {
+		if v.SolutionChecks == 0 {
+			return plural.Count(held, "check") + " passed so far"
+		}
+		all = max(all, v.SolutionChecks)
 	}
-	return strconv.Itoa(held) + " of " + strconv.Itoa(all) + " checks passed"
+	return strconv.Itoa(held) + " of " + plural.Count(all, "check") + " passed"
 }
 
 // Held is how many checks hold, of how many.

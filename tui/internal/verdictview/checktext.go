@@ -7,71 +7,80 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// checkRows is the height that a failed check should have. It includes two rows about its history and its lesson.
-const checkRows = 20
-
 // checkText lays out a failed check for the command check, plain mode and the Verdict pane.
 type checkText struct {
 	grade.Check
-	// width is the number of columns, and used the number of rows that the check's name has taken.
-	width, used int
+	width int
 	// comparison and position are the rows for want and got, and for the line with a caret.
 	comparison, position []string
 	ids                  []string
 	// unwrapped leaves the line breaks to the terminal, for screen readers.
 	unwrapped bool
+	// inWords describes the trace without columns or underlining.
+	inWords bool
 }
 
-// lines returns the finding, want and got, the position and the trace.
+// lines returns the first sentence of the finding, want and got, the position, the trace, and the rest of the finding.
 func (c checkText) lines() []string {
-	finding := draw.Wrap(draw.Sanitize(c.Finding), c.width)
-	if c.unwrapped {
-		finding = strings.Split(strings.ReplaceAll(c.Finding, "\\\n", ""), "\n") // a command may continue on the next line
+	var trace []string
+	if c.Trace != nil && c.inWords {
+		trace = traceview.Spoken(*c.Trace)
+	} else if c.Trace != nil {
+		trace = TraceLines(*c.Trace, c.width)
 	}
-	if c.Finding == "" {
-		finding = nil
-	}
-	if c.Trace == nil {
-		return slices.Concat(finding, c.comparison, c.position)
-	}
-	trace := c.Trace.Rows(c.width)
-	if c.unwrapped {
-		trace = nil
-		for _, s := range *c.Trace {
-			trace = append(trace, s.String())
-		}
-	}
-	if c.Trace.HasCaret() { // which takes the place of the excerpt
+	if c.tracesPosition() {
 		c.position = c.position[:min(1, len(c.position))]
 	}
-	n := len(draw.Wrap(strings.Join(c.comparison, "\n"), c.width))
-	if n > 2 && !c.unwrapped && c.used+len(finding)+n+len(c.position)+len(trace)+2 > checkRows {
-		c.comparison = valueview.CompareInTwoLines(c.Want, c.Got, c.width, c.ids...)
+	first, rest := c.Finding, ""
+	if len(c.comparison)+len(trace) > 0 {
+		first, rest = traceview.FirstSentence(c.Finding)
 	}
-	return slices.Concat(finding, c.comparison, c.position, trace)
+	if rest != "" && len(trace) > 0 && !c.inWords {
+		trace = append(trace, "")
+	}
+	return slices.Concat(c.paragraph(first), c.comparison, c.position, trace, c.paragraph(rest))
+}
+
+// tracesPosition reports whether the trace takes the place of an excerpt.
+func (c checkText) tracesPosition() bool { return c.Trace != nil && traceview.Shows(*c.Trace, c.At) }
+
+func (c checkText) paragraph(text string) []string {
+	switch {
+	case text == "":
+		return nil
+	case c.unwrapped:
+		return strings.Split(strings.ReplaceAll(text, "\\\n", ""), "\n") // a command may continue on the next line
+	}
+	return draw.Wrap(draw.Sanitize(text), c.width)
+}
+
+// TraceLines draws a trace in w cells.
+func TraceLines(t grade.Trace, w int) []string {
+	style := traceview.Style{Code: draw.HighlightGo, Muted: draw.Muted.Render, Accent: draw.Changed.Render}
+	return traceview.Styled(t, w, style)
 }
 
 // PrintedCheck returns the indented lines that follow the name of a failed check on a terminal of some columns.
 func PrintedCheck(c grade.Check, place, source string, columns int, plainly bool, ids ...grade.NamedID) []string {
-	const nameIndent, indent = "  ✗ ", "      "
+	const indent = "      "
 	width := max(1, columns-len(indent))
 	c, names := withNames(c, ids)
-	text := checkText{Check: c, width: width, ids: names}
+	text := checkText{Check: c, width: width, ids: names, inWords: plainly}
 	if c.At != "" {
 		text.position = append([]string{"at " + place}, stepper.Excerpt(source, c.At, width)...)
 	}
-	text.used = len(draw.Wrap(nameIndent+c.Name, columns))
 	if c.Want != "" || c.Got != "" {
 		text.comparison = printedComparison(c.Want, c.Got, columns-len(indent), plainly, names)
 	}
 	lines := text.lines()
 	for i, l := range lines {
-		lines[i] = indent + ansi.Strip(l)
+		lines[i] = strings.TrimRight(indent+ansi.Strip(l), " ")
 	}
 	return lines
 }
@@ -94,7 +103,7 @@ func printedComparison(want, got string, cells int, plainly bool, ids []string) 
 func SpokenCheck(c Checks, a *Attempt, w int) []string {
 	const indent = "  "
 	name := "Check failed: " + c.Name + "."
-	text := checkText{width: w - len(indent), used: len(draw.Wrap(name, w)), unwrapped: true}
+	text := checkText{width: w - len(indent), unwrapped: true, inWords: true}
 	text.Check, text.ids = withNames(c.Check, a.ids())
 	text.position = SpokenPosition(a.Source, c.At, min(ExcerptWidth, text.width-len(indent)))
 	if c.Want != "" || c.Got != "" {

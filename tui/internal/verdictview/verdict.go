@@ -21,8 +21,7 @@ import (
 
 // View shows the checks of a verdict. One of them is selected.
 type View struct {
-	draw.Scroll
-	Cursor int
+	List
 	// compared are the comparisons that were drawn, as every frame needs them.
 	compared map[comparison]compared
 }
@@ -56,14 +55,8 @@ func (v *View) compare(want, got string, w int, names []string) compared {
 	return c
 }
 
-// Move selects another failed check. At the first or last one it scrolls, because a check can be taller than the pane.
-func (v *View) Move(d int, a *Attempt) {
-	to := max(0, min(v.Cursor+d, len(a.Failed())-1))
-	if to == v.Cursor {
-		v.By(d)
-	}
-	v.Cursor = to
-}
+// Move scrolls through the selected check, or selects another failed one.
+func (v *View) Move(d int, a *Attempt) { v.Step(d, len(a.Failed())) }
 
 // Selected is the selected check, nil when there is none.
 func (v *View) Selected(a *Attempt) *Checks {
@@ -83,15 +76,7 @@ type Keys struct {
 // Render draws the verdict.
 func (v *View) Render(w, h int, a *Attempt, keys Keys) []string {
 	lines, from, to := v.lines(w, a, keys)
-	if now := [2]int{v.Cursor + 1, h}; now != v.Followed && to > from {
-		v.Followed = now
-		v.Reveal(to-1, h)
-		v.Reveal(from, h)
-		if v.Cursor == 0 {
-			v.Top = 0 // what is above the first check
-		}
-	}
-	return v.Visible(lines, w, h)
+	return v.Show(lines, from, to, w, h)
 }
 
 // lines are all lines, and which of them are the selected check.
@@ -117,13 +102,19 @@ func (v *View) lines(w int, a *Attempt, keys Keys) (lines []string, from, to int
 		}
 		lines = append(lines, v.checkLines(c, mark, w, a, keys.Own && i == v.Cursor)...)
 		if i == v.Cursor {
-			to = len(lines)
+			to = len(lines) - 1 // without the blank line
 		}
 	}
 	if a.Result.Verdict != nil {
 		if held, _ := a.Held(); held > 0 {
 			lines = append(lines, "  "+draw.Success.Render("✓ ")+plural.Count(held, "check")+" passed")
 		}
+		if note := a.Result.Verdict.Outlook(); note != "" {
+			lines = append(lines, draw.Indent(draw.Wrap(draw.Muted.Render(note), w-2), "  ")...)
+		}
+	}
+	if n := len(lines); n > 0 && lines[n-1] == "" {
+		lines = lines[:n-1]
 	}
 	return lines, from, to
 }
@@ -194,7 +185,7 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys b
 	}
 	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
 	const lead = "    "
-	text := checkText{width: w - len(lead), used: len(lines)}
+	text := checkText{width: w - len(lead)}
 	text.Check, text.ids = withNames(c.Check, a.ids())
 	shown := v.compare(text.Want, text.Got, text.width, text.ids)
 	text.comparison = shown.lines
@@ -202,7 +193,7 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys b
 	if shown.cramped && offersKeys {
 		keys = append(keys, draw.Muted.Render("Press ")+draw.Key.Render("z")+draw.Muted.Render(" to compare them as trees."))
 	}
-	if marked := c.Trace != nil && c.Trace.HasCaret() && !a.Source.HasOthers(); c.At != "" && !marked {
+	if c.At != "" && (!text.tracesPosition() || a.Source.HasOthers()) {
 		text.position = PositionLines(a.Source, c.At, text.width)
 	}
 	body := append(slices.Clone(shown.lines), draw.Muted.Render("Same cause as above."))

@@ -127,12 +127,12 @@ func (f Finding) InputText(indent string) string {
 // Caret returns the position that gets a caret, or "".
 func (f Finding) Caret() string { return history.Explanation{Suspects: f.Suspects}.Caret() }
 
-// TraceText returns the indented rows of the finding's trace, or "" if it has none.
-func (f Finding) TraceText(indent string, width int) (text string) {
-	for _, row := range f.Trace.Rows(width - len(indent)) {
-		text += indent + row + "\n"
+// SplitText returns the part of Text that precedes the finding's trace, and the part that follows it.
+func (f Finding) SplitText() (first, rest string) {
+	if len(f.Trace) == 0 {
+		return f.Text, ""
 	}
-	return text
+	return traceview.FirstSentence(f.Text)
 }
 
 // HistoryText returns the indented lines of the finding's history, or "" if it has none.
@@ -208,6 +208,9 @@ func (r *Report) Summary() string {
 	return found + "."
 }
 
+// traceWidth leaves room for indentation in 80 columns.
+const traceWidth = 78
+
 // Write prints the report. place, if not nil, converts source positions for display. excerpt, if not nil,
 // returns the lines that show the source at a position.
 func (r *Report) Write(w io.Writer, place, excerpt func(at string) string) {
@@ -230,11 +233,18 @@ func (r *Report) Write(w io.Writer, place, excerpt func(at string) string) {
 			continue
 		}
 		explained[f.Text+f.Remedy] = i + 1
-		if f.Caret() == f.At && !f.Trace.HasCaret() {
+		first, rest := f.SplitText()
+		paragraph(w, "  ", "  ", first)
+		if f.Caret() == f.At && !traceview.Shows(f.Trace, f.At) {
 			fmt.Fprint(w, excerpt(f.At))
 		}
-		paragraph(w, "  ", "  ", f.Text)
-		fmt.Fprint(w, f.TraceText("  ", 80), f.InputText("  "), f.HistoryText("  "))
+		for _, row := range f.Trace.Rows(traceWidth) {
+			fmt.Fprintln(w, strings.TrimRight("  "+row, " "))
+		}
+		if rest != "" {
+			paragraph(w, "  ", "  ", rest)
+		}
+		fmt.Fprint(w, f.InputText("  "), f.HistoryText("  "))
 		paragraph(w, "  ", "  ", "Remedy: "+f.Remedy)
 		fmt.Fprintf(w, "  Lesson: ramaworkshop lesson %s\n\n", f.Lesson)
 	}

@@ -1,0 +1,37 @@
+package exercises
+
+import (
+	_ "embed"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+// checkCounts has a line for each built-in exercise that needs no cluster: its ID, and the number of checks that its
+// solution passes. The test of the solutions reports a line that is out of date.
+//
+//go:embed checkcounts.txt
+var checkCounts string
+
+func (e *Exercise) solutionChecks() (n int) {
+	if e.BuiltIn {
+		_, rest, _ := strings.Cut("\n"+checkCounts, "\n"+e.ID+" ")
+		_, _ = fmt.Sscan(rest, &n) // 0 without a line
+	}
+	return n
+}
+
+// Outlook returns a sentence about the checks that have not run because of a failure, or "".
+func (v *Verdict) Outlook() string {
+	compiles := !slices.ContainsFunc(v.Checks, func(c grade.Check) bool { return c.Code == "compile" })
+	switch {
+	case v.Status != grade.NotYet || !compiles:
+	case v.SolutionChecks == 0:
+		return "More checks may follow once these pass."
+	case len(v.Checks) < v.SolutionChecks:
+		return "More checks follow once these pass."
+	}
+	return ""
+}
