@@ -56,7 +56,13 @@ func (r Result) Status() grade.Status {
 
 func (r Result) sameVerdict(other Result) bool {
 	v, w := r.Verdict, other.Verdict
-	return v != nil && w != nil && v.Status == w.Status && slices.Equal(v.Checks, w.Checks)
+	return v != nil && w != nil && v.Status == w.Status && slices.EqualFunc(v.Checks, w.Checks, sameCheck)
+}
+
+// sameCheck compares two checks without their explanations, which are not part of the verdict.
+func sameCheck(a, b grade.Check) bool {
+	a.Trace, a.Suspects, a.History = b.Trace, b.Suspects, b.History
+	return a == b
 }
 
 // Grade grades an exercise once and stores the verdict. It is for commands that need no Session.
