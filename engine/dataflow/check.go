@@ -34,7 +34,7 @@ type checker struct {
 	unifies     int                // the number of Unify statements so far
 	shadows     map[int]int        // for a slot that rebinds a variable, the slot of the previous binding
 	copies      map[int]bool       // see original
-	unread      map[int]*rebinding // by slot
+	unread      map[int]rebindings // by slot
 	localOps    map[int]bool       // the slots that are known to hold a LocalOp
 	inSingle    bool               // the current expression must emit exactly once
 

@@ -255,6 +255,8 @@ func (c *checker) merge(branches []scope, before scope) (vars scope, moves [][]n
 				c.copies = map[int]bool{}
 			}
 			c.copies[vars[name]] = true
+		} else {
+			c.noteMerge(vars[name], slots)
 		}
 		for i, slot := range slots {
 			moves[i] = append(moves[i], &nMove{vars[name], slot})
@@ -282,9 +284,9 @@ func (c *checker) declare(name string) int {
 	c.vars[name] = slot
 	if ok && Warn != nil && !c.dry {
 		if c.unread == nil {
-			c.unread = map[int]*rebinding{}
+			c.unread = map[int]rebindings{}
 		}
-		c.unread[slot] = &rebinding{at: c.around}
+		c.unread[slot] = rebindings{held: []*rebinding{{at: c.around}}}
 	}
 	return slot
 }

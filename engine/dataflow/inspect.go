@@ -33,7 +33,7 @@ func Inspect(syntax any, visit func(part any)) {
 			}
 		case reflect.Struct:
 			t := syntaxTypeOf(v.Type())
-			if v.CanAddr() && t.isStmt {
+			if v.CanAddr() && t.byPointer {
 				visit(v.Addr().Interface())
 			} else if t.isCallee {
 				visit(v.Interface())
@@ -48,8 +48,9 @@ func Inspect(syntax any, visit func(part any)) {
 
 // A syntaxType describes a struct type. It is empty unless the type belongs to the engine.
 type syntaxType struct {
-	isStmt, isCallee bool
-	fields           []int // the exported ones
+	byPointer bool // set if a pointer to the struct is the statement or operation
+	isCallee  bool
+	fields    []int // the exported ones
 }
 
 // syntaxTypes caches syntaxTypeOf.
@@ -68,8 +69,9 @@ func syntaxTypeOf(t reflect.Type) syntaxType {
 	if ok || !strings.HasPrefix(t.PkgPath(), enginePackages) {
 		return s
 	}
-	s.isStmt = reflect.PointerTo(t).Implements(reflect.TypeFor[Stmt]())
-	s.isCallee = t.Implements(reflect.TypeFor[Callee]())
+	pointer, callee := reflect.PointerTo(t), reflect.TypeFor[Callee]()
+	s.isCallee = t.Implements(callee)
+	s.byPointer = pointer.Implements(reflect.TypeFor[Stmt]()) || !s.isCallee && pointer.Implements(callee)
 	for i := range t.NumField() {
 		if t.Field(i).IsExported() {
 			s.fields = append(s.fields, i)

@@ -52,11 +52,32 @@ func isPure(arg any) bool {
 	return true
 }
 
-// A rebinding is a binding that shadows another, and that no statement has read yet.
+// A rebinding is a binding that shadows another.
 type rebinding struct {
 	at Pos
-	// lost is set once the conditional around it has ended with the variable's earlier value.
-	lost bool
+	// settled is set once a statement has read the value, or a warning has been given.
+	settled bool
+}
+
+// rebindings lists the rebindings that concern one slot.
+type rebindings struct {
+	// held are those whose value the slot may hold. There are several after branches have merged.
+	held []*rebinding
+	// lost are those whose conditional has ended with the value of this slot instead.
+	lost []*rebinding
+}
+
+// noteMerge is called when the slots of several branches are moved to one.
+func (c *checker) noteMerge(merged int, slots []int) {
+	if len(c.unread) == 0 {
+		return
+	}
+	var all rebindings
+	for _, slot := range slots {
+		r := c.unread[c.original(slot)]
+		all.held, all.lost = append(all.held, r.held...), append(all.lost, r.lost...)
+	}
+	c.unread[merged] = all
 }
 
 // noteLostBindings is called after a conditional, with the scopes before it and at the ends of its branches.
@@ -67,8 +88,10 @@ func (c *checker) noteLostBindings(before scope, ends []scope) {
 	for _, end := range ends {
 		for name, slot := range end {
 			was, existed := before[name]
-			if r := c.unread[c.original(slot)]; r != nil && existed && c.vars[name] == was && c.original(slot) > was {
-				r.lost = true
+			if existed && c.vars[name] == was && c.original(slot) > was {
+				earlier := c.unread[c.original(was)]
+				earlier.lost = append(earlier.lost, c.unread[c.original(slot)].held...)
+				c.unread[c.original(was)] = earlier
 			}
 		}
 	}
@@ -79,10 +102,14 @@ func (c *checker) noteRead(name string, slot int) {
 	if len(c.unread) == 0 {
 		return
 	}
+	read := c.unread[c.original(slot)]
 	delete(c.unread, c.original(slot))
-	for other := slot + 1; other < len(c.prog.names); other++ {
-		if r := c.unread[other]; r != nil && r.lost && c.shadows[other] == slot && strings.HasPrefix(name, "*") {
-			delete(c.unread, other)
+	for _, r := range read.held {
+		r.settled = true
+	}
+	for _, r := range read.lost {
+		if !r.settled && strings.HasPrefix(name, "*") {
+			r.settled = true
 			Warnf(r.at, "this value of %s is never used: after the conditional, %[1]s has its earlier value, because only "+
 				"some branches bind it again; bind it in every branch, or use ShadowIf", name)
 		}
