@@ -36,8 +36,8 @@ type Exercise struct {
 	// Commands are what one types to solve an exercise that is done on the cluster of the learner's folder, and graded
 	// by looking at that; "" for all others.
 	Commands string
-	// BuiltIn is set for the exercises of All.
-	BuiltIn bool
+	// ThirdParty is set for the exercises of Load and Draft. Their code may open real data while it is graded.
+	ThirdParty bool
 
 	// Start is nil where somebody is still writing what it is made of.
 	Start, Solution, Grader []byte
@@ -125,7 +125,7 @@ var All = sync.OnceValue(func() *Catalog {
 		}
 		if err == nil {
 			for _, e := range c.Exercises {
-				e.BuiltIn = true
+				e.ThirdParty = false
 			}
 			return c
 		}
@@ -213,7 +213,7 @@ func loadHelpers(fsys fs.FS, chapter string) ([]File, error) {
 
 // loadExercise reads an exercise; before is the one before it in its chapter, nil for the first.
 func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exercise {
-	e := &Exercise{ID: lessons.Name(path.Base(dir)), Dir: dir}
+	e := &Exercise{ID: lessons.Name(path.Base(dir)), Dir: dir, ThirdParty: true}
 	flaw := func(err error) {
 		if err != nil {
 			e.flaws = append(e.flaws, err)

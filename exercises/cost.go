@@ -31,7 +31,8 @@ func (e *Exercise) withWorkload(chapter []File) []File {
 // withGraderBody returns a copy of e whose Grade function consists of the given Go statement. This lets a cost
 // measurement run as a grading job, with the same sandbox, limits and compiler.
 func (e *Exercise) withGraderBody(statement string) *Exercise {
-	m := &Exercise{ID: e.ID, Chapter: e.Chapter, Dir: e.Dir, BuiltIn: e.BuiltIn, Grader: fmt.Appendf(nil, `package main
+	m := &Exercise{ID: e.ID, Chapter: e.Chapter, Dir: e.Dir, ThirdParty: e.ThirdParty, Grader: fmt.Appendf(nil,
+		`package main
 
 import "github.com/ramaworkshop/ramaworkshop/exercises/grade"
 

@@ -64,7 +64,7 @@ func (g *BulkGrader) Grade(
 	own := append([]exercises.File{{Name: ownFile, Text: file}}, o.Beside...)
 	timeout := cmp.Or(o.Timeout, exercises.DefaultTimeout)
 	req, err := json.Marshal(gradeRequest{
-		Own: own, Grader: e.GraderFor(file, o.Beside...), Seeds: o.Seeds, Timeout: timeout, BuiltIn: e.BuiltIn,
+		Own: own, Grader: e.GraderFor(file, o.Beside...), Seeds: o.Seeds, Timeout: timeout, ThirdParty: e.ThirdParty,
 	})
 	if err != nil {
 		return nil, err

@@ -20,7 +20,7 @@ type gradeRequest struct {
 	Seeds       []uint64
 	Folder      string
 	OnCluster   bool          // set for a cluster exercise
-	BuiltIn     bool          // set for an exercise of the built-in course
+	ThirdParty  bool          // set for an exercise of a third-party course
 	Timeout     time.Duration // only for bulkJob, which has a limit for each request
 }
 
@@ -69,9 +69,9 @@ func checkable(files []exercises.File) []interp.File {
 // permitLoading sets the access to real data during package initialization. Only the built-in exercises are known to
 // need none.
 func (r gradeRequest) permitLoading() {
-	guard := runenv.AllowRealData
-	if r.BuiltIn {
-		guard = runenv.DenyRealData
+	guard := runenv.DenyRealData
+	if r.ThirdParty {
+		guard = runenv.AllowRealData
 	}
 	runenv.GuardRealData(guard)
 }
@@ -81,7 +81,7 @@ func (r gradeRequest) permitLoading() {
 // where returns the position of the running statement.
 func (r gradeRequest) permitGrader(where func() string) {
 	runenv.GuardRealData(func(call string) error {
-		if r.BuiltIn && !r.OnCluster && ownFiles(r.Own).has(where()) {
+		if !r.ThirdParty && !r.OnCluster && ownFiles(r.Own).has(where()) {
 			return runenv.DenyRealData(call)
 		}
 		return nil

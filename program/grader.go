@@ -68,7 +68,7 @@ func (g *Grader) interpreted(
 	own := ownFiles(append([]exercises.File{{Name: ownFile, Text: file}}, o.Beside...))
 	req, err := json.Marshal(gradeRequest{
 		Own: own, Grader: e.GraderFor(file, o.Beside...), Seeds: o.Seeds, Folder: o.Folder,
-		OnCluster: e.Commands != "", BuiltIn: e.BuiltIn,
+		OnCluster: e.Commands != "", ThirdParty: e.ThirdParty,
 	})
 	if err != nil {
 		return nil, err

@@ -84,7 +84,7 @@ func TestPermissionForRealData(t *testing.T) {
 
 	grader := program.NewGrader()
 	defer grader.Close()
-	e := &exercises.Exercise{BuiltIn: exercises.All().Exercises[0].BuiltIn, Grader: fmt.Appendf(nil, `package main
+	e := &exercises.Exercise{ThirdParty: exercises.All().Exercises[0].ThirdParty, Grader: fmt.Appendf(nil, `package main
 import ("github.com/ramaworkshop/ramaworkshop/exercises/grade"; . "github.com/ramaworkshop/ramaworkshop/rama")
 func Grade(t *grade.T) { Touch("called"); NewCluster(OnDisk(%q)).Close() }`, filepath.Join(data, "grader"))}
 	_, err = grader.Grade(ctx, e, source, exercises.Options{Timeout: suite.Patience})
@@ -92,7 +92,11 @@ func Grade(t *grade.T) { Touch("called"); NewCluster(OnDisk(%q)).Close() }`, fil
 	e.Commands = "ramaworkshop cluster up"
 	_, err = grader.Grade(ctx, e, source, exercises.Options{Timeout: suite.Patience})
 	opened("the grader of a cluster exercise", err, "called", "grader")
-	e.Commands, e.BuiltIn = "", false
+	course, err := exercises.Draft(os.DirFS("../../exercises/content"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	e.Commands, e.ThirdParty = "", course.Exercises[0].ThirdParty
 	_, err = grader.Grade(ctx, e, source, exercises.Options{Timeout: suite.Patience})
 	opened("the grader of a third-party course", err, "called", "grader", "init")
 

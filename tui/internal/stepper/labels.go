@@ -31,9 +31,9 @@ func (t *Travel) applyNames() {
 // MarkWrong marks the value that a check has rejected, at the current position only. If the check names no PState
 // value, the panes show what the current record or query is about to return.
 func (t *Travel) MarkWrong(l grade.Labels) {
-	t.wrong, t.wrongAt = nil, t.Pos
+	t.wrong, t.wrongAt, t.laterResult = nil, t.Pos, nil
 	checked := slices.Min(append(slices.Collect(maps.Values(l.Failed)), t.Limit))
-	if t.laterResult = nil; len(l.Failed) > 0 && l.PState == "" {
+	if len(l.Failed) > 0 && l.PState == "" {
 		t.laterResult = t.resultUntil(checked)
 	}
 	parsed, _ := value.Parse(l.Keys)
