@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp"
@@ -69,7 +70,7 @@ func (m *MainCalls) noteAppend(module, depot string, v any) {
 		return
 	}
 	if len(r.Value) <= maxExampleBytes {
-		r.Text = GoSyntax(v)
+		r.Text = govalue.ForPrompt(v)
 	}
 	m.Records = append(m.Records, r)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/op"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/rama"
@@ -28,7 +29,8 @@ type Preview struct {
 	Path, PKey string
 }
 
-// KeysRequest asks for the stored keys below the keys Parents that start with Prefix. All keys are in GoSyntax.
+// KeysRequest asks for the stored keys below the keys Parents that start with Prefix. The keys are printed by
+// govalue.ForPrompt.
 type KeysRequest struct {
 	PStateRef
 	Parents []string
@@ -202,7 +204,7 @@ func keysBelow(v any, parents []string, prefix string) (keys []string) {
 		return nil
 	}
 	for k, inner := range m.All() {
-		switch text := GoSyntax(k); {
+		switch text := govalue.ForPrompt(k); {
 		case len(parents) > 0 && text == parents[0]:
 			return keysBelow(inner, parents[1:], prefix)
 		case len(keys) == maxKeys:

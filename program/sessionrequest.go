@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -109,7 +110,7 @@ func (s *sessionChild) do(ctx context.Context, r Request) error {
 	case r.Literals != nil:
 		for _, encoded := range r.Literals {
 			v, failure := value.Decode(encoded)
-			out.Literals, err = append(out.Literals, GoSyntax(v)), cmp.Or(err, failure)
+			out.Literals, err = append(out.Literals, govalue.ForPrompt(v)), cmp.Or(err, failure)
 		}
 	case s.sim.currentFaults() == nil:
 		err = errors.New("the variable c is not a simulated cluster; enter reset to get one")

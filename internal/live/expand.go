@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
@@ -204,7 +205,7 @@ func (p *process) isValue(name string) bool {
 // goValues converts a list of values in Go or JSON, possibly with bare UUIDs, to Go.
 func goValues(text string) string {
 	if list, err := value.FromJSON([]byte("[" + text + "]")); err == nil {
-		text = strings.TrimSuffix(strings.TrimPrefix(program.GoSyntax(list), "L{"), "}")
+		text = strings.TrimSuffix(strings.TrimPrefix(govalue.ForPrompt(list), "L{"), "}")
 	}
 	return cliargs.ReplaceUUIDs(text, cliargs.UUIDLiteral)
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
-	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
 // A Failure is a recorded run that went wrong, up to the read that showed it. Run.Offer repeats it at the prompt.
@@ -388,7 +388,7 @@ func elements(v any) []any {
 func arguments(values []any) string {
 	var texts []string
 	for _, v := range values {
-		texts = append(texts, program.GoSyntax(v))
+		texts = append(texts, govalue.ForPrompt(v))
 	}
 	return strings.Join(texts, ", ")
 }

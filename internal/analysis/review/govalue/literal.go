@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
@@ -31,6 +33,40 @@ type Printer struct {
 	// Imports has the packages that the source so far needs. It may have duplicates.
 	Imports []string
 	own     string
+	prompt  bool // see ForPrompt
+}
+
+// ForPrompt prints a value as it is typed at the prompt. There, the names of package rama have no qualifier, and a
+// UUID is written bare.
+func ForPrompt(v any) string { return (&Printer{own: DSL, prompt: true}).Literal(v) }
+
+// dslName returns the source for a name of package rama.
+func (p *Printer) dslName(name string) string {
+	if p.prompt {
+		return name
+	}
+	p.Imports = append(p.Imports, DSL)
+	return "rama." + name
+}
+
+// shortForm returns the spelling of a value at the prompt, or "" if it is the same as in a file.
+func (p *Printer) shortForm(v reflect.Value) string {
+	switch x := v.Interface().(type) {
+	case uuid.UUID:
+		return x.String()
+	case []byte:
+		return fmt.Sprintf("[]byte(%q)", x)
+	case []any:
+		parts := make([]string, len(x))
+		for i, e := range x {
+			parts[i] = p.Literal(e)
+		}
+		return "L{" + strings.Join(parts, ", ") + "}"
+	}
+	if v.CanUint() {
+		return strconv.FormatUint(v.Uint(), 10)
+	}
+	return ""
 }
 
 // TypeName returns the name of a type in the source of a program.
@@ -41,8 +77,7 @@ func (p *Printer) TypeName(t reflect.Type) string {
 		pkg, short, _ := strings.Cut(name, ".")
 		switch alias := goTypeNames[name]; {
 		case strings.HasPrefix(alias, "rama."):
-			p.Imports = append(p.Imports, DSL)
-			return alias
+			return p.dslName(strings.TrimPrefix(alias, "rama."))
 		case alias != "":
 			return alias
 		case pkg == "main" || paths[name] == "" || paths[name] == p.own:
@@ -84,6 +119,11 @@ func (p *Printer) float(v reflect.Value) string {
 
 // expression returns a Go expression for a value.
 func (p *Printer) expression(v reflect.Value) string {
+	if p.prompt {
+		if text := p.shortForm(v); text != "" {
+			return text
+		}
+	}
 	var parts []string
 	switch v.Kind() {
 	case reflect.Interface:
@@ -131,6 +171,9 @@ func (p *Printer) Literal(v any) string {
 	case nil:
 		return "nil"
 	case float64:
+		if p.prompt && !math.IsInf(x, 0) && !math.IsNaN(x) {
+			return value.String(x)
+		}
 		return "float64(" + p.float(reflect.ValueOf(x)) + ")"
 	case *value.Record:
 		v = Natural(x)
@@ -142,8 +185,7 @@ func (p *Printer) Literal(v any) string {
 		for k, e := range x.All() {
 			parts = append(parts, p.Literal(k)+": "+p.Literal(e))
 		}
-		p.Imports = append(p.Imports, DSL)
-		return "rama.M{" + strings.Join(parts, ", ") + "}"
+		return p.dslName("M") + "{" + strings.Join(parts, ", ") + "}"
 	case *value.List, *value.Set:
 		v = value.ToGo(v)
 	}
