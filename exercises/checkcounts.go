@@ -16,7 +16,7 @@ import (
 var checkCounts string
 
 func (e *Exercise) solutionChecks() (n int) {
-	if e.BuiltIn {
+	if !e.ThirdParty {
 		_, rest, _ := strings.Cut("\n"+checkCounts, "\n"+e.ID+" ")
 		_, _ = fmt.Sscan(rest, &n) // 0 without a line
 	}

@@ -1,5 +1,18 @@
 package tui
 
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+)
+
 func TestVerdictKeepsItsColumns(t *testing.T) {
 	t.Parallel()
 	a := newHarness(t, 80, 24).open(countsID).press("2").bench().arrangement

@@ -1,6 +1,12 @@
 package stepper
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+)
 
 // TestLacks checks that SourceFile.IsElsewhere recognizes a position outside the learner's file, such as one in
 // grader.go.
