@@ -57,6 +57,7 @@ func TestFirstScreenOfWrongAnswers(t *testing.T) {
 	suite.OnlyLong(t)
 	const lastChapter, targetPercent = "07", 90
 	box := layout(80, 24, arrangement{focus: pane.Verdict, promptRows: 1}).panes[0].inner()
+	box.h-- // the last row has the keys
 	verdicts := answertest.Open(t)
 	var answers, differences, statements, both share
 	for _, e := range exercises.All().Exercises {

@@ -73,10 +73,18 @@ type Keys struct {
 	Continuation string
 }
 
+const checkIndent = "    "
+
 // Render draws the verdict.
 func (v *View) Render(w, h int, a *Attempt, keys Keys) []string {
 	lines, from, to := v.lines(w, a, keys)
-	return v.Show(lines, from, to, w, h)
+	lines = v.Show(lines, from, to, w, h)
+	if isCut := v.below > 0 && len(lines) > 1; isCut && keys.Own { // the keys of a tall check stay in view
+		for _, row := range checkKeys(*v.Selected(a), a) {
+			lines[len(lines)-1] = draw.Truncate(checkIndent+row, w)
+		}
+	}
+	return lines
 }
 
 // lines are all lines, and which of them are the selected check.
@@ -184,8 +192,7 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys b
 		name += draw.Muted.Render(" ×" + strconv.Itoa(c.Times))
 	}
 	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
-	const lead = "    "
-	text := checkText{width: w - len(lead)}
+	text := checkText{width: w - len(checkIndent)}
 	text.Check, text.ids = withNames(c.Check, a.ids())
 	shown := v.compare(text.Want, text.Got, text.width, text.ids)
 	text.comparison = shown.lines
@@ -206,7 +213,7 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys b
 	for _, key := range keys {
 		body = append(body, draw.Wrap(key, text.width)...)
 	}
-	return slices.Concat(lines, draw.Indent(body, lead), []string{""})
+	return slices.Concat(lines, draw.Indent(body, checkIndent), []string{""})
 }
 
 // HistoryLines wraps the history of a check to w cells. It returns nil for "".
