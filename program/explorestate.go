@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -95,8 +96,7 @@ func (f *finalState) difference(want *finalState) string {
 	at := slices.MinFunc(differing, func(a, b stateLocation) int {
 		return cmp.Or(cmp.Compare(a.path, b.path), cmp.Compare(a.module, b.module))
 	})
-	brief := func(values []string) string {
-		return cmp.Or(value.Cut(strings.Join(values, " and "), value.Quoted), "missing")
-	}
-	return fmt.Sprintf("%s is %s instead of %s", value.Cut(at.path, value.Quoted), brief(f.rows[at]), brief(want.rows[at]))
+	join := func(values []string) string { return cmp.Or(strings.Join(values, " and "), "missing") }
+	is, wanted := brief.Printer{}.PrintedPair(join(f.rows[at]), join(want.rows[at]), value.Quoted)
+	return fmt.Sprintf("%s is %s instead of %s", brief.Text(at.path, value.Quoted), is, wanted)
 }

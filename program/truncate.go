@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 const (
@@ -27,6 +28,15 @@ func truncate(s string, limit int) string {
 	return fmt.Sprintf("%s… (%d bytes total)", strings.ToValidUTF8(s[:limit], ""), len(s))
 }
 
+// truncatePair truncates an expected and an actual value. If that would cut off their first difference, it keeps the
+// parts around the difference instead.
+func truncatePair(want, got string) (string, string) {
+	if max(len(want), len(got)) > maxCompared && brief.CommonPrefix(want, got) > maxCompared-maxText {
+		return brief.Printer{}.PrintedPair(want, got, maxText)
+	}
+	return truncate(want, maxCompared), truncate(got, maxCompared)
+}
+
 func shortMistakes(ms []dataflow.Mistake) []dataflow.Mistake {
 	for i := range ms {
 		ms[i].Text = short(ms[i].Text)
@@ -37,7 +47,8 @@ func shortMistakes(ms []dataflow.Mistake) []dataflow.Mistake {
 func shortResult(r grade.Result) grade.Result {
 	r.Reason = short(r.Reason)
 	for i, c := range r.Checks {
-		c.Finding, c.Want, c.Got = short(c.Finding), truncate(c.Want, maxCompared), truncate(c.Got, maxCompared)
+		c.Finding = short(c.Finding)
+		c.Want, c.Got = truncatePair(c.Want, c.Got)
 		c.History = truncate(c.History, maxCompared)
 		r.Checks[i] = c
 	}

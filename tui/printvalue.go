@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -12,7 +13,7 @@ import (
 // unabridged is true.
 func PrintValue(w io.Writer, v any, unabridged bool) error {
 	out, cells := printer(w), draw.PrintWidth(w)
-	if line := valueview.Format(v); draw.Width(line) <= cells || valueview.IsLeaf(v) {
+	if line := valueview.Format(v); draw.Width(line) <= cells || brief.IsLeaf(v) {
 		_, err := fmt.Fprintln(out, line)
 		return err
 	}

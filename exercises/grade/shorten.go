@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 )
 
@@ -75,7 +76,8 @@ func (x *exploration) shorten() {
 	} else {
 		note += ":"
 		for n, i := range kept {
-			note += fmt.Sprintf("\n  %d. %s", n+1, value.Cut(show(offered[i]), maxRecordText))
+			record, _ := value.From(offered[i]) // the grader has appended it
+			note += fmt.Sprintf("\n  %d. %s", n+1, brief.Printer{}.Record(record, maxRecordText))
 		}
 	}
 	t.checks[slices.Index(t.checks, firstFailure(t.checks))].Finding += note

@@ -23,12 +23,6 @@ func IsLeaf(v any) bool {
 // IsEmpty reports whether v is a collection without elements.
 func IsEmpty(v any) bool { return !IsLeaf(v) && Len(v) == 0 }
 
-// IsKeyed reports whether v is a map or a record.
-func IsKeyed(v any) bool {
-	kind := value.KindOf(v)
-	return !IsLeaf(v) && (kind == value.KindMap || kind == value.KindRecord)
-}
-
 // SameKind reports whether a and b can be compared element by element: they are collections of the same kind, or
 // records of the same type.
 func SameKind(a, b any) bool {

@@ -27,6 +27,27 @@ func (p Printer) Pair(a, b any, w int) (string, string) {
 	return p.around(path, w)
 }
 
+// PrintedPair is like Pair for the results of value.String. It treats other texts as TextPair does.
+func (p Printer) PrintedPair(a, b string, w int) (string, string) {
+	x, errA := value.Parse(a)
+	y, errB := value.Parse(b)
+	if errA == nil && errB == nil {
+		return p.Pair(x, y, w)
+	}
+	if p.Names != nil {
+		a, b = p.Names(a), p.Names(b)
+	}
+	a, b = TextPair(a, b, w)
+	// A value beside a word such as "missing" is still printed as a value.
+	isUnrelated := CommonPrefix(a, b) == 0
+	if isUnrelated && errA == nil {
+		a = p.Value(x, w)
+	} else if isUnrelated && errB == nil {
+		b = p.Value(y, w)
+	}
+	return a, b
+}
+
 // A step is a pair of unequal values on the way to their first difference.
 type step struct {
 	values [2]any

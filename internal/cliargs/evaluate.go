@@ -72,7 +72,9 @@ func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp
 	replaced, vars := declareUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)
 	if source != nil {
+		var texts []string
 		for _, f := range source.Files {
+			texts = append(texts, f.Text)
 			files = append(files, interp.File{Name: f.Name, Text: []byte(f.Text)})
 		}
 		f, err := parser.ParseFile(token.NewFileSet(), "", files[1].Text, parser.PackageClauseOnly)
@@ -80,6 +82,7 @@ func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp
 			return nil, nil, fmt.Errorf("module source: %w", err)
 		}
 		name = f.Name.Name
+		replaced = TypeRecords(replaced, texts, func(name string) bool { return uuidVarName.FindString(name) == name })
 	}
 	head := fmt.Sprintf("package %s\nimport . %q\nimport %q\nvar _, _ = Stay, ops.Inc\n%svar %s = %s\n", name, interp.DSL,
 		interp.DSL+"/ops", vars, argumentName, prefix)

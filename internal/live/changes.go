@@ -14,18 +14,23 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
 // Limits on the report of what a replay changed.
 const (
-	maxBriefBytes   = 60
+	excerptWidth    = 60
 	maxShownChanges = 3
 )
 
-// brief shortens an input or a result to a part of a line.
-func brief(text string) string {
-	return cmp.Or(value.Cut(strings.Join(strings.Fields(text), " "), maxBriefBytes), "no output")
+// excerpt shortens an input or a result to a part of a line.
+func excerpt(text string) string { return brief.Text(oneLine(text), excerptWidth) }
+
+var lineBreak = regexp.MustCompile(`\n\s*|\t`)
+
+func oneLine(text string) string {
+	return cmp.Or(lineBreak.ReplaceAllString(strings.TrimSuffix(text, "\n"), " "), "no output")
 }
 
 // changedResults describes each input whose result differs between two runs of the same inputs.
@@ -38,8 +43,8 @@ func changedResults(before, after []*input, names *idnames.Table) (lines []strin
 		if c, _ := syntax.Parse(now.text); c.Word == "append" {
 			was, is = cmp.Or(was, "acknowledged"), cmp.Or(is, "acknowledged")
 		}
-		was, is = trimCommon(names.Apply(was), names.Apply(is))
-		line := fmt.Sprintf("%s: %s (was %s)", brief(now.text), brief(is), brief(was))
+		was, is = resultPair(was, is, names)
+		line := fmt.Sprintf("%s: %s (was %s)", excerpt(now.text), is, was)
 		if now.want != "" && now.want == strings.TrimSpace(now.result) {
 			line += " ✓"
 		}
@@ -48,20 +53,12 @@ func changedResults(before, after []*input, names *idnames.Table) (lines []strin
 	return lines
 }
 
-// trimCommon drops the first words of two long texts if they agree, so that brief keeps the difference.
-func trimCommon(a, b string) (string, string) {
-	same := 0
-	for same < min(len(a), len(b)) && a[same] == b[same] {
-		same++
+// resultPair shortens two results to the parts in which they differ.
+func resultPair(was, is string, names *idnames.Table) (string, string) {
+	if oneLine(was) != oneLine(is) { // otherwise only the line breaks differ
+		was, is = oneLine(was), oneLine(is)
 	}
-	if same < maxBriefBytes/2 {
-		return a, b
-	}
-	from := 1 + strings.LastIndexAny(a[:same], ",\n")
-	if from == 0 {
-		return a, b
-	}
-	return "…" + a[from:], "…" + b[from:]
+	return brief.Printer{Names: names.Apply}.PrintedPair(was, is, excerptWidth)
 }
 
 // state returns the recorded state of a simulated process, even after it has been closed.
@@ -72,13 +69,14 @@ func (p *process) state() *journal.Fold {
 
 // changedState describes the first few differences between the PStates that two states have in common.
 func changedState(before, after *journal.Fold, names *idnames.Table) (lines []string) {
-	show := func(v any) string { return brief(names.Apply(value.String(value.Beginning(v, new(maxResultBytes))))) }
+	printer := brief.Printer{Names: names.Apply}
 	for _, d := range stateDifferences(before, after, maxShownChanges) {
 		place := fmt.Sprintf("task %d · %s", d.Task, d.PState)
 		for _, key := range d.Keys {
-			place += " › " + show(key)
+			place += " › " + printer.Value(key, excerptWidth)
 		}
-		lines = append(lines, fmt.Sprintf("%s: %s (was %s)", place, show(d.is), show(d.was)))
+		was, is := printer.Pair(d.was, d.is, excerptWidth)
+		lines = append(lines, fmt.Sprintf("%s: %s (was %s)", place, is, was))
 	}
 	return lines
 }
@@ -139,7 +137,7 @@ var unrepeatable = regexp.MustCompile(`\b(rand\.[A-Z]\w*|time\.(?:Now|Since|Unti
 func (r *Run) explainChanges(old *process) {
 	for _, in := range r.p.inputs {
 		if m := unrepeatable.FindStringSubmatch(in.text); m != nil {
-			r.note("The input %s calls %s, which is not repeatable. NewUUID and NowMillis are.", brief(in.text), m[1])
+			r.note("The input %s calls %s, which is not repeatable. NewUUID and NowMillis are.", excerpt(in.text), m[1])
 			return
 		}
 	}

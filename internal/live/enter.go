@@ -92,7 +92,7 @@ func (r *Run) confirmed(ctx context.Context, j *Job) (Outcome, error) {
 }
 
 func (r *Run) cancel(j *Job) {
-	r.note("Canceled %s. Nothing was deleted.", brief(j.Text))
+	r.note("Canceled %s. Nothing was deleted.", excerpt(j.Text))
 	j.paste.stopped = "was canceled"
 	r.report(j.paste)
 }

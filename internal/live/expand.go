@@ -68,7 +68,7 @@ func (p *process) resolve(ctx context.Context, c syntax.Command, previous string
 	case len(names) == 0:
 		return object{}, refuse("%s has no %s that a client can use", strings.Join(p.moduleNames(), ", "), noun)
 	case c.Name != "" && !slices.Contains(names, c.Name):
-		return object{}, refuse("there is no %s %s that a client can use; write %s", noun, brief(c.Name),
+		return object{}, refuse("there is no %s %s that a client can use; write %s", noun, excerpt(c.Name),
 			cmp.Or(near.Name(c.Name, names), strings.Join(names, " or ")))
 	}
 	prefer(func(o object) bool { return o.Name == cmp.Or(c.Name, previous) })
@@ -131,7 +131,7 @@ func (p *process) expand(ctx context.Context, c syntax.Command) (e expansion, er
 	case c.Word == "append" && token.IsIdentifier(c.Args) && !p.isValue(c.Args):
 		return e, refuse("%s is not declared; to append a string, write append %[1]q", c.Args)
 	case c.Word == "select" && c.Args != "" && keyLiteral.FindString(c.Args) == c.Args:
-		return e, refuse("%s is not a path; to look up this key, write select Key(%[1]s)", brief(c.Args))
+		return e, refuse("%s is not a path; to look up this key, write select Key(%[1]s)", excerpt(c.Args))
 	}
 	o, err := p.resolve(ctx, c, p.current.name)
 	if err != nil {
@@ -144,6 +144,7 @@ func (p *process) expand(ctx context.Context, c syntax.Command) (e expansion, er
 	}
 	switch {
 	case c.Word == "append":
+		e.args = p.typeRecords(e.args)
 		e.code = fmt.Sprintf("c.Depot(%q, %q).Append(ctx, %s)", o.Module, o.Name, e.args)
 	case c.Word == "query":
 		e.code = fmt.Sprintf("c.Query(%q, %q).Invoke(%s)", o.Module, o.Name, strings.TrimSuffix("ctx, "+e.args, ", "))
@@ -155,6 +156,23 @@ func (p *process) expand(ctx context.Context, c syntax.Command) (e expansion, er
 		e.code = fmt.Sprintf("c.PState(%q, %q).Select(ctx, %s)", o.Module, o.Name, e.args)
 	}
 	return e, nil
+}
+
+// typeRecords applies cliargs.TypeRecords with the types of the files and of the earlier inputs.
+func (p *process) typeRecords(code string) string {
+	var sources []string
+	for _, f := range p.files {
+		sources = append(sources, string(f.Text))
+	}
+	for _, in := range p.inputs {
+		if strings.HasPrefix(in.text, "type") && !in.failed {
+			sources = append(sources, "package main\n"+in.text)
+		}
+	}
+	return cliargs.TypeRecords(code, sources, func(name string) bool {
+		_, isID := p.names.Lookup(name)
+		return isID
+	})
 }
 
 // typedOffset maps an offset in the code to one in the input. Generated code maps to the start of the input.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
@@ -84,7 +84,7 @@ func describeMatches(m *journal.Matches) string {
 	last := m.Steps[len(m.Steps)-1]
 	var values []string
 	for _, v := range last.First {
-		values = append(values, value.Brief(v))
+		values = append(values, brief.Value(v, excerptWidth))
 	}
 	if last.Visited > len(values) {
 		values = append(values, "…")

@@ -65,7 +65,8 @@ func (p *process) markChange(old, now *input) {
 	if same == len(was) {
 		p.emit(Changed, "(was %s)", plural.Count(same, "line"))
 	} else {
-		p.emit(Changed, "(was %s)", brief(p.names.Apply(strings.Join(was[same:], "; "))))
+		before, _ := resultPair(strings.Join(was[same:], "; "), strings.Join(is[same:], "; "), p.names)
+		p.emit(Changed, "(was %s)", before)
 	}
 }
 
@@ -108,7 +109,7 @@ func (r *Run) rerun(ctx context.Context, how rerun) (bool, error) {
 		r.note("The replay was interrupted. Enter replay to start it again.")
 	case p.exited:
 		last := p.inputs[len(p.inputs)-1]
-		text := "The replay ended at " + brief(last.text) + ": " + strings.TrimSpace(last.result)
+		text := "The replay ended at " + excerpt(last.text) + ": " + strings.TrimSpace(last.result)
 		r.o.Emit(Output{Kind: Problem, Text: text})
 	default:
 		r.p.close()
@@ -169,7 +170,7 @@ func (r *Run) edit(ctx context.Context, c syntax.Command) (ok bool, err error) {
 	default:
 		last := len(inputs) - 1
 		if ok, err = r.rerun(ctx, rerun{code: r.p.code, inputs: inputs[:last]}); ok {
-			r.note("Removed %s.", brief(inputs[last].text))
+			r.note("Removed %s.", excerpt(inputs[last].text))
 		}
 	}
 	if problem != "" {

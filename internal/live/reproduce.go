@@ -202,5 +202,5 @@ func (f *Failure) obstacle() string {
 	case f.eventError != "":
 		return "there, a record failed with " + strconv.Quote(f.eventError)
 	}
-	return "there, the result was " + brief(f.names.Apply(f.got))
+	return "there, the result was " + excerpt(f.names.Apply(f.got))
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // Limits, in characters.
@@ -22,19 +24,18 @@ const (
 // maxListed is the number of fields or values that one line lists.
 const maxListed = 6
 
-// format prints the beginning of a value, on one line.
+// format shortens a value to a part of a line.
 func (x *Index) format(v any) string { return x.formatUpTo(v, maxValue) }
 
-func (x *Index) formatUpTo(v any, limit int) string {
-	budget := 8 * limit
-	return x.cut(value.String(value.Beginning(v, &budget)), limit)
-}
+func (x *Index) formatUpTo(v any, limit int) string { return x.printer().Value(v, limit) }
+
+func (x *Index) printer() brief.Printer { return brief.Printer{Names: x.Shorten} }
 
 func (x *Index) cut(text string, limit int) string {
 	if x.Shorten != nil {
 		text = x.Shorten(text)
 	}
-	return value.Escape(value.Cut(text, limit))
+	return brief.Text(text, limit)
 }
 
 func (x *Index) place(name string, keys []any) string {
@@ -68,7 +69,7 @@ func (x *Index) title(r *trail) (text string) {
 	case r.record == nil:
 		text = fmt.Sprintf("%s #%d on task %d", r.source.object, r.source.offset, s.Task)
 	default:
-		text = fmt.Sprintf("%s in %s on task %d", x.formatUpTo(r.record, maxRecord), r.source.object, s.Task)
+		text = fmt.Sprintf("%s in %s on task %d", x.printer().Record(r.record, maxRecord), r.source.object, s.Task)
 	}
 	if r.attempt > 1 {
 		text += fmt.Sprintf(", attempt %d", r.attempt)
@@ -120,7 +121,7 @@ func (x *Index) describe(e *journal.Entry) string {
 	case journal.Hop:
 		return x.hop(e)
 	case journal.Append:
-		return fmt.Sprintf("appended %s to %s on task %d", x.format(e.New), e.Object, e.Task)
+		return fmt.Sprintf("appended %s to %s on task %d", x.printer().Record(e.New, maxValue), e.Object, e.Task)
 	case journal.AckReturn:
 		return "returned " + x.format(e.New) + " to the client"
 	case journal.Error:
@@ -182,7 +183,8 @@ func (x *Index) Decision(e *journal.Entry) string {
 	case e.Why == "LocalSelect" && len(e.Steps) > 0 && stopped:
 		return "stopped at a select of " + e.Object + where + ": " + x.deadEnd(e.Steps)
 	case e.Why == "LocalSelect" && len(e.Steps) > 0:
-		return "continued: " + x.navigators(e.Steps) + " found a value in " + e.Object + where
+		return "continued: " + x.navigators(e.Steps) + " found " + x.visited(e.Steps[len(e.Steps)-1]) +
+			" in " + e.Object + where
 	case e.Why == "LocalSelect" && code == "":
 		return "stopped: the select found nothing"
 	case e.Why == "Filter" && stopped:
@@ -196,7 +198,7 @@ func (x *Index) Decision(e *journal.Entry) string {
 	case stopped:
 		return "stopped: " + e.Why + "(" + code + ") emitted nothing" + with
 	case e.Why == "LocalSelect":
-		return "continued: LocalSelect(" + code + ") found a value" + with
+		return "continued: LocalSelect(" + code + ") emitted" + with
 	case e.Why == "On":
 		return "took the clause On " + code
 	case e.Why == "Default":
@@ -237,13 +239,21 @@ func (x *Index) deadEnd(steps []path.Step) string {
 	case i == 0:
 		return x.navigators(steps[:1]) + " found nothing"
 	}
-	const maxShown = 3
-	before := steps[i-1]
-	seen := x.list(before.First[:min(len(before.First), maxShown)])
-	if before.Visited > maxShown {
-		seen += fmt.Sprintf(" and %d more", before.Visited-maxShown)
-	}
+	seen := x.visited(steps[i-1])
 	return fmt.Sprintf("after %s, %s found nothing in %s", x.navigators(steps[:i]), x.navigators(steps[i:i+1]), seen)
+}
+
+// visited lists the first values that a navigator passed on.
+func (x *Index) visited(s path.Step) string {
+	const maxShown = 3
+	shown := s.First[:min(len(s.First), maxShown)]
+	switch more := s.Visited - len(shown); {
+	case len(shown) == 0:
+		return plural.Count(more, "result")
+	case more > 0:
+		return fmt.Sprintf("%s and %d more", x.list(shown), more)
+	}
+	return x.list(shown)
 }
 
 func (x *Index) rollback(w *journal.Entry) string {
@@ -288,13 +298,15 @@ func (x *Index) at(keys []any) string {
 
 // difference describes how the value under some keys changed. Of large values, it shows the part that differs.
 func (x *Index) difference(keys []any, old, now any) string {
-	was, is := x.format(old), x.format(now)
+	was, is := x.printer().Pair(old, now, maxValue)
+	_, oldFits := x.printer().Whole(old, wholeChange-len(is))
+	_, nowFits := x.printer().Whole(now, wholeChange-len(was))
 	switch {
 	case old == nil:
 		return "wrote " + x.formatUpTo(now, maxRecord) + x.at(keys)
 	case value.Equal(old, now):
 		return "wrote " + is + x.at(keys) + " again"
-	case len(was)+len(is) > wholeChange:
+	case !oldFits || !nowFits:
 		removed, added := Differences(old, now)
 		if kind := value.KindOf(old); kind == value.KindMap || kind == value.KindRecord {
 			if changed := distinct(slices.Concat(removed, added)); len(changed) == 1 && dig(now, changed) != nil {
@@ -325,7 +337,8 @@ func (x *Index) changedFields(old, now any) string {
 	var parts []string
 	for _, k := range keys[:min(len(keys), maxListed)] {
 		name := strings.Trim(x.format(k), `"`)
-		parts = append(parts, name+" "+x.format(dig(old, []any{k}))+" → "+x.format(dig(now, []any{k})))
+		was, is := x.printer().Pair(dig(old, []any{k}), dig(now, []any{k}), maxValue)
+		parts = append(parts, name+" "+was+" → "+is)
 	}
 	if n := len(keys) - maxListed; n > 0 {
 		parts = append(parts, fmt.Sprintf("and %d more", n))
@@ -363,7 +376,11 @@ func (x *Index) elements(keys []any, old, now any, removed, added []any) string 
 	case len(added) == 0:
 		return "removed " + x.list(removed) + index + x.at(keys)
 	}
-	return "replaced " + x.list(removed) + " with " + x.list(added) + index + x.at(keys)
+	was, is := x.list(removed), x.list(added)
+	if len(removed) == 1 && len(added) == 1 {
+		was, is = x.printer().Pair(removed[0], added[0], maxValue)
+	}
+	return "replaced " + was + " with " + is + index + x.at(keys)
 }
 
 func distinct(vs []any) []any { return slices.Collect(value.NewSet(vs...).All()) }

@@ -207,8 +207,9 @@ func (r raceCheck) explainRace(
 				"")
 		})
 	} else {
-		f.Text += fmt.Sprintf("the appends return %s and %s instead of %s and %s", got.Of(p.a).Answer(),
-			got.Of(p.b).Answer(), want.Of(p.a).Answer(), want.Of(p.b).Answer())
+		gotA, wantA := replay.Answers(got.Of(p.a), want.Of(p.a))
+		gotB, wantB := replay.Answers(got.Of(p.b), want.Of(p.b))
+		f.Text += fmt.Sprintf("the appends return %s and %s instead of %s and %s", gotA, gotB, wantA, wantB)
 		for _, e := range entries {
 			if e.Kind == journal.AckReturn {
 				f.At = e.At

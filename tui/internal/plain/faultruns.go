@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // maxListed is the maximum number of differences to print when two runs are compared. The limit applies separately to
@@ -116,9 +117,9 @@ func (p *plain) printComparison(f *stepper.FaultRuns) {
 		if at.Path != "" {
 			where += " at " + at.Path
 		}
+		original, faulty := at.Shown(nil, valueview.SentenceWidth)
 		p.say("Final state of %s on task %d: %s in the original run, and %s in the new run "+
-			"(%s).", where, at.Task, stepper.OrMissing(at.Values[stepper.Original]),
-			stepper.OrMissing(at.Values[stepper.Faulty]), f.Label())
+			"(%s).", where, at.Task, original, faulty, f.Label())
 	}
 	p.say("Entries that occur in only one run:")
 	count := 0

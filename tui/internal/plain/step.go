@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
@@ -150,7 +151,7 @@ func (p *plain) partitions([]string) error {
 				} else if r.Failed != "" {
 					state = "failed"
 				}
-				p.say("  task %d, #%d: %s, %s", task, r.Offset, valueview.Format(r.Value), state)
+				p.say("  task %d, #%d: %s, %s", task, r.Offset, brief.Printer{}.Record(r.Value, valueview.MaxFormatted), state)
 			}
 		}
 	}
@@ -195,7 +196,7 @@ func (p *plain) pstates([]string) error {
 		p.say("%s:", name)
 		held := false
 		for _, task := range slices.Sorted(maps.Keys(ps.Tasks)) {
-			if v := ps.Tasks[task]; v != nil && !valueview.IsEmpty(v) {
+			if v := ps.Tasks[task]; v != nil && !brief.IsEmpty(v) {
 				held = true
 				p.say("  task %d: %s", task, valueview.Format(v))
 			}

@@ -9,6 +9,7 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
@@ -277,7 +278,7 @@ func valueLines(v any, w int, names *valueview.KeyColors) []string {
 	if draw.Width(line) <= 2*w {
 		return draw.Wrap(line, w)
 	}
-	if valueview.IsLeaf(v) {
+	if brief.IsLeaf(v) {
 		size := len(line)
 		if text, ok := v.(string); ok {
 			size = len(text)

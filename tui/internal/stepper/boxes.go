@@ -91,13 +91,17 @@ func (v *PartitionsView) renderTasks(w, h int, m *journal.Module, t *Travel) []s
 	v.lanes = active
 	v.Selection.Follow(new(draw.Scroll), t.Pos, at, len(active), 1)
 
-	g := newGrid(len(active), tallest, w, h-reserved-min(1, len(idle)))
+	gridHeight := h - reserved - min(1, len(idle))
+	g := newGrid(len(active), tallest, w, gridHeight)
 	if !g.holdsValues(tallest, m, t) {
 		if t.Live {
 			under = append(under, v.liveNotes(w, h/3, m, t)...)
 		}
 		under = under[:max(0, min(len(under), h-minLaneRows))]
 		return append(v.drawLanes(w, h-len(under), current, m, t), under...)
+	}
+	for _, task := range active { // the boxes grow before they omit anything
+		g.boxHeight = max(g.boxHeight, min(fullHeight(m, task), (gridHeight-g.channels())/g.rows))
 	}
 	lines := v.drawBoxes(g, w, current, m, t)
 	if len(idle) > 0 {

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // An arrow leaves a box at a fixed offset, to the right of the box's label and note. It enters a box near the right
@@ -67,8 +68,11 @@ func (t *Travel) messageOf(e *journal.Entry) *message {
 // labels returns the texts that the arrow can carry, from the most to the least detailed.
 func (m *message) labels(t *Travel) []string {
 	e := m.entry
-	if e.Kind == journal.Append || e.Kind == journal.AckReturn {
-		return []string{t.Keys.Format(e.New), t.Keys.FormatWithin(e.New, 0)}
+	if e.Kind == journal.Append {
+		return []string{t.Keys.FormatRecord(e.New)}
+	}
+	if e.Kind == journal.AckReturn {
+		return []string{t.Keys.Format(e.New)}
 	}
 	if e.Kind == journal.Select && e.Why != "" {
 		return []string{draw.Failure.Render("✗ the read failed")}
@@ -83,7 +87,7 @@ func (m *message) labels(t *Travel) []string {
 			if strings.HasPrefix(e.Names[i], "%") { // a microbatch or a function has no value to show
 				continue
 			}
-			text = t.Keys.FormatNamed(e.Names[i], v)
+			text = t.Keys.FormatNamed(e.Names[i], v, valueview.MaxFormatted)
 			named = append(named, draw.Muted.Render(draw.OneLine(e.Names[i])+" ")+text)
 		}
 		if e.Key == nil || !value.Equal(v, e.Key) {

@@ -8,11 +8,11 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// The maximum numbers of records per depot, and of entries per PState, that a box shows.
+// The numbers of records per depot, and of entries per PState, for which the grid of boxes is chosen.
 const (
 	maxBoxRecords = 3
 	maxBoxEntries = 12
@@ -40,13 +40,29 @@ func holdsData(m *journal.Module, task int) bool {
 			return d.Count(task) > 0
 		}
 		v := m.PStates[name].Tasks[task]
-		return v != nil && !valueview.IsEmpty(v)
+		return v != nil && !brief.IsEmpty(v)
 	})
 }
 
-// sections returns the partitions of a task in order of declaration, for a box with lines of w cells. Only a live run
+// fullHeight returns the height of a box that shows all records and entries of a task.
+func fullHeight(m *journal.Module, task int) int {
+	height := 2 // the border
+	for _, d := range m.Depots {
+		if n := len(d.Records[task]); n > 0 {
+			height += 1 + n
+		}
+	}
+	for _, p := range m.PStates {
+		if v := p.Tasks[task]; v != nil && !brief.IsEmpty(v) {
+			height += 1 + brief.Len(v)
+		}
+	}
+	return height
+}
+
+// sections returns the partitions of a task in order of declaration, for a box of w by h cells. Only a live run
 // has sections for empty partitions. current is the entry to highlight, or nil.
-func (t *Travel) sections(m *journal.Module, task int, current *journal.Entry, w int) (all []*section) {
+func (t *Travel) sections(m *journal.Module, task int, current *journal.Entry, w, h int) (all []*section) {
 	for _, name := range m.Objects() {
 		e := current
 		if e != nil && e.Object != name {
@@ -56,7 +72,7 @@ func (t *Travel) sections(m *journal.Module, task int, current *journal.Entry, w
 		if d := m.Depots[name]; d != nil {
 			s = t.depotSection(m, d, task, e)
 		} else {
-			s = t.pstateSection(m, m.PStates[name], task, e, w)
+			s = t.pstateSection(m, m.PStates[name], task, e, w, h)
 		}
 		if s == nil && t.Live {
 			s = new(section)
@@ -74,7 +90,7 @@ func (t *Travel) sections(m *journal.Module, task int, current *journal.Entry, w
 func (t *Travel) taskContents(
 	m *journal.Module, task int, current *journal.Entry, w, h int,
 ) (lines []string, omitted int) {
-	all := t.sections(m, task, current, w)
+	all := t.sections(m, task, current, w, h)
 	grantLines(all, h)
 	for _, s := range all {
 		if s.granted > 0 {
@@ -92,8 +108,9 @@ func grantLines(all []*section, h int) {
 	all = slices.SortedStableFunc(slices.Values(all), func(a, b *section) int {
 		return cmp.Compare(b.changed, a.changed)
 	})
+	height := h
 	deal := func(limit func(*section) int) {
-		for turn := 1; turn <= 2+maxBoxEntries; turn++ {
+		for turn := 1; turn <= height; turn++ {
 			for _, s := range all {
 				if h > 0 && s.granted < min(turn, limit(s)) {
 					s.granted++
@@ -173,7 +190,7 @@ func (t *Travel) depotSection(m *journal.Module, d *journal.Depot, task int, e *
 		}
 	}
 	s := &section{current: e != nil || recent > 0, marked: 1, changed: records[len(records)-1].Entry}
-	s.wanted = 1 + min(len(records), maxBoxRecords)
+	s.wanted = 1 + len(records)
 	s.items = func(n, w int) (lines []item, omitted int) {
 		for i := len(records) - 1; i >= 0 && len(lines) < n; i-- {
 			it := item{text: tail(records[i:i+1], nil, t.Keys, w)}

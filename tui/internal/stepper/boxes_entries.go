@@ -6,19 +6,20 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // A spot is a marked location in a partition: a match, a read or a change.
 type spot struct {
-	valueview.Change
+	brief.Change
 	glyph string // "" for a change, whose glyph depends on its values
 }
 
 // changeOf returns the change that a Write entry made.
-func changeOf(e *journal.Entry) valueview.Change {
-	return valueview.Change{Path: e.Path, Old: e.Old, New: e.New, Removed: e.Removed, InSet: e.Container == journal.InSet}
+func changeOf(e *journal.Entry) brief.Change {
+	return brief.Change{Path: e.Path, Old: e.Old, New: e.New, Removed: e.Removed, InSet: e.Container == journal.InSet}
 }
 
 // spotsIn returns the marked locations of a partition that holds v, the most important first. e is the current entry if
@@ -26,10 +27,10 @@ func changeOf(e *journal.Entry) valueview.Change {
 func (t *Travel) spotsIn(p partition, v any, e *journal.Entry) (spots []spot) {
 	m, glyph := t.marked()
 	add := func(location []any, glyph string) {
-		if found, ok := valueview.At(v, location...); ok || m != nil { // a wrong value may be missing
-			parent, _ := valueview.At(v, location[:max(0, len(location)-1)]...)
+		if found, ok := brief.At(v, location...); ok || m != nil { // a wrong value may be missing
+			parent, _ := brief.At(v, location[:max(0, len(location)-1)]...)
 			_, inSet := parent.(*value.Set)
-			spots = append(spots, spot{valueview.Change{Path: location, New: found, InSet: inSet && len(location) > 0}, glyph})
+			spots = append(spots, spot{brief.Change{Path: location, New: found, InSet: inSet && len(location) > 0}, glyph})
 		}
 	}
 	switch {
@@ -44,7 +45,7 @@ func (t *Travel) spotsIn(p partition, v any, e *journal.Entry) (spots []spot) {
 		if key := valueview.FirstKey(e.Text); len(location) == 0 && key != nil {
 			location = []any{key}
 		}
-		if len(location) > 0 || valueview.IsLeaf(v) {
+		if len(location) > 0 || brief.IsLeaf(v) {
 			add(location, draw.Current.Render(draw.HereGlyph))
 		}
 	}
@@ -61,11 +62,11 @@ func (s spot) concerns(key any) bool { return len(s.Path) == 0 || value.Equal(s.
 
 // pstateSection returns the section with the entries of a partition. e is the current entry if it concerns this
 // partition. The result for an empty partition is nil, unless it is being read or has just changed.
-func (t *Travel) pstateSection(m *journal.Module, p *journal.PState, task int, e *journal.Entry, w int) *section {
+func (t *Travel) pstateSection(m *journal.Module, p *journal.PState, task int, e *journal.Entry, w, h int) *section {
 	v := p.Tasks[task]
 	spots := t.spotsIn(partition{m.Name, p.Name, task}, v, e)
 	s := &section{current: len(spots) > 0 || e != nil && e.Kind == journal.Select, wanted: 1}
-	empty := v == nil || valueview.IsEmpty(v)
+	empty := v == nil || brief.IsEmpty(v)
 	if empty && !s.current {
 		return nil
 	}
@@ -76,7 +77,7 @@ func (t *Travel) pstateSection(m *journal.Module, p *journal.PState, task int, e
 	if last := p.Wrote[task]; last != nil {
 		s.changed, latest = last.ID, last.Path[:min(1, len(last.Path))]
 	}
-	if len(spots) == 0 && (empty || valueview.IsLeaf(v)) {
+	if len(spots) == 0 && (empty || brief.IsLeaf(v)) {
 		only := item{text: t.Keys.Format(v)}
 		if empty {
 			only = item{draw.Current.Render(draw.HereGlyph), draw.Muted.Render("empty")}
@@ -85,9 +86,9 @@ func (t *Travel) pstateSection(m *journal.Module, p *journal.PState, task int, e
 		return s
 	}
 	s.items = func(n, w int) ([]item, int) { return entryItems(v, spots, latest, t.Keys, n, w) }
-	s.wanted = 1 + min(valueview.Len(v), maxBoxEntries)
+	s.wanted = 1 + brief.Len(v)
 	if len(spots) > 0 {
-		items, _ := s.items(maxBoxEntries+1, w-2)
+		items, _ := s.items(max(h, maxBoxEntries+1), w-2)
 		s.wanted = 1 + len(items)
 		s.marked = len(slices.DeleteFunc(items, func(it item) bool { return it.mark == "" }))
 	}
@@ -99,11 +100,11 @@ func (t *Travel) pstateSection(m *journal.Module, p *journal.PState, task int, e
 func entryItems(v any, spots []spot, preferred []any, keys *valueview.KeyColors, n, w int) (items []item, omitted int) {
 	var shown *value.Map // from a top-level key to its index in lines
 	var lines [][]item
-	omitted = valueview.Len(v)
+	omitted = brief.Len(v)
 	add := func(key any, more ...item) {
 		if !shown.Has(key) {
 			shown, lines = shown.Set(key, int64(len(lines))), append(lines, nil)
-			if _, ok := valueview.At(v, key); ok {
+			if _, ok := brief.At(v, key); ok {
 				omitted--
 			}
 		}
@@ -118,7 +119,7 @@ func entryItems(v any, spots []spot, preferred []any, keys *valueview.KeyColors,
 		add(s.Path[0], s.render(v, keys, n/(len(spots)-i), w)...)
 	}
 	for _, key := range slices.Concat(preferred, valueview.FirstKeys(v, n+len(spots))) {
-		if _, ok := valueview.At(v, key); ok && n > 0 && !shown.Has(key) {
+		if _, ok := brief.At(v, key); ok && n > 0 && !shown.Has(key) {
 			add(key, item{text: keys.ElementLine(v, key, w)})
 		}
 	}
@@ -161,18 +162,20 @@ func (s spot) render(v any, keys *valueview.KeyColors, n, w int) []item {
 	}
 	needed := draw.Width(keys.Format(shown))
 	values := func(w int) string {
-		text := draw.WithStyle(style, keys.Compact(shown, w))
-		// The old value comes first, so it is shown only if it leaves room for the new one.
-		if room := w - needed - draw.Width(before); before != "" && room >= min(w/2, draw.Width(keys.Format(s.Old))) {
-			return keys.Compact(s.Old, room) + before + text
+		if before == "" {
+			return draw.WithStyle(style, keys.Compact(shown, w))
 		}
-		return text
+		was, is := keys.Printer().Pair(s.Old, shown, w)
+		if draw.Width(was+before+is) > w { // the new value matters more
+			return draw.WithStyle(style, is)
+		}
+		return was + before + draw.WithStyle(style, is)
 	}
 	whole := place(4*w) + values(valueview.MaxFormatted)
 	switch {
 	case draw.Width(whole) <= w:
 		return []item{{mark, whole}}
-	case n < 2 || len(path) == 0 && valueview.IsLeaf(shown):
+	case n < 2 || len(path) == 0 && brief.IsLeaf(shown):
 		lead := place(max(w/2, w-needed) - 1)
 		return []item{{mark, lead + values(w-draw.Width(lead))}}
 	}
@@ -181,7 +184,7 @@ func (s spot) render(v any, keys *valueview.KeyColors, n, w int) []item {
 		items, mark = []item{{mark, strings.TrimRight(place(w), " ")}}, " "
 	}
 	_, record := shown.(*value.Record)
-	size := valueview.Len(shown)
+	size := brief.Len(shown)
 	if oneLine := needed <= w || record || s.Removed; oneLine || size == 0 || n < 3 {
 		return append(items, item{mark, values(w)})
 	}
@@ -202,8 +205,8 @@ func (s spot) render(v any, keys *valueview.KeyColors, n, w int) []item {
 
 // keeps reports whether a change leaves the element with the given key as it was.
 func (s spot) keeps(key any) bool {
-	old, existed := valueview.At(s.Old, key)
-	now, _ := valueview.At(s.New, key)
+	old, existed := brief.At(s.Old, key)
+	now, _ := brief.At(s.New, key)
 	return existed && value.Equal(old, now)
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -67,9 +68,9 @@ func (t Describer) Describe(e *journal.Entry) string {
 		if e.Removed {
 			return fmt.Sprintf("%s #%d removed by a migration", e.Object, e.Offset)
 		}
-		return fmt.Sprintf("%s #%d migrated to %s", e.Object, e.Offset, t.Keys.Format(e.New))
+		return fmt.Sprintf("%s #%d migrated to %s", e.Object, e.Offset, t.Keys.FormatRecord(e.New))
 	case journal.Append:
-		return fmt.Sprintf("%s #%d appended: %s  (%s)", e.Object, e.Offset, t.Keys.Format(e.New), t.why(e))
+		return fmt.Sprintf("%s #%d appended: %s  (%s)", e.Object, e.Offset, t.Keys.FormatRecord(e.New), t.why(e))
 	case journal.Event:
 		return t.event(e)
 	case journal.Bind:
@@ -83,7 +84,7 @@ func (t Describer) Describe(e *journal.Entry) string {
 	case journal.Branch, journal.Stop, journal.Unchanged, journal.Row:
 		return draw.Sanitize((&history.Index{Shorten: t.Keys.Abbreviate}).Decision(e))
 	case journal.Read:
-		return fmt.Sprintf("topology %s reads %s #%d: %s", e.Topology, e.Object, e.Offset, t.Keys.Format(e.New))
+		return fmt.Sprintf("topology %s reads %s #%d: %s", e.Topology, e.Object, e.Offset, t.Keys.FormatRecord(e.New))
 	case journal.AckReturn:
 		return "returns " + t.Keys.Format(e.New) + " to the client"
 	case journal.Commit:
@@ -277,7 +278,7 @@ func (t Describer) bindings(e *journal.Entry) string {
 		if i >= len(e.Vals) {
 			continue
 		}
-		said := t.Keys.FormatNamed(n, e.Vals[i])
+		said := t.Keys.FormatNamed(n, e.Vals[i], valueview.MaxFormatted)
 		if of, ok := e.Vals[i].(string); ok && strings.HasPrefix(n, "%") { // no text, but what a microbatch has
 			said = strings.Trim(of, "<>")
 		}
@@ -337,62 +338,24 @@ func (t Describer) wrote(e *journal.Entry) string {
 	for _, k := range path {
 		at += " › " + t.Keys.FormatKey(k)
 	}
-	return fmt.Sprintf("%s: %s → %s", at, t.Keys.Format(old), t.Keys.Format(now))
+	was, is := t.Keys.FormatChange(old, now, 4*valueview.SentenceWidth)
+	return fmt.Sprintf("%s: %s → %s", at, was, is)
 }
 
-const (
-	mostWithin = 64 // elements that are compared for a line of text
-	deepWithin = 8
-)
-
-// changedWithin goes down to the only element in which two maps, or records of a type, differ: that is what a write was
-// for.
+// changedWithin returns the innermost value that contains all differences: that is what a write was for. A collection
+// that gained or lost an element counts as changed itself, except for a map with a new key.
 func changedWithin(old, now any) (path []any, was, is any) {
-	for range deepWithin {
-		a, b := asMap(old), asMap(now)
-		if a == nil || b == nil || !valueview.SameKind(old, now) || b.Len() > mostWithin || b.Len() < a.Len() {
-			break
-		}
-		differ, more := 0, 0
-		var key, from, to any
-		for k, v := range b.All() {
-			before, had := a.Get(k)
-			if had && value.Equal(before, v) {
-				continue
-			}
-			if differ++; !had {
-				more++
-			}
-			key, from, to = k, before, v
-		}
-		if differ != 1 || b.Len() != a.Len()+more { // else something was removed, too
-			break
-		}
-		path, old, now = append(path, key), from, to
+	c := brief.Change{Old: old, New: now}.Narrowed()
+	if !c.Added && !c.Removed {
+		return c.Path, c.Old, c.New
 	}
-	// In a list, only the replacement of one element can be described as a change of a value.
-	if list, ok := now.(*value.List); ok && list.Len() == valueview.Len(old) {
-		c := valueview.Change{Path: path, Old: old, New: now}.Narrowed()
-		if len(c.Path) > len(path) {
-			index := c.Path[len(path)]
-			old, _ = valueview.At(old, index)
-			now, _ = valueview.At(now, index)
-			within, was, is := changedWithin(old, now)
-			return append(append(path, index), within...), was, is
-		}
+	path = c.Path[:len(c.Path)-1]
+	was, _ = brief.At(old, path...)
+	is, _ = brief.At(now, path...)
+	if c.Added && value.KindOf(is) == value.KindMap {
+		return c.Path, nil, c.New
 	}
-	return path, old, now
-}
-
-// asMap is a map, or a record as one; nil for anything else.
-func asMap(v any) *value.Map {
-	switch v := v.(type) {
-	case *value.Map:
-		return v
-	case *value.Record:
-		return v.Map()
-	}
-	return nil
+	return path, was, is
 }
 
 // place is where in a PState an entry wrote.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -146,7 +147,7 @@ func PStateOutline(p *journal.PState, selected PStatePath) *valueview.Outline {
 	at := -1
 	for _, t := range slices.Sorted(maps.Keys(p.Tasks)) {
 		v := p.Tasks[t]
-		if v == nil || valueview.IsEmpty(v) {
+		if v == nil || brief.IsEmpty(v) {
 			continue
 		}
 		if t == selected.task {
@@ -170,7 +171,7 @@ func EntryOutline(s Describer, e *journal.Entry, src *SourceFile) *valueview.Out
 		return entryHead(s, e, src, w)
 	})}}}
 	add := func(name string, v any) {
-		b := valueview.Branch{Key: valueview.Caption(name), Value: v, Expanded: !valueview.IsLeaf(v)}
+		b := valueview.Branch{Key: valueview.Caption(name), Value: v, Expanded: !brief.IsLeaf(v)}
 		if v == nil {
 			b = valueview.Branch{Key: valueview.Caption(name + "nil")}
 		}

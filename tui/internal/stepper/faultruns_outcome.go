@@ -1,6 +1,7 @@
 package stepper
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -8,6 +9,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -164,12 +167,11 @@ func (f *FaultRuns) describeFinalState(diffPrefix, samePrefix string) string {
 		return samePrefix + " every PState ends up the same as in the original run."
 	}
 	p := f.Differences[0]
-	faulty := OrMissing(f.ids.Apply(p.Values[Faulty]))
+	original, faulty := p.Shown(f.ids, valueview.SentenceWidth)
 	if p.Values[Faulty] != "" && faulty != valueview.Present {
 		faulty = "as " + faulty
 	}
-	s := diffPrefix + " " + p.name() + " ends up " + faulty + " (" + OrMissing(f.ids.Apply(p.Values[Original])) +
-		" without the fault)."
+	s := diffPrefix + " " + p.name() + " ends up " + faulty + " (" + original + " without the fault)."
 	switch more := len(f.Differences) - 1; {
 	case more == 1:
 		s += " 1 other value also differs."
@@ -235,10 +237,8 @@ func (f *FaultRuns) describeRecord() (text, reason string) {
 	return text + draw.FullStop(text), reason
 }
 
-// OrMissing shortens the printed value s for use in a sentence. It returns "missing" if s is empty.
-func OrMissing(s string) string {
-	if s == "" {
-		return "missing"
-	}
-	return draw.Truncate(s, valueview.SentenceWidth)
+// Shown shortens both values to w cells each. ids may be nil.
+func (p Difference) Shown(ids *idnames.Table, w int) (original, faulty string) {
+	original, faulty = cmp.Or(p.Values[Original], "missing"), cmp.Or(p.Values[Faulty], "missing")
+	return brief.Printer{Names: ids.Apply}.PrintedPair(original, faulty, w)
 }

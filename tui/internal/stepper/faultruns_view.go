@@ -252,22 +252,27 @@ func (v *FaultRunsView) differenceRow(p Difference, w int, sideBySide, selected 
 		name += " " + v.ids.Apply(p.Path)
 	}
 	name += ": "
-	value := func(side int) string {
-		if p.Values[side] == "" {
-			return draw.Muted.Render("missing")
+	values := func(room int) (shown [2]string) {
+		shown[Original], shown[Faulty] = p.Shown(v.ids, room)
+		for side, text := range shown {
+			style := valueview.SideStyle(side)
+			if p.Values[side] == "" {
+				style = draw.Muted
+			}
+			shown[side] = style.Render(text)
 		}
-		return valueview.SideStyle(side).Render(v.ids.Apply(p.Values[side]))
+		return shown
 	}
 	sign := " " + draw.Changed.Render(draw.DifferGlyph) + " "
 	if !sideBySide {
 		name = draw.Truncate(name, w*2/3)
-		room := (w - 2 - draw.Width(name) - valueview.SideGap) / 2
-		return v.mark(selected) + name + draw.Truncate(value(Original), room) + sign +
-			draw.Truncate(value(Faulty), room)
+		shown := values((w - 2 - draw.Width(name) - valueview.SideGap) / 2)
+		return v.mark(selected) + name + shown[Original] + sign + shown[Faulty]
 	}
 	col := columnWidth(w)
 	name = draw.Truncate(name, col*2/3)
-	return v.mark(selected) + draw.Fit(name+value(Original), col-2) + sign + draw.Truncate(name+value(Faulty), col)
+	shown := values(col - 2 - draw.Width(name))
+	return v.mark(selected) + draw.Fit(name+shown[Original], col-2) + sign + name + shown[Faulty]
 }
 
 // journalRow draws one row of the comparison of two journals, in w cells.

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // NameIDs makes the panes show UUIDs by the names that a grader or Main gave them.
@@ -51,7 +51,7 @@ func (t *Travel) MarkWrong(l grade.Labels) {
 	t.GoTo(checked)
 	if m := t.fold.Modules[l.Module]; m != nil && m.PStates[l.PState] != nil {
 		t.wrong = wrong
-		t.wrongValue, _ = valueview.At(m.PStates[l.PState].Tasks[l.Task], keys...)
+		t.wrongValue, _ = brief.At(m.PStates[l.PState].Tasks[l.Task], keys...)
 	}
 }
 

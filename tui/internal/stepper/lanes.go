@@ -19,7 +19,8 @@ import (
 //	╭─ task 1 ✓ *userDepot #8           ShareList{"alice", home, "bob"}
 //	╰▶ task 2 + $$lists[home]["owners"]  #{"alice" "bob"}  added "bob"
 //
-// The rows in question get their lines first, and wrap. The other rows take one line each, if any remain.
+// The rows in question get their lines first, and wrap. The other rows take one line each, if any remain, and
+// wrap if lines remain even then.
 
 const (
 	// minLaneRows is the height that the notes below the lanes must leave.
@@ -170,10 +171,11 @@ func (l *laneLayout) placeOthers(w int) (rest []string) {
 
 	wanted := map[int]int{}
 	for task := range l.lanes {
-		rows, _ := l.otherRowsOf(task, maxLaneRows)
+		rows, _ := l.otherRowsOf(task, 1+l.free)
 		wanted[task] = len(rows)
 	}
-	for turn := 1; turn <= maxLaneRows; turn++ {
+	turns := 1 + l.free + maxJourneyRows
+	for turn := 1; turn <= turns && l.free > 0; turn++ {
 		for _, task := range slices.Sorted(maps.Keys(wanted)) {
 			if ln := l.lanes[task]; l.free > 0 && ln.lines+len(ln.whole) < turn && ln.lines < wanted[task] {
 				ln.lines++
@@ -184,14 +186,8 @@ func (l *laneLayout) placeOthers(w int) (rest []string) {
 	return rest
 }
 
-// maxLaneRows limits the rows of a lane that are not in question.
-const maxLaneRows = 4
-
 // otherRowsOf is like otherRows, and omits what the task's rows in question show.
 func (l *laneLayout) otherRowsOf(task, n int) (rows []laneRow, omitted int) {
-	if l.showsWrong() { // a verdict needs only their number
-		return nil, 0
-	}
 	whole := cmp.Or(l.lanes[task], &lane{}).whole
 	return l.otherRows(l.module, task, n, func(place string) bool {
 		place = ansi.Strip(place)
@@ -209,7 +205,7 @@ func (l *laneLayout) drawCells(tasks []int, columns, cellWidth int) (lines []str
 		for _, task := range row {
 			text := draw.Muted.Render("empty")
 			if rows, _ := l.otherRowsOf(task, 1); len(rows) > 0 {
-				text = rows[0].brief(l.Keys, 0, cellWidth-l.nameWidth-len("   ")-1)
+				text, _ = rows[0].oneLine(l.Keys, 0, cellWidth-l.nameWidth-len("   ")-1)
 			}
 			line += draw.Fit(draw.Title.Render(draw.Pad(l.name(task), l.nameWidth))+"   "+text, cellWidth)
 		}
@@ -272,6 +268,9 @@ func (l *laneLayout) drawLane(task int) (lines []string) {
 		}
 	}
 	rows, omitted := l.otherRowsOf(task, ln.lines)
+	if l.showsWrong() && len(lines) == 0 && len(rows) == 1 && omitted > 0 {
+		rows, omitted = nil, 0 // beside a verdict, their number says more than one of them
+	}
 	note := columns{waits: maxNoteWidth}.waiting(l.module.Waiting[task], l.Travel, &l.view.Animation)
 	note = cmp.Or(l.Sampled.note(task), draw.TrimRight(note), countOmitted(omitted))
 	for i, r := range rows {
@@ -279,16 +278,44 @@ func (l *laneLayout) drawLane(task int) (lines []string) {
 		if i == len(rows)-1 && note != "" {
 			last = " " + note
 		}
-		line := r.brief(l.Keys, l.indent, l.width-draw.Width(last))
-		if l.hasQuestion && r.mark == "" {
-			line = draw.Muted.Render(ansi.Strip(line))
-		}
-		lines = append(lines, draw.Pad(r.mark, 2)+draw.Justify(line, last, l.width))
+		lines = append(lines, l.drawOther(r, last)...)
+	}
+	if last := len(lines) - 1; len(rows) == 0 && last >= 0 && omitted > 0 {
+		lines[last] = withCount(lines[last], omitted, l.width+2)
 	}
 	if len(lines) == 0 {
 		lines = []string{"  " + cmp.Or(note, draw.Muted.Render(cmp.Or(countData(l.module, task), "empty")))}
 	}
 	return lines
+}
+
+// withCount ends a line of w cells with the number of omitted rows, unless that would cut the line.
+func withCount(line string, omitted, w int) string {
+	used := draw.Width(strings.TrimRight(ansi.Strip(line), " "))
+	for _, count := range []string{countOmitted(omitted), draw.Muted.Render(" +" + strconv.Itoa(omitted))} {
+		if room := w - draw.Width(count); used <= room {
+			return draw.Pad(draw.Left(line, room), room) + count
+		}
+	}
+	return line
+}
+
+// drawOther draws a row that is not in question, with a note at its end. The row wraps if the pane has unused lines.
+func (l *laneLayout) drawOther(r laneRow, note string) []string {
+	width := l.width - draw.Width(note)
+	line, isWhole := r.oneLine(l.Keys, l.indent, width)
+	lines := []string{line}
+	if !isWhole && l.free > 0 {
+		lines = r.whole(l.Keys, l.indent, width, 1+min(l.free, 2))
+		l.free -= len(lines) - 1
+	}
+	for i, line := range lines {
+		if l.hasQuestion && r.mark == "" {
+			lines[i] = draw.Muted.Render(ansi.Strip(line))
+		}
+	}
+	lines[len(lines)-1] = draw.Justify(lines[len(lines)-1], note, l.width)
+	return draw.Indent(lines, draw.Pad(r.mark, 2))
 }
 
 // margin returns the part of a journey's arrows for each line. starts has the task whose lane starts in each line.

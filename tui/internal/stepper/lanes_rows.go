@@ -1,12 +1,14 @@
 package stepper
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -20,6 +22,7 @@ type laneRow struct {
 	// value is shown after old, if changed is set. text takes its place in a row that has no single value.
 	old, value any
 	changed    bool
+	isRecord   bool
 	text       string
 	remark     string
 	// entry is the ID of the row's entry, or 0. current is set if that is the current entry.
@@ -41,7 +44,7 @@ func (t *Travel) rowsInQuestion(current *journal.Entry, j journey, m *journal.Mo
 	if marked != nil && m.PStates[marked.PState] != nil {
 		for _, location := range marked.Locations[:min(len(marked.Locations), maxBoxEntries)] {
 			r := laneRow{task: marked.Task, mark: glyph, place: t.place(marked.PState, location)}
-			r.value, _ = valueview.At(m.PStates[marked.PState].Tasks[marked.Task], location...)
+			r.value, _ = brief.At(m.PStates[marked.PState].Tasks[marked.Task], location...)
 			if marked == t.wrong && !value.Equal(r.value, t.wrongValue) {
 				r.value, r.remark = t.wrongValue, "when checked"
 			}
@@ -125,14 +128,14 @@ func (t *Travel) rowOf(e *journal.Entry, j journey, m *journal.Module) (r laneRo
 }
 
 func recordRow(task int, depot string, r journal.Record) laneRow {
-	row := laneRow{task: task, value: r.Value}
+	row := laneRow{task: task, value: r.Value, isRecord: true}
 	row.place = draw.ObjectName(draw.OneLine(depot)) + " #" + strconv.FormatInt(r.Offset, 10)
 	row.mark = draw.TrimRight(recordGlyph(r))
 	return row
 }
 
 // changeRow returns the row for a change in a partition of p.
-func (t *Travel) changeRow(task int, p *journal.PState, c valueview.Change) laneRow {
+func (t *Travel) changeRow(task int, p *journal.PState, c brief.Change) laneRow {
 	r := laneRow{task: task, mark: draw.Added.Render("+"), value: c.New}
 	verb := "added "
 	switch {
@@ -148,10 +151,10 @@ func (t *Travel) changeRow(task int, p *journal.PState, c valueview.Change) lane
 	}
 	if last := len(c.Path) - 1; c.InSet && last >= 0 {
 		r.remark, c.Path = verb+t.Keys.Abbreviate(valueview.Format(c.Path[last])), c.Path[:last]
-		r.value, _ = valueview.At(p.Tasks[task], c.Path...)
-		if valueview.Len(r.value) > maxSetShown {
+		r.value, _ = brief.At(p.Tasks[task], c.Path...)
+		if brief.Len(r.value) > maxSetShown {
 			r.text, r.remark = r.remark, ""
-		} else if valueview.Len(r.value) == 1 && c.Old == nil && !c.Removed {
+		} else if brief.Len(r.value) == 1 && c.Old == nil && !c.Removed {
 			r.remark = "" // the set is that element
 		}
 	}
@@ -178,8 +181,8 @@ func countData(m *journal.Module, task int) string {
 		records += d.Count(task)
 	}
 	for _, p := range m.PStates {
-		if v := p.Tasks[task]; v != nil && !valueview.IsEmpty(v) {
-			entries += max(1, valueview.Len(v))
+		if v := p.Tasks[task]; v != nil && !brief.IsEmpty(v) {
+			entries += max(1, brief.Len(v))
 		}
 	}
 	var counts []string
@@ -193,22 +196,20 @@ func countData(m *journal.Module, task int) string {
 }
 
 // otherRows returns at most n rows of a task that are not in question, and counts the further
-// ones. Recent changes come first, then the other entries, and then the newest record of each depot, if it is recent
-// or the task has no entries. shown reports whether the place of a record or entry is in the lane already.
+// ones. Recent changes come first, then the other entries, and then the records, from the newest.
+// shown reports whether the place of a record or entry is in the lane already.
 func (t *Travel) otherRows(
 	m *journal.Module, task, n int, shown func(place string) bool,
 ) (rows []laneRow, omitted int) {
-	var changes, entries, records, recent []laneRow
-	marked := int64(t.Pos - len(t.recent()))
+	var changes, entries, records []laneRow
 	for _, name := range m.Objects() {
 		if d := m.Depots[name]; d != nil {
-			if all := d.Records[task]; len(all) > 0 {
-				omitted += d.Count(task)
-				newest := all[len(all)-1]
-				records = append(records, recordRow(task, name, newest))
-				if newest.Entry > marked {
-					recent = append(recent, records[len(records)-1])
-				}
+			omitted += d.Count(task)
+			all := d.Records[task]
+			for _, record := range slices.Backward(all[max(0, len(all)-n-maxBoxRecords):]) {
+				r := recordRow(task, name, record)
+				r.entry = record.Entry
+				records = append(records, r)
 			}
 			continue
 		}
@@ -220,26 +221,24 @@ func (t *Travel) otherRows(
 				changes, keys = append(changes, t.changeRow(task, p, c)), keys.Add(c.Path[0])
 			}
 		}
-		if _, isMap := v.(*value.Map); !isMap && v != nil && !valueview.IsEmpty(v) && keys.Len() == 0 {
+		if _, isMap := v.(*value.Map); !isMap && v != nil && !brief.IsEmpty(v) && keys.Len() == 0 {
 			entries = append(entries, laneRow{task: task, place: styled, value: v})
 			omitted++
 			continue
 		}
-		omitted += valueview.Len(v)
+		omitted += brief.Len(v)
 		candidates := valueview.FirstKeys(v, n+maxBoxEntries)
 		if last := p.Wrote[task]; last != nil && len(last.Path) > 0 {
 			candidates = slices.Insert(candidates, 0, last.Path[0])
 		}
 		for _, key := range candidates {
-			if entry, ok := valueview.At(v, key); ok && !keys.Has(key) {
+			if entry, ok := brief.At(v, key); ok && !keys.Has(key) {
 				entries = append(entries, laneRow{task: task, place: styled + t.subscripts(key), value: entry})
 				keys = keys.Add(key)
 			}
 		}
 	}
-	if len(changes)+len(entries) > 0 {
-		records = recent
-	}
+	slices.SortStableFunc(records, func(a, b laneRow) int { return cmp.Compare(b.entry, a.entry) })
 	for _, r := range slices.Concat(entries, records) {
 		if shown(r.place) {
 			omitted--
@@ -263,7 +262,10 @@ func (r laneRow) whole(keys *valueview.KeyColors, indent, w, n int) []string {
 	}
 	wrapped := max(1, w-len(hanging))
 	limit := wrapped*max(1, min(n-1, maxValueLines))*7/8 - draw.Width(remark) // wrapping leaves some cells unused
-	text := r.values(keys, w-draw.Width(r.place)-2, limit) + remark
+	if n == 1 {
+		limit = max(w/3, w-draw.Width(r.place+"  "+remark))
+	}
+	text := r.values(keys, limit) + remark
 	for _, lead := range []string{draw.Pad(r.place, indent) + "  ", r.place + "  "} {
 		if draw.Width(lead+text) <= w || n == 1 && lead == r.place+"  " {
 			return []string{draw.Truncate(lead+text, w)}
@@ -273,25 +275,33 @@ func (r laneRow) whole(keys *valueview.KeyColors, indent, w, n int) []string {
 	return draw.TruncateLines(lines, n, w)
 }
 
-// values formats the row's values in at most limit cells, for a line of w cells.
-func (r laneRow) values(keys *valueview.KeyColors, w, limit int) string {
+// values formats the row's values in at most limit cells.
+func (r laneRow) values(keys *valueview.KeyColors, limit int) string {
 	switch {
 	case r.text != "":
 		return draw.Truncate(r.text, limit)
+	case r.isRecord:
+		return keys.Printer().Record(r.value, limit)
 	case !r.changed:
-		return draw.Truncate(keys.FormatWithin(r.value, w), limit)
+		return keys.Compact(r.value, limit)
 	}
 	arrow := draw.Muted.Render(" " + draw.ChangeGlyph + " ")
-	was, is := keys.FormatChange(r.old, r.value, w, limit-draw.Width(arrow))
+	was, is := keys.FormatChange(r.old, r.value, limit-draw.Width(arrow))
 	return was + arrow + draw.WithStyle(draw.Changed, is)
 }
 
-// brief draws the row in one line of w cells, with its value at column indent.
-func (r laneRow) brief(keys *valueview.KeyColors, indent, w int) string {
-	lead := draw.Pad(draw.Truncate(r.place, 2*w/3), indent) + "  "
-	room := w - draw.Width(lead)
-	if text := r.values(keys, room, valueview.MaxFormatted); r.text != "" || draw.Width(text) <= room {
-		return draw.Truncate(lead+text, w)
+// oneLine draws the row in w cells, with its value at column indent if it fits there. It reports whether the value is
+// whole.
+func (r laneRow) oneLine(keys *valueview.KeyColors, indent, w int) (line string, isWhole bool) {
+	place, text := draw.Truncate(r.place, 2*w/3), r.values(keys, maxValueLines*w)
+	room := w - draw.Width(place) - 2
+	switch {
+	case draw.Width(text) <= room:
+		return draw.Pad(place, min(indent, w-2-draw.Width(text))) + "  " + text, true
+	case r.changed: // the new value matters more
+		_, text = keys.Printer().Pair(r.old, r.value, room)
+	default:
+		text = r.values(keys, room)
 	}
-	return draw.Truncate(lead+keys.Compact(r.value, room), w)
+	return draw.Truncate(place+"  "+text, w), false
 }

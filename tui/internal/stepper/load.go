@@ -8,9 +8,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // The loads type counts the work that each task has done up to the current journal position. Moving by one entry takes
@@ -269,7 +268,7 @@ func (w *route) keyName(keyVar func(at string) string) string {
 }
 
 // formatKey formats a key for use in a sentence.
-func formatKey(v any) string { return draw.Truncate(valueview.Format(v), 36) } // wide enough for a UUID
+func formatKey(v any) string { return brief.Value(v, 36) } // wide enough for a UUID
 
 // formatShare formats the fraction n/total as a phrase such as "40% of all". Near a common fraction, it uses words, as
 // in "about half of all".

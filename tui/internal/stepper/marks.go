@@ -5,6 +5,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -53,7 +54,7 @@ func (t *Travel) recent() []*journal.Entry {
 
 // recentChanges returns the top-level entries of a partition that differ from those at MarkFrom, newest first.
 // Comparing values merges the writes to one entry, and omits writes that were discarded.
-func (t *Travel) recentChanges(p partition, now any) (changes []valueview.Change) {
+func (t *Travel) recentChanges(p partition, now any) (changes []brief.Change) {
 	var seen [][]any
 	for _, e := range slices.Backward(t.recent()) {
 		if e.Kind != journal.Write || p != (partition{e.Module, e.Object, e.Task}) || len(seen) == maxBoxEntries {
@@ -64,11 +65,11 @@ func (t *Travel) recentChanges(p partition, now any) (changes []valueview.Change
 			continue
 		}
 		seen = append(seen, top)
-		was, existed := valueview.At(t.atMark()[p], top...)
-		is, exists := valueview.At(now, top...)
+		was, existed := brief.At(t.atMark()[p], top...)
+		is, exists := brief.At(now, top...)
 		if existed != exists || !value.Equal(was, is) {
 			inSet := len(e.Path) == 1 && e.Container == journal.InSet
-			changes = append(changes, valueview.Change{Path: top, Old: was, New: is, Removed: !exists, InSet: inSet})
+			changes = append(changes, brief.Change{Path: top, Old: was, New: is, Removed: !exists, InSet: inSet})
 		}
 	}
 	return changes

@@ -10,9 +10,9 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // PartitionsView is the pane that shows the tasks of a module. It draws each task as a box or a lane with its records
@@ -411,7 +411,7 @@ func (t *Travel) keyLabel(e *journal.Entry, w int) string {
 	if e.Key == nil {
 		return ""
 	}
-	return t.keyStyle(e.Key).Render(draw.Truncate(t.Keys.Abbreviate(valueview.Format(e.Key)), w))
+	return t.keyStyle(e.Key).Render(brief.Printer{Names: t.Keys.Abbreviate}.Value(e.Key, w))
 }
 
 // keyStyle is the colour of a message: that of its key.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -23,9 +22,8 @@ func tail(rs []journal.Record, e *journal.Entry, keys *valueview.KeyColors, w in
 		room -= 2 // it is said that there are more
 	}
 	for i, r := range slices.Backward(rs) {
-		left := 64 + 16*w // bytes, of which w cells are seen
 		offset := fmt.Sprintf("#%d ", r.Offset)
-		held := keys.FormatWithin(value.Beginning(r.Value, &left), room-len(offset))
+		held := keys.Printer().Record(r.Value, room-len(offset))
 		text := offset + held
 		switch {
 		case e != nil && e.ID == r.Entry:

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
@@ -122,12 +121,11 @@ func (s taskSummary) listRecords(t *Travel, w int) string {
 	}
 	line := ""
 	for i, r := range slices.Backward(s.records) {
-		bytes := 64 + 16*max(0, w)
-		text, to := t.Keys.Format(value.Beginning(r.entry.New, &bytes)), r.destinations()
+		text, to := t.Keys.FormatRecord(r.entry.New), r.destinations()
 		room := w - draw.Width(line+to+others(i))
 		switch {
 		case line == "":
-			line = draw.Truncate(text, room) + to
+			line = t.Keys.Printer().Record(r.entry.New, room) + to
 		case draw.Width(text)+2 <= room:
 			line += "  " + text + to
 		default:

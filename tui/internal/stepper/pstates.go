@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -162,7 +163,7 @@ func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (ro
 		} else if tr.Write == nil && how != crowded {
 			tr.Marks, tr.MarkGlyph = t.recentMarks(partition{m.Name, p.Name, task}, tasks[task]), draw.Changed.Render("~")
 		}
-		empty := valueview.IsEmpty(tasks[task]) || tasks[task] == nil
+		empty := brief.IsEmpty(tasks[task]) || tasks[task] == nil
 		concerned := tr.Write != nil || here && read || task == markedTask
 		if empty && !concerned {
 			continue

@@ -190,15 +190,15 @@ func (t *Travel) valuesFit(module string, width int) bool {
 
 func (t *Travel) widthInBox(e *journal.Entry) int {
 	if e.Kind == journal.Append {
-		return draw.Width("+ #0 " + t.Keys.FormatWithin(e.New, 0) + " ✓")
+		return draw.Width("+ #0 " + t.Keys.FormatRecord(e.New) + " ✓")
 	}
 	c := changeOf(e).Narrowed()
 	text := formatPlace(c.Path, t.Keys, maxBoxWidth)
 	if !c.InSet {
-		text += ": " + t.Keys.FormatWithin(c.New, 0)
+		text += ": " + t.Keys.Format(c.New)
 	}
 	if !c.InSet && c.Old != nil {
-		text += " → " + t.Keys.FormatWithin(c.Old, 0)
+		text += " → " + t.Keys.Format(c.Old)
 	}
 	return draw.Width("+ " + text)
 }

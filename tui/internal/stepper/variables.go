@@ -112,7 +112,7 @@ func (h *variables) beside(line, w int, keys *valueview.KeyColors) string {
 		if !ok {
 			continue
 		}
-		next := n + " = " + draw.Truncate(keys.FormatNamed(n, v), maxValueWidth)
+		next := n + " = " + keys.FormatNamed(n, v, maxValueWidth)
 		if s != "" {
 			next = ", " + next
 		}

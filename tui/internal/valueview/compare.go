@@ -1,47 +1,147 @@
 package valueview
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// Compare draws an expected and an actual value, both given as text, in w cells. Nested values are drawn as two trees
-// if there is room. Otherwise short values share a line, and long values get one line each, with a marker under the
-// first difference. For each of ids, the string "<id>" stands for a UUID, and is drawn as id.
-func Compare(want, got string, w int, ids ...string) []string {
+const (
+	// maxValueRows is about the number of rows to which a huge value is shortened, around its first difference.
+	maxValueRows = 6
+	// absent stands for an element that only the other value has.
+	absent = "(absent)"
+)
+
+// Compare draws an expected and an actual value, both given as text, in w cells. Long or nested collections become a
+// table of their differences. Otherwise short values share a line, and long values wrap, with a marker under the first
+// difference. For each of ids, the string "<id>" stands for a UUID, and is drawn as id.
+func Compare(want, got string, w int, ids ...string) (lines []string) {
 	if want == "" && got == "" {
 		return nil
 	}
-	if w >= MinSideBySide {
-		if a, b, ok := AsTrees(want, got, w); ok {
-			return SideBySide(a, b, w, ids...)
-		}
+	c := newComparison(want, got, ids)
+	want, got = c.texts(w * maxValueRows)
+	switch half := (w - SideGap) / 2; {
+	case c.hasParts(w):
+		t := table{Printer: c.Printer, width: w}
+		t.elements(c.want, c.got, 0)
+		lines = t.lines()
+	case draw.Width("want "+want) <= half && draw.Width("got "+got) <= half:
+		lines = []string{draw.Muted.Render("want ") + draw.Success.Render(want) +
+			draw.Muted.Render("   got ") + draw.Warning.Render(got)}
+	default:
+		lines = stacked(want, got, w)
 	}
-	lines := CompareInTwoLines(want, got, w, ids...)
-	want, got = UnquoteIDs(Flatten(want), ids), UnquoteIDs(Flatten(got), ids)
-	if half := (w - 3) / 2; draw.Width(want)+5 <= half && draw.Width(got)+4 <= half {
-		return []string{draw.Fit(draw.Muted.Render("want ")+draw.Success.Render(want), half) + "   " +
-			draw.Muted.Render("got ") + draw.Warning.Render(got)}
-	}
-	if at := differ(want, got); at > 0 {
-		column := 5 + at - startOf(at, max(1, w-5))
-		lines = append(lines, draw.Spaces(column)+draw.Muted.Render(differLabel(w-column)))
+	for i, line := range lines {
+		lines[i] = draw.Truncate(line, w) // a tiny pane has no room even for the labels
 	}
 	return lines
 }
 
+// A comparison holds two values, or two strings with other text if isText is set.
+type comparison struct {
+	brief.Printer
+	want, got any
+	isText    bool
+}
+
+func newComparison(want, got string, ids []string) comparison {
+	// A name takes the place of a UUID again, so that it is measured without its quotes, and is never escaped.
+	names := map[string]string{}
+	var replacements []string
+	for i, name := range ids {
+		id := fmt.Sprintf("ffffffff-0000-0000-0000-%012x", i)
+		names[id], replacements = name, append(replacements, `"<`+name+`>"`, id)
+	}
+	parse := func(text string) (any, bool) {
+		text = strings.NewReplacer(replacements...).Replace(text)
+		v, err := value.ParseExact(value.ExactPrefix + text) // unlike Parse, it accepts keys in any order
+		return v, err == nil && len(value.String(v)) == len(text)
+	}
+	a, okA := parse(want)
+	b, okB := parse(got)
+	if !okA || !okB || value.Equal(a, b) {
+		return comparison{want: UnquoteIDs(want, ids), got: UnquoteIDs(got, ids), isText: true}
+	}
+	return comparison{Printer: brief.Printer{Names: func(id string) string { return cmp.Or(names[id], id) }}, want: a, got: b}
+}
+
+// texts prints both sides, each in w cells.
+func (c comparison) texts(w int) (want, got string) {
+	if c.isText {
+		return brief.TextPair(c.want.(string), c.got.(string), w)
+	}
+	return c.Pair(c.want, c.got, w)
+}
+
+// hasParts reports whether the values are clearer element by element than as two lines of w cells.
+func (c comparison) hasParts(w int) bool {
+	if !brief.SameKind(c.want, c.got) || brief.IsEmpty(c.want) || brief.IsEmpty(c.got) {
+		return false
+	}
+	room := w - len("want ")
+	if nested(c.want) && nested(c.got) {
+		room = min(room, MinSideBySide/2) // a difference is hard to find among brackets
+	}
+	_, wantFits := c.Whole(c.want, room)
+	_, gotFits := c.Whole(c.got, room)
+	return !wantFits || !gotFits
+}
+
+// nested reports whether a value has a collection in it.
+func nested(v any) bool {
+	for e := range brief.Elements(v) {
+		if !brief.IsLeaf(e.Value) {
+			return true
+		}
+	}
+	return false
+}
+
+// stacked draws two texts below each other in w cells, and marks their first difference.
+func stacked(want, got string, w int) []string {
+	const marker = "^ first difference"
+	room := max(1, w-len("want "))
+	var sides [2][]string
+	for side, text := range []string{want, got} {
+		for _, line := range breakLines(text, room) {
+			sides[side] = append(sides[side], SideStyle(side).Render(line))
+		}
+	}
+	if same := brief.CommonPrefix(want, got); same > 0 && want != got {
+		before := breakLines(got[:same]+"^", room)
+		line := draw.Spaces(draw.Width(before[len(before)-1])-1) + marker
+		if len(line) > room {
+			line = strings.TrimSuffix(line, marker[1:])
+		}
+		sides[gotSide] = slices.Insert(sides[gotSide], min(len(before), len(sides[gotSide])), draw.Muted.Render(line))
+	}
+	return append(draw.Indent(sides[wantSide], draw.Muted.Render("want ")),
+		draw.Indent(sides[gotSide], draw.Muted.Render("got  "))...)
+}
+
+// breakLines wraps a printed value. Unlike draw.Wrap, it keeps every space, because a space may be the difference.
+func breakLines(text string, w int) []string {
+	return strings.Split(ansi.HardwrapWc(text, w, true), "\n")
+}
+
 // CompareInTwoLines shows the part of each value around the first difference.
 func CompareInTwoLines(want, got string, w int, ids ...string) []string {
-	want, got = UnquoteIDs(Flatten(want), ids), UnquoteIDs(Flatten(got), ids)
-	room := max(1, w-5)
-	from := startOf(differ(want, got), room)
-	return []string{
-		draw.Muted.Render("want ") + draw.Success.Render(slide(want, from, room)),
-		draw.Muted.Render("got  ") + draw.Warning.Render(slide(got, from, room)),
-	}
+	want, got = newComparison(want, got, ids).texts(w - len("want "))
+	return stacked(want, got, w)[:2]
+}
+
+// SideBySide is like Compare for parsed values.
+func SideBySide(want, got any, w int, ids ...string) []string {
+	return Compare(value.String(want), value.String(got), w, ids...)
 }
 
 // UnquoteIDs replaces the string "<id>" with id, for each of ids.
@@ -52,64 +152,11 @@ func UnquoteIDs(text string, ids []string) string {
 	return text
 }
 
-// AsTrees parses two formatted values, and reports whether they are clearer as trees than as two lines of w cells.
+// AsTrees parses two formatted values, and reports whether Compare draws them as a table in w cells.
 func AsTrees(want, got string, w int) (a, b any, ok bool) {
-	a, err := value.Parse(want)
-	b, err2 := value.Parse(got)
-	if err != nil || err2 != nil || want == got || IsLeaf(a) || IsLeaf(b) {
-		return nil, nil, false
-	}
-	long := max(draw.Width(want), draw.Width(got)) > w-5
-	switch an, bn, like := nested(a), nested(b), SameKind(a, b); {
-	case an && bn:
-		ok = like || long
-	case like && keyed(a):
-		ok = an || bn || long
-	case like:
-		ok = !an && !bn && long
-	}
-	return a, b, ok
+	c := newComparison(want, got, nil)
+	return c.want, c.got, c.hasParts(w)
 }
 
 // Flatten sanitizes text and replaces its newlines with spaces.
 func Flatten(s string) string { return strings.ReplaceAll(draw.Sanitize(s), "\n", " ") }
-
-// startOf is from which cell on a text is shown in w cells, so that a cell of it is well seen.
-func startOf(cell, w int) int {
-	if cell >= w*3/4 {
-		return cell - w/2
-	}
-	return 0
-}
-
-// differLabel says that the texts differ from here on, in w cells.
-func differLabel(w int) string {
-	if long := "^ first difference"; len(long) <= w {
-		return long
-	}
-	return "^"
-}
-
-// differ is how many cells two texts have in common at their beginning.
-func differ(a, b string) int {
-	n := 0
-	for n < len(a) && n < len(b) {
-		_, size := utf8.DecodeRuneInString(a[n:])
-		if !strings.HasPrefix(b[n:], a[n:n+size]) {
-			break
-		}
-		n += size
-	}
-	return draw.Width(a[:n])
-}
-
-// slide takes w cells of a text from a cell on, with a sign at each end where it goes on.
-func slide(s string, from, w int) string {
-	if from > 0 {
-		if from >= draw.Width(s) {
-			return "…"
-		}
-		s = "…" + draw.DropLeft(s, from+1)
-	}
-	return draw.Truncate(strings.TrimRight(s, " "), w)
-}

@@ -5,6 +5,6 @@
 //   - [Compare] draws an expected value next to an actual one, with their elements aligned.
 //   - [Outline] lets the user expand, collapse and search values.
 //
-// Values can be very large, so Format, Tree and Outline abbreviate them or format only the visible part. Values are
-// always compared by their full text. All output is sanitized, and no function modifies a value.
+// Values can be very large, so Format, Tree and Outline abbreviate them or format only the visible part. Package
+// brief does the shortening. All output is sanitized, and no function modifies a value.
 package valueview

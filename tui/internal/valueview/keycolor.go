@@ -1,19 +1,18 @@
 package valueview
 
 import (
-	"cmp"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"charm.land/lipgloss/v2"
-	"github.com/charmbracelet/x/ansi"
 	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -29,7 +28,6 @@ type KeyColors struct {
 	// because a number elsewhere may equal a key by coincidence.
 	keyNames     map[string]bool
 	hasComposite bool // set if any key is a collection
-	positional   bool // set to omit the field names of records
 }
 
 // composite is the string encoding of a collection. Unlike the collection itself, a composite can be a Go map key.
@@ -166,7 +164,7 @@ func parseLiteral(s string) any {
 
 // Style returns the colour assigned to the partitioning key v. It returns false if v is not one of the run's keys.
 func (k *KeyColors) Style(v any) (lipgloss.Style, bool) {
-	if k == nil || len(k.order) == 0 || !k.hasComposite && !IsLeaf(v) {
+	if k == nil || len(k.order) == 0 || !k.hasComposite && !brief.IsLeaf(v) {
 		return lipgloss.Style{}, false
 	}
 	id := lookupKey(v)
@@ -247,107 +245,6 @@ func (k *KeyColors) FormatKey(v any) string {
 		return s.Render(k.Abbreviate(Format(v)))
 	}
 	return k.Format(v)
-}
-
-// Format formats v on one line, and colours the partitioning keys within v.
-func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
-
-// FormatWithin is like Format, but omits the field names of records if v is wider than w cells, so that more of their
-// values are visible: Item{"a", "b"}.
-func (k *KeyColors) FormatWithin(v any, w int) string {
-	text := k.Format(v)
-	if IsLeaf(v) || draw.Width(text) <= w {
-		return text
-	}
-	brief := *cmp.Or(k, &KeyColors{})
-	brief.positional = true
-	return brief.Format(v)
-}
-
-// FormatNamed is like Format for the value of a named variable or field. It also colours numeric and boolean keys,
-// provided that the name is known to hold partitioning keys.
-func (k *KeyColors) FormatNamed(name string, v any) string {
-	if k == nil || len(k.order) == 0 && !k.positional {
-		return k.Abbreviate(Format(v))
-	}
-	left := MaxFormatted
-	v = value.Beginning(v, &left)
-	var b strings.Builder
-	k.print(&b, trimSigil(name), v)
-	if left > 0 || b.Len() <= MaxFormatted {
-		return b.String()
-	}
-	return ansi.Truncate(b.String(), MaxFormatted, "") + "…"
-}
-
-// print writes v to b, and colours the partitioning keys in it. The name argument is the variable or field that holds
-// v.
-//
-// A number or boolean often equals a key by coincidence: 3 may be a key in *id, but just a count in *n. Such a value is
-// coloured only if its variable or field is known to hold keys (k.keyNames).
-func (k *KeyColors) print(b *strings.Builder, name string, v any) {
-	if !isAmbiguous(v) || k.keyNames[name] {
-		if s, ok := k.Style(v); ok {
-			b.WriteString(s.Render(k.Abbreviate(formatFull(v))))
-			return
-		}
-	}
-	switch v := v.(type) {
-	case *value.List:
-		b.WriteByte('[')
-		sep := ""
-		for e := range v.All() {
-			b.WriteString(sep)
-			k.print(b, name, e)
-			sep = " "
-		}
-		b.WriteByte(']')
-	case *value.Set:
-		b.WriteString("#{")
-		sep := ""
-		for e := range v.All() {
-			b.WriteString(sep + k.formatNestedKey(e))
-			sep = " "
-		}
-		b.WriteByte('}')
-	case *value.Map:
-		b.WriteByte('{')
-		sep := ""
-		for key, e := range v.All() {
-			b.WriteString(sep + k.formatNestedKey(key) + ": ")
-			k.print(b, "", e)
-			sep = ", "
-		}
-		b.WriteByte('}')
-	case *value.Record:
-		if _, _, ok := value.AsShortened(v); ok {
-			b.WriteString(k.Abbreviate(formatFull(v)))
-			return
-		}
-		b.WriteString(draw.Sanitize(v.Type().Short()) + "{")
-		sep := ""
-		for i, f := range v.Type().Fields {
-			b.WriteString(sep)
-			if !k.positional {
-				b.WriteString(draw.Sanitize(f) + ": ")
-			}
-			k.print(b, f, v.At(i))
-			sep = ", "
-		}
-		b.WriteByte('}')
-	default:
-		b.WriteString(k.Abbreviate(formatFull(v)))
-	}
-}
-
-// formatNestedKey formats a map key or set element within a larger value.
-func (k *KeyColors) formatNestedKey(v any) string {
-	if s, ok := k.Style(v); ok {
-		return s.Render(k.Abbreviate(formatFull(v)))
-	}
-	var b strings.Builder
-	k.print(&b, "", v)
-	return b.String()
 }
 
 // FormatPath colours the keys in the text of a PState path, such as "alice" in Key("alice").

@@ -316,7 +316,7 @@ func (r branchRow) line(w int, keys *KeyColors) string {
 		return lead + draw.Key.Render("+ ") + draw.Truncate(text, cells)
 	}
 	name, _ := r.Key.(field)
-	text += keys.FormatNamed(string(name), r.Value)
+	text += keys.FormatNamed(string(name), r.Value, MaxFormatted)
 	if draw.Width(text) <= cells {
 		return lead + "  " + text
 	}

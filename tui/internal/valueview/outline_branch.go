@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -67,7 +68,7 @@ func (b *Branch) isText() bool {
 	case nil, Group, Lines:
 		return false
 	}
-	return IsLeaf(b.Value)
+	return brief.IsLeaf(b.Value)
 }
 
 // label formats b.Key, which is shown at the start of the branch's row. Partitioning keys are coloured.
@@ -108,7 +109,7 @@ func (b *Branch) text() string {
 	if s, ok := b.Value.(string); ok {
 		return draw.Sanitize(s)
 	}
-	return formatFull(b.Value)
+	return draw.Sanitize(value.String(b.Value))
 }
 
 // size returns the number of children.
@@ -117,7 +118,7 @@ func (b *Branch) size() int {
 		b.loadChildren(0)
 		return len(b.subs)
 	}
-	return length(b.Value)
+	return brief.Len(b.Value)
 }
 
 // fits reports whether the whole branch fits on one row.

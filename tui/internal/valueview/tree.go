@@ -7,7 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -95,20 +95,15 @@ func (e element) line(labels int) string {
 	if e.bare {
 		return e.called()
 	}
-	return e.name(labels) + e.shown()
-}
-
-// EntryLine formats a map entry on one line, as a Tree does. The key is padded to keyWidth cells.
-func EntryLine(key, v any, keyWidth int, ids *idnames.Table) string {
-	return ids.Apply(element{label: ids.Apply(Format(key)), v: v}.line(keyWidth))
+	return e.name(labels) + e.shown(MaxFormatted)
 }
 
 // shown is the value of an element.
-func (e element) shown() string {
+func (e element) shown(w int) string {
 	if e.fixed {
-		return e.keys.FormatNamed(e.label, e.v)
+		return e.keys.FormatNamed(e.label, e.v, w)
 	}
-	return e.keys.Format(e.v)
+	return e.keys.Compact(e.v, w)
 }
 
 // head is the row above those of an element's own elements.
@@ -129,97 +124,28 @@ const (
 	shownLast      = 4
 )
 
-// IsEmpty reports whether v is a collection without elements.
-func IsEmpty(v any) bool { return !IsLeaf(v) && length(v) == 0 }
-
-// IsLeaf reports whether v is not a collection or a record. The placeholder for a shortened value is also a leaf.
-func IsLeaf(v any) bool {
-	if _, _, ok := value.AsShortened(v); ok {
-		return true
-	}
-	switch v.(type) {
-	case *value.Map, *value.Set, *value.List, *value.Record:
-		return false
-	}
-	return true
-}
-
 // elements are the parts of a collection, in order.
 func elements(v any) iter.Seq[element] {
 	return func(yield func(element) bool) {
-		switch v := v.(type) {
-		case *value.Map:
-			for k, e := range v.All() {
-				if !yield(element{key: k, label: Format(k), v: e}) {
-					return
-				}
-			}
-		case *value.Set:
-			for e := range v.All() {
-				if !yield(element{key: e, label: Format(e), bare: true}) {
-					return
-				}
-			}
-		case *value.List:
-			i := int64(0)
-			for e := range v.All() {
-				if !yield(element{key: i, label: strconv.Itoa(int(i)), v: e, fixed: true}) {
-					return
-				}
-				i++
-			}
-		case *value.Record:
-			for i, f := range v.Type().Fields {
-				if !yield(element{key: f, label: draw.Sanitize(f), v: v.At(i), fixed: true}) {
-					return
-				}
-			}
-		}
+		brief.Elements(v)(func(e brief.Element) bool { return yield(newElement(v, e)) })
 	}
 }
 
-// length is how many elements a collection has.
-func length(v any) int {
-	switch v := v.(type) {
+func newElement(in any, e brief.Element) element {
+	switch in.(type) {
 	case *value.Map:
-		return v.Len()
+		return element{key: e.Key, label: Format(e.Key), v: e.Value}
 	case *value.Set:
-		return v.Len()
-	case *value.List:
-		return v.Len()
-	case *value.Record:
-		return len(v.Type().Fields)
+		return element{key: e.Key, label: Format(e.Key), bare: true}
 	}
-	return 0
+	return element{key: e.Key, label: draw.OneLine(value.Text(e.Key)), v: e.Value, fixed: true}
 }
 
 // elementAt is the element of a collection that has a key; ok says that there is one.
 func elementAt(v, key any) (e element, ok bool) {
-	switch v := v.(type) {
-	case *value.Map:
-		if got, ok := v.Get(key); ok {
-			return element{key: key, label: Format(key), v: got}, true
-		}
-	case *value.Set:
-		if v.Has(key) {
-			return element{key: key, label: Format(key), bare: true}, true
-		}
-	case *value.List:
-		if i, ok := key.(int64); ok && i >= 0 && i < int64(v.Len()) {
-			return element{key: i, label: strconv.Itoa(int(i)), v: v.At(int(i)), fixed: true}, true
-		}
-	case *value.Record:
-		for e := range elements(v) {
-			if value.Equal(e.key, key) {
-				return e, true
-			}
-		}
-	}
-	return element{}, false
+	found, ok := brief.At(v, key)
+	return newElement(v, brief.Element{Key: key, Value: found}), ok
 }
-
-// Len returns the number of elements in a collection, or of fields in a record.
-func Len(v any) int { return length(v) }
 
 // lastElements are the last n elements of a collection that has more.
 func lastElements(v any, n int) []element {
@@ -262,8 +188,8 @@ func (t *Tree) Build(v any) {
 		t.changed("whole value", stem{inner: true})
 	case t.Write != nil && len(path) == 0:
 		t.written("", t.Write)
-	case IsLeaf(v):
-		t.row(false, draw.Truncate(t.Keys.Format(v), t.Width-draw.Width(t.Gutter)))
+	case brief.IsLeaf(v):
+		t.row(false, t.Keys.Compact(v, t.Width-draw.Width(t.Gutter)))
 	default:
 		t.collection(v, path, t.Write != nil, stem{})
 	}
@@ -312,7 +238,7 @@ func (t *Tree) collection(v any, path []any, lit bool, s stem) {
 	for i, e := range es {
 		if i == gap {
 			at, _ := s.row(false)
-			t.row(false, at+draw.Muted.Render("… "+strconv.Itoa(length(v)-len(es))+" more"+t.MoreHint))
+			t.row(false, at+draw.Muted.Render("… "+strconv.Itoa(brief.Len(v)-len(es))+" more"+t.MoreHint))
 		}
 		at, under := s.row(i == len(es)-1)
 		t.element(e, path, i == on, at, under, labels)
@@ -322,7 +248,7 @@ func (t *Tree) collection(v any, path []any, lit bool, s stem) {
 // shown are the elements that are drawn. Those of a long collection are its first and last ones, and what was written;
 // others are left out before the element number gap, -1 for nowhere. It takes as long for a million elements.
 func (t *Tree) shown(v any, path []any, written func(element) bool) (es []element, gap int) {
-	n, first := length(v), shownFirst
+	n, first := brief.Len(v), shownFirst
 	if t.All {
 		first = n
 		if t.Limit > 0 {
@@ -372,7 +298,10 @@ func (t *Tree) element(e element, path []any, lit bool, at string, under stem, l
 		t.written(at+e.name(labels), t.Write)
 	case e.bare:
 		t.row(false, line)
-	case !opened && (IsLeaf(e.v) || IsEmpty(e.v) || draw.Width(line) <= room):
+	case !opened && (brief.IsLeaf(e.v) || brief.IsEmpty(e.v) || draw.Width(line) <= room):
+		if name := at + e.name(labels); draw.Width(line) > room {
+			line = name + e.shown(room-draw.Width(name))
+		}
 		t.row(false, draw.Truncate(line, room))
 	default:
 		t.row(false, at+e.head())
@@ -396,8 +325,7 @@ func (t *Tree) written(name string, e *journal.Entry) {
 	case e.Old == nil:
 		name += draw.Muted.Render("nil "+draw.ChangeGlyph+" ") + draw.WithStyle(draw.Added, t.Keys.Format(e.New))
 	default:
-		name += t.Keys.Format(e.Old) + draw.Muted.Render(" "+draw.ChangeGlyph+" ") +
-			draw.WithStyle(draw.Changed, t.Keys.Format(e.New))
+		name += t.change(e.Old, e.New)
 	}
 	t.row(true, name)
 }

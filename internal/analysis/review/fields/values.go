@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // Has reports whether one of the values equals v.
@@ -20,8 +21,11 @@ func Hashable(v any) any {
 	return v
 }
 
-// Show prints the beginning of a value, for use in a sentence.
-func Show(v any) string { return value.Cut(value.String(v), 120) }
+// ShownWidth is the maximum width of a value in a sentence.
+const ShownWidth = 120
+
+// Show shortens a value for use in a sentence.
+func Show(v any) string { return brief.Value(v, ShownWidth) }
 
 // MapScalars replaces the Strings, Longs and UUIDs in v, except for the keys of maps.
 func MapScalars(field string, v any, f func(field string, v any) any) any {

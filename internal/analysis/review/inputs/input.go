@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // Input is what clients do in a replay. Unlike a trace, it has no ticks and no absolute times.
@@ -83,7 +84,7 @@ func (in Input) Lines() (out []string) {
 		case s.IsWait():
 			text = fmt.Sprint("wait ", time.Duration(s.Wait)*time.Millisecond)
 		case s.IsRecord():
-			text = fmt.Sprint(s.Name, " ", value.Cut(value.String(s.Args[0]), maxRecordLength))
+			text = fmt.Sprint(s.Name, " ", brief.Printer{}.Record(s.Args[0], maxRecordLength))
 		case s.Kind == replay.UpdateCall:
 			text = "update " + s.Module
 		default:

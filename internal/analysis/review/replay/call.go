@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // CallKind is the method that a Call invokes.
@@ -82,7 +83,12 @@ func (c *Call) IsSetup() bool { return c.Def != nil || c.Kind == OptionCall }
 func (c *Call) IsOriginal() bool { return c.IsAppend() && c.Copy == 0 }
 
 // String describes the call in a sentence.
-func (c *Call) String() string { return c.format(fields.Show) }
+func (c *Call) String() string {
+	if c.Kind == AppendCall {
+		return brief.Printer{}.Record(c.Args[0], fields.ShownWidth)
+	}
+	return c.format(fields.Show)
+}
 
 // Identity is equal for calls with the same target and arguments.
 func (c *Call) Identity() string { return c.Module + c.Name + c.format(value.String) }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -220,21 +221,30 @@ func (d Difference) Example() Leaf {
 // String returns a clause such as `$$balances["ana"] is 14000 instead of 6000`.
 func (d Difference) String() string {
 	l := d.Example()
+	got, want := ShowLeaves(d.Got), ShowLeaves(d.Want)
+	if len(d.Got) == len(d.Want) && (len(d.Got) == 1 || got == want) {
+		for i := range d.Got {
+			if !value.Equal(d.Got[i].V, d.Want[i].V) {
+				got, want = brief.Pair(d.Got[i].V, d.Want[i].V, fields.ShownWidth)
+				break
+			}
+		}
+	}
 	switch {
 	case l.Element && len(d.Got) == 0:
-		return fmt.Sprintf("%s lacks %s", l.Place(), ShowLeaves(d.Want))
+		return fmt.Sprintf("%s lacks %s", l.Place(), want)
 	case l.Element && len(d.Want) == 0:
-		return fmt.Sprintf("%s also contains %s", l.Place(), ShowLeaves(d.Got))
+		return fmt.Sprintf("%s also contains %s", l.Place(), got)
 	case l.Element && len(d.Got) != len(d.Want) && strings.Contains(d.Path, Masked):
 		return fmt.Sprintf("%s has %s under %s like that of %s, instead of %d", l.Name, fields.Show(l.V),
 			plural.Count(len(d.Got), "key"), l.Place(), len(d.Want))
 	case l.Element:
-		return fmt.Sprintf("%s contains %s instead of %s", l.Place(), ShowLeaves(d.Got), ShowLeaves(d.Want))
+		return fmt.Sprintf("%s contains %s instead of %s", l.Place(), got, want)
 	case len(d.Got) != len(d.Want) && len(d.Want) > 0 && strings.Contains(d.Path, Masked):
 		return fmt.Sprintf("%s has %s like %s = %s instead of %d", l.Name, plural.Count(len(d.Got), "value"), l.Place(),
 			fields.Show(l.V), len(d.Want))
 	}
-	return fmt.Sprintf("%s is %s instead of %s", l.Place(), ShowLeaves(d.Got), ShowLeaves(d.Want))
+	return fmt.Sprintf("%s is %s instead of %s", l.Place(), got, want)
 }
 
 // ShowLeaves lists the first few values of some leaves.

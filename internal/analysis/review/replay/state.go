@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // Leaf is a scalar in a PState or a result, or an element of a set or list. It has neither a task nor a list index,
@@ -123,10 +124,23 @@ func (o *Outcome) Answer() string {
 		return "an error (" + value.Cut(o.Err.Error(), 300) + ")"
 	case len(o.Values) == 0:
 		return "nothing"
-	case len(o.Values) == 1:
-		return fields.Show(o.Values[0])
 	}
-	return fields.Show(value.NewList(o.Values...))
+	return fields.Show(o.result())
+}
+
+func (o *Outcome) result() any {
+	if len(o.Values) == 1 {
+		return o.Values[0]
+	}
+	return value.NewList(o.Values...)
+}
+
+// Answers describes two results of a call, so that their difference is visible.
+func Answers(a, b *Outcome) (string, string) {
+	if cmp.Or(a.Err, b.Err) != nil || min(len(a.Values), len(b.Values)) == 0 {
+		return a.Answer(), b.Answer()
+	}
+	return brief.Pair(a.result(), b.result(), fields.ShownWidth)
 }
 
 // Contrast describes how the result differs from that of the same call in another replay.
@@ -135,7 +149,8 @@ func (o *Outcome) Contrast(want *Outcome) string {
 	if o.IsAppend() {
 		subject = "the append of " + subject
 	}
-	return subject + " returns " + o.Answer() + " instead of " + want.Answer()
+	is, wanted := Answers(o, want)
+	return subject + " returns " + is + " instead of " + wanted
 }
 
 // Partitions returns the value of a PState on each task.
