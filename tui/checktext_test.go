@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 	"github.com/ramaworkshop/ramaworkshop/internal/answertest"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -29,6 +30,11 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 	}
 	if c.Trace != nil {
 		for _, s := range *c.Trace {
+			if d := s.DeadEnd; s.Deciding && d.Text != "" {
+				before, after, _ := strings.Cut(s.Text, d.Text)
+				wanted = append(wanted, before, d.Navigator, d.First, after)
+				continue
+			}
 			wanted = append(wanted, s.Text)
 		}
 	}
@@ -45,6 +51,8 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 		for _, text := range wanted {
 			if mode == "pane" && text == c.At && c.Trace != nil && c.Trace.HasCaret() {
 				text = draw.HereGlyph + strings.Split(c.At, ":")[1] // the marked line gives the position
+			} else if mode == "pane" && text == c.At && c.Trace != nil && traceview.Shows(*c.Trace, c.At) {
+				text = strings.Split(c.At, ":")[1] + "│"
 			}
 			if !strings.Contains(flat(summary), flat(text)) {
 				t.Errorf("%s lacks %q:\n%s", mode, text, summary)
