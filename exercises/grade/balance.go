@@ -18,9 +18,12 @@ func (t *T) Shares(tasks int, pstates ...string) (passed bool) {
 		t.checkDepotKeys(c)
 		for _, name := range pstates {
 			if w, ok := t.writtenEverywhere(name, tasks); ok {
+				cause := ""
+				if h, _ := t.HopTo(w); h.Why == "AllPartition" {
+					cause = " Every statement that follows AllPartition runs on every task."
+				}
 				c.FailAt(w.At, w.Event, "on-every-task", "The results are correct, but this value is written on all %d tasks, "+
-					"although clients read it from only one task. Every statement that follows AllPartition runs on every "+
-					"task.", tasks)
+					"although clients read it from only one task.%s", tasks, cause)
 			}
 		}
 		passed = c.check.Status == Passed

@@ -25,8 +25,8 @@ func beyond(err error) string {
 	if e := grade.Inspect(err, "wrong-type"); e.Got != "UUID" || strings.HasPrefix(e.Name, "ops.") {
 		return ""
 	}
-	return ". Your path navigates to the item's ID, so the next step is applied to the ID instead of the item. Use " +
-		"Selected, which tests the ID while the path stays at the item."
+	return ". That step is applied to an ID. To find an item by its ID, use Selected, which tests the ID while the " +
+		"path stays at the item."
 }
 
 // cameAgain reports whether the command is the registration that made its user, once more.
@@ -70,10 +70,16 @@ func unexpected(f fault) (code, text string) {
 }
 
 // sharerHasLeft explains a retry of ShareList that stops because the sharer is no longer an owner.
-const sharerHasLeft = "is missing a list that bob owns. When alice shared the list, the first attempt made bob " +
-	"an owner but did not update his profile. Then alice removed herself as an owner. The retry checked whether " +
-	"alice is an owner and stopped. The profile update must not depend on that check. After the statement that adds " +
-	"the new owner, check whether *toUsername is an owner of the list. If so, update that user's profile."
+const sharerHasLeft = "is missing a list that bob owns. When alice shared the list, the first attempt made bob an " +
+	"owner but did not update his profile. Then alice removed herself as an owner. The retry did not update his " +
+	"profile either. The profile update must not depend on whether alice is still an owner. After the statement that " +
+	"adds the new owner, check whether *toUsername is an owner of the list. If so, update that user's profile."
+
+func lacksListOfBob(f fault) bool {
+	got, _ := f.got.(Set)
+	want, _ := f.want.(Set)
+	return f.pstate == "$$profiles" && f.key == "bob" && len(got) < len(want)
+}
 
 // symptom is the finding for a fault in a scenario with unusual data. It describes the fault without naming a cause.
 func (r *run) symptom(f fault) (code, text string) {
@@ -82,7 +88,7 @@ func (r *run) symptom(f fault) (code, text string) {
 	switch {
 	case r.way == concurrent:
 		return "neither-order", text + " The result matches neither order of the two commands. " + atomicity
-	case r.note != "" && !r.supplied && r.handler == "ShareList" && f.pstate == "$$profiles" && f.key == "bob":
+	case r.note != "" && !r.supplied && r.handler == "ShareList" && lacksListOfBob(f):
 		return "late-repeat", sharerHasLeft
 	case r.note != "":
 		return "late-repeat", text
@@ -111,7 +117,7 @@ func (r *run) explain(f fault) (code, text string) {
 	if faults := r.t.Faults(); (strings.HasPrefix(faults, "lose") || strings.HasPrefix(faults, "stop")) && !r.t.Retried() {
 		return "not-retried", "is incorrect after a fault, and the command was never retried."
 	}
-	if r.meanwhile != nil && f.pstate == "$$profiles" && f.key == "bob" && !r.want.users["alice"].lists["home"] {
+	if r.meanwhile != nil && lacksListOfBob(f) && !r.want.users["alice"].lists["home"] {
 		return "sharer-has-left", sharerHasLeft
 	}
 	switch f.kind {
@@ -199,8 +205,8 @@ func (r *run) explainMissing(f fault) (code, text string) {
 	case r.handler == "RemoveList":
 		return "deleted-for-others", "has been deleted, but other users still own it."
 	}
-	return "list-removed", "has been deleted, with all of its items. None removes the value at the end of the path, so " +
-		"the path must not end at the list."
+	return "list-removed", "has been deleted, with all of its items. A path that removes a value must end at that " +
+		"value, not at the list."
 }
 
 func (r *run) explainUser(f fault) (code, text string) {
@@ -232,7 +238,8 @@ func (r *run) explainUser(f fault) (code, text string) {
 	case f.got != nil:
 		return unexpected(f)
 	}
-	return "profile-replaced", "is missing, because the whole profile was replaced by one with a single field."
+	return "profile-replaced", "is missing. Write only the edited field, because a write of the whole profile " +
+		"replaces the other fields."
 }
 
 func (r *run) explainList(f fault) (code, text string) {

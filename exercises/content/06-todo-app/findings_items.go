@@ -42,7 +42,7 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 	id := r.idOf()
 	switch {
 	case count(got, id) > 1:
-		return "todo-twice", fmt.Sprintf("include <%s> twice, so the handler is not idempotent. A client resends a "+
+		return "todo-twice", fmt.Sprintf("include <%s> twice. The handler must be idempotent. A client resends a "+
 			"command if it gets no response, and the topology retries a failed record. The item's ID is the same in every "+
 			"attempt.", id)
 	case count(got, id) == 0 && len(got) == len(want):
@@ -52,9 +52,7 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 		return "same-content", "do not include the new item, which has the same content as an existing one. Duplicate " +
 			"content is allowed: two items are the same only if their IDs are equal."
 	case count(got, id) == 0 && len(got) == 1 && len(want) == 2:
-		return "only-first", fmt.Sprintf("do not include <%s>, although the first item was added. NotSelected continues "+
-			"only if the path inside it matches nothing. Your inner path matches every item, so nothing is added once the "+
-			`list has an item.`, id)
+		return "only-first", fmt.Sprintf("do not include <%s>, although the first item was added.", id)
 	case len(got) == 1 && len(want) > 1:
 		return "items-replaced", "have been replaced by the newest item."
 	case count(got, id) == 0:
@@ -130,8 +128,8 @@ func (r *run) explainMove(c MoveTodo, got, want []string) (code, text string) {
 			"last valid index is %d.", len(want), len(want)-1)
 	case c.Index > len(want):
 		return "out-of-bounds", fmt.Sprintf("have changed, but the list has length %d, so index %d is out of range. The "+
-			"handler should ignore this command. IndexedVals replaces an out-of-range index with the nearest valid one, so "+
-			"check the index first.", len(want), c.Index)
+			"handler should ignore this command. Check the index first. If you use IndexedVals, it replaces an "+
+			"out-of-range index with the nearest valid one.", len(want), c.Index)
 	case count(want, id) == 0:
 		return "another-item", "have changed, but the item to move is not in the list, so the handler should ignore this " +
 			"command."

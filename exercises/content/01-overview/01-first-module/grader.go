@@ -32,8 +32,12 @@ func Grade(t *grade.T) {
 	}
 	for _, w := range t.Writes("$$visits") {
 		if len(w.Path) > 0 && w.Task != grade.TaskOf(w.Path[0], tasks) {
-			t.DiagnoseAt(w.At, w.Event, "no-hop", "Your topology counts each visit on the task where the visit was appended. "+
-				"However, clients use the hash of the visitor's name to choose which task to read from.")
+			where := "on the task where the visit was appended"
+			if h, ok := t.HopTo(w); ok {
+				where = "on the task that " + h.Why + " chose"
+			}
+			t.DiagnoseAt(w.At, w.Event, "no-hop", "Your topology counts each visit %s. However, clients use the hash of "+
+				"the visitor's name to choose which task to read from.", where)
 		}
 	}
 	for _, n := range []string{"alice", "bob", "carol"} {

@@ -222,8 +222,8 @@ func (r *run) miscounted(what, server string, got any, e change) {
 		r.t.Diagnose("other-server", "%s, your topology updated the count under the wrong key, %v. Each server needs its "+
 			`own count, so the key must be the variable that Source binds: Key("*server").`, what, Value(counted))
 	case event != 0:
-		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, your topology wrote the count on task %d, where the record was "+
-			"appended. However, clients use the hash of the server's name to choose which task to read from.", what, task)
+		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, your topology wrote the count on task %d. However, clients "+
+			"use the hash of the server's name to choose which task to read from.", what, task)
 	case e.depot == "*opened" && int(n) == want-1 && counted == nil:
 		r.t.Diagnose("not-counted", "%s, the count did not change. A Source for *opened must write to $$open, also for a "+
 			"server that has no count yet.", what)

@@ -219,8 +219,8 @@ func diagnose(t *grade.T, records []grade.Record, partitions int, found map[int]
 		t.Diagnose("offset-for-partition", "FindPartition returns the record's offset, which is the record's position "+
 			"within its partition. Return the partition number instead.")
 	case right == in[0] && right == 1 && found[number(firstIn(records, 0))] == 0:
-		t.Diagnose("gives-up", "FindPartition finds only the first record of partition 0, because it returns -1 at the "+
-			"first record that does not match. Return -1 only after checking every record in every partition.")
+		t.Diagnose("gives-up", "FindPartition finds only the first record of partition 0. Return -1 only after checking "+
+			"every record in every partition.")
 	case right == in[0]:
 		t.Diagnose("one-partition", "FindPartition finds records only in partition 0, but the other partitions contain "+
 			"records too. Loop over all of them; info.Partitions is the number of partitions.")
@@ -269,9 +269,8 @@ func foundNothing(t *grade.T) {
 	text, err2 := FindPartition(ctx, texts, "a text")
 	switch {
 	case err == nil && index != -1:
-		t.Diagnose("index-for-record", "FindPartition finds no records, because it compares each record's index instead of "+
-			`the record itself. In Go, "for i := range records" yields indexes, and "for _, r := range records" yields the `+
-			"records.")
+		t.Diagnose("index-for-record", "FindPartition finds no records, but it finds a number that equals a record's "+
+			`index. In Go, "for i := range records" yields indexes, and "for _, r := range records" yields the records.`)
 	case err2 == nil && text != -1:
 		t.Diagnose("go-comparison", "FindPartition finds no records, even in partition 0. These records are maps, and Go's "+
 			"== cannot compare maps. Use Equal(r, record).")

@@ -174,9 +174,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 			"depot hashes the value %v instead of the account, so an account's transfers are spread over several partitions. "+
 			"Order is preserved only within a partition.", Value(r.Key))
 	case len(missing) == 0 && len(got) == len(want):
-		return "order-lost", "The bank statement has all the transfers, but in the wrong order. Your depot can put each " +
-			"record in any partition, and order is preserved only within a partition. Which partitioner keeps an account's " +
-			"records together?"
+		return "order-lost", "The bank statement has all the transfers, but in the wrong order. The account's records " +
+			"are in several partitions, and order is preserved only within a partition. Which partitioner keeps an " +
+			"account's records together?"
 	case like != "":
 		return "same-amount", fmt.Sprintf("The bank statement is missing %v. Transfer %s has the same account and amount, "+
 			"but it is a different transfer. Two records are duplicates only if they have the same ID.", Value(missing), like)

@@ -118,8 +118,8 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 	}
 	switch {
 	case errors.Is(err, ErrNotOne):
-		t.Diagnose("one-value-wanted", "The function Everywhere fails when it reads from a task that has no count for the "+
-			"key. On such a task, the navigator Must visits nothing, but SelectOne requires exactly one value.")
+		t.Diagnose("one-value-wanted", "The function Everywhere fails when it reads from a task that has no count for "+
+			"the key. There, the path does not visit one value, but SelectOne requires exactly one value.")
 	case err != nil:
 	case len(reads) == 0:
 		t.Diagnose("not-looked", "The function Everywhere does not read from any task yet.")

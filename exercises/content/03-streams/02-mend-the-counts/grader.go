@@ -94,20 +94,29 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 	for _, w := range ws {
 		everyOnZero = everyOnZero && w.Task == 0
 	}
+	broadcast := slices.IndexFunc(ws, func(w grade.Write) bool {
+		h, _ := t.HopTo(w)
+		return h.Why == "AllPartition"
+	})
 	switch {
+	case len(ws) > 4*len(acks) && broadcast >= 0:
+		w := ws[broadcast]
+		t.DiagnoseAt(w.At, w.Event, "counted-on-every-task", "Your topology wrote %d counts for %d records. The "+
+			"statements after AllPartition run on every task, but each key must be counted on only one task.",
+			len(ws), len(acks))
+		return
 	case len(ws) > 4*len(acks):
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "counted-on-every-task", "Your topology counts each record %d times, because "+
-			"the statements after AllPartition run on every task. Each key must be counted on only one "+
-			"task.", len(ws)/len(acks)/2)
+		t.Diagnose("counted-too-often", "Your topology wrote %d counts for %d records. Each record must be counted "+
+			"once for *k1 and once for *k2.", len(ws), len(acks))
 		return
 	case everyOnZero && isGlobal(t, counts):
 		t.DiagnoseAt(ws[0].At, ws[0].Event, "global-pstate", "$$counts is Global, so every count is on task 0. Clients "+
 			"find the counts, but task 0 does all the work.")
 		return
 	case everyOnZero:
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "all-on-task-0", "Your topology counts all keys on task 0. The counts are "+
-			"correct, but clients use the hash of a key to choose which task to read from. Making the PState Global would "+
-			"send clients to task 0, but that task would do all the work.")
+		t.DiagnoseAt(ws[0].At, ws[0].Event, "all-on-task-0", "Your topology counts all keys on task 0. But clients use "+
+			"the hash of a key to choose which task to read from. Making the PState Global would send clients to task 0, "+
+			"but that task would do all the work.")
 		return
 	}
 	ps := tripsOf(t, "*depot", "$$counts")
@@ -133,17 +142,15 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 	case all:
 		t.Diagnose("no-ack", "Every count is on the correct task, but appends no longer return a count.")
 	case early:
-		t.Diagnose("ack-before-counting", "Every count is on the correct task, but each append returns the previous count, "+
-			"because the count is read before the transform that increments it.")
+		t.Diagnose("ack-before-counting", "Every count is on the correct task, but each append returns the previous "+
+			"count. Read the count after the transform that increments it.")
 	case missing:
-		t.Diagnose("ack-of-k2", "Some appends do not return a count. LocalSelect runs after the hop to the task of *k2, so "+
-			"it looks for the count of *k1 on the wrong task.")
+		t.Diagnose("ack-of-k2", "Some appends do not return a count.")
 	}
 	last := ps[3] // its k1 is its k2
 	if len(last.writes) == 2 && Equal(acks[3], last.writes[1].New) {
-		t.DiagnoseAt(last.writes[1].At, last.writes[1].Event, "k2-counted-first", "Every count is on the correct task, but "+
-			"your code increments the count of *k2 before it reads the count of *k1. If a record's k1 and k2 are equal, the "+
-			"returned count includes both increments.")
+		t.DiagnoseAt(last.writes[1].At, last.writes[1].Event, "k2-counted-first", "Every count is on the correct task, "+
+			"but if a record's k1 and k2 are equal, the returned count includes both increments.")
 	}
 }
 
@@ -249,8 +256,8 @@ var remedies = []grade.Advice{
 		"hashes to."},
 	{Code: "k2-not-counted", Text: "Keep both transforms, one for each key."},
 	{Code: "no-ack", Text: "Keep the AckReturn, and pass the count to it."},
-	{Code: "ack-of-k2", Text: "Read the count of *k1 before that hop."},
-	{Code: "k2-counted-first", Text: "Restore the original order of the transforms."},
-	{Code: "k1-anywhere", Text: "Pass only *k1 to that HashPartition."},
+	{Code: "ack-of-k2", Text: "Read the count of *k1 on its own task, before any hop to the task of *k2."},
+	{Code: "k2-counted-first", Text: "Count *k1, read its count, and only then count *k2."},
+	{Code: "k1-anywhere", Text: `Use HashPartition("*k1") there.`},
 	{Code: "both-at-once", Text: "Put each partitioner directly before the transform that needs it."},
 }

@@ -164,10 +164,10 @@ func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int
 		k.Fail("keys-in-one-list", "Neighbours returns a list nested inside another list. MapKeys visits each key "+
 			"separately, and Select already collects the keys into a list.")
 	case entries:
-		k.Fail("entries-not-keys", "Neighbours returns entries (keys with their counts) instead of only the keys. The "+
-			"navigator All visits a map's entries; use the navigator that visits only the keys.")
+		k.Fail("entries-not-keys", "Neighbours returns entries (keys with their counts) instead of only the keys. Use "+
+			"the navigator that visits only the keys.")
 	case Equal(keys, vals):
-		k.Fail("counts-not-keys", "Neighbours returns the counts instead of the keys, because MapVals visits a map's values.")
+		k.Fail("counts-not-keys", "Neighbours returns the counts instead of the keys. The counts are the map's values.")
 	case Equal(keys, others):
 		k.Fail("without-itself", "The result must include the given key itself, along with the other keys in its partition.")
 	case len(keys) == 1 && len(beside) > 1 && (Equal(keys[0], name) || Equal(keys[0], want[name])):
@@ -223,8 +223,8 @@ func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 	case int(total) == keys:
 		k.Fail("keys-not-increments", "The function Total returned %d, which is the number of keys.", total)
 	case total == 0:
-		k.Fail("long-is-int64", "The function Total reads the counts but returns 0. A count is a Long, which is an int64 "+
-			"in Go, so the type assertion v.(int) fails and yields 0.")
+		k.Fail("long-is-int64", "The function Total reads the counts but returns 0. A count is a Long, which is an "+
+			"int64 in Go, so a type assertion such as v.(int) would fail and yield 0.")
 	}
 	k.Equal(total, sum, "Expected two increments for each of the 20 records.")
 }

@@ -76,8 +76,8 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 		t.DiagnoseAt("", rs[0].Event, "depot-by-k2", "Your depot puts records on the task of their k2. It must put them on "+
 			"the task of their k1, because the topology counts k1 first.")
 	case !byK1 && len(hops) == len(rs) && Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
-		t.DiagnoseAt(hops[0].At, hops[0].Event, "other-hop-removed", "The depot's partitioner is still %s, and you removed "+
-			`HashPartition("*k2").`, by)
+		t.DiagnoseAt(hops[0].At, hops[0].Event, "other-hop-removed", "The depot's partitioner is still %s, and the only "+
+			"hop goes to the task of *k1.", by)
 	case !byK1 && len(hops) <= len(rs):
 		at, event := misplaced(t, "k1")
 		t.DiagnoseAt(at, event, "record-lands-anywhere", "You removed the first hop, but the depot's partitioner is %s. "+
@@ -88,12 +88,12 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 		t.DiagnoseAt(at, event, "second-hop-missing", "Your topology no longer hops at all, so *k2 is counted on the task "+
 			"of *k1. The count for *k2 belongs on the task that *k2 hashes to, regardless of how the depot is partitioned.")
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")) && len(hops) == 2*len(rs):
-		t.DiagnoseAt(hops[0].At, hops[0].Event, "hop-to-itself", "Records are now appended on the task of k1, so "+
-			`HashPartition("*k1") hops from that task to the same task. That hop has no benefit, but it still costs a `+
-			`message and a commit.`)
+		t.DiagnoseAt(hops[0].At, hops[0].Event, "hop-to-itself", "Records are now appended on the task of k1, so the "+
+			"partitioner for *k1 hops from that task to the same task. That hop has no benefit, but it still costs a "+
+			"message and a commit.")
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
-		t.DiagnoseAt(hops[0].At, hops[0].Event, "wrong-hop-kept", "Records are now appended on the task of k1, so "+
-			`HashPartition("*k1") hops from that task to the same task.`)
+		t.DiagnoseAt(hops[0].At, hops[0].Event, "wrong-hop-kept", "Records are now appended on the task of k1, so the "+
+			"partitioner for *k1 hops from that task to the same task.")
 	case !Equal(hops[0].Key, grade.Field(rs[0].Value, "k2")):
 		at, event := misplaced(t, "k2")
 		t.DiagnoseAt(at, event, "hop-elsewhere", "Records are now appended on the task of k1, but the partitioner before "+

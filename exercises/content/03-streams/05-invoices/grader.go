@@ -211,13 +211,13 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 		m.t.Diagnose("counter-not-written", "%s, the append returned nil, and nothing was written under the shop's name.",
 			what)
 	case got == nil:
-		m.t.DiagnoseAt(m.readNil(), 0, "read-too-early", "%s, the append returned nil. Either your code reads the shop's "+
-			"counter before incrementing it, or it reads the counter on the wrong task.", what)
+		m.t.DiagnoseAt(m.readNil(), 0, "read-too-early", "%s, the append returned nil. Read the shop's counter after "+
+			"incrementing it, and on the same task.", what)
 	case m.together():
 	case whole && m.written > 0 && int(n) > 2*all:
 		m.t.Diagnose("number-outside", "%s, the order got number %v, but the number of orders since the module was "+
-			"launched is only %d. The numbering continues from an earlier run, so your code probably keeps the counter in a "+
-			"Go variable. A Go variable is not shared with other machines, and it is lost when the process exits.",
+			"launched is only %d. If your code keeps the counter in a Go variable, the numbering continues from an "+
+			"earlier run. A Go variable is not shared with other machines, and it is lost when the process exits.",
 			what, got, all)
 	case contains(before, got):
 		m.t.Diagnose("counted-apart", "%s, the order got number %v, the same as an earlier order from that shop. Each task "+

@@ -38,11 +38,11 @@ func Grade(t *grade.T) {
 	got, err = builtOn(t, before)
 	t.NoError("Build returns no error", err)
 	if grade.Field(got, other) == nil {
-		t.Diagnose("top-replaced", "The existing key %q is missing after Build, because a transform replaced the entire "+
-			"top-level value. Navigate to the location of each list and write only the list.", other)
+		t.Diagnose("top-replaced", "The existing key %q is missing after Build. A write of the top-level value replaces "+
+			"all of its keys. Navigate to the location of each list and write only the list.", other)
 	} else if grade.Field(grade.Field(got, "a0"), nested) == nil {
-		t.Diagnose("inner-map-replaced", `The existing key %q in the map at "a0" is missing after Build, because TermVal `+
-			"replaced that whole map. Navigate one key deeper, to the location of each list.", nested)
+		t.Diagnose("inner-map-replaced", `The existing key %q in the map at "a0" is missing after Build. A write of `+
+			"that whole map replaces all of its keys. Navigate one key deeper, to the location of each list.", nested)
 	}
 	t.Check("Build preserves existing data", func(k *grade.C) {
 		k.Equal(got, want, "Build must preserve the data that the PState already contained: %v", Value(before))
@@ -161,11 +161,11 @@ func recognise(t *grade.T, got any) {
 		t.Diagnose("nothing-written", "Build did not write anything. Start with one list, using a transform whose path "+
 			"navigates to that list's location.")
 	case Equal(lists["a1"], L{L{9, 3, 6}}):
-		t.Diagnose("list-in-list", `Your list at Key("a0", "a1") is nested inside another list, because it was written as `+
-			"a single element. Pass the list itself to TermVal.")
+		t.Diagnose("list-in-list", `Your list at Key("a0", "a1") is nested inside another list. Pass the list `+
+			"itself to TermVal.")
 	case lists["a1"] == nil && lists["b1"] != nil:
-		t.Diagnose("second-replaces-first", `Your map at "a0" contains "b1" but not "a1". TermVal at "a0" replaces the `+
-			"whole map, so the second write overwrote the first.")
+		t.Diagnose("second-replaces-first", `Your map at "a0" contains "b1" but not "a1". Write each list at its `+
+			`own key, because a write at "a0" replaces the whole map.`)
 	case lists["a1"] != nil && (lists["b1"] == nil || lists["c1"] == nil):
 		t.Diagnose("lists-missing", "Some lists are missing: %sEach list needs its own transform. Use Key in the path, "+
 			"because the navigator Must visits only keys that already exist.", absentLists(a0, b0))

@@ -160,8 +160,8 @@ func explainField(f field, user string, got any, err error) (code, why string) {
 				"field's value.", k)
 		}
 		if !Equal(grade.Field(got, k.(string)), v) {
-			return "profile-replaced", "The profile's other fields were lost, because TermVal replaced the whole profile with " +
-				"a new map. Navigate to the field and write only its value."
+			return "profile-replaced", "The profile's other fields were lost. Navigate to the field and write only its " +
+				"value."
 		}
 	}
 	if f.stored != nil {

@@ -106,7 +106,7 @@ func explainQuery(q query, shown, other answer) (code, why string) {
 		return "only-the-shown", "The path works for the example value but not for another value with the same schema. " +
 			"Compare the expected and the actual result for that value."
 	case uses(q, "Key(\""):
-		return "names-keys", "Your path hard-codes a key, so it visits only that key. It must " +
+		return "names-keys", "Your path hard-codes a key. It must " +
 			"select " + q.asked + ", regardless of which keys the maps have. MapVals visits all values of a map."
 	case a.err != nil:
 		return "select-fails", "The select failed: " + a.err.Error()
@@ -222,7 +222,7 @@ func leavesMistake(q query, a answer) (code, why string) {
 			"visit the elements of a list. Error: " + a.err.Error()
 	case a.is(MapVals, MapVals, First), a.is(MapVals, MapVals, Last):
 		return "one-of-each", "Your path selects only one element of each list. Use All to visit every element."
-	case a.is(MapVals, All, All):
+	case a.is(MapVals, All, All) && uses(q, "All All"):
 		return "keys-among-them", "Your path selects both keys and lists. On a map, the navigator All visits [key value] " +
 			"pairs, and a second All visits both parts of each pair. Use MapVals to visit only the values."
 	case a.is(MapVals, MapVals) && uses(q, "Subselect"):
@@ -249,18 +249,18 @@ func evenMistake(q query, a answer) (code, why string) {
 			"filter that keeps only integers. Error: " + a.err.Error()
 	case grade.HasCode(a.err, "panic") && strings.Contains(a.err.Error(), "int64"),
 		a.err == nil && len(a.got) == 0 && len(a.want) > 0 && uses(q, "Pred("):
-		return "long-is-int64", "No number passes the filter. A Long is an int64 in Go, so the type assertions v.(int) and " +
-			"v.(float64) always fail. isNumber checks for int64."
+		return "long-is-int64", "No number passes the filter. A Long is an int64 in Go, so a type assertion such as " +
+			"v.(int) or v.(float64) would always fail. isNumber checks for int64."
 	case a.err == nil && Equal(a.got, evenOrNegative(a.tree)):
 		return "negative-odd", "Your result includes negative odd numbers. In Go, -3 % 2 is -1, not 1. ops.IsEven handles " +
 			"negative numbers correctly."
-	case a.is(append(numbers, View(ops.IsEven))...):
+	case a.is(append(numbers, View(ops.IsEven))...) && uses(q, "View("):
 		return "answers-not-numbers", "Your path selects true and false instead of numbers. View navigates to a function's " +
 			"result, whereas Pred keeps the current value if the function returns true."
-	case a.is(append(lists, Selected(All, even[0], even[1]))...):
+	case a.is(append(lists, Selected(All, even[0], even[1]))...) && uses(q, "Selected("):
 		return "lists-with-even", "Your path selects whole lists instead of the even numbers in them. Selected tests each " +
 			"list, but the path stays at the list. Navigate to the numbers themselves."
-	case a.is(append(lists, Subselect(All, even[0], even[1]))...):
+	case a.is(append(lists, Subselect(All, even[0], even[1]))...) && uses(q, "Subselect("):
 		return "even-in-lists", "The numbers are still grouped by list, because Subselect collects the results of its path " +
 			"into one list. Remove Subselect to visit each number separately."
 	case a.is(numbers...):
@@ -287,13 +287,13 @@ func innerKeysMistake(q query, a answer) (code, why string) {
 	case a.rejected("MapKeys", "List"):
 		return "one-level-deep", "Your path goes one level too deep and applies MapKeys to lists, which have no keys. The " +
 			"first MapVals already reaches the inner maps. Error: " + text
-	case grade.Inspect(a.err, "wrong-type").Got == "String":
+	case grade.Inspect(a.err, "wrong-type").Got == "String" && uses(q, "MapKeys"):
 		return "through-the-keys", "MapKeys navigates to the keys, which are strings, so the path cannot go any deeper. To " +
 			"reach the data nested in a map, navigate to its values. Error: " + text
 	case a.is(MapKeys):
 		return "outer-keys", "Your path selects the keys of the outer map. Navigate to the outer map's values first; those " +
 			"values are the inner maps."
-	case a.is(MapVals, All):
+	case a.is(MapVals, All) && uses(q, "All"):
 		return "entries-not-keys", "Your path selects [key list] pairs, because All visits the entries of a map. Use " +
 			"MapKeys to visit the keys."
 	case a.is(MapVals, Subselect(MapKeys)), a.is(MapVals, View(ops.MapKeys)):
@@ -306,18 +306,18 @@ func innerKeysMistake(q query, a answer) (code, why string) {
 func longListsMistake(q query, a answer) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	switch {
-	case grade.HasCode(a.err, "out-of-range"):
+	case grade.HasCode(a.err, "out-of-range") && uses(q, "Nth("):
 		return "nth-has-to-be-there", "Nth fails on lists that are too short to have the given index. Either test the " +
 			"list's size or use the navigator Must, which visits an element only if it exists. Error: " + a.err.Error()
 	case grade.HasCode(a.err, "wrong-type", "ops.Gt", "ops.Ge", "ops.Lt", "ops.Le"):
 		return "list-is-no-number", "Your path compares the list itself with a number, instead of comparing its size. " +
 			"View(ops.Count) navigates from a list to its size. Error: " + a.err.Error()
-	case a.is(append(lists, View(ops.Count), PredGt(2))...):
+	case a.is(append(lists, View(ops.Count), PredGt(2))...) && uses(q, "View(ops.Count)"):
 		return "sizes-not-lists", "Your path selects sizes instead of lists, because View(ops.Count) navigates away from " +
 			"the list. Put the size test inside Selected, so that the path stays at the list."
 	case a.is(append(lists, Selected(View(ops.Count), PredGe(2)))...):
 		return "two-is-not-more", "Your result includes lists with exactly two elements, but the path must select only " +
-			"lists with more than two. PredGe(2) accepts 2, and PredGt(2) does not."
+			"lists with more than two. Use PredGt(2), which does not accept 2."
 	case a.is(append(lists, Selected(View(ops.Count), PredEq(3)))...):
 		return "exactly-three", "Your path selects only lists with exactly three elements. It must select longer lists too."
 	case a.is(lists...) && uses(q, "Key("):

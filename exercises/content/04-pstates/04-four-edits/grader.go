@@ -122,7 +122,7 @@ func explainEdit(e edit, shown, other edited) (code, why string) {
 		return "only-the-shown", "The path works for the example value but not for another value with the same schema. " +
 			"Compare the expected and the actual result for that value."
 	case Equal(a.got, a.tree):
-		return "nothing-changed", "The value is unchanged, because the path does not visit anything."
+		return "nothing-changed", "The value is unchanged. Check that the path visits the values to change."
 	default:
 		return "other-result", "The result is incorrect. Expected " + e.asked + "."
 	}
@@ -219,20 +219,19 @@ func threesMistake(a edited) (code, why string) {
 	case strings.Contains(a.path, `PredEq("3")`):
 		return "three-in-quotes", `Your path matches the string "3". To match the number 3, remove the quotes.`
 	case Equal(a.got, a.tree) && strings.Contains(a.path, "Pred("):
-		return "three-is-int64", "No 3 passes the filter. Each stored number is an int64 in Go, but the comparison v == 3 " +
-			"is true only if v is an int. Use PredEq(3), which matches the stored number 3."
+		return "three-is-int64", "No 3 was removed. Each stored number is an int64 in Go, but a comparison such as v == " +
+			"3 is true only if v is an int. Use PredEq(3), which matches the stored number 3."
 	case a.made(append(threes, TermVal(nil))...):
 		return "nil-for-three", "Your path replaced each 3 with nil, so the lists still have the same length. Use None to " +
 			"remove an element."
-	case a.made(MapVals, MapVals, Selected(All, PredEq(3)), None):
+	case a.made(MapVals, MapVals, Selected(All, PredEq(3)), None) && a.uses("Selected("):
 		return "lists-removed", "Your path removed every list that contains a 3, along with its key. Selected tests the " +
 			"elements, but the path stays at the list, so None removes the whole list. Navigate to the elements instead."
 	case a.made(MapVals, MapVals, First, None), a.made(MapVals, MapVals, Last, None):
 		return "by-place", "Your path removes an element from each list by position, regardless of the element's value. " +
 			"Visit all elements, and use a filter to match only the 3s."
 	case a.made(MapVals, MapVals, All, None):
-		return "all-removed", "The lists are empty, because the path visits and removes every element. Add a filter that " +
-			"matches only the 3s."
+		return "all-removed", "Your path removed every element. Add a filter that matches only the 3s."
 	}
 	return "", ""
 }
@@ -243,15 +242,15 @@ func zMistake(a edited) (code, why string) {
 	case grade.HasCode(a.err, "out-of-range"), a.made(list, Key(2), TermVal("z")):
 		return "counted-elements", "Your path uses a fixed index, which works only if the list has the same length as the " +
 			"list in the example. AfterElem visits the position after the last element, regardless of the list's length."
-	case a.made(list, Last, TermVal("z")):
+	case a.made(list, Last, TermVal("z")) && a.uses("Last"):
 		return "z-for-last", `"z" replaced the last element, because Last visits an existing element. AfterElem visits the ` +
 			"position after it."
 	case a.made(MapVals, Key("c1"), AfterElem, TermVal("z")):
 		return "every-c1", `"z" was appended at "c1" in every inner map. Append only to the list at Key("b0", "c1").`
 	case grade.Inspect(a.err, "schema-value").Value == `"z"`:
-		return "string-for-list", `Your path stops at the list, so TermVal tries to replace the list with "z", which the ` +
+		return "string-for-list", `Your path stops at the list, so it tries to replace the list with "z", which the ` +
 			"schema rejects. Navigate to the position after the last element. Error: " + a.err.Error()
-	case grade.Inspect(a.err, "schema-value").Value == `["z"]`:
+	case grade.Inspect(a.err, "schema-value").Value == `["z"]` && a.uses("c1"):
 		return "top-level-c1", `Your path uses "c1" as a key of the outer map. That key does not exist, so the transform ` +
 			`creates a list where the schema requires a map. The list that you want is in the map at "b0". ` +
 			"Error: " + a.err.Error()
@@ -262,13 +261,12 @@ func zMistake(a edited) (code, why string) {
 		return "list-is-no-set", "NoneElem adds an element to a set, but this value is a list. A list is ordered, so you " +
 			"add to one of its two ends. Use AfterElem to add after the last element. Error: " + a.err.Error()
 	case a.made(list, TermVal(L{"z"})):
-		return "list-replaced", `The list now contains only "z", because TermVal replaced the whole list. Navigate to the ` +
-			"position after its last element."
+		return "list-replaced", `The list now contains only "z". Navigate to the position after its last element.`
 	case a.made(list, AfterElem, TermVal(L{"z"})):
 		return "list-as-element", `Your path appended a nested list that contains "z". Pass the element itself to TermVal.`
 	case a.made(list, BeforeElem, TermVal("z")):
-		return "at-the-front", `"z" was prepended instead of appended. BeforeElem visits the position before the first ` +
-			"element, and AfterElem the position after the last."
+		return "at-the-front", `"z" was prepended instead of appended. Use AfterElem, which visits the position after ` +
+			"the last element."
 	}
 	return "", ""
 }
@@ -280,28 +278,27 @@ func bangMistake(a edited) (code, why string) {
 		return "counted-in-each", "Your path uses the same index in every list, but the lists have different lengths. " +
 			"AfterElem visits the position after the last element, regardless of the list's length. Error: " + a.err.Error()
 	case a.made(append(lists, BeforeElem, TermVal("!"))...):
-		return "bang-in-front", `"!" was prepended instead of appended. BeforeElem visits the position before the first ` +
-			"element, and AfterElem the position after the last."
+		return "bang-in-front", `"!" was prepended instead of appended. Use AfterElem, which visits the position ` +
+			"after the last element."
 	case a.made(append(lists, AfterElem, TermVal(L{"!"}))...):
 		return "bang-in-a-list", `Your path appended the nested list ["!"] to each list, instead of the string "!". Pass ` +
 			"the element itself to TermVal."
 	case grade.HasCode(a.err, "wrong-type", "AfterElem") && grade.Inspect(a.err).Got == "Map":
 		return "maps-not-lists", "AfterElem was applied to a map. A single MapVals reaches only the inner maps, and the " +
 			"lists are one level deeper. Error: " + a.err.Error()
-	case grade.HasCode(a.err, "wrong-type", "AfterElem"):
+	case grade.HasCode(a.err, "wrong-type", "AfterElem") && a.uses("All"):
 		return "elements-not-lists", "AfterElem requires a list, but your path applies it to an element of a list. The " +
 			"navigator All takes the path one level too deep. Error: " + a.err.Error()
-	case a.made(append(lists, Last, TermVal("!"))...):
+	case a.made(append(lists, Last, TermVal("!"))...) && a.uses("Last"):
 		return "last-replaced", `"!" replaced the last element, because Last visits an existing element. AfterElem visits ` +
 			"the empty position after it."
 	case !Equal(a.got, a.tree) && a.made(append(lists, Selected(All), AfterElem, TermVal("!"))...):
 		return "empty-lists-skipped", `"!" was appended only to the lists that have elements. Empty lists must get it too.`
 	case a.made(append(lists, TermVal(L{"!"}))...):
-		return "lists-replaced", `Each list now contains only "!", because TermVal replaced the whole list. Navigate to ` +
-			"the position after the last element."
+		return "lists-replaced", `Each list now contains only "!". Navigate to the position after the last element.`
 	case a.made(append(lists, All, TermVal("!"))...):
-		return "elements-replaced", `Your path replaced every element with "!". The navigator All visits the existing ` +
-			"elements, and TermVal replaces each visited value."
+		return "elements-replaced", `Your path replaced every element with "!". Navigate to the position after the ` +
+			"last element instead."
 	}
 	return "", ""
 }
@@ -320,10 +317,10 @@ func b1Mistake(a edited) (code, why string) {
 	case a.made(MapVals, Must("b1"), TermVal(nil)):
 		return "nil-where-b1-was", `The key "b1" still exists, with the value nil. A map stores nil like any other value. ` +
 			"Use None to remove the key."
-	case a.made(MapVals, Selected(Must("b1")), None):
+	case a.made(MapVals, Selected(Must("b1")), None) && a.uses("Selected("):
 		return "outer-keys-removed", `Your path removed every inner map that contains "b1". Selected tests for the key, ` +
 			`but the path stays at the map, so None removes the whole map. Navigate to "b1" instead.`
-	case a.made(MapVals, Must("b1"), All, None):
+	case a.made(MapVals, Must("b1"), All, None) && a.uses("All"):
 		return "emptied-not-removed", `The lists at "b1" are now empty, but the key still exists. The navigator All visits ` +
 			"the list's elements, so None removes each element. Stop the path at the list."
 	case a.made(Key("a0", "b1"), None) && strings.Contains(a.path, "a0"):
@@ -335,3 +332,7 @@ func b1Mistake(a edited) (code, why string) {
 	}
 	return "", ""
 }
+
+// uses reports whether the printed path contains a text. Different paths can have the same result, so a finding that
+// blames a navigator must check that the path has it.
+func (a edited) uses(text string) bool { return strings.Contains(a.path, text) }

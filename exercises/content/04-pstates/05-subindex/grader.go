@@ -242,13 +242,13 @@ func explainEvent(t *grade.T, event any, err error) {
 	_, follow := event.(Follow)
 	switch e := grade.Inspect(err); {
 	case e.Name == "AfterElem" || follow && e.Got == "List":
-		t.Diagnose("set-is-no-list", "The followers are a set, but AfterElem works only on lists. Error: %s", text)
+		t.Diagnose("set-is-no-list", "The followers are a set, but your path treats them as a list. Error: %s", text)
 	case e.Code == "wrong-type" && e.Got == "Set", follow && (e.Name == "Key" || e.Got == "Map"):
 		t.Diagnose("set-has-no-keys", "Your path looks up a key in the followers, but a set has elements, not keys. Error: %s",
 			text)
 	case !follow && e.Got == "nil":
-		t.Diagnose("nil-in-a-set", "Your path reaches the correct element, but TermVal replaces it with nil, which a set "+
-			"cannot contain. Error: %s", text)
+		t.Diagnose("nil-in-a-set", "Your path reaches the correct element, but replaces it with nil, which a set cannot "+
+			"contain. Error: %s", text)
 	}
 }
 
@@ -274,16 +274,15 @@ func (r *report) wholeWrite() mistake {
 	for _, w := range r.t.Writes("$$users") {
 		switch {
 		case len(w.Path) == 2 && w.Path[1] == "followers" && w.New == nil:
-			return mistake{"everyone-removed", "Your Unfollow handler removes all followers, because None is applied to the " +
-				"whole set.", w.At, w.Event}
+			return mistake{"everyone-removed", "Your Unfollow handler removes all followers: it removes the set instead " +
+				"of one element.", w.At, w.Event}
 		case len(w.Path) == 2 && w.Path[1] == "followers":
 			large, followers = w, true
 			plain = plain || keeps(w.Old, w.New)
 		case len(w.Path) == 2 && w.Path[1] == "posts":
 			large, posts = w, true
 		case len(w.Path) == 1 && w.New == nil:
-			return mistake{"user-removed", "Your Unfollow handler removes the user and all of their data, because None is " +
-				"applied to the user.", w.At, w.Event}
+			return mistake{"user-removed", "Your Unfollow handler removes the user and all of their data.", w.At, w.Event}
 		case len(w.Path) == 1:
 			large = w
 			followers = followers || grade.Field(w.New, "followers") != nil
@@ -333,8 +332,8 @@ func (r *report) followers(user string, got []any, want Set) mistake {
 		left = left && unfollowed(int(r.t.Seed()), user, by)
 	}
 	if left {
-		return mistake{code: "events-turned", why: "Your set contains only users who have unfollowed. The two handlers are " +
-			"swapped: your code removes the follower for a Follow record and adds the follower for an Unfollow record."}
+		return mistake{code: "events-turned", why: "Your set contains only users who have unfollowed. A Follow record " +
+			"must add the follower, and an Unfollow record must remove the follower."}
 	}
 	written := false
 	for _, w := range r.t.Writes("$$users") {
@@ -355,8 +354,8 @@ func (r *report) followers(user string, got []any, want Set) mistake {
 		return mistake{code: "nobody-added", why: "Your handler for Follow does not add any followers. To add an element " +
 			"to a set, use NoneElem followed by TermVal. SetElem visits only elements that are already in the set."}
 	case len(got) > len(want):
-		return mistake{code: "still-follows", why: "Users who have unfollowed are still in the set, because Unfollow does " +
-			`not remove anyone. SetElem("*by") navigates to an element of a set, and None removes it.`}
+		return mistake{code: "still-follows", why: `Users who have unfollowed are still in the set. SetElem("*by") ` +
+			"navigates to an element of a set, and None removes it."}
 	}
 	return mistake{}
 }
@@ -486,33 +485,30 @@ func (r *report) postsMistake(e expected) mistake {
 		return mistake{code: "range-is-a-map", why: "Your path selects a single map (with times as keys and texts as " +
 			"values), because a range navigator visits the whole range as one map. Add one more navigator to reach the map's " +
 			"values."}
-	case is(last3, All):
+	case is(last3, All) && strings.Contains(path, "All"):
 		return mistake{code: "entries-not-texts", why: "Your path selects [time text] pairs, because All visits the " +
 			"entries of a map. Select only the map's values."}
-	case is(last3, MapKeys):
+	case is(last3, MapKeys) && strings.Contains(path, "MapKeys"):
 		return mistake{code: "times-not-texts", why: "Your path selects the times of the correct posts, because MapKeys " +
 			"visits keys. The text of each post is a value of the map, not a key."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 3, IncludeEnd: true}), MapVals):
-		return mistake{code: "end-included", why: "Your result includes the post made at exactly the given time, because " +
-			"IncludeEnd makes the end of the range inclusive. By default, the end is exclusive."}
+		return mistake{code: "end-included", why: "Your result includes the post made at exactly the given time. The " +
+			"end of a range is exclusive, unless you set IncludeEnd."}
 	case is(SortedMapRangeTo(70), MapVals), is(SortedMapRange(0, 70), MapVals):
-		return mistake{code: "no-limit", why: "Your path selects all posts before the given time, because the range has no " +
-			"limit. Set Max in the range's options."}
+		return mistake{code: "no-limit", why: "Your path selects all posts before the given time, instead of only the " +
+			"last few. Set Max in the range's options."}
 	case is(SortedMapRangeFrom(70, RangeOptions{Max: 3}), MapVals):
 		return mistake{code: "after-not-before", why: "Your path selects posts made at or after the given time, but it " +
-			"must select posts made before that time. SortedMapRangeFrom starts at the given key. SortedMapRangeTo ends " +
-			"before the given key."}
+			"must select posts made before that time. Use SortedMapRangeTo, which ends before the given key."}
 	case is(SortedMapRangeFromStart(3), MapVals) && strings.Contains(path, "FromStart"):
 		return mistake{code: "from-the-start", why: "Your path selects the user's earliest posts, regardless of the given " +
 			"time. SortedMapRangeFromStart takes entries from the start of the map and does not accept a key at which to stop."}
 	case is(SortedMapRange(0, 70, RangeOptions{Max: 3}), MapVals):
 		return mistake{code: "oldest-of-them", why: "Your path selects the oldest posts instead of the most recent ones " +
-			"before the given time, because SortedMapRange takes entries from the start of its range. To take entries from " +
-			"the end of the range, use SortedMapRangeTo."}
+			"before the given time. To take entries from the end of the range, use SortedMapRangeTo."}
 	case is(SortedMapRangeToEnd(3), MapVals):
-		return mistake{code: "newest-of-all", why: "Your path selects the user's latest posts, including those after the " +
-			"given time, because SortedMapRangeToEnd does not accept a key at which to stop. Use SortedMapRangeTo, whose " +
-			"range ends before a given key."}
+		return mistake{code: "newest-of-all", why: "Your path selects the user's latest posts, including those after " +
+			"the given time. Use SortedMapRangeTo, whose range ends before a given key."}
 	case err == nil && strings.Contains(path, "SortedMapRange(67, 70"):
 		return mistake{code: "n-is-no-time", why: "Your range starts n time units before the given time, but n is a number " +
 			"of posts, not a duration. A time range can contain any number of posts. Use the option Max to limit the number " +
@@ -534,7 +530,7 @@ var remedies = []grade.Advice{
 	{Code: "set-has-no-keys", Unless: "NoneElem", Text: "Use NoneElem for a new element and SetElem for an existing " +
 		"one."},
 	{Code: "nil-in-a-set", Text: "Use None to remove the element."},
-	{Code: "everyone-removed", Text: "Before None, use SetElem to navigate to the follower that you want to remove."},
+	{Code: "everyone-removed", Text: "Use SetElem to navigate to the follower that you want to remove."},
 	{Code: "user-removed", Text: "Navigate to the set of followers, and then to the follower that you want to remove."},
 	{Code: "followers-replaced", Unless: "NoneElem", Text: "Use NoneElem to add one element to the existing set."},
 	{Code: "other-way-round", Text: "Add *by to the followers of *user."},

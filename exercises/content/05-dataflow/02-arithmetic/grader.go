@@ -103,18 +103,17 @@ var mistakes = []mistake{
 	{"minus-turned", "The result has the wrong sign. ops.Minus subtracts its second argument from its first, so " +
 		"ops.Minus(a, b) is a − b.",
 		func(x, y int) any { return -formulaOf(x, y) }},
-	{"parameters-turned", "x and y are swapped, so the function computes formula(y, x). In(...) binds the arguments by " +
-		"position, so list the variable for x first.",
+	{"parameters-turned", "The function computes formula(y, x). In(...) binds the arguments by position, so list the " +
+		"variable for x first.",
 		func(x, y int) any { return formulaOf(y, x) }},
 	{"factors-added", "Your function adds the two factors instead of multiplying them.",
 		func(x, y int) any { return 10*x + 3*y + 2*x - 5*y }},
 	{"factors-turned", "The coefficients in the first factor are swapped. That factor should be 10x + 3y.",
 		func(x, y int) any { return (3*x + 10*y) * (2*x - 5*y) }},
-	{"nested-too-deep", "The calls are nested incorrectly: ops.Times(10, ops.Plus(x, ...)) multiplies the whole sum by " +
-		"10. Nest the products inside the sum instead.",
+	{"nested-too-deep", "Your function multiplies the whole sum by 10. Nest the products inside the sum instead.",
 		func(x, y int) any { return 10 * (x + 3*y) * (2*x - 5*y) }},
-	{"minus-nested-too-deep", "The calls are nested incorrectly: ops.Times(2, ops.Minus(x, ...)) multiplies the whole " +
-		"difference by 2. Nest the products inside the difference instead.",
+	{"minus-nested-too-deep", "Your function multiplies the whole difference by 2. Nest the products inside the " +
+		"difference instead.",
 		func(x, y int) any { return (10*x + 3*y) * 2 * (x - 5*y) }},
 	{"a-double", "The result is numerically correct, but it is a Double instead of a Long, and 1 and 1.0 are different " +
 		"values. A literal such as 10.0, or a Go function that returns a float64, makes the result a Double.",

@@ -94,8 +94,8 @@ func refused(name string, err error) mistake {
 		return mistake{"never-emits", name + " computes a value but never emits it, so its caller would never get a " +
 			"result. Pass the result to Emit.", de.At}
 	case grade.HasCode(err, "emits-twice"):
-		return mistake{"emits-twice", "One branch of " + name + " emits twice, because the statements after an If " +
-			"run whether or not its condition is true. Each branch must emit exactly once.", de.At}
+		return mistake{"emits-twice", "One branch of " + name + " emits twice. The statements after a conditional run " +
+			"whether or not its condition is true. Each branch must emit exactly once.", de.At}
 	case grade.HasCode(err, "statement-after-emit"):
 		return mistake{"works-after-emit", name + " has a statement after its emit. The emit must be a function's last " +
 			"action, so move this statement before the Emit.", de.At}
@@ -188,11 +188,10 @@ func areaMistake(f function) mistake {
 	isNil := f.emits(func(call) any { return nil })
 	switch {
 	case isNil && printed:
-		return mistake{code: "emits-what-println-returns", why: "Area emits nil, because it passes the result of " +
-			"ops.Println to Emit. ops.Println only prints and has no result. Pass the area to Emit instead."}
+		return mistake{code: "emits-what-println-returns", why: "Area emits nil. A statement that prints has no result " +
+			"to emit. Pass the area to Emit instead."}
 	case isNil:
-		return mistake{code: "empty-emit", why: "Area calls Emit() without a value, so its caller gets nil. Pass the area " +
-			"to Emit."}
+		return mistake{code: "empty-emit", why: "The caller of Area gets nil. Pass the area to Emit."}
 	case f.emits(func(c call) any { return c.args[0] }):
 		return mistake{code: "emits-a-parameter", why: "Area emits its first argument instead of the product. An Emit with " +
 			"two variables emits two values, and the caller binds only the first one. In Rama itself, such a call is an error."}
@@ -207,18 +206,18 @@ func areaMistake(f function) mistake {
 func priceMistake(f function) mistake {
 	switch {
 	case f.emits(func(call) any { return 12 }):
-		return mistake{code: "everyone-pays-12", why: "Price always emits 12, because it no longer checks for membership. " +
-			"It needs two branches, each with its own Emit."}
+		return mistake{code: "everyone-pays-12", why: "Price always emits 12, even for members. It needs two branches, " +
+			"each with its own Emit."}
 	case f.emits(func(c call) any { return fmt.Sprint(c.want) }):
 		return mistake{code: "price-in-quotes", why: `Price emits the string "8" or "12". To emit a number, remove the ` +
 			"quotes."}
 	case f.emits(func(call) any { return 8 }):
-		return mistake{code: "everyone-pays-8", why: "Price always emits 8. Either Price no longer checks for membership, " +
-			`or its If tests the string "member" instead of the variable "*member". A string always counts as true. Price ` +
-			"needs two branches, each with its own Emit."}
+		return mistake{code: "everyone-pays-8", why: `Price always emits 8. It must test the variable "*member". ` +
+			"Without the *, that name is a string, which always counts as true. Price needs two branches, each with its " +
+			"own Emit."}
 	case f.emits(func(c call) any { return 20 - c.want.(int) }):
-		return mistake{code: "prices-turned", why: "The prices are swapped: your code charges members 12 and everyone else " +
-			"8. The body of the If runs when the condition is true."}
+		return mistake{code: "prices-turned", why: "The prices are swapped: your code charges members 12 and everyone " +
+			`else 8. The price must be 8 when "*member" is true.`}
 	}
 	return mistake{}
 }
@@ -234,8 +233,8 @@ func greetingMistake(f function) mistake {
 	isNil := f.emits(func(call) any { return nil })
 	switch {
 	case isNil && f.calls[0].printed != "":
-		return mistake{code: "emits-the-print", why: "Greeting emits nil, because it passes the result of ops.Println to " +
-			"Emit. ops.Println only prints and has no result. Print in a separate statement, then emit the greeting."}
+		return mistake{code: "emits-the-print", why: "Greeting emits nil. A statement that prints has no result to " +
+			"emit. Print in a separate statement, then emit the greeting."}
 	case f.right() && f.calls[0].printed == "":
 		return mistake{code: "prints-nothing", why: "Greeting emits the correct string but prints nothing. Keep the print " +
 			"statement; its only problem was that it came after the Emit."}

@@ -92,8 +92,8 @@ var mistakes = []mistake{
 			}
 			return a
 		}},
-	{"twice-the-same", "Each of your results is twice the previous one, because both recursive calls use n − 1. The " +
-		"second call must use n − 2.",
+	{"twice-the-same", "Each of your results is twice the previous one. One recursive call must use n − 1, and the " +
+		"other n − 2.",
 		func(n int) int {
 			out := 1
 			for ; n > 1; n-- {
@@ -142,12 +142,10 @@ func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 			"no recursive call.")
 		return
 	case endless > 0 && errs[0] == nil && errs[1] != nil:
-		t.Diagnose("one-is-not-known", "Fib terminates for 0 but not for 1. For 1 it calls itself with 0 and -1, and from "+
-			"-1 it recurses forever. Make 1 a base case too.")
+		t.Diagnose("one-is-not-known", "Fib terminates for 0 but not for 1. Make 1 a base case too.")
 		return
 	case endless > 0 && errs[1] == nil && errs[0] != nil:
-		t.Diagnose("zero-is-not-known", "Fib terminates for 1 but not for 0. For 0 it calls itself with -1 and -2, and "+
-			"then recurses forever. Make 0 a base case too.")
+		t.Diagnose("zero-is-not-known", "Fib terminates for 1 but not for 0. Make 0 a base case too.")
 		return
 	case endless > 0 && errs[0] == nil && errs[1] == nil:
 		t.Diagnose("never-smaller", "Fib terminates for 0 and 1 but not for larger numbers. Each recursive call must use a "+
@@ -166,8 +164,8 @@ func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 			return
 		}
 		if grade.Inspect(err, "wrong-type").Got == "nil" {
-			t.Diagnose("adds-nil", "Fib tries to add nil, because a recursive call emitted no value. The base case must emit "+
-				"1. Error: %v", err)
+			t.Diagnose("adds-nil", "Fib computes with nil. Every call must emit a number, and the base case must emit 1. "+
+				"Error: %v", err)
 			return
 		}
 		if err != nil {

@@ -130,10 +130,10 @@ func diagnose(t *grade.T, answers []answer) {
 	}
 	switch {
 	case strings.Contains(text, errEndless.Error()) && len(three.got) > 3 && Equal(three.got[:3], three.want):
-		t.Diagnose("never-empty", "After the last entry, ExplodeMap keeps emitting nil as both key and value, because the "+
-			"loop condition never becomes false. If you use ops.Rest, replace it with ops.Next. After the last entry, "+
-			"ops.Rest returns an empty list, which counts as true; ops.Next returns nil. Also check that the variable in the "+
-			"If has its * prefix. Without the prefix, the name is a string, which counts as true.")
+		t.Diagnose("never-empty", "After the last entry, ExplodeMap keeps emitting nil as both key and value. If you "+
+			"use ops.Rest, replace it with ops.Next. After the last entry, ops.Rest returns an empty list, which counts "+
+			"as true; ops.Next returns nil. Also check that the variable in the If has its * prefix. Without the prefix, "+
+			"the name is a string, which counts as true.")
 	case strings.Contains(text, errEndless.Error()) && !Equal(three.got[1], three.got[0]):
 		t.Diagnose("other-entries", "ExplodeMap never stops emitting; its second emit is %v. "+
 			"Pass the remaining entries to Continue. To get them, apply ops.Next to the loop variable. Check that the "+
@@ -142,8 +142,8 @@ func diagnose(t *grade.T, answers []answer) {
 		t.Diagnose("endless", "ExplodeMap emits the same entry forever. Continue sets the next value of the loop variable, "+
 			"so pass only the remaining entries to Continue.")
 	case grade.HasCode(failed, "second-continue"):
-		t.Diagnose("two-continues", "Continue runs more than once in one iteration, because a statement before it emits "+
-			"several times. Each iteration of the loop should handle only one entry. Error: %s", text)
+		t.Diagnose("two-continues", "Continue runs more than once in one iteration. Each iteration of the loop should "+
+			"handle only one entry. Error: %s", text)
 	case failed != nil:
 	case all(answers, func(L) L { return L{} }) && strings.Contains(t.Printed(), "not yet:"):
 		t.Diagnose("unanswered", "ExplodeMap still only prints the map and does not emit.")
@@ -154,25 +154,23 @@ func diagnose(t *grade.T, answers []answer) {
 		t.Diagnose("names-for-values", `ExplodeMap emits the strings "key" and "value" for every entry. `+
 			`A variable name needs its * prefix.`)
 	case all(answers, func(want L) L { return want[:min(1, len(want))] }):
-		t.Diagnose("one-turn", "ExplodeMap emits only the first entry, because the loop runs only once. After the Emit, "+
-			"call Continue with the remaining entries.")
+		t.Diagnose("one-turn", "ExplodeMap emits only the first entry. After the Emit, call Continue with the remaining "+
+			"entries.")
 	case all(answers, func(want L) L { return want[min(1, len(want)):] }):
-		t.Diagnose("first-left-out", "The first entry is missing, because the loop starts with the second entry. Use "+
-			"ops.Next only in the Continue.")
+		t.Diagnose("first-left-out", "The first entry is missing. Use ops.Next only in the Continue.")
 	case all(answers, func(want L) L { return want[:max(0, len(want)-1)] }):
-		t.Diagnose("last-left-out", "The last entry is missing, because the loop emits an entry only if another entry "+
-			"follows it. Emit the current entry even if it is the last one.")
+		t.Diagnose("last-left-out", "The last entry is missing. Emit the current entry even if it is the last one.")
 	case all(answers, turned):
 		t.Diagnose("value-first", "ExplodeMap emits the value before the key. An entry is a [key value] pair.")
 	case all(answers, backwards):
 		t.Diagnose("backwards", "ExplodeMap emits the entries in reverse order. Emit them in key order, as ops.Seq returns "+
 			"them.")
 	case all(answers, func(want L) L { return append(append(L{}, want...), L{nil, nil}) }):
-		t.Diagnose("one-too-many", "ExplodeMap emits one extra time at the end, with nil as both key and value, even for "+
-			"an empty map. Before you call ops.First, check that at least one entry remains.")
+		t.Diagnose("one-too-many", "ExplodeMap emits one extra time at the end, with nil as both key and value, even "+
+			"for an empty map. Before you take the first entry, check that at least one entry remains.")
 	case Equal(answers[3].got, L{L{nil, nil}}):
-		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil as both key and value, because ops.First returns "+
-			"nil if there are no entries. Before you call ops.First, check that at least one entry remains.")
+		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil as both key and value. Before you take the "+
+			"first entry, check that at least one entry remains.")
 	case all(answers, twice):
 		t.Diagnose("each-twice", "ExplodeMap emits each entry twice. It needs only two Emit statements: one inside the "+
 			"loop and one after the loop.")

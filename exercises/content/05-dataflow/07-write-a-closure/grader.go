@@ -186,8 +186,8 @@ func lineMistake(calls []call) mistake {
 	case is(func(a, b, x int) int { return a * x }):
 		return mistake{"without-b", "Your function computes a·x and does not add b. Both *a and *b are in scope in its body."}
 	case is(func(a, b, x int) int { return x*x + b }):
-		return mistake{"parameter-hides", "Your function computes x·x + b. The inner function's parameter shadows a " +
-			"parameter of Line, because both have the same name. Rename the inner function's parameter."}
+		return mistake{"parameter-hides", "Your function computes x·x + b. If the inner function's parameter has the " +
+			"same name as a parameter of Line, it shadows that one, and you must rename it."}
 	case is(func(a, b, x int) int { return a*x - b }):
 		return mistake{"b-taken-off", "Your function computes a·x − b. Add b instead of subtracting it."}
 	case is(func(a, b, x int) int { return a + x + b }):
@@ -236,8 +236,8 @@ func multiplesMistake(calls []call) mistake {
 		return mistake{"one-list", "Your operation emits all the multiples as a single list. Emit each one separately."}
 	case is(func(step, n int) L { return times(n, step*n) }), is(func(step, n int) L { return times(n, step) }),
 		is(func(step, n int) L { return times(n, n) }):
-		return mistake{"same-each-time", "Your operation emits the correct number of times, but it always emits the same " +
-			"value. ops.Range binds its output variable to a different number each time, so use that variable in the Emit."}
+		return mistake{"same-each-time", "Your operation emits the correct number of times, but it always emits the " +
+			"same value. Compute each value from the number of the iteration."}
 	case is(func(step, n int) L { return multiples(0, 3, step) }):
 		return mistake{"always-three", "Your operation always emits three multiples. Use *n for the number of multiples."}
 	case is(func(step, n int) L {

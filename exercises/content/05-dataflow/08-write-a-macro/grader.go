@@ -110,8 +110,8 @@ func gradeSwap(t *grade.T) {
 		m = mistake{"always-left-and-right", "Swap always swaps *left and *right, regardless of its arguments. Use the Go " +
 			"parameters named a and b, which hold the names of the variables to swap."}
 	case Equal(got, L{"r", "r"}), Equal(got, L{n, n}):
-		m = mistake{"no-third-place", "After your Swap, both variables have the same value, because the first Let " +
-			"overwrote one of them. Before you overwrite a variable, save its value in a temporary variable."}
+		m = mistake{"no-third-place", "After your Swap, both variables have the same value. Before you overwrite a " +
+			"variable, save its value in a temporary variable."}
 	case len(changed) > 0 && strings.Contains(changed[0], "__"):
 		m = mistake{"same-temporary", sameName("Swap", changed[0])}
 	case len(changed) > 0:
@@ -253,8 +253,8 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 	}
 	f, isDouble := tr.want.(float64)
 	if isDouble && Equal(got, L{int(f)}) {
-		return mistake{"whole-numbers", "The average of " + tr.name + " was truncated to an integer. ops.Quot discards the " +
-			"fractional part, and ops.Div keeps it."}
+		return mistake{"whole-numbers", "The average of " + tr.name + " was truncated to an integer. Use ops.Div, which " +
+			"keeps the fractional part."}
 	}
 	if want, ok := double(tr.want); ok && len(got) == 1 && want != 1 && sameNumber(got[0], 1/want) {
 		return mistake{"count-by-sum", "Average divides the count by the sum, instead of the sum by the count. ops.Div " +

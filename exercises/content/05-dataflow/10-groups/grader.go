@@ -367,8 +367,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	// o.nested is set in the test of deeply nested groups. That test runs only after shallow groups have passed, so the
 	// depth must be the cause of the failure.
 	if o.nested {
-		o.t.Diagnose("fixed-depth", "%s, erin did not receive the message, because the topology expands nested groups only "+
-			"to a fixed depth. Groups can be nested to any depth, so treat each member as a possible group.", what)
+		o.t.Diagnose("fixed-depth", "%s, erin did not receive the message. Groups can be nested to any depth, so treat "+
+			"each member as a possible group.", what)
 		return
 	}
 	writes := o.t.Writes("$$inbox")[o.written:]
@@ -414,8 +414,9 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	switch {
 	case stranger != "" && o.written > 0:
 		d(last, "members-outside", "%s has the message %q but is not in any group that the message was sent to. This "+
-			"person was a member only in an earlier run on a different cluster, so your code probably keeps the members in a "+
-			"Go variable. A Go variable is lost when the process exits, and other machines cannot read it.", person, stranger)
+			"person was a member only in an earlier run on a different cluster. Check whether your code keeps the members "+
+			"in a Go variable. A Go variable is lost when the process exits, and other machines cannot read "+
+			"it.", person, stranger)
 	case stranger != "":
 		d(last, "not-a-member", "%s has the message %q but is not in any group that the message was sent "+
 			"to.", person, stranger)

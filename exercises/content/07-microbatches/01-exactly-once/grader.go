@@ -221,8 +221,9 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 		return
 	}
 	if at, event := invokedInside(r.t, 0, r.loads); event > 0 {
-		r.t.DiagnoseAt(at, event, "invoked-inside", "The count for %[2]q in %[3]s should be %[1]d, but it is %[4]d. The "+
-			"statements after Invoke run once per play, so a second Invoke emits all the plays again for each play.",
+		r.t.DiagnoseAt(at, event, "invoked-inside", "The count for %[2]q in %[3]s should be %[1]d, but it is %[4]d. "+
+			"This Invoke runs more than once per microbatch, and emits all the plays each time. Invoke the microbatch "+
+			"only once.",
 			want, key, pstate, got)
 		return
 	}

@@ -264,7 +264,7 @@ func (o *office) lost(id string, got any, van int64) {
 func (o *office) miscounted(left, parcels any, want int, made, counted []grade.Write) {
 	n, _ := parcels.(int64)
 	all, _ := o.t.Partitions("Parcels", "$$vans")[0].(map[any]any)
-	if left == nil && parcels == nil && len(made) > 0 && len(all) > 0 {
+	if left == nil && parcels == nil && len(made) > 0 && all[o.van] != nil {
 		o.t.DiagnoseAt(made[0].At, made[0].Event, "not-global", "$$vans is no longer Global. The van's entry is written on "+
 			"task 0, because the statements before Invoke run there. But clients now read the entry from the task for the "+
 			"van's number.")
@@ -278,7 +278,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	switch {
 	case left == nil:
 		o.t.Diagnose("no-van", "The van has no departure time.")
-	case len(made) > 1 && made[1].At == made[0].At:
+	case len(made) > 1 && made[1].At == made[0].At && o.invoked(made[1]):
 		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "The van's entry was created %d times, and its "+
 			"parcel count was reset each time. The statement that creates the entry runs once per parcel, because it comes "+
 			"after Invoke.", len(made))
@@ -287,8 +287,8 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 			"instead of 1. Each parcel in this van must add 1: NilToVal(0), Term(ops.Inc).",
 			grade.Field(counted[0].New, "parcels"))
 	case int(n) > want && event > 0:
-		o.t.DiagnoseAt(inside, event, "invoked-inside", "%d parcels were counted a total of %d times. The second Invoke "+
-			"acts as a nested loop: each time the first Invoke emits a parcel, the second one emits all the parcels again.",
+		o.t.DiagnoseAt(inside, event, "invoked-inside", "%d parcels were counted a total of %d times. This Invoke runs "+
+			"more than once per microbatch, and emits all the parcels each time.",
 			want, len(counted))
 	case len(counted) == 0:
 		o.t.Diagnose("not-counted", "$$vans has no parcel count for this van; expected %d. The count is maintained by the "+
@@ -342,8 +342,8 @@ func (o *office) fails(err error) {
 	if errors.As(err, &te) {
 		at = te.At
 	}
-	o.t.DiagnoseAt(at, 0, "not-on-task-0", "$$vans is Global and must be written on task 0, but this statement runs on "+
-		"the parcel's task.")
+	o.t.DiagnoseAt(at, 0, "not-on-task-0", "$$vans is Global and must be written on task 0, but this statement runs "+
+		"on another task.")
 }
 
 // manyParcels sends one large batch of parcels and several small batches. It then checks every van and parcel.

@@ -152,8 +152,8 @@ func (s *shop) diagnose() {
 	if s.again {
 		s.t.Diagnose("not-dropped", "%s", notDropped)
 	} else if at, event := invokedInside(s.t, s.begun, 1); event > 0 {
-		s.t.DiagnoseAt(at, event, "invoked-inside", "Your code counts orders more than once. The statements after Invoke "+
-			"run once per order, so this second Invoke acts as a nested loop over all orders.")
+		s.t.DiagnoseAt(at, event, "invoked-inside", "Your code counts orders more than once. This Invoke runs more than "+
+			"once per microbatch, and emits all the orders each time.")
 	}
 }
 
@@ -172,16 +172,12 @@ func (s *shop) read(pstate, key string) any {
 	s.t.NoError(pstate+" can be read", err)
 	ws := s.t.Writes(pstate)
 	// tooLate is true if a GlobalPartition (a hop to task 0) came before the first write to this PState.
-	tooLate := false
-	for _, h := range s.t.Hops() {
-		tooLate = tooLate || h.Why == "GlobalPartition" && len(ws) > 0 && h.Event < ws[0].Event
-	}
 	for _, w := range ws {
 		home := grade.TaskOf(key, tasks)
 		if len(w.Path) == 0 || !Equal(w.Path[0], key) || w.Task == home || s.t.DiagnoseSign() {
 			continue
 		}
-		if tooLate && w.Task == 0 {
+		if h, _ := s.t.HopTo(w); h.Why == "GlobalPartition" {
 			s.t.DiagnoseAt(w.At, w.Event, "on-task-0", "Your code writes the entry for %q on task 0, but clients read it from "+
 				"task %d, the task for that key. The statements after GlobalPartition run on task 0, so only the write of the "+
 				"overall total belongs after GlobalPartition.",
@@ -221,11 +217,10 @@ func (s *shop) ofCountries() bool {
 		case Equal(got, L{want[0]}):
 			s.t.Diagnose("one-number", "The list for %q contains only the order count.", country)
 		case Equal(got, L{want[0] + want[1]}):
-			s.t.Diagnose("both-at-0", "The list has only one number, because the order count and the cents are both added to "+
-				"position 0.")
+			s.t.Diagnose("both-at-0", "The list has only one number, which is the order count plus the cents.")
 		case Equal(got, L{want[0], want[0]}):
 			s.t.Diagnose("counted-not-added", "Your second number is also the order count, but it should be the total in "+
-				`cents. aggs.Count counts records and ignores their values.`)
+				"cents.")
 		case len(numbers) == 2 && want[0] > 1 && Equal(numbers[0], want[0]) && s.ofOne(numbers[1]):
 			s.t.Diagnose("one-order", "The country %q has %d orders, but the second number in its list is the amount of just "+
 				`one order.`, country, want[0])
@@ -336,11 +331,11 @@ func (s *shop) fails(err error) {
 		code, why string
 	}{
 		{e.Code == "wrong-type" && e.Name == "Nth", "one-too-deep",
-			"Your template starts with L, but $$countries is a map. A template must have the same shape as the schema."},
+			"Your code treats a map as a list. A template must have the same shape as the schema."},
 		{e.Want == "ListSchema(Long)", "not-a-list",
 			"Each country must map to a list of two numbers, not a single number."},
 		{e.Want == "SetSchema(String)", "list-not-set",
-			`"countries" must be a set, which contains each country once. aggs.VecAgg builds a list; use aggs.SetAgg instead.`},
+			`"countries" must be a set, which contains each country once. Use aggs.SetAgg to build a set.`},
 		{e.Name == "ops.Plus" && e.Got == "nil", "nothing-to-add-to",
 			"The value is nil before the first order, and you cannot add to nil."},
 	} {

@@ -267,8 +267,8 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		return
 	}
 	if at, event := invokedInside(a.t, a.begun, 1); event > 0 {
-		a.t.DiagnoseAt(at, event, "invoked-inside", "Your code counts commands more than once. This second Invoke acts as "+
-			"a nested loop: each time the first Invoke emits a command, the second Invoke emits all the commands again.")
+		a.t.DiagnoseAt(at, event, "invoked-inside", "Your code counts commands more than once. This Invoke runs more "+
+			"than once per microbatch, and emits all the commands each time.")
 		return
 	}
 	for _, w := range ws {
@@ -288,16 +288,15 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	for _, of := range sorted(want) {
 		switch {
 		case got["nil"] > 0:
-			a.t.Diagnose("taken-apart", "Your code counts the commands under the key nil instead of their type. Keys(...) "+
-				`extracts a field from each command, but no command has the field that you requested.`)
+			a.t.Diagnose("taken-apart", "Your code counts the commands under the key nil instead of their type. The type "+
+				"is not a field of a command.")
 		case got[of] > want[of]:
 			a.t.Diagnose("another-step", "The count for %s should be %d, but it is %d. Each command must add 1 to the "+
 				"existing count.", of, want[of], got[of])
 		case got[of] == 0:
 			a.t.Diagnose("a-type-missing", "The command type %s was not counted; expected a count of %d.", of, want[of])
 		case most == 1:
-			a.t.Diagnose("not-added-up", "Every command type has a count of 1, because your code overwrites the existing "+
-				"count.")
+			a.t.Diagnose("not-added-up", "Every command type has a count of 1. Each command must add to the existing count.")
 		}
 	}
 }
@@ -342,7 +341,7 @@ func (a *app) strayed(w grade.Write, home int) {
 		a.t.DiagnoseAt(last.At, last.Event, "minute-turned", "The minute changed during a hop. The command hopped to the "+
 			"task for minute %d but was counted in minute %v. Clients read this count from task %d. Each call of "+
 			`ops.NowMillis() reads the clock again, so compute the minute only once.`, hashed, w.Path[0], home)
-	case last.Why == "HashPartition":
+	case last.Event > 0 && !strings.HasPrefix(last.Why, "records of"):
 		a.t.DiagnoseAt(last.At, last.Event, "hashed-by-another", "This hop goes to task %d, but clients read the count "+
 			"from task %d, the task for that minute.", w.Task, home)
 	case above.Event > 0:
@@ -363,7 +362,7 @@ func (a *app) fails(err error) {
 		code, why string
 	}{
 		{e.Got == "Double", "no-whole-number",
-			"The minute must be an integer (a Long), but ops.Div returns a Double if there is a remainder."},
+			"The minute must be an integer (a Long), but it is a Double."},
 		{e.Code == "schema-key" && e.Want == "Long" && e.Got == "String", "keys-swapped",
 			"The keys in your template are swapped. The top-level key of $$telemetry must be the minute, and the types must " +
 				"be nested under it."},

@@ -38,9 +38,9 @@ func Grade(t *grade.T) {
 		// starts anywhere but on the cart's task, the right answer is onAnyTask.
 		if task != grade.TaskOf(customer, s.tasks) {
 			onAnyTask.Code = ""
-			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "The query would start on the cart's task only if its first "+
-				"statement were HashPartition or PathPartition. A Select chooses its task only when the Select runs, and by "+
-				"then the query has already started on an arbitrary task."
+			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "The query would start on the cart's task only if its "+
+				"first statement were HashPartition or PathPartition. Otherwise, even with a Select, it starts on an "+
+				"arbitrary task."
 		}
 	}
 	t.Check("the answer to QueryBegins is correct", func(k *grade.C) {
@@ -81,8 +81,8 @@ func (s *shop) right() bool {
 		switch {
 		case err == nil:
 		case grade.HasCode(err, "wrong-type", "Keys"):
-			s.t.Diagnose("pairs", `The All navigator emits each cart entry as a [name item] pair, and a pair has no "cents" `+
-				"key.")
+			s.t.Diagnose("pairs", `Your query looks up keys in a value that has none. Only an item has the key "cents"; `+
+				"a [name item] pair does not.")
 		case grade.Inspect(err).Got == "nil":
 			s.t.Diagnose("whole-cart", `A value in your calculation is nil. The keys "cents" and "amount" exist only in an `+
 				`item, not in the whole cart. Key("*customer"), MapVals visits each item of a cart.`)
@@ -182,7 +182,7 @@ func mistakes(customer string) []mistake {
 	}
 	return []mistake{
 		{0, "nothing-added", "Your query returns 0 for a cart that is not empty."},
-		{all, "all-carts", "Your query returns the total of all carts on the task, because the path visits every customer."},
+		{all, "all-carts", "Your query returns the total of all carts on the task."},
 		{count, "counts-things", "Your query returns the number of distinct items in the cart instead of their cost."},
 		{cents, "one-of-each", "Your query returns the sum of the prices and ignores the quantities. The cost of an item " +
 			`is ops.Times("*cents", "*amount"), which you can pass to aggs.Sum.`},

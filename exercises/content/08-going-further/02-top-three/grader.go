@@ -149,7 +149,7 @@ func (r *radio) right() bool {
 		}
 		if severalResults(err) {
 			t.Diagnose("result-for-each-song", "Your query emits one result per song, but it must return a single list. "+
-				"aggs.Limit only limits the number of rows; aggs.TopMonotonic builds a list.")
+				"Limiting the number of rows is not enough. Use aggs.TopMonotonic, which builds a list.")
 		}
 		t.NoError("the query named top returns a result", err)
 		on0 = on0 && t.Hops()[before].To == 0
@@ -224,8 +224,7 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		t.Diagnose("task-0-only", "Your result contains only songs from task 0. $$songs is not Global, so the songs are "+
 			"spread over all tasks.")
 	case !everywhere && len(home) == 1:
-		t.Diagnose("one-task", "Your result contains only songs from one task, and that task can differ between "+
-			"invocations. LocalSelect reads only the current task.")
+		t.Diagnose("one-task", "Your result contains only songs from one task. LocalSelect reads only the current task.")
 	case Equal(list, ranking[:min(len(list), len(ranking))]):
 		code := "too-many"
 		if len(list) < 3 {
@@ -244,9 +243,9 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	case Equal(list, ranking[1:4]):
 		t.Diagnose("top-song-missing", "Your result omits the most played song, %v.", Value(ranking[0]))
 	default:
-		t.Diagnose("not-by-plays", "The result is not the three most played songs in descending order. aggs.TopMonotonic "+
-			`ranks the elements by the key that its Sort function returns. For L{"*song", "*plays"}, ops.Last returns the `+
-			"play count.")
+		t.Diagnose("not-by-plays", "The result is not the three most played songs in descending order. Use "+
+			`aggs.TopMonotonic, which ranks the elements by the key that its Sort function returns. For L{"*song", `+
+			`"*plays"}, ops.Last returns the play count.`)
 	}
 }
 

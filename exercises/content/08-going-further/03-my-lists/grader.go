@@ -112,8 +112,8 @@ func (a *app) everywhere() bool {
 	}
 	a.t.Check("the query reads only the user's lists", func(k *grade.C) {
 		if all {
-			k.Fail("asks-everybody", "The results are correct, but AllPartition makes each query scan all users' lists on "+
-				"every task. The profile contains the user's list IDs, so hop to the profile's task and then to each list's task.")
+			k.Fail("asks-everybody", "The results are correct, but AllPartition sends each query to every task. The "+
+				"profile contains the user's list IDs, so hop to the profile's task and then to each list's task.")
 		}
 	})
 	return all
@@ -310,7 +310,8 @@ var remedies = []grade.Advice{
 	{Code: "no-map", Text: "Build it with aggs.MapAgg, which takes a key and a value."},
 	{Code: "of-somebody-else", Text: "To emit only this user's list IDs, select from $$profiles with this path: " +
 		`Key("*username", "lists"), All.`},
-	{Code: "not-both", Text: `Pass M{"name": "*name", "open": "*open"} as the second argument of aggs.MapAgg.`},
+	{Code: "not-both", Text: `Pass M{"name": "*name", "open": "*open"} as each list's value, such as the ` +
+"second argument of aggs.MapAgg."},
 	{Code: "not-all-lists", Text: `To emit every list ID, add the All navigator after the key "lists".`},
 	{Code: "nothing-open-not-there", Text: "Include it, with the count 0. Check for a Filter that drops it, or a " +
 		"select that emits nothing. Subselect collects the matching items and emits once even if there are none. Note " +

@@ -151,11 +151,11 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 		switch {
 		case err == nil:
 		case severalResults(err):
-			t.Diagnose("result-for-each-product", "Your query emits one result per product, but it must return a single map. "+
-				"GroupBy emits once per group; CompoundOf aggregates all rows into one value.")
+			t.Diagnose("result-for-each-product", "Your query emits one result per product, but it must return a single "+
+				"map. Use CompoundOf, which aggregates all rows into one value.")
 		case grade.Inspect(err).Got == "Map":
-			t.Diagnose("customers-not-products", "Your path is one step too short: All emits one pair per customer, which "+
-				"holds the name and the map of orders.")
+			t.Diagnose("customers-not-products", "Your query computes with a map instead of a number. Each customer has a "+
+				"map of orders, and the quantities are its values.")
 		case grade.Inspect(err).Got == "nil":
 			t.Diagnose("adds-nil", "If one input of the join has no matching row, that input's variable is nil, and you "+
 				"cannot add nil to a number.")
@@ -197,11 +197,11 @@ func incomplete(t *grade.T, got any) {
 		t.Diagnose("in-both-only", "Your report contains only products that are both ordered and in stock. Hats (only "+
 			"ordered) and lamps (only in stock) have no match in the other input of the join, so an inner join drops them.")
 	case lamp == nil:
-		t.Diagnose("not-ordered-missing", "Lamps are in stock but not ordered, and they are missing from the report. Your "+
-			"join drops a stock row that has no matching order.")
+		t.Diagnose("not-ordered-missing", "Lamps are in stock but not ordered, and they are missing from the report. "+
+			"The join must keep a stock row that has no matching order.")
 	case hats == nil:
-		t.Diagnose("not-in-stock-missing", "Hats are ordered but not in stock, and they are missing from the report. Your "+
-			"join drops an order that has no matching stock row.")
+		t.Diagnose("not-in-stock-missing", "Hats are ordered but not in stock, and they are missing from the report. "+
+			"The join must keep an order that has no matching stock row.")
 	case !hasOrdered || !hasStock:
 		t.Diagnose("other-keys", `Each product must have the keys "ordered" and "inStock", but the entry for hats is %v.`,
 			Value(hats))
@@ -262,7 +262,7 @@ func refused(t *grade.T, err error) {
 		t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a per-row value or "+
 			`inside another aggregator.`)
 	case grade.HasCode(err, "unbound", "*report"), grade.HasCode(err, "compound-without-pstate"):
-		t.Diagnose("no-report", "*report is never bound. Compound writes to a PState and does not return a value.")
+		t.Diagnose("no-report", "*report is never bound. A statement that writes to a PState does not return a value.")
 	case unbound.Want != "" && strings.TrimLeft(unbound.Want, "*") == strings.TrimLeft(unbound.Name, "*"):
 		name := strings.TrimLeft(unbound.Name, "*")
 		t.Diagnose("one-star", "One line uses *%s and another uses **%[1]s. The stars are part of the name, so these are "+

@@ -92,8 +92,8 @@ func writtenOnce(t *grade.T) bool {
 			if w.At != writes[0].At {
 				once = false
 				k.FailAt(w.At, w.Event, "written-twice", "The prices are correct, but your code writes to $$prices in two "+
-					"places: the branch for letters and the branch for parcels. In each branch, just bind the price and add an "+
-					"Anchor. Merge the two anchors with Unify, and write the price once, after the Unify.")
+					"places. In each branch, just bind the price and add an Anchor. Merge the two anchors with Unify, and "+
+					"write the price once, after the Unify.")
 				return
 			}
 		}
@@ -115,8 +115,8 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 	case cents == nil && grams <= 500:
 		t.Diagnose("letters-do-not-arrive", "A letter has no price in $$prices.")
 	case cents == nil:
-		t.Diagnose("parcels-do-not-arrive", "Your code writes a price for letters, but not for parcels. The write runs "+
-			"only for the anchors that you pass to Unify, so pass the anchors of both branches.")
+		t.Diagnose("parcels-do-not-arrive", "Your code writes a price for letters, but not for parcels. The write must "+
+			"follow a Unify of the anchors of both branches.")
 	case grams <= 500:
 		t.Diagnose("letter-price", "A letter must cost 100 cents, regardless of its weight.")
 	case Equal(cents, grams*300):

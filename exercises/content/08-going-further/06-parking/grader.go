@@ -227,9 +227,9 @@ func (p *parking) left(fines []int) bool {
 				k.Fail("all-taken-out", "The car %q still has a valid ticket but is no longer in $$until, so it will never be "+
 					`fined.`, car)
 			case end == nil:
-				k.Fail("nil-is-there", "The car %q was fined but is still in $$until, with the value nil. Later ticks will fail "+
-					"when they compare that nil with the current time, so no other car on that task will be fined. TermVal(nil) "+
-					"stores nil; use None to remove the entry.", car)
+				k.Fail("nil-is-there", "The car %q was fined but is still in $$until, with the value nil. Later ticks will "+
+					"fail when they compare that nil with the current time, so no other car on that task will be fined. Use "+
+					"None to remove the entry.", car)
 			default:
 				k.Fail("still-there", "The car %q was fined but is still in $$until with a new expiration time, so it will be "+
 					"fined again.", car)
@@ -271,8 +271,8 @@ func (p *parking) diagnose(got, want []int) {
 		late.park(0, 1_000_000)
 		switch fines := late.fines(2 * time.Minute); {
 		case fines[0] == 0:
-			p.t.Diagnose("fines-who-has-paid", "The comparison is reversed: your code fines cars with valid tickets instead "+
-				"of cars with expired tickets. ops.Lt(a, b) is true if a is less than b.")
+			p.t.Diagnose("fines-who-has-paid", "Your code fines cars with valid tickets instead of cars with expired "+
+				"tickets. A ticket has expired if its time is less than the current time.")
 		case fines[1] == 0:
 			p.t.Diagnose("fined-before-the-end", "Your code fines cars before their tickets expire.")
 		default:

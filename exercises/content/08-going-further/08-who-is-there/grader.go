@@ -50,8 +50,8 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, room, func(text string) { told <- text })
 	if grade.HasCode(err, "not-one-value") || grade.HasCode(err, "subindexed-value") {
-		t.Diagnose("not-one-value", "A proxy's path must visit exactly one value, but this path visits each member "+
-			"separately. Watch the whole set: Path(Key(room)).")
+		t.Diagnose("not-one-value", "A proxy's path must visit exactly one value, which must not be subindexed. Watch "+
+			"the whole set: Path(Key(room)).")
 	}
 	t.NoError("Follow returns without an error", err)
 	if p != nil && !p.Active() {

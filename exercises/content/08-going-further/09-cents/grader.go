@@ -191,7 +191,7 @@ func (s *shop) wrong(p Price, got any, want int) {
 			"less than 19.99, and int64(...) truncates the fraction.")
 	case Equal(got, want+1) && p.Euros == 1.1:
 		s.t.Diagnose("a-cent-more", "The price is one cent too high. In floating point, 1.1 times 100 is slightly more "+
-			"than 110, and math.Ceil rounds that up.")
+			"than 110, so it must not be rounded up.")
 	case want > 100 && Equal(got, (want+50)/100*100):
 		s.t.Diagnose("whole-euros", "Your code rounded the price to whole euros.")
 	default:
