@@ -69,7 +69,7 @@ func (p *process) summarize(c syntax.Command, a *program.Answer) {
 			p.emit(Result, "%s", describeFault(e))
 		}
 	}
-	if c.Word == "append" {
+	if c.Word == "append" && a.StateAt == 0 {
 		defer p.explainAppend(c, a.Entries)
 	}
 	if p.current.failed {
@@ -97,25 +97,17 @@ func (p *process) summarize(c syntax.Command, a *program.Answer) {
 // explainAppend says why an append did not have an effect that the user probably expects.
 func (p *process) explainAppend(c syntax.Command, entries []*journal.Entry) {
 	has := map[journal.Kind]bool{}
-	retried := false
 	for _, e := range entries {
 		has[e.Kind] = true
-		retried = retried || has[journal.Fault] && e.Kind == journal.Write
 	}
-	// A stream's progress is stored on the record's first task, in the same batch as any last write on that task.
+	crash := slices.IndexFunc(entries, func(e *journal.Entry) bool { return isFault(e) && e.Why == string(sched.Stop) })
 	streamWrote := has[journal.Write] && !has[journal.Phase]
-	recovered := streamWrote && has[journal.Fault] && !p.catalog.Unfinished
 	typed := slices.IndexFunc(p.catalog.Examples, func(r program.Record) bool {
 		return r.Depot == p.current.name && recordType(r.Text) != ""
 	})
 	switch {
-	case recovered && retried:
-		p.emit(Note, "The stream wrote again after the restart. A write from before the crash may have been repeated.")
-	case recovered && has[journal.Hop]:
-		p.emit(Note, "No retry: the record began on the crashed task, which stored its progress with the write. (Rama may "+
-			"still repeat it.) Enter crash and append again, until a record begins on another task.")
-	case recovered:
-		p.emit(Note, "Without a hop, this engine does not repeat the write. Rama may repeat it.")
+	case streamWrote && crash >= 0 && !p.catalog.Unfinished:
+		p.emit(Note, "%s", describeRecovery(entries, entries[crash], p.retriedEvents()))
 	case len(p.catalog.Faults) > 0 && !has[journal.Fault]:
 		p.emit(Note, "This record did not trigger the fault, which is still pending.")
 	case !has[journal.Write] && typed >= 0 && strings.HasPrefix(goValues(c.Args), "M{"):
@@ -174,18 +166,21 @@ func (p *process) summarizeAppend(entries []*journal.Entry) {
 		p.emit(Result, "%s", text)
 		return
 	}
-	p.emit(Result, "%s; after the ack, microbatch %s %s", text, strings.Join(microbatches, ", "),
-		microbatchOutcome(entries))
+	var outcomes []string
+	for _, name := range microbatches {
+		outcomes = append(outcomes, name+" "+microbatchOutcome(entries, name))
+	}
+	p.emit(Result, "%s; after the ack, microbatch %s", text, strings.Join(outcomes, ", "))
 	if !p.explainedAck && p.verbose {
 		p.explainedAck = true
 		p.emit(Note, "This prompt waits for the microbatch. A real client does not, and may miss it.")
 	}
 }
 
-func microbatchOutcome(entries []*journal.Entry) string {
+func microbatchOutcome(entries []*journal.Entry, topology string) string {
 	for _, e := range slices.Backward(entries) {
 		switch {
-		case e.Kind != journal.Phase:
+		case e.Kind != journal.Phase || e.Topology != topology:
 		case e.Why == journal.PhaseFailed:
 			return "failed: " + e.Text
 		case e.Why == journal.PhaseDone:
@@ -224,12 +219,12 @@ func (p *process) summarizeWait(a *program.Answer) {
 		return
 	}
 	text := a.Waited.String() + " passed"
-	if ran := route(a.Entries, func(*journal.Entry) bool { return true }); ran != "" {
-		verb := "ran"
-		if slices.ContainsFunc(a.Entries, func(e *journal.Entry) bool { return e.Kind == journal.Fail }) {
-			verb = "retried"
-		}
-		text += "; " + verb + ": " + ran
+	retried := p.retriedEvents()
+	if tasks := route(a.Entries, func(e *journal.Entry) bool { return retried[e.ID] }); tasks != "" {
+		text += "; retried: " + tasks
+	}
+	if tasks := route(a.Entries, func(e *journal.Entry) bool { return !retried[e.ID] }); tasks != "" {
+		text += "; ran: " + tasks
 	}
 	if p.catalog.Unfinished {
 		text += "; a record is still unfinished"
