@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -77,9 +78,13 @@ func (n *idNamer) made(id [16]byte) {
 		return
 	}
 	n.pending[line] = names[1:]
-	if names[0] != "" {
-		n.named = append(n.named, grade.NamedID{ID: uuid.UUID(id).String(), Name: idnames.Identifier(names[0])})
+	if names[0] == "" {
+		return
 	}
+	name := idnames.Unique(names[0], func(name string) bool {
+		return slices.ContainsFunc(n.named, func(other grade.NamedID) bool { return other.Name == name })
+	})
+	n.named = append(n.named, grade.NamedID{ID: uuid.UUID(id).String(), Name: name})
 }
 
 func (n *idNamer) names() []grade.NamedID {

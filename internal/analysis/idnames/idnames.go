@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -195,6 +196,15 @@ func Identifier(text string) string {
 		return name + "ID"
 	case !token.IsIdentifier(name) || name == "_":
 		return "id" + name
+	}
+	return name
+}
+
+// Unique is like Identifier, but numbers a name that is taken: the second cart is cart_2.
+func Unique(text string, taken func(name string) bool) string {
+	name := Identifier(text)
+	for n := 2; taken(name); n++ {
+		name = Identifier(text) + "_" + strconv.Itoa(n)
 	}
 	return name
 }

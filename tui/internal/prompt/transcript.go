@@ -222,19 +222,34 @@ func (t *transcript) render(s *transcriptItem, w int) []string {
 		rows := beside(valueLines(s.Value, w, names), draw.Muted.Render(" "+s.Text), w)
 		return beside(rows, draw.Changed.Render(names.Abbreviate(draw.OneLine(s.change))), w)
 	case live.Error, live.Problem:
-		return ErrorLines(s.Text, w)
+		return ErrorLines(withNames(s.Text, names), w)
 	case live.Manual:
 		return new(markdown.Renderer).Render(s.Text, w)
 	case live.Changed:
 		return styledLines(draw.Changed, "~ "+names.Abbreviate(s.Text), w)
 	case live.Note, live.Expansion:
-		return styledLines(draw.Muted, s.Text, w)
+		return styledLines(draw.Muted, names.Abbreviate(s.Text), w)
 	}
 	var out []string
 	for _, l := range draw.SplitLines(s.Text) {
+		if s.Kind == live.Result { // a program's own output stays as it is
+			l = names.Abbreviate(l)
+		}
 		out = append(out, wrapTruncated(l, len(l), w)...)
 	}
 	return out
+}
+
+// withNames names the IDs in an error. A quoted input stays as it was typed, so that the caret below it still fits.
+func withNames(text string, names *valueview.KeyColors) string {
+	lines := draw.SplitLines(text)
+	for i, l := range lines {
+		isInput := i+1 < len(lines) && strings.HasPrefix(strings.TrimLeft(lines[i+1], " "), "^ ")
+		if !isInput {
+			lines[i] = names.Abbreviate(l)
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // wrapTruncated wraps a line to width w, and truncates it to maxLineRows rows. A truncated line ends with a note of its

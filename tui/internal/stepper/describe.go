@@ -55,8 +55,15 @@ func (s Entries) Describe(e *journal.Entry) string { return Describer{Entries: s
 // Describer returns a Describer for the visible entries.
 func (t *Travel) Describer() Describer { return Describer{t.Visible, t.Keys} }
 
-// Describe is like Entries.Describe, but colours keys.
+// Describe is like Entries.Describe, but colours keys and names IDs, including those in errors.
 func (t Describer) Describe(e *journal.Entry) string {
+	if e.Kind == journal.Print {
+		return t.describe(e)
+	}
+	return t.Keys.Abbreviate(t.describe(e))
+}
+
+func (t Describer) describe(e *journal.Entry) string {
 	switch e.Kind {
 	case journal.Launch:
 		return fmt.Sprintf("%s launched with %s on %s: %s", e.Module, plural.Count(e.To, "task"),

@@ -56,7 +56,7 @@ func failures(t *Travel, m *journal.Module, w, most int, canSkip bool) []string 
 		for _, l := range draw.Indent(draw.Wrap(text, w-2), "✗ ") {
 			out = append(out, draw.Failure.Render(l))
 		}
-		for _, l := range draw.TruncateLines(draw.Wrap(FailureReason(f), w-2), reasonLines, w-2) {
+		for _, l := range draw.TruncateLines(draw.Wrap(t.Keys.Abbreviate(FailureReason(f)), w-2), reasonLines, w-2) {
 			out = append(out, draw.Muted.Render("  "+l))
 		}
 	}
