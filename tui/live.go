@@ -127,9 +127,18 @@ func (d *promptDock) open() (cmd tea.Cmd) {
 	return cmd
 }
 
-// openAtFailure is like open, and offers the inputs of the failure that the screen shows, if any.
+// openAtFailure is like open, and offers the inputs of the failure that the screen shows, if any. From a check that
+// the prompt cannot repeat, it opens the graded run instead.
 func (d *promptDock) openAtFailure() tea.Cmd {
 	b := d.bench
+	if x, ok := b.subject.(*subject.Exercise); ok && b.focus == pane.Verdict {
+		if why := x.OpenUnrepeatable(); why != "" {
+			b.showRecorded()
+			b.turnTo(pane.Partitions)
+			b.ui.notice = why + " This is its graded run. Press ← or → to step, or 8 for the prompt."
+			return nil
+		}
+	}
 	failure, wasLive := b.subject.Failure(b.focus), b.Kind == runview.Live
 	cmd := d.open()
 	if failure != nil && !wasLive && !b.conn.connected {

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -170,5 +171,31 @@ func TestPlainTriesFailedCheck(t *testing.T) {
 		if !strings.Contains(got, want) || strings.Contains(got, "-0000-7000-") {
 			t.Fatalf("no %q, or a full ID, in:\n%s", want, got)
 		}
+	}
+}
+
+func TestCheckWithPreparedStateOpensItsGradedRun(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	const id = "share-list"
+	g := program.NewGrader()
+	defer g.Close()
+	d := start(t, 80, 60, func(o *Options) { o.Grader, o.Console = g, realConsoles() }).open(id)
+	answer := d.wrongAnswer(id, "rechecks-sharer")
+	d.save(id, answer).sees("8 graded run")
+	d.press("8").sees("The prompt cannot repeat this check", `$$profiles["bob"]`)
+	d.press("8", "6*7000", "enter").sees("42000")
+
+	f, env := newFolder(t)
+	if err := os.WriteFile(f.File(f.Catalog.Find(id)), []byte(answer), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	got := typing(t, func(in io.Reader, out io.Writer) error {
+		o := Options{Folder: f, Grader: g, Env: env, Plain: true, In: in, Out: out, Console: realConsoles()}
+		return Run(t.Context(), o)
+	}, "open share-list", "check", "prompt", "exit", "try", "pstates", "quit")
+	_, after, _ := strings.Cut(got, "prepared its state")
+	if !strings.Contains(got, `"try" to open its graded run`) || !strings.Contains(after, `"bob"`) {
+		t.Errorf("the graded run was not opened:\n%s", got)
 	}
 }

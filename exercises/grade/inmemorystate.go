@@ -165,6 +165,7 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 	}
 	if c := graded.failure(); len(variables) > 0 && c.Code != notDeterministic &&
 		(answer.advice[c.Code].InMemory || strings.Contains(c.Finding, "Go variable")) {
+		graded.Labels.InMemory = true
 		return graded, true // the grader has already given an explanation that is specific to the exercise
 	}
 	env := runenv.Get()
@@ -183,6 +184,7 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 		if recorded := runResetting(suspects, o); recorded.Status == NotYet {
 			lost = recorded
 		}
+		lost.Labels.InMemory = true
 		return lost.withCause("state-in-memory", cmp.Or(places[names[0]], answer.globals[names[0]]),
 			"Your module keeps state in "+describeMemory(names)+". That state exists only in one worker's memory, so a "+
 				"crash or restart loses it. The grader reset it between requests, as a restart would, and this check "+
@@ -190,6 +192,7 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 	}
 	if graded.Status == NotYet && len(variables) > 0 &&
 		graded.failsBefore(runSeed(ctx, grader, graded.Seed, quick, &memory{perCluster: variables})) {
+		graded.Labels.InMemory = true
 		return graded.withCause("state-in-memory", places[variables[0]],
 			"Your module modifies "+describeMemory(variables)+". This check failed because data from an earlier cluster "+
 				"was still there. A Go variable belongs to one process: other workers cannot see it, and a crash loses it. "+

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
@@ -22,6 +21,10 @@ type Labels struct {
 	Failed map[string]int `json:"failed,omitempty"`
 	// Calls maps the name of a failed check to the call of Calling that preceded its failure.
 	Calls map[string]Call `json:"calls,omitempty"`
+	// Interrupts has the length of the journal at each event that Interrupted has failed.
+	Interrupts []int `json:"interrupts,omitempty"`
+	// InMemory is set if the finding is about state that the module keeps in memory.
+	InMemory bool `json:"inMemory,omitempty"`
 	// Module, PState, Task and Keys are what the first failed check passed to About. Keys is a printed list.
 	Module string `json:"module,omitempty"`
 	PState string `json:"pstate,omitempty"`
@@ -70,11 +73,8 @@ func (t *T) NameID(id rama.UUIDValue, name string) {
 		t.names = map[string]string{}
 	}
 	if t.names[name] == "" {
-		identifier, taken := idnames.Identifier(name), slices.Collect(maps.Values(t.names))
-		for n := 2; slices.Contains(taken, identifier); n++ {
-			identifier = idnames.Identifier(name) + "_" + strconv.Itoa(n)
-		}
-		t.names[name] = identifier
+		taken := slices.Collect(maps.Values(t.names))
+		t.names[name] = idnames.Unique(name, func(name string) bool { return slices.Contains(taken, name) })
 	}
 	t.labeled.IDs = append(t.labeled.IDs, NamedID{id.String(), t.names[name], t.journal.Len()})
 }
@@ -92,11 +92,14 @@ func (t *T) withNames(c Check) Check {
 // nameIDsInFindings replaces the UUIDs that the grader has named. They come from the errors and warnings that a finding
 // quotes.
 func (o outcome) nameIDsInFindings() {
-	names := idnames.New()
-	for _, n := range o.Labels.IDs {
-		names.Set(n.UUID(), n.Name)
-	}
 	for i, c := range o.Checks {
+		names := idnames.New()
+		failedAt, known := o.Labels.Failed[c.Name]
+		for _, n := range o.Labels.IDs {
+			if !known || n.From <= failedAt { // a later scenario may reuse the ID or the name
+				names.Set(n.UUID(), n.Name)
+			}
+		}
 		o.Checks[i].Finding = names.Apply(c.Finding)
 	}
 }

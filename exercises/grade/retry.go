@@ -37,6 +37,7 @@ func (t *T) failing(topology string, attempt int) error {
 	if t.fail--; t.fail > 0 {
 		return nil
 	}
+	t.labeled.Interrupts = append(t.labeled.Interrupts, t.journal.Len())
 	return errInterrupted
 }
 

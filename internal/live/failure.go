@@ -48,11 +48,6 @@ func runUntil(v *exercises.Verdict, c grade.Check) []*journal.Entry {
 	return v.Journal[:min(end, len(v.Journal))]
 }
 
-// HasRecords reports whether the run of a failed check has records to repeat.
-func HasRecords(v *exercises.Verdict, c grade.Check) bool {
-	return slices.ContainsFunc(sinceLaunches(runUntil(v, c)), isClientAppend)
-}
-
 // FailedCheck returns the run that led to a failed check. It returns nil if no record was appended in it.
 func FailedCheck(v *exercises.Verdict, c grade.Check) *Failure {
 	l, entries := v.Labels, runUntil(v, c)
@@ -249,7 +244,14 @@ func (f *Failure) findCompared(got, want any) bool {
 func (f *Failure) findLast() {
 	for _, e := range f.sinceLastAppend() {
 		if isEventError(e) && !slices.ContainsFunc(f.entries, isFault) {
-			f.read = read{eventError: e.Text, certain: true}
+			f.read = read{}
+			for _, r := range f.lastReads() {
+				if r.Kind == journal.Answer && r.Topology == e.Topology && r.Text != "" { // the event belongs to a query
+					f.readAgain(r)
+					break
+				}
+			}
+			f.eventError, f.certain = e.Text, true
 			return
 		}
 	}

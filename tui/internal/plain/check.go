@@ -4,6 +4,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
@@ -178,12 +179,29 @@ func (p *workshopMode) checkWords(c verdictview.Checks, a *verdictview.Attempt) 
 	if c.History != "" && p.isOpen(a) {
 		p.say(`  Type "why" for the records behind this value.`)
 	}
-	if p.isOpen(a) && c.Name == p.opened.Check().Name && a.Repeatable(c.Check) {
-		p.say(`  Type "try" to repeat it at the prompt.`)
+	if p.isOpen(a) && c.Name == p.opened.Check().Name {
+		if prospect := a.Prospect(c.Check); prospect.Reproduces {
+			p.say(`  Type "try" to repeat it at the prompt.`)
+		} else if prospect.Obstacle != "" {
+			p.say(`  Type "try" to open its graded run.`)
+		}
 	}
 	if c.Lesson != "" {
 		p.say(`  Type "lesson %s" to read about this.`, c.Lesson)
 	}
+}
+
+// tryCheck repeats the failed check at the prompt, or else opens its graded run.
+func (p *workshopMode) tryCheck([]string) error {
+	if p.opened != nil {
+		if why := p.opened.OpenUnrepeatable(); why != "" {
+			p.use(p.opened.Recorded())
+			p.say(`%s This is its graded run. Type "step" or "back" to move through it.`, why)
+			p.here()
+			return nil
+		}
+	}
+	return p.try(p.subject.Failure(pane.Verdict))
 }
 
 // why prints the history of the verdict's wrong value.

@@ -10,7 +10,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -75,9 +74,7 @@ func (p *workshopMode) courseWords() []word {
 		{name: "task", does: "show the exercise's instructions and file path", do: p.task},
 		{name: "check", does: "grade the file", do: p.check},
 		{name: "why", does: "list the records behind the verdict's wrong value", do: p.why},
-		{name: "try", does: "repeat the failed check at the prompt", do: func([]string) error {
-			return p.try(p.subject.Failure(pane.Verdict))
-		}},
+		{name: "try", does: "repeat the failed check at the prompt", do: p.tryCheck},
 		{name: "cost", args: "[NOTE]", does: "show the cost report, or a note's event", do: p.cost},
 		{name: "run", does: "run the file's Main and show its output", do: p.runMain},
 		{name: "watch", does: "grade the file on every save, until you press enter", do: p.watch},

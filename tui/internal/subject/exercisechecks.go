@@ -52,10 +52,24 @@ func (x *Exercise) Check() grade.Check {
 func (x *Exercise) Failure(focus pane.ID) Failure {
 	v, c := x.Attempt.Result.Verdict, x.Check()
 	wanted := focus == pane.Verdict || !x.Attempt.Untouched && x.run.Kind == runview.Graded
-	if !wanted || !x.Attempt.Repeatable(c) {
+	if !wanted || !x.Attempt.Prospect(c).Loads {
 		return nil
 	}
 	return func(context.Context) (*live.Failure, error) { return live.FailedCheck(v, c), nil }
+}
+
+// OpenUnrepeatable moves the graded run to the selected check if the prompt cannot repeat it, and says why. For any
+// other check, it does nothing and returns "".
+func (x *Exercise) OpenUnrepeatable() string {
+	obstacle := x.Attempt.Prospect(x.Check()).Obstacle
+	if obstacle == "" {
+		return ""
+	}
+	if x.run.Kind != runview.Graded {
+		x.storeGraded()
+	}
+	x.followCheck(false)
+	return "The prompt cannot repeat this check: " + obstacle + "."
 }
 
 func (x *Exercise) moveCheck(d int) {

@@ -6,7 +6,9 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -20,6 +22,10 @@ type Attempt struct {
 	Source    *stepper.SourceFile // of Result
 	Untouched bool                // Result is about the start file
 	Seconds   int                 // how long the current grading has taken
+
+	// prospects caches Prospect for the checks of prospectsOf, because it reads the whole journal.
+	prospects   map[string]live.Prospect
+	prospectsOf *exercises.Verdict
 }
 
 // Update takes the state of a grading event.

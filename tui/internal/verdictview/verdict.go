@@ -232,8 +232,10 @@ func checkKeys(c Checks, a *Attempt) (out []string) {
 	if a.Story().ByID(a.Event(c)) != nil {
 		more = append(more, draw.Key.Render("enter")+draw.Muted.Render(" jump"))
 	}
-	if a.Repeatable(c.Check) {
+	if p := a.Prospect(c.Check); p.Reproduces {
 		more = append(more, draw.Key.Render("8")+draw.Muted.Render(" try it"))
+	} else if p.Obstacle != "" {
+		more = append(more, draw.Key.Render("8")+draw.Muted.Render(" graded run"))
 	}
 	if c.History != "" {
 		more = append(more, draw.Key.Render("v")+draw.Muted.Render(" history"))
@@ -247,9 +249,17 @@ func checkKeys(c Checks, a *Attempt) (out []string) {
 	return out
 }
 
-// Repeatable reports whether the prompt can repeat the run of a failed check.
-func (a *Attempt) Repeatable(c grade.Check) bool {
-	return c.Status == grade.NotYet && a.Result.Verdict != nil && live.HasRecords(a.Result.Verdict, c)
+// Prospect returns what the prompt can do with a check.
+func (a *Attempt) Prospect(c grade.Check) live.Prospect {
+	if v := a.Result.Verdict; a.prospects == nil || a.prospectsOf != v {
+		a.prospects, a.prospectsOf = map[string]live.Prospect{}, v
+	}
+	p, ok := a.prospects[c.Name]
+	if !ok {
+		p = live.ProspectOf(a.Result.Verdict, c, a.Result.Beside)
+		a.prospects[c.Name] = p
+	}
+	return p
 }
 
 // WroteBy names the entry that a check is about.
