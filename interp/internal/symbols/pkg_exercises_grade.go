@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "77a658e7f15528f0",
+		API:        "3ceb17988dd8022c",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Advice":         reflect.ValueOf((*grade.Advice)(nil)),
