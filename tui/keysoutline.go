@@ -1,11 +1,12 @@
 package tui
 
 import (
+	"math"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
@@ -74,7 +75,7 @@ func (u *window) outlineKeys() []*action {
 				}
 				text := b.Name()
 				if !b.LabelOnly() {
-					text = value.String(b.Value)
+					text = brief.Value(b.Value, math.MaxInt32/2)
 				}
 				u.notice = "Copied: " + draw.Truncate(draw.OneLine(text), u.w)
 				return u.copy(text)

@@ -13,11 +13,11 @@ import (
 // unabridged is true.
 func PrintValue(w io.Writer, v any, unabridged bool) error {
 	out, cells := printer(w), draw.PrintWidth(w)
-	if line := valueview.Format(v); draw.Width(line) <= cells || brief.IsLeaf(v) {
+	if line := valueview.Verbatim.Format(v); draw.Width(line) <= cells || brief.IsLeaf(v) {
 		_, err := fmt.Fprintln(out, line)
 		return err
 	}
-	t := valueview.Tree{Width: cells, All: unabridged}
+	t := valueview.Tree{Width: cells, All: unabridged, Keys: valueview.Verbatim}
 	t.Build(v)
 	for _, l := range t.Rows {
 		if _, err := fmt.Fprintln(out, l); err != nil {

@@ -171,7 +171,7 @@ func (p Printer) someElements(v any, w int, hasMore bool) string {
 		text := string(whole.text)
 		if !fits && value.KindOf(v) == value.KindRecord {
 			// A long field leaves room for the later ones, if they are short.
-			reserved = max(reserved, p.widthOf(v, elements[i+1:], room/2))
+			reserved = max(reserved, p.widthOf(v, elements[i+1:], room*2/3))
 		}
 		if !fits {
 			text = p.partOfElement(v, e, room-reserved)
@@ -235,6 +235,8 @@ func (p Printer) partOfElement(in any, e Element, w int) string {
 
 func (p Printer) brackets(v any) (open, separator, end string) {
 	switch kind := value.KindOf(v); {
+	case kind == value.KindRecord && p.inGo && v.(*value.Record).TypeName() == "struct": // the type has no name
+		return "{", ", ", "}"
 	case kind == value.KindRecord:
 		return value.Escape(v.(*value.Record).TypeName()) + "{", ", ", "}"
 	case p.inGo:

@@ -29,6 +29,16 @@ func TextPair(a, b string, w int) (string, string) {
 
 // CommonPrefix returns the length in bytes of the characters with which both texts start.
 func CommonPrefix(a, b string) (n int) {
+	for n < min(len(a), len(b)) && a[n] == b[n] {
+		n++
+	}
+	// The difference may be within a character, so the last bytes are compared again.
+	for start := n - 1; start >= max(0, n-utf8.UTFMax); start-- {
+		if utf8.RuneStart(a[start]) {
+			n = start
+			break
+		}
+	}
 	for n < min(len(a), len(b)) {
 		_, sizeA := utf8.DecodeRuneInString(a[n:])
 		_, sizeB := utf8.DecodeRuneInString(b[n:])

@@ -76,7 +76,7 @@ func (t *typer) complete(e, want ast.Expr) {
 	array, isArray := under.(*ast.ArrayType)
 	literal, isLiteral := e.(*ast.CompositeLit)
 	switch {
-	case isPointer && (isLiteral && literal.Type != nil || scalar.MatchString(code) || t.isID(code)):
+	case isPointer && (isLiteral || scalar.MatchString(code) || t.isID(code)):
 		t.insert(e.Pos(), "new(("+typeText(pointer.X)+")(")
 		t.complete(e, pointer.X)
 		t.insert(e.End(), "))")
@@ -94,13 +94,18 @@ func (t *typer) complete(e, want ast.Expr) {
 		} else {
 			t.collection(literal, want)
 		}
+	case isLiteral: // a struct type without a name is not shown
+		if fields, ok := under.(*ast.StructType); ok {
+			t.insert(e.Pos(), typeText(want))
+			t.record(literal, fields)
+		}
 	}
 }
 
 // scalar matches the start of a shown value without elements, other than nil and a UUID.
 var scalar = regexp.MustCompile(`^(["\d+-]|\[\]byte\(|(true|false|NaN)$)`)
 
-// collection gives a literal of L, M or Set the type of its place.
+// collection gives a literal of L or M the type of its place, and completes its elements, or those of a Set.
 func (t *typer) collection(literal *ast.CompositeLit, want ast.Expr) {
 	name := typeText(literal.Type)
 	if !slices.Contains([]string{"L", "M", "Set"}, name) || t.declared[name] != nil {
@@ -113,7 +118,7 @@ func (t *typer) collection(literal *ast.CompositeLit, want ast.Expr) {
 			element = under.Elt
 		}
 	case *ast.MapType:
-		if name != "L" {
+		if name == "M" {
 			key, element = under.Key, under.Value
 		}
 	}
@@ -124,9 +129,6 @@ func (t *typer) collection(literal *ast.CompositeLit, want ast.Expr) {
 		if entry, ok := e.(*ast.KeyValueExpr); ok {
 			t.complete(entry.Key, key)
 			t.complete(entry.Value, element)
-		} else if key != nil && name == "Set" {
-			t.complete(e, key)
-			t.insert(e.End(), ": {}")
 		} else {
 			t.complete(e, element)
 		}

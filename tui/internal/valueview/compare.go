@@ -133,12 +133,6 @@ func breakLines(text string, w int) []string {
 	return strings.Split(ansi.HardwrapWc(text, w, true), "\n")
 }
 
-// CompareInTwoLines shows the part of each value around the first difference.
-func CompareInTwoLines(want, got string, w int, ids ...string) []string {
-	want, got = newComparison(want, got, ids).texts(w - len("want "))
-	return stacked(want, got, w)[:2]
-}
-
 // SideBySide is like Compare for parsed values.
 func SideBySide(want, got any, w int, ids ...string) []string {
 	return Compare(value.String(want), value.String(got), w, ids...)
@@ -152,10 +146,13 @@ func UnquoteIDs(text string, ids []string) string {
 	return text
 }
 
-// AsTrees parses two formatted values, and reports whether Compare draws them as a table in w cells.
+// AsTrees parses two formatted values, and reports whether Compare shows them more clearly in w cells than their
+// texts do.
 func AsTrees(want, got string, w int) (a, b any, ok bool) {
 	c := newComparison(want, got, nil)
-	return c.want, c.got, c.hasParts(w)
+	shownWant, shownGot := c.texts(w - len("want "))
+	isRespelled := !c.isText && (shownWant != want || shownGot != got)
+	return c.want, c.got, isRespelled || c.hasParts(w)
 }
 
 // Flatten sanitizes text and replaces its newlines with spaces.

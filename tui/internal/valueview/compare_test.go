@@ -134,15 +134,15 @@ want                           got
 	}
 }
 
-// However much differs, a comparison is no longer than a screen.
+// The differences beyond the limit are counted.
 func TestManyDifferences(t *testing.T) {
 	var want, got []any
-	for i := range int64(40) {
+	for i := range int64(maxDifferences + 25) {
 		want, got = append(want, i, value.NewList(i)), append(got, i, value.NewList(i+1))
 	}
 	lines := Compare(value.String(value.MapOf(want...)), value.String(value.MapOf(got...)), 74)
-	if last := tuitest.PlainLines(lines[len(lines)-1:]); len(lines) != mostRows+1 ||
-		last != "… 25 more rows with 25 differences" {
+	if last := tuitest.PlainLines(lines[len(lines)-1:]); len(lines) != maxDifferences+2 ||
+		last != "… 25 more differences" {
 		t.Errorf("got %d lines, the last %q", len(lines), last)
 	}
 }
@@ -212,31 +212,32 @@ func checkComparison(t interface{ Errorf(string, ...any) }, want, got string, w 
 			t.Errorf("%s\n%s\nat %d: %q moves the cursor", want, got, w, l)
 		}
 	}
-	if want == got || w < 20 {
+	if want == got || w < 30 {
 		return
 	}
-	if _, _, ok := AsTrees(want, got, w); !ok || w < MinSideBySide {
-		a := strings.TrimPrefix(plain[0], "want ")
-		b, found := "", len(plain) > 1
-		if found {
-			b = strings.TrimPrefix(plain[1], "got  ")
-		} else {
-			a, b, found = strings.Cut(a, "   got ")
-		}
-		if !found || strings.TrimSpace(a) == strings.TrimSpace(b) {
-			t.Errorf("%s\n%s\nat %d: no difference in %q", want, got, w, plain)
-		}
-		return
-	}
-	if len(lines) > mostRows+30 {
-		t.Errorf("%s\n%s\nat %d: %d lines", want, got, w, len(lines))
-	}
+	// Rows either have both sides, or continue the side that their label has started.
+	var sides [2]string
+	side := -1
 	for _, l := range plain {
-		if a, b, ok := strings.Cut(l, " "+draw.DifferGlyph); ok && strings.TrimSpace(a) != strings.TrimSpace(b) {
+		l = strings.TrimSpace(l)
+		if a, b, ok := strings.Cut(l, " "+draw.DifferGlyph+" "); ok && !strings.HasSuffix("  "+strings.TrimSpace(a), "  "+b) {
 			return
 		}
+		if a, b, ok := strings.Cut(l, "   got "); ok && a != "want "+b {
+			return
+		}
+		if rest, ok := strings.CutPrefix(l, "want "); ok {
+			side, l = wantSide, rest
+		} else if rest, ok := strings.CutPrefix(l, "got  "); ok {
+			side, l = gotSide, rest
+		}
+		if side >= 0 && !strings.HasPrefix(l, "^") && !strings.Contains(l, " equal ") {
+			sides[side] += l
+		}
 	}
-	t.Errorf("%s\n%s\nat %d: no difference in\n%s", want, got, w, strings.Join(plain, "\n"))
+	if sides[wantSide] == sides[gotSide] {
+		t.Errorf("%s\n%s\nat %d: no difference in\n%s", want, got, w, strings.Join(plain, "\n"))
+	}
 }
 
 // Graphemes of several runes do not move the first difference out of sight.

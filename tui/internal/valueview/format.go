@@ -2,9 +2,11 @@ package valueview
 
 import (
 	"cmp"
+	"unicode/utf8"
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
@@ -40,7 +42,9 @@ func (k *KeyColors) printerFor(name string) brief.Printer {
 func (k *KeyColors) Format(v any) string { return k.Compact(v, MaxFormatted) }
 
 // Compact is like Format, but uses at most w cells.
-func (k *KeyColors) Compact(v any, w int) string { return k.Printer().Value(v, w) }
+func (k *KeyColors) Compact(v any, w int) string {
+	return k.FormatNamed("", v, w)
+}
 
 // FormatRecord is like Format for a depot record.
 func (k *KeyColors) FormatRecord(v any) string { return k.Printer().Record(v, MaxFormatted) }
@@ -48,6 +52,9 @@ func (k *KeyColors) FormatRecord(v any) string { return k.Printer().Record(v, Ma
 // FormatNamed is like Compact for the value of a named variable or field. It also colours numeric and boolean keys,
 // provided that the name is known to hold partitioning keys.
 func (k *KeyColors) FormatNamed(name string, v any, w int) string {
+	if k == Verbatim {
+		return formatVerbatim(v) // a Tree cuts its rows
+	}
 	return k.printerFor(name).Value(v, w)
 }
 
@@ -83,4 +90,21 @@ func FirstKeys(v any, n int) (keys []any) {
 		keys = append(keys, e.Key)
 	}
 	return keys
+}
+
+// Verbatim formats values as value.String does, for output that scripts may read.
+var Verbatim = &KeyColors{}
+
+// formatVerbatim truncates a value after about MaxFormatted bytes, and then ends with "…".
+func formatVerbatim(v any) string {
+	left := MaxFormatted
+	s := draw.Sanitize(value.String(value.Beginning(v, &left)))
+	if left > 0 || len(s) <= MaxFormatted {
+		return s
+	}
+	n := MaxFormatted
+	for n < len(s) && !utf8.RuneStart(s[n]) {
+		n++
+	}
+	return s[:n] + "…"
 }

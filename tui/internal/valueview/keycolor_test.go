@@ -58,11 +58,11 @@ func TestKeyColors(t *testing.T) {
 		{"", value.NewList(int64(3), value.NewList("a", "b")), "[3 " + on(pair, `["a" "b"]`) + "]"},
 		{"", nil, "nil"},
 	} {
-		got := k.FormatNamed(c.name, c.v)
+		got := k.FormatNamed(c.name, c.v, MaxFormatted)
 		if got != c.want {
 			t.Errorf("%s %s: %q, want %q", c.name, Format(c.v), got, c.want)
 		}
-		if plain := ansi.Strip(got); plain != Format(c.v) || (*KeyColors)(nil).FormatNamed(c.name, c.v) != plain {
+		if plain := ansi.Strip(got); plain != Format(c.v) || (*KeyColors)(nil).FormatNamed(c.name, c.v, MaxFormatted) != plain {
 			t.Errorf("%q is printed as %q", Format(c.v), plain)
 		}
 	}

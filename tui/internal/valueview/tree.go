@@ -226,7 +226,7 @@ func (t *Tree) collection(v any, path []any, lit bool, s stem) {
 	labels, on := 0, -1
 	for i, e := range es {
 		es[i].keys = t.Keys
-		labels = max(labels, min(draw.Width(t.Keys.Abbreviate(e.label)), MaxKeyWidth))
+		labels = max(labels, min(draw.Width(es[i].called()), MaxKeyWidth))
 		if written(e) {
 			on = i
 		}
