@@ -45,12 +45,11 @@ func Align(a, b any) (matches []Match) {
 	return inOrder(matches, as, bs)
 }
 
-const (
-	// maxSearched limits the part of two lists that is searched for insertions, because the search is quadratic.
-	maxSearched = 256
-	// Up to maxReordered unequal elements of two equally long lists are clearer by index than as insertions.
-	maxReordered = 4
-)
+// AlignByIndex matches the elements of two lists that have the same index.
+func AlignByIndex(a, b any) []Match { return inOrder(nil, First(a, Len(a)), First(b, Len(b))) }
+
+// maxSearched limits the part of two lists that is searched for insertions, because the search is quadratic.
+const maxSearched = 256
 
 func alignLists(as, bs []Element) []Match {
 	start, endA, endB := 0, len(as), len(bs)
@@ -63,7 +62,7 @@ func alignLists(as, bs []Element) []Match {
 	matches := inOrder(nil, as[:start], bs[:start])
 	nextA, nextB := start, start // the first elements without a match
 	n := max(endA, endB) - start
-	if n <= maxSearched && (endA != endB || n > maxReordered) {
+	if 1 < n && n <= maxSearched {
 		i, j := start, start
 		for _, edit := range linediff.Diff(printed(as[start:endA]), printed(bs[start:endB])) {
 			if edit.Op == ' ' {

@@ -140,7 +140,7 @@ func TestTrailOfRecord(t *testing.T) {
 		{Rate{"a", 7}, `main.go:41  stopped: Filter(ops.Lt(*stars, 6)) is false, with *stars = 7`},
 		{Rate{"a", 0}, `main.go:41  continued…main.go:43  stopped: no Case matches…*stars = 0`},
 		{Rate{"a", 3}, `main.go:44  Case(ops.Gt(*stars, 0)) is true…main.go:45  $$stars["a"] on task 0: wrote 3`},
-		{Other{"a"}, `main.go:1  stopped: no On clause matches…Other{list: "a"}`},
+		{Other{"a"}, `main.go:1  stopped: no On clause matches…Other{"a"}`},
 	} {
 		entries := record(t, lists, "", func(cl *Cluster) {
 			for _, r := range []any{Create{"a", "ann"}, c.record} {

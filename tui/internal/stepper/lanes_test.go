@@ -39,7 +39,7 @@ func TestLastFrameShowsLostHopAndRetry(t *testing.T) {
 	))
 	tr.Live = true
 	const want = `   task 0   empty
-╭─ task 1 ✓ *d #0       ["a record that is too long for a box" "eve"]
+╭─ task 1 ✓ *d #0       L{"a record that is too long for a box", "eve"}
 │  task 2   empty
 ╰▶ task 3 ~ $$p["eve"]  1 → 2
    task 1 → task 3 ✗ lost · retry: task 1 → task 3`

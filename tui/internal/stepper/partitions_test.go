@@ -25,9 +25,9 @@ func TestTail(t *testing.T) {
 		want string
 	}{
 		{[]journal.Record{one}, at(9), 30, `#0 "abcdefghijklmnop" ✓`},
-		{[]journal.Record{one}, at(9), 16, `#0 "abcdefghi… ✓`},
-		{[]journal.Record{one}, at(1), 16, `+ #0 "abcdefghi…`},
-		{[]journal.Record{one, two}, at(9), 16, `#1 ✗ "abcdefghi…`},
+		{[]journal.Record{one}, at(9), 16, `#0 "abcdefgh"… ✓`},
+		{[]journal.Record{one}, at(1), 16, `+ #0 "abcdefgh"…`},
+		{[]journal.Record{one, two}, at(9), 16, `#1 ✗ "abcdef"… …`},
 	} {
 		if got := strings.TrimSpace(ansi.Strip(draw.Fit(tail(c.rs, c.e, nil, c.w), c.w))); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)

@@ -35,7 +35,7 @@ func Compare(want, got string, w int, ids ...string) (lines []string) {
 		t.elements(c.want, c.got, 0)
 		lines = t.lines()
 	case draw.Width("want "+want) <= half && draw.Width("got "+got) <= half:
-		lines = []string{draw.Muted.Render("want ") + draw.Success.Render(want) +
+		lines = []string{draw.Pad(draw.Muted.Render("want ")+draw.Success.Render(want), half) +
 			draw.Muted.Render("   got ") + draw.Warning.Render(got)}
 	default:
 		lines = stacked(want, got, w)

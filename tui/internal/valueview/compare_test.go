@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// Nested values are trees beside each other, aligned by key, where there is room for that.
+// Unequal elements are whole, and equal ones are counted.
 func TestTrees(t *testing.T) {
 	long := strings.Repeat("abc ", 30)
 	const rest = `"h": {"i": [7], "j": {}, "k": 0}, "l": 8, "m": 9}`
@@ -28,23 +28,28 @@ func TestTrees(t *testing.T) {
 			"a list differs, and a key is missing",
 			`{"a0": {"a1": [9 3 6], "b1": [0 8]}, "b0": {"c1": ["x" "y"]}}`,
 			`{"a0": {"b1": [0 9]}, "b0": {"c1": ["x" "y"]}}`, 74, `
-want                                  got
-"a0"                                  "a0"
-├─ "a1": [9 3 6]                    ≠ │  missing
-└─ "b1": [0 8]                      ≠ └─ "b1": [0 9]
-"b0"                                  "b0"
-└─ "c1": ["x" "y"]                    └─ "c1": ["x" "y"]`,
+        want      got
+"a0"
+  "a1"  [9 3 6] ≠ (absent)
+  "b1"  [0 8]   ≠ [0 9]
+1 equal value`,
 		}, {
 			"keys that are not wanted, in the middle and at the end",
 			`{"a0": {"a1": [9], "c1": [1 [3]]}, "b0": {}}`,
 			`{"a0": {"a1": [9], "b1": nil, "c1": [1 [3]], "d1": nil}, "b0": {"b1": nil}}`, 54, `
-want                        got
-"a0"                        "a0"
-├─ "a1": [9]                ├─ "a1": [9]
-│  unexpected             ≠ ├─ "b1": nil
-└─ "c1": [1 [3]]            ├─ "c1": [1 [3]]
-   unexpected             ≠ └─ "d1": nil
-"b0": {}                  ≠ "b0": {"b1": nil}`,
+        want       got
+"a0"
+  "b1"  (absent) ≠ nil
+  "d1"  (absent) ≠ nil
+  2 equal values
+"b0"    {}       ≠ {"b1": nil}`,
+		}, {
+			"reordered records",
+			`[Item{a: "bread", b: false} Item{a: "milk", b: true} 1]`, `[Item{a: "milk", b: true} Item{a: "bread", b: false} 1]`, 48, `
+   want                   got
+0  Item{"bread", false} ≠ Item{"milk", true}
+1  Item{"milk", true}   ≠ Item{"bread", false}
+1 equal item`,
 		}, {
 			"short and flat",
 			`{"age": 21}`, `{"age": 21.0}`, 74, `
@@ -61,70 +66,68 @@ got  [["a1" [9 3 6]] ["b1" [0 8]]]
 want {"a": {"b": 1}}       got {"a": {"b": 2}}`,
 		}, {
 			"lists are aligned by what is the same in them",
-			`[[9 3 6] ["x" "y"]]`, `[[9 3 6] [0 8] ["x" "y"]]`, 54, `
-want                        got
-0: [9 3 6]                  0: [9 3 6]
-unexpected                ≠ 1: [0 8]
-1: ["x" "y"]                2: ["x" "y"]`,
+			`[[9 3 6] ["x" "y"]]`, `[[9 3 6] [0 8 1 1] ["x" "y"]]`, 54, `
+   want       got
+1  (absent) ≠ [0 8 1 1]
+2 equal items`,
 		}, {
 			"what is the same is folded",
 			tuitest.Numbers(60), tuitest.Numbers(60, 30, 31), 60, `
-want                           got
-… 29 identical                 … 29 identical
-29: 29                         29: 29
-30: 30                       ≠ missing
-31: 31                       ≠ missing
-32: 32                         30: 32
-… 27 identical                 … 27 identical`,
+    want   got
+30  30   ≠ (absent)
+31  31   ≠ (absent)
+58 equal items`,
 		}, {
 			"inside, too",
 			`{"a": {"b": [1], "c": [2], "d": [3], "e": [4], "f": [5], "g": [6]}, ` + rest,
 			`{"a": {"b": [1], "c": [2], "d": [3], "e": [4], "f": [5], "g": [9]}, ` + rest,
 			64, `
-want                             got
-"a"                              "a"
-├─ … 4 identical                 ├─ … 4 identical
-├─ "f": [5]                      ├─ "f": [5]
-└─ "g": [6]                    ≠ └─ "g": [9]
-"h": {"i": [7], "j": {}, …}      "h": {"i": [7], "j": {}, …}
-… 2 identical                    … 2 identical`,
+       want   got
+"a"
+  "g"  [6]  ≠ [9]
+  5 equal values
+3 equal values`,
 		}, {
 			"long texts are shown around the first difference",
 			`{"k": {"text": "` + long + `X` + long + `"}, "l": 1}`,
 			`{"k": {"text": "` + long + `Y` + long + `"}, "l": 1}`, 60, `
-want                           got
-"k"                            "k"
-└─ "text": …bc abc Xabc abc… ≠ └─ "text": …bc abc Yabc abc…
-                   ^                              ^
-"l": 1                         "l": 1`,
+"k"
+  "text"
+    want "abc abc abc abc abc abc abc abc abc abc abc abc ab
+         c abc abc abc abc abc abc abc abc abc abc abc abc a
+         bc abc abc abc abc Xabc abc abc abc abc abc abc abc
+          abc abc abc abc abc abc abc abc abc abc abc abc ab
+         c abc abc abc abc abc abc abc abc abc "
+    got  "abc abc abc abc abc abc abc abc abc abc abc abc ab
+         c abc abc abc abc abc abc abc abc abc abc abc abc a
+         bc abc abc abc abc Yabc abc abc abc abc abc abc abc
+                            ^ first difference
+          abc abc abc abc abc abc abc abc abc abc abc abc ab
+         c abc abc abc abc abc abc abc abc abc "
+1 equal value`,
 		}, {
 			"other kinds",
 			`{"a": {"x": {1: "some text", 2: "some other text"}}, "b": Item{k1: "a", k2: [1]}}`,
 			`{"a": {"x": [1 2 3 4 5 6 7 8 9 10 11 12]}, "b": Item{k1: "a", k2: [2]}}`, 60, `
-want                           got
-"a"                            "a"
-└─ "x": a Map                ≠ └─ "x": [1 2 3 4 5 6 7 8 9 …
-   ├─ 1: "some text"
-   └─ 2: "some other text"
-"b": Item                      "b": Item
-├─ k1: "a"                     ├─ k1: "a"
-└─ k2: [1]                   ≠ └─ k2: [2]`,
+     want              got
+"a"
+  "x"
+    want {1: "some text", 2: "some other text"}
+    got  [1 2 3 4 5 6 7 8 9 10 11 12]
+"b"  Item{"a", L{1}} ≠ Item{"a", L{2}}`,
 		}, {
 			"a record as a whole, and sets",
 			`User{name: "ada", tags: #{"go" "rama"}}`, `User{name: "ada", tags: #{"go"}}`, 60, `
-want                           got
-User                           User
-├─ name: "ada"                 ├─ name: "ada"
-└─ tags: #{"go" "rama"}      ≠ └─ tags: #{"go"}`,
+      want             got
+tags  #{"go" "rama"} ≠ #{"go"}
+1 equal field`,
 		}, {
 			"a missing part with parts of its own",
 			`{"a": {"x": {1: "some text", 2: "some other text"}}, "b": 1}`, `{"b": 1}`, 60, `
-want                           got
-"a"                          ≠ missing
-└─ "x"
-   ├─ 1: "some text"
-   └─ 2: "some other text"
-"b": 1                         "b": 1`,
+"a"
+  want {"x": {1: "some text", 2: "some other text"}}
+  got  (absent)
+1 equal value`,
 		},
 	} {
 		got := tuitest.PlainLines(Compare(c.want, c.got, c.w))
@@ -265,11 +268,12 @@ func TestInWords(t *testing.T) {
 			`{"a0": {"a1": [9 3 6], "b1": [0 8]}, "b0": [1 [2]], "s": #{1 2}}`,
 			`{"a0": {"b1": [0 9]}, "b0": [1 [3] 4], "c0": nil, "s": #{2 3}}`,
 			`At "a0", "a1": missing, want [9 3 6].
-At "a0", "b1": want [0 8], got [0 9].
-At "b0", element 1: want [2], got [3].
+At "a0", "b1", element 1: want 8, got 9.
+At "b0", element 1, element 0: want 2, got 3.
 At "b0", element 2: unexpected, got 4.
 At "c0": unexpected, got nil.
-At "s": want #{1 2}, got #{2 3}.`,
+At "s": 1 is missing.
+At "s": 3 is unexpected.`,
 		},
 	} {
 		want := "Want " + c.want + "\nGot  " + c.got
@@ -297,7 +301,7 @@ At "s": want #{1 2}, got #{2 3}.`,
 }
 
 func TestCompare(t *testing.T) {
-	long := strings.Repeat("[1 2 3] ", 20)
+	long := strings.Repeat("[1 2 3] ", 3)
 	for _, c := range []struct {
 		want, got string
 		w         int
@@ -309,9 +313,11 @@ func TestCompare(t *testing.T) {
 		{
 			long + "A" + long, long + "B" + long, 50,
 			[]string{
-				"want …2 3] [1 2 3] [1 2 3] A[1 2 3] [1 2 3] [1 2 …",
-				"got  …2 3] [1 2 3] [1 2 3] B[1 2 3] [1 2 3] [1 2 …",
-				"                           ^",
+				"want [1 2 3] [1 2 3] [1 2 3] A[1 2 3] [1 2 3] [1 2",
+				"      3]",
+				"got  [1 2 3] [1 2 3] [1 2 3] B[1 2 3] [1 2 3] [1 2",
+				"                             ^",
+				"      3]",
 			},
 		},
 	} {

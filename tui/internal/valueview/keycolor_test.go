@@ -51,7 +51,7 @@ func TestKeyColors(t *testing.T) {
 		{"", "al", `"al"`},
 		{"*count", int64(3), "3"},
 		{"*id", int64(3), on(three, "3")},
-		{"", value.NewRecord(user, int64(3), int64(3)), "User{id: " + on(three, "3") + ", age: 3}"},
+		{"", value.NewRecord(user, int64(3), int64(3)), "User{" + on(three, "3") + ", 3}"},
 		{"", value.NewMap(value.Entry{K: int64(3), V: int64(3)}), "{" + on(three, "3") + ": 3}"},
 		{"", value.NewMap(value.Entry{K: "us", V: "alice"}), "{" + on(us, `"us"`) + ": " + on(alice, `"alice"`) + "}"},
 		{"", value.NewSet(int64(3), int64(5)), "#{" + on(three, "3") + " 5}"},

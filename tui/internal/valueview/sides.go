@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
@@ -38,7 +39,7 @@ func SideStyle(side int) lipgloss.Style {
 
 // A table shows the unequal elements of two collections side by side, and counts the equal ones:
 //
-//	   want                    got
+//	   want                   got
 //	0  Item{"bread", false} ≠ Item{"milk", false}
 //	   2 equal items
 type table struct {
@@ -56,7 +57,7 @@ type tableRow struct{ label, want, got, text string }
 // elements adds the rows for two collections of the same kind.
 func (t *table) elements(want, got any, depth int) {
 	indent, equal := draw.Spaces(2*depth), 0
-	for _, m := range brief.Align(want, got) {
+	for _, m := range align(want, got) {
 		if m.Equal {
 			equal++
 		} else if t.differences < maxDifferences {
@@ -70,8 +71,20 @@ func (t *table) elements(want, got any, depth int) {
 	}
 }
 
+// align is like brief.Align, but matches a few reordered elements by index, which shows both orders.
+func align(want, got any) []brief.Match {
+	const maxReordered = 6
+	if value.KindOf(want) == value.KindList && brief.Len(want) == brief.Len(got) {
+		matches := brief.AlignByIndex(want, got)
+		if len(lists.Filter(matches, func(m brief.Match) bool { return !m.Equal })) <= maxReordered {
+			return matches
+		}
+	}
+	return brief.Align(want, got)
+}
+
 func countEqual(in any, n int) string {
-	nouns := map[value.Kind]string{value.KindMap: "key", value.KindRecord: "field"}
+	nouns := map[value.Kind]string{value.KindMap: "value", value.KindRecord: "field"}
 	return plural.Count(n, "equal "+cmp.Or(nouns[value.KindOf(in)], "item"))
 }
 
@@ -98,7 +111,8 @@ func (t *table) difference(m brief.Match, label string, depth int) {
 		want, got = t.Pair(m.A.Value, m.B.Value, limit)
 		hasParts = brief.SameKind(m.A.Value, m.B.Value) && depth < min(maxTableDepth, t.width/10)
 	}
-	if t.addCells(label, want, got) {
+	hasSeveralKeys := hasParts && value.KindOf(m.A.Value) == value.KindMap && brief.Len(m.A.Value) > 1
+	if !hasSeveralKeys && t.addCells(label, want, got) {
 		t.differences++
 		return
 	}
