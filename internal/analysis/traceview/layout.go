@@ -89,7 +89,6 @@ func (p *page) deciding(s history.Step, owner string) {
 			rows = append(rows, p.Accent(line))
 		}
 	}
-	p.add(s, p.Accent(" │ "), rows)
 	notes := wrap(s.Text, p.room)
 	if s.DeadEnd.Length > 0 && deadEnd == (span{}) {
 		notes = append(notes, wrap(whereItEnded(s.DeadEnd), p.room)...)
@@ -97,6 +96,10 @@ func (p *page) deciding(s history.Step, owner string) {
 	for _, row := range wrap(owner, p.room) {
 		notes = append(notes, p.Muted(row))
 	}
+	if source == "" { // as in a compiled test
+		rows, notes = notes, nil
+	}
+	p.add(s, p.Accent(" │ "), rows)
 	bar := p.Accent(" ╰ ")
 	for _, note := range notes {
 		p.add(history.Step{}, bar, []string{note})

@@ -106,6 +106,9 @@ func SpokenCheck(c Checks, a *Attempt, w int) []string {
 	text := checkText{width: w - len(indent), unwrapped: true, inWords: true}
 	text.Check, text.ids = withNames(c.Check, a.ids())
 	text.position = SpokenPosition(a.Source, c.At, min(ExcerptWidth, text.width-len(indent)))
+	if c.At != "" && text.tracesPosition() {
+		text.position = []string{"At " + c.At + "."}
+	}
 	if c.Want != "" || c.Got != "" {
 		text.comparison = valueview.DescribeComparison(text.Want, text.Got, text.ids...)
 	}

@@ -196,22 +196,21 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys b
 	text.Check, text.ids = withNames(c.Check, a.ids())
 	shown := v.compare(text.Want, text.Got, text.width, text.ids)
 	text.comparison = shown.lines
-	var keys []string
 	if shown.cramped && offersKeys {
-		keys = append(keys, draw.Muted.Render("Press ")+draw.Key.Render("z")+draw.Muted.Render(" to compare them as trees."))
+		hint := draw.Muted.Render("Press ") + draw.Key.Render("z") + draw.Muted.Render(" to compare them as trees.")
+		text.comparison = slices.Concat(shown.lines, draw.Wrap(hint, text.width))
 	}
 	if c.At != "" && (!text.tracesPosition() || a.Source.HasOthers()) {
 		text.position = PositionLines(a.Source, c.At, text.width)
 	}
-	body := append(slices.Clone(shown.lines), draw.Muted.Render("Same cause as above."))
+	body := append(slices.Clone(text.comparison), draw.Muted.Render("Same cause as above."))
 	if !c.Again {
 		body = text.lines()
 	}
 	if offersKeys {
-		keys = append(keys, checkKeys(c, a)...)
-	}
-	for _, key := range keys {
-		body = append(body, draw.Wrap(key, text.width)...)
+		for _, row := range checkKeys(c, a) {
+			body = append(body, draw.Wrap(row, text.width)...)
+		}
 	}
 	return slices.Concat(lines, draw.Indent(body, checkIndent), []string{""})
 }
