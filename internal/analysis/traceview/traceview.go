@@ -59,7 +59,7 @@ func (t Trace) split() (lead Trace, owner string, rest Trace) {
 		}
 		headings++
 		if i < from {
-			owner = "for " + s.Text
+			owner = "context: " + s.Text
 		}
 	}
 	if headings == 1 {

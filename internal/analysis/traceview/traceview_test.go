@@ -102,7 +102,7 @@ func TestDecidingStatementKeepsItsPlaceAndItsAttempt(t *testing.T) {
 	}
 	const want = `  2 │ b(f)
     ╰ 2
-      for attempt 2
+      context: attempt 2
   9     n++   3
           … 12 lines omitted
 
