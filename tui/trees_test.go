@@ -49,7 +49,7 @@ func TestTreeScreens(t *testing.T) {
 			name := fmt.Sprintf("tree-%s-%dx%d", c.wrong, size[0], size[1])
 			d.save(c.id, d.wrongAnswer(c.id, c.wrong)).sees("not yet · ")
 			if size[0] >= columnsWidth && size[1] < stackedHeight { // narrow columns
-				d.sees("Press z to compare them as trees.").golden(name).press("z")
+				d.sees(draw.DifferGlyph).golden(name).press("z")
 				name += "-zoom"
 			}
 			d.sees(" " + draw.DifferGlyph + " ").golden(name)

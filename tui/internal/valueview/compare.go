@@ -133,11 +133,6 @@ func breakLines(text string, w int) []string {
 	return strings.Split(ansi.HardwrapWc(text, w, true), "\n")
 }
 
-// SideBySide is like Compare for parsed values.
-func SideBySide(want, got any, w int, ids ...string) []string {
-	return Compare(value.String(want), value.String(got), w, ids...)
-}
-
 // UnquoteIDs replaces the string "<id>" with id, for each of ids.
 func UnquoteIDs(text string, ids []string) string {
 	for _, id := range ids {
@@ -146,13 +141,12 @@ func UnquoteIDs(text string, ids []string) string {
 	return text
 }
 
-// AsTrees parses two formatted values, and reports whether Compare shows them more clearly in w cells than their
-// texts do.
-func AsTrees(want, got string, w int) (a, b any, ok bool) {
+// IsClearAsText reports whether two formatted values need no help from Compare in w cells.
+func IsClearAsText(want, got string, w int) bool {
 	c := newComparison(want, got, nil)
 	shownWant, shownGot := c.texts(w - len("want "))
 	isRespelled := !c.isText && (shownWant != want || shownGot != got)
-	return c.want, c.got, isRespelled || c.hasParts(w)
+	return !isRespelled && !c.hasParts(w)
 }
 
 // Flatten sanitizes text and replaces its newlines with spaces.

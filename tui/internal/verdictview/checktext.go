@@ -85,18 +85,17 @@ func PrintedCheck(c grade.Check, place, source string, columns int, plainly bool
 	return lines
 }
 
-// printedComparison shows nested values as two trees if they fit in some cells, and other values on two lines. plainly
-// says in words where they differ.
+// printedComparison shows short values on two lines, and others as the pane does. plainly says in words where they
+// differ.
 func printedComparison(want, got string, cells int, plainly bool, ids []string) []string {
 	if plainly {
 		return valueview.DescribeComparison(want, got, ids...)
 	}
-	a, b, ok := valueview.AsTrees(want, got, cells)
-	if !ok || cells < valueview.MinSideBySide {
+	if valueview.IsClearAsText(want, got, cells) {
 		want, got = valueview.UnquoteIDs(want, ids), valueview.UnquoteIDs(got, ids)
 		return []string{"want " + valueview.Flatten(want), "got  " + valueview.Flatten(got)}
 	}
-	return valueview.SideBySide(a, b, cells, ids...)
+	return valueview.Compare(want, got, cells, ids...)
 }
 
 // SpokenCheck describes a failed check for a terminal of w columns.

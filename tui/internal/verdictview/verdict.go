@@ -23,7 +23,7 @@ import (
 type View struct {
 	List
 	// compared are the comparisons that were drawn, as every frame needs them.
-	compared map[comparison]compared
+	compared map[comparison][]string
 }
 
 // comparison is what compare makes lines of.
@@ -32,24 +32,15 @@ type comparison struct {
 	w         int
 }
 
-// compared is what came of it; cramped says that it would be trees if there were more room.
-type compared struct {
-	lines   []string
-	cramped bool
-}
-
 // compare is the function, done once.
-func (v *View) compare(want, got string, w int, names []string) compared {
+func (v *View) compare(want, got string, w int, names []string) []string {
 	key := comparison{want, got, w}
 	c, ok := v.compared[key]
 	if !ok {
 		if len(v.compared) == 0 || len(v.compared) > 1000 {
-			v.compared = map[comparison]compared{}
+			v.compared = map[comparison][]string{}
 		}
-		c.lines = valueview.Compare(want, got, w, names...)
-		if w < valueview.MinSideBySide {
-			_, _, c.cramped = valueview.AsTrees(want, got, valueview.MinSideBySide)
-		}
+		c = valueview.Compare(want, got, w, names...)
 		v.compared[key] = c
 	}
 	return c
@@ -194,12 +185,7 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys b
 	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
 	text := checkText{width: w - len(checkIndent)}
 	text.Check, text.ids = withNames(c.Check, a.ids())
-	shown := v.compare(text.Want, text.Got, text.width, text.ids)
-	text.comparison = shown.lines
-	if shown.cramped && offersKeys {
-		hint := draw.Muted.Render("Press ") + draw.Key.Render("z") + draw.Muted.Render(" to compare them as trees.")
-		text.comparison = slices.Concat(shown.lines, draw.Wrap(hint, text.width))
-	}
+	text.comparison = v.compare(text.Want, text.Got, text.width, text.ids)
 	if c.At != "" && (!text.tracesPosition() || a.Source.HasOthers()) {
 		text.position = PositionLines(a.Source, c.At, text.width)
 	}
