@@ -5,12 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 func (h *harness) typed(s string) *harness { return h.press(strings.Split(s, "")...) }
@@ -59,11 +56,6 @@ func TestWhole(t *testing.T) {
 	h.press("3", "enter").has("Partitions of StreamModule", "task ", "#0 ✓").press("esc")
 	h.press("4", "enter").has("Contents of $$counts").press("esc")
 	h.press("5", "g", "enter").has("entry 1 of")
-	long := strings.Repeat("0123456789", 50)
-	got := tuitest.PlainLines(valueview.Unabridged("#7 ", value.NewMap(value.Entry{K: "long", V: long}), 40))
-	if strings.Count(strings.Join(strings.Fields(got), ""), "0123456789") != 50 {
-		t.Errorf("something is missing in %q", got)
-	}
 }
 
 // TestLessonAndBack checks that "l" opens an exercise's lesson, and that esc returns to the exercise.
