@@ -32,14 +32,20 @@ func firstDifference(want, got string) (words []string) {
 	}
 	for c := range brief.Changes(a, b) {
 		sides := []any{c.Old, c.New}
-		if c.Added {
+		if c.InSet {
+			sides = c.Path[len(c.Path)-1:]
+		} else if c.Added {
 			sides = sides[1:]
 		} else if c.Removed {
 			sides = sides[:1]
 		}
 		for _, v := range sides {
 			for !brief.IsLeaf(v) && !brief.IsEmpty(v) {
-				v = brief.First(v, 1)[0].Value
+				e := brief.First(v, 1)[0]
+				if value.KindOf(v) == value.KindSet {
+					e.Value = e.Key
+				}
+				v = e.Value
 			}
 			if _, isID := v.(uuid.UUID); !isID { // it is shown by name
 				words = append(words, wordPattern.FindAllString(value.String(v), -1)...)
