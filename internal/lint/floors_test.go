@@ -14,11 +14,11 @@ const module = "github.com/ramaworkshop/ramaworkshop/"
 // name that fits counts. What is on no floor fails the test: it has to be given one here and in
 // docs/architecture.md.
 var floors = map[string]int{
-	"internal/near":                1,
-	"internal/spelling":            1,
-	"internal/snapshot":            1,
-	"internal/analysis":            3,
-	"internal/linediff":            1,
+	"internal/near":     1,
+	"internal/spelling": 1,
+	"internal/snapshot": 1,
+	"internal/analysis": 3,
+	"internal/brief", "internal/linediff": 1,
 	"internal/lists":               1,
 	"internal/suite":               1,
 	"engine/value":                 1,

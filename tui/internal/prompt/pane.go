@@ -130,9 +130,6 @@ func (p *Pane) Scroll(d int) { p.scrollUp = max(0, p.scrollUp+d) }
 // Clear empties the transcript.
 func (p *Pane) Clear() { p.transcript.clear() }
 
-// Say adds output to the transcript.
-func (p *Pane) Say(o live.Output) { p.transcript.add(o) }
-
 // UseNames makes the pane abbreviate IDs as a run does.
 func (p *Pane) UseNames(names *valueview.KeyColors) {
 	p.transcript.restyle(func() { p.transcript.names = names })

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -292,9 +293,9 @@ func (l *laneLayout) drawLane(task int) (lines []string) {
 // withCount ends a line of w cells with the number of omitted rows, unless that would cut the line.
 func withCount(line string, omitted, w int) string {
 	used := draw.Width(strings.TrimRight(ansi.Strip(line), " "))
-	for _, count := range []string{countOmitted(omitted), draw.Muted.Render(" +" + strconv.Itoa(omitted))} {
+	for _, count := range []string{"  " + plural.Count(omitted, "more row"), " +" + strconv.Itoa(omitted)} {
 		if room := w - draw.Width(count); used <= room {
-			return draw.Pad(draw.Left(line, room), room) + count
+			return draw.Pad(draw.Left(line, room), room) + draw.Muted.Render(count)
 		}
 	}
 	return line

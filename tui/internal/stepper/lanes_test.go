@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"unicode"
@@ -230,6 +231,31 @@ func checkWhole(t *testing.T, v *exercises.Verdict) {
 		for _, part := range parts {
 			if part = tr.Keys.Abbreviate(part); !strings.Contains(joined, strings.ReplaceAll(part, " ", "")) {
 				t.Errorf("%s is missing at %v", part, size)
+			}
+		}
+	}
+}
+
+func TestRecordsAreShownOrCounted(t *testing.T) {
+	t.Parallel()
+	const records = 9
+	count := regexp.MustCompile(`(\d+) more`)
+	for _, text := range []string{"in a box", "in a lane, because a box is too narrow for it"} {
+		var entries []journal.Entry
+		for i := range int64(records) {
+			entries = append(entries, journal.Entry{Kind: journal.Append, Object: "*d", Offset: i, New: text})
+		}
+		tr := NewTravel(tuitest.Journal(2, entries...))
+		tr.Live = true
+		for h := 5; h < 40; h++ {
+			screen := renderTasks(tr, 80, h)
+			shown, omitted := strings.Count(screen, " #"), 0
+			if m := count.FindStringSubmatch(screen); m != nil {
+				omitted, _ = strconv.Atoi(m[1])
+			}
+			const reserved = 3 // below the boxes, for an arrow and a failure
+			if shown+omitted != records || omitted > 0 && strings.Count(screen, "\n")+1+reserved < h {
+				t.Fatalf("%d rows show %d records and count %d:\n%s", h, shown, omitted, screen)
 			}
 		}
 	}

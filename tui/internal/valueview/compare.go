@@ -71,7 +71,8 @@ func newComparison(want, got string, ids []string) comparison {
 	if !okA || !okB || value.Equal(a, b) {
 		return comparison{want: UnquoteIDs(want, ids), got: UnquoteIDs(got, ids), isText: true}
 	}
-	return comparison{Printer: brief.Printer{Names: func(id string) string { return cmp.Or(names[id], id) }}, want: a, got: b}
+	printer := brief.Printer{Names: func(id string) string { return cmp.Or(names[id], id) }}
+	return comparison{Printer: printer, want: a, got: b}
 }
 
 // texts prints both sides, each in w cells.

@@ -229,7 +229,7 @@ func checkComparison(t interface{ Errorf(string, ...any) }, want, got string, w 
 		if a, b, ok := strings.Cut(l, "   got "); ok && a != "want "+b {
 			return
 		}
-		if rest, ok := strings.CutPrefix(l, "want "); ok {
+		if _, rest, ok := strings.Cut(l, "want "); ok {
 			side, l = wantSide, rest
 		} else if rest, ok := strings.CutPrefix(l, "got  "); ok {
 			side, l = gotSide, rest

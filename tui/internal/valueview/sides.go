@@ -41,14 +41,14 @@ func SideStyle(side int) lipgloss.Style {
 //
 //	   want                   got
 //	0  Item{"bread", false} ≠ Item{"milk", false}
-//	   2 equal items
+//	2 equal items
 type table struct {
 	brief.Printer
 	width int
 	rows  []tableRow
 	// The widths of the columns grow with the rows.
-	labelWidth, wantWidth, gotWidth int
-	differences                     int
+	labelWidth, wantWidth int
+	differences           int
 }
 
 // A tableRow is a label and two cells, or a line of text that spans the columns.
@@ -116,35 +116,42 @@ func (t *table) difference(m brief.Match, label string, depth int) {
 		t.differences++
 		return
 	}
-	if !draw.IsBlank(label) {
-		t.addText(breakLines(label, t.width)...)
-	}
 	// A record that differs in several fields is probably another record, and is easier to recognize whole.
 	if hasParts && value.KindOf(m.A.Value) == value.KindRecord && max(draw.Width(want), draw.Width(got)) < t.width {
 		hasParts = len(brief.Change{Old: m.A.Value, New: m.B.Value}.Parts()) == 1
+	}
+	lead := draw.Spaces(2*depth + 2)
+	if isShort := draw.Width(label) <= len(lead); isShort && !hasParts {
+		lead = label + "  "
+	} else if !draw.IsBlank(label) {
+		t.addText(breakLines(label, t.width)...)
 	}
 	if hasParts {
 		t.elements(m.A.Value, m.B.Value, depth+1)
 		return
 	}
 	t.differences++
-	indent := draw.Spaces(2*depth + 2)
-	t.addText(draw.Indent(stacked(want, got, t.width-len(indent)), indent)...)
+	t.addText(draw.Indent(stacked(want, got, t.width-draw.Width(lead)), lead)...)
 }
 
-// addCells adds a row, unless the columns would become too wide.
+// addCells adds a row, unless it is too wide.
 func (t *table) addCells(label, want, got string) bool {
-	labelWidth := t.labelWidth
 	if label != "" {
-		labelWidth = max(labelWidth, draw.Width(label)+2)
+		label += "  "
 	}
-	wantWidth, gotWidth := max(t.wantWidth, draw.Width(want), len("want")), max(t.gotWidth, draw.Width(got), len("got"))
-	if labelWidth+wantWidth+SideGap+gotWidth > t.width {
+	if draw.Width(label+want+got)+SideGap > t.width {
 		return false
 	}
-	t.labelWidth, t.wantWidth, t.gotWidth = labelWidth, wantWidth, gotWidth
+	t.labelWidth, t.wantWidth = max(t.labelWidth, draw.Width(label)), max(t.wantWidth, draw.Width(want), len("want"))
 	t.rows = append(t.rows, tableRow{label: label, want: want, got: got})
 	return true
+}
+
+// pad returns the label and the first cell of a row, aligned with the columns as far as the width allows.
+func (t *table) pad(label, want, got string) string {
+	room := t.width - SideGap - draw.Width(got)
+	label = draw.Pad(label, min(t.labelWidth, room-draw.Width(want)))
+	return draw.Pad(label+want, min(t.labelWidth+t.wantWidth, room))
 }
 
 func (t *table) addText(lines ...string) {
@@ -155,11 +162,11 @@ func (t *table) addText(lines ...string) {
 
 func (t *table) lines() (lines []string) {
 	if t.wantWidth > 0 {
-		lines = append(lines, draw.Spaces(t.labelWidth)+draw.Muted.Render(draw.Pad("want", t.wantWidth+SideGap)+"got"))
+		lines = append(lines, draw.Muted.Render(t.pad("", "want", "got")+draw.Spaces(SideGap)+"got"))
 	}
 	for _, r := range t.rows {
 		if r.text == "" {
-			r.text = draw.Pad(r.label, t.labelWidth) + draw.Pad(draw.Success.Render(r.want), t.wantWidth) +
+			r.text = t.pad(r.label, draw.Success.Render(r.want), r.got) +
 				" " + draw.Changed.Render(draw.DifferGlyph) + " " + draw.Warning.Render(r.got)
 		}
 		lines = append(lines, r.text)
