@@ -41,11 +41,7 @@ func firstDifference(want, got string) (words []string) {
 		}
 		for _, v := range sides {
 			for !brief.IsLeaf(v) && !brief.IsEmpty(v) {
-				e := brief.First(v, 1)[0]
-				if value.KindOf(v) == value.KindSet {
-					e.Value = e.Key
-				}
-				v = e.Value
+				v = brief.First(v, 1)[0].Value
 			}
 			if _, isID := v.(uuid.UUID); !isID { // it is shown by name
 				words = append(words, wordPattern.FindAllString(value.String(v), -1)...)
