@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
 // idNamer names the results of NewUUID after the variables to which a program assigns them.
@@ -82,7 +83,8 @@ func (n *idNamer) made(id [16]byte) {
 		return
 	}
 	name := idnames.Unique(names[0], func(name string) bool {
-		return slices.ContainsFunc(n.named, func(other grade.NamedID) bool { return other.Name == name })
+		_, isCommand := syntax.Parse(name) // the prompt could not use such a name
+		return isCommand || slices.ContainsFunc(n.named, func(other grade.NamedID) bool { return other.Name == name })
 	})
 	n.named = append(n.named, grade.NamedID{ID: uuid.UUID(id).String(), Name: name})
 }

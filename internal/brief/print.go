@@ -66,7 +66,7 @@ func (p Printer) Value(v any, w int) string {
 	case nil, bool, int64, float64:
 		return ellipsis
 	case string:
-		return p.styled(p.quoted().from(x, 0, w), v)
+		return p.styled(p.quoted().from(p.namedReference(x), 0, w), v)
 	}
 	return p.styled(Text(p.leaf(v, w), w), v)
 }
@@ -129,12 +129,21 @@ func (p Printer) writeElement(l *line, in any, e Element) bool {
 	return p.forElement(in, e).write(l, e.Value)
 }
 
+// namedReference names the IDs in the string by which a journal records a reference to a subindexed structure. Other
+// strings stay as they are.
+func (p Printer) namedReference(s string) string {
+	if p.Names != nil && !p.inGo && strings.HasPrefix(s, "<subindexed ") {
+		return p.Names(s)
+	}
+	return s
+}
+
 // leaf prints a value without elements. A result that is wider than w cells may be incomplete.
 func (p Printer) leaf(v any, w int) string {
 	w = max(w, 0)
 	switch v := v.(type) {
 	case string:
-		return p.quoted().from(v, 0, w+2*len(`\U0010ffff`))
+		return p.quoted().from(p.namedReference(v), 0, w+2*len(`\U0010ffff`))
 	case []byte:
 		v = v[:min(len(v), w)]
 		if p.inGo {

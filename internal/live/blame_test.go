@@ -21,12 +21,12 @@ var (
 	comment     = regexp.MustCompile(`//.*`)
 	sentenceEnd = regexp.MustCompile(`[.?]\s+|\n`)
 	// blame matches a sentence about the answer or about a cause. A fact such as "MapVals visits values" is neither.
-	blame = regexp.MustCompile(`\b([Yy]our?|[Tt]his|its|because|so|after|before|follows)\b`)
+	blame = regexp.MustCompile(`\b([Yy]our|[Tt]his|because|so|after|before|follows)\b`)
 	// advice matches the part of a sentence that says what the answer should have.
 	advice = regexp.MustCompile(`(^(If|To|Check|Write|End|Pass|Put|Call|Replace|Keep|Hop|Remove|Bind|Merge|Start)|` +
-		`\b([Uu]se|[Aa]dd|must|should|needs?|requires|such as|mean|if|[Nn]o))\b.*`)
+		`\b([Uu]se|[Aa]dd|must|should|needs?|requires|such as|mean|if|[Nn]o|Nothing|is not|put|call|declare))\b.*`)
 	// english matches first words that are also names in the DSL.
-	english = regexp.MustCompile(`^(All|Do|Make|On|Or|Let|Stop|Set|Loop|First|Each) `)
+	english = regexp.MustCompile(`^(All|Do|Make|On|Or|Let|Stop|Set|Loop|First|Each|In|Compare|Faults) `)
 )
 
 // absentCulprits returns the names of the DSL that a finding blames although the answer does not contain them.
@@ -37,8 +37,9 @@ func absentCulprits(finding string, answer []byte) (absent []string) {
 		if !blame.MatchString(claim) {
 			continue
 		}
-		for _, name := range identifier.FindAllString(claim, -1) {
-			isClass := slices.Contains([]string{"Long", "Double", "String", "Set", "UUID"}, name) // errors name them
+		cause, _, _ := strings.Cut(claim, ", so ")
+		for _, name := range identifier.FindAllString(cause, -1) {
+			isClass := slices.Contains([]string{"Long", "Double", "String", "List", "Set", "UUID"}, name) // errors name them
 			if lessons.EntryOf(name) != nil && !isClass && !slices.Contains(has, name) {
 				absent = append(absent, name+" in: "+sentence)
 			}

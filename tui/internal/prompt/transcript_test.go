@@ -5,8 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/uuid"
+
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // TestErrorLines checks that the prompt never truncates an error message. If there is enough space, the message must
@@ -55,5 +60,21 @@ func TestTranscriptScrolling(t *testing.T) {
 	if rows, _ := transcript.view(20, 3, 0); len(transcript.items) > 2*keptItems ||
 		!strings.Contains(rows[2], "15004 bytes total") {
 		t.Errorf("%d parts, at the end %q", len(transcript.items), rows)
+	}
+}
+
+func TestErrorsNameIDs(t *testing.T) {
+	id := uuid.UUID{1}
+	tr := &transcript{names: valueview.NewKeyColors(nil)}
+	tr.names.Names().Set(id, "home")
+	for text, want := range map[string]string{
+		`the set at [ID "ID"]`: `the set at [home "ID"]`,
+		"f(ID)\n  ^ no key ID": "f(ID)\n  ^ no key home",
+	} {
+		item := &transcriptItem{Output: live.Output{Kind: live.Error, Text: strings.ReplaceAll(text, "ID", id.String())}}
+		got := ansi.Strip(strings.Join(tr.render(item, 100), "\n"))
+		if got != strings.ReplaceAll(want, "ID", id.String()) {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
