@@ -15,6 +15,7 @@ import (
 
 	yaegi "github.com/traefik/yaegi/interp"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/golines"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/fast"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/link"
@@ -48,7 +49,7 @@ type Program struct {
 	interp  *yaegi.Interpreter
 	fast    map[string]reflect.Value // the functions that run as closures instead of on yaegi
 	trace   *traces
-	watcher host.Watcher
+	lines   *golines.Recorder
 	session *Session // nil for a program of its own
 	before  int64    // how many marks the programs before it have
 }
@@ -73,7 +74,8 @@ func (c *Checked) load(o LoadOptions, s *Session) (*Program, error) {
 		s.mark(c)
 	}
 	if c.funcs != nil {
-		with.Func, with.Watcher = c.funcs.note, &p.watcher
+		p.lines = &golines.Recorder{}
+		with.Func, with.Lines = c.funcs.note, p.lines
 	}
 	l, err := link.Link(c.unit, with)
 	if err != nil {
@@ -99,6 +101,9 @@ func (p *Program) resetLoggers() {
 	log.Serve(log.Program{Stdout: h.Stdout, Place: p.place, Exit: h.Exit, Panic: h.Panic})
 	slog.Reset()
 }
+
+// Lines returns the recorder of the program's statements. It is nil without CheckOptions.FuncSources.
+func (p *Program) Lines() *golines.Recorder { return p.lines }
 
 // CanRestart reports whether all goroutines of the program have ended.
 func (p *Program) CanRestart() bool { return p.linked.Host.Alone() }

@@ -72,14 +72,12 @@ func observeFunctions() *exampleLog {
 	return log
 }
 
-// Compiled implements dataflow.Observer.
-func (*exampleLog) Compiled([]dataflow.Stmt) {}
+// Called implements dataflow.Observer.
+func (l *exampleLog) Called(g *dataflow.GoFunc, args []any) (returned func(results []any)) {
+	return func(results []any) { l.add(g, args, results) }
+}
 
-// Evaluated implements dataflow.Observer.
-func (*exampleLog) Evaluated(dataflow.Pos, any) {}
-
-// Returned implements dataflow.Observer.
-func (l *exampleLog) Returned(g *dataflow.GoFunc, args, results []any) {
+func (l *exampleLog) add(g *dataflow.GoFunc, args, results []any) {
 	fn, args := g.Func(), slices.Clone(args)
 	isOpaque := func(v any) bool { return value.KindOf(v) == value.KindNone || value.ReferenceIn(v) != nil }
 	key := reflect.ValueOf(fn)

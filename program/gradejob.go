@@ -138,8 +138,13 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 			}
 		},
 		Measuring: func(step string) { _ = sendAs(l, frameSearch, Search{Step: step}) },
-		Seeds:     r.Seeds, Folder: r.Folder, Where: where(l, checked), NameOf: nameIn(checked), Watch: p.Watch,
+		Seeds:     r.Seeds, Folder: r.Folder, Where: where(l, checked), NameOf: nameIn(checked), Lines: p.Lines(),
 		Sources: sources,
+		Settled: func(r grade.Result) {
+			if ctx.Err() == nil { // otherwise the checks may have failed only because of the time limit
+				_ = sendResult(l, shortResult(r)) // the parent keeps the last result
+			}
+		},
 		Journal: func(es []*journal.Entry) {
 			err = sendEntries(l, es)
 		},

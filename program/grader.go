@@ -102,6 +102,7 @@ func (g *Grader) interpreted(
 		case frameLoaded:
 			loaded = true
 		case frameResult:
+			v.Result = grade.Result{}
 			if err := json.Unmarshal(f.Data, &v.Result); err != nil {
 				broken = err
 			}

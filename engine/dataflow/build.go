@@ -13,7 +13,11 @@ func (p *prog) build() {
 		l.build()
 	}
 	p.stack = stackCost(p.body)
-	p.run = p.block(p.body, nil)
+	scope := MergeScope
+	if p.def != nil {
+		scope = CallScope
+	}
+	p.run = p.scoped(scope, p, p.at, p.block(p.body, nil))
 	if p.run == nil {
 		p.run = func(*frame) error { return nil }
 	}
@@ -55,7 +59,7 @@ func (p *prog) block(b *block, k step) step {
 		if j == b.exit {
 			end = k
 		}
-		j.step = p.branchStep(j.body, end)
+		j.step = p.scoped(MergeScope, j, j.at, p.branchStep(j.body, end))
 	}
 	if b.exit != nil {
 		k = nil // only the exit goes on
@@ -67,14 +71,15 @@ func (p *prog) block(b *block, k step) step {
 			if s == nil {
 				break
 			}
-			row = append(row, s)
+			row = append(row, p.observed(b.nodes[i-1], s))
 		}
 		if len(row) > 0 {
 			k = inRow(row, k)
 			continue
 		}
 		i--
-		k = p.control(b.nodes[i], k)
+		n := b.nodes[i]
+		k = p.observed(n, p.control(n, p.eachEmit(n, k)))
 	}
 	return k
 }
@@ -233,7 +238,7 @@ func buildEval(n *nEval) step {
 	slot := n.out.slot
 	if len(n.out.keys) == 0 && len(n.out.elems) == 0 {
 		if slot < 0 {
-			x := buildObserved(n.at, n.x)[0]
+			x := buildObserved(n.x)[0]
 			return func(f *frame) error {
 				if _, err := x(f); err != nil {
 					return failAt(n.at, err)

@@ -36,10 +36,10 @@ func (p *prog) control(n node, k step) step {
 	case *nEmit:
 		return buildEmit(n, k)
 	case *nOpCall:
-		p.buildStreams(n.site)
+		p.buildStreams(n, n.site)
 		return buildOpCall(n, k)
 	case *nGoOp:
-		p.buildStreams(n.site)
+		p.buildStreams(n, n.site)
 		return buildGoOp(n, k)
 	case *nAsync:
 		return buildAsync(n, k)
@@ -60,7 +60,7 @@ func (p *prog) control(n node, k step) step {
 	case *nGoto:
 		return buildGoto(n.join)
 	case *nFrag:
-		p.buildStreams(n.site)
+		p.buildStreams(n, n.site)
 		return buildFrag(n, k)
 	case *nEmitter:
 		return p.buildEmitter(n, k)
@@ -127,6 +127,7 @@ func (p *prog) buildCond(n *nCond, k step) step {
 	}
 	return func(f *frame) error {
 		for i, c := range conds {
+			p.started(n, n.clauseAt[i])
 			v, err := c(f)
 			if err != nil {
 				return failAt(n.at, err)
@@ -212,7 +213,7 @@ func (p *prog) buildLoop(n *nLoop, k step) step {
 			}
 		}
 	}
-	n.bodyStep = p.branchStep(n.body, nil)
+	n.bodyStep = p.scoped(IterationScope, n, n.at, p.branchStep(n.body, nil))
 	return func(f *frame) error {
 		for i, x := range inits {
 			v, err := x(f)
@@ -233,7 +234,7 @@ var errTwice = errcode.SecondContinue.Errorf(
 		"Continue")
 
 func buildContinue(n *nContinue) step {
-	args, l := buildObserved(n.at, n.args...), n.loop
+	args, l := buildObserved(n.args...), n.loop
 	return func(f *frame) error {
 		fl := &f.loops[l.id]
 		if fl.active && fl.again {
@@ -267,7 +268,7 @@ func buildContinue(n *nContinue) step {
 }
 
 func buildEmit(n *nEmit, k step) step {
-	args := buildObserved(n.at, n.args...)
+	args := buildObserved(n.args...)
 	var emit step
 	switch {
 	case n.loop != nil:

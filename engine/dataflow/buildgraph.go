@@ -11,9 +11,9 @@ import (
 func end(*frame) error { return nil }
 
 // buildStreams builds what follows the named streams of a call.
-func (p *prog) buildStreams(site *point) {
+func (p *prog) buildStreams(n node, site *point) {
 	for _, s := range site.streams {
-		s.k = p.block(s.body, nil)
+		s.k = p.eachEmit(n, p.block(s.body, nil))
 	}
 }
 

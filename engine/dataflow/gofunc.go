@@ -103,14 +103,6 @@ func (g *GoFunc) callWith(first reflect.Value, args []any) ([]any, error) {
 	return g.apply(append(in, first.Convert(g.in[0])), args)
 }
 
-// Repeat makes a call again that an Observer has received. It returns nil if the function fails.
-func (g *GoFunc) Repeat(args []any) (results []any) {
-	defer Observe(nil)()
-	defer func() { _ = recover() }()
-	results, _ = g.call(args)
-	return results
-}
-
 func (g *GoFunc) apply(in []reflect.Value, args []any) (results []any, err error) {
 	for i, a := range args {
 		v, err := value.ToParam(a, g.fn.Type(), len(in))
@@ -120,7 +112,8 @@ func (g *GoFunc) apply(in []reflect.Value, args []any) (results []any, err error
 		in = append(in, v)
 	}
 	if o := currentObserver(); o != nil {
-		defer func() { o.Returned(g, args, results) }()
+		returned := o.Called(g, args)
+		defer func() { returned(results) }()
 	}
 	out := g.fn.Call(in)
 	if g.fails {

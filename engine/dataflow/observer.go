@@ -2,51 +2,131 @@ package dataflow
 
 import "sync/atomic"
 
-// Observer receives what a journal lacks to explain a value: the code that ran, and the calls of Go functions.
+// Observer receives the calls of Go functions.
 type Observer interface {
-	// Compiled receives the statements of a source or a query that is compiled for a journal.
+	// Called is called on the goroutine of a Go function, before it starts, and returned as soon as it has ended.
+	// results is nil if the function failed. Neither may keep its slice.
+	Called(fn *GoFunc, args []any) (returned func(results []any))
+}
+
+// FlowObserver also receives what else a journal lacks to explain a value: the code, and the row, call or iteration for
+// which each statement of a traced program runs.
+type FlowObserver interface {
+	Observer
+	// Compiled receives the statements of a source or a query.
 	Compiled(body []Stmt)
-	// Returned is called on the goroutine of a Go function, as soon as it has ended. results is nil if the function
-	// failed. Returned must not keep args.
-	Returned(fn *GoFunc, args, results []any)
-	// Evaluated receives each value of a statement that has no journal entry: an Emit, a Continue, or a call without Out.
-	Evaluated(at Pos, v any)
+	// Started reports that a statement is about to run. id is the same for all of its executions.
+	Started(id any, at Pos)
+	// Evaluated receives each value of a statement that has no journal entry of its own: an Emit, a Continue, a
+	// DepotAppend, or a call without Out.
+	Evaluated(v any)
+	// Entered starts a scope, which lasts until Left. If it returns false, Left is not called.
+	Entered(scope Scope, id any, at Pos) bool
+	Left()
+}
+
+// A Scope is a sequence of statements that can run several times.
+type Scope uint8
+
+// The kinds of scopes.
+const (
+	EventScope     Scope = iota // an event, or a path outside any event
+	EmitScope                   // what follows the statement id, for one of its emits
+	IterationScope              // the body of the loop id
+	CallScope                   // the body of the function or operation id
+	MergeScope                  // what follows a Unify, a join or an aggregation, for one row
+)
+
+type observers struct {
+	calls Observer
+	flow  FlowObserver
 }
 
 // observer is global because a program defines its dataflow before any cluster has it.
-var observer atomic.Pointer[Observer]
+var observer atomic.Pointer[observers]
 
-// Observe passes the dataflow that is defined or compiled from now on to o, which may be nil. The Go functions in that
-// dataflow are slower. stop restores the previous Observer.
+// Observe passes the dataflow that is defined or compiled from now on to o, which may be nil or a FlowObserver. The Go
+// functions in that dataflow are slower. stop restores the previous Observer.
 func Observe(o Observer) (stop func()) {
-	previous := observer.Swap(&o)
+	flow, _ := o.(FlowObserver)
+	previous := observer.Swap(&observers{o, flow})
 	return func() { observer.Store(previous) }
 }
 
 func currentObserver() Observer {
 	if o := observer.Load(); o != nil {
-		return *o
+		return o.calls
+	}
+	return nil
+}
+
+func flowObserver() FlowObserver {
+	if o := observer.Load(); o != nil {
+		return o.flow
 	}
 	return nil
 }
 
 func observeCompiled(body []Stmt, traced bool) {
-	if o := currentObserver(); o != nil && traced {
+	if o := flowObserver(); o != nil && traced {
 		o.Compiled(body)
 	}
 }
 
-// buildObserved is buildAll for the expressions whose values an Observer receives.
-func buildObserved(at Pos, xs ...expr) []eval {
+// observed returns the step of a node, which in a traced program first reports that it starts. s may be nil.
+func (p *prog) observed(n node, s step) step {
+	if !p.traced || s == nil {
+		return s
+	}
+	at := nodePos(n)
+	if _, isBind := n.(*nTrace); isBind || at == "" { // it is a part of the statement before it
+		return s
+	}
+	return func(f *frame) error {
+		p.started(n, at)
+		return s(f)
+	}
+}
+
+func (p *prog) started(n node, at Pos) {
+	if o := flowObserver(); o != nil && p.traced {
+		o.Started(n, at)
+	}
+}
+
+// scoped returns a step that in a traced program runs s in a scope. s may be nil.
+func (p *prog) scoped(scope Scope, id any, at Pos, s step) step {
+	if !p.traced || s == nil {
+		return s
+	}
+	return func(f *frame) error {
+		if o := flowObserver(); o != nil && o.Entered(scope, id, at) {
+			defer o.Left()
+		}
+		return s(f)
+	}
+}
+
+// eachEmit returns the continuation k of a node, in a scope if the node can emit several times or in a later event.
+func (p *prog) eachEmit(n node, k step) step {
+	switch n.(type) {
+	case *nIf, *nCond, *nTypes, *nFilter, *nAtomic, *nFork, *nGoto, *nEmit, *nYield:
+		return k
+	}
+	return p.scoped(EmitScope, n, "", k)
+}
+
+// buildObserved is buildAll for the expressions whose values a FlowObserver receives.
+func buildObserved(xs ...expr) []eval {
 	evals := buildAll(xs)
-	if currentObserver() == nil {
+	if flowObserver() == nil {
 		return evals
 	}
 	for i, x := range evals {
 		evals[i] = func(f *frame) (any, error) {
 			v, err := x(f)
-			if o := currentObserver(); o != nil && err == nil && f.prog.traced {
-				o.Evaluated(at, v)
+			if o := flowObserver(); o != nil && err == nil && f.prog.traced {
+				o.Evaluated(v)
 			}
 			return v, err
 		}

@@ -64,7 +64,7 @@ func (t *T) observeCode() (stop func()) {
 	if !t.journal.TellsSteps() {
 		return dataflow.Observe(nil)
 	}
-	t.code = &history.Code{Recorded: t.journal.Len}
+	t.code = &history.Code{Recorded: t.journal.Len, Lines: t.options.Lines}
 	env := runenv.Get()
 	env.PathReturned = t.code.PathReturned
 	runenv.Set(env) // the caller restores its own settings
@@ -95,18 +95,18 @@ func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome)
 	return graded, why
 }
 
-// checkRows is the height that a failed check should have at 80 columns. Its name, want and got, its position, and the
-// lines about its history and its lesson take fixedRows of it.
-const checkRows, fixedRows = 20, 6
+// settle passes a copy of the result so far to Options.Settled.
+func (o outcome) settle(options Options) {
+	if options.Settled != nil {
+		o.Checks = slices.Clone(o.Checks)
+		options.Settled(o.Result)
+	}
+}
 
 // addTrace adds a trace to the first failed check, once its finding is complete.
 func (o outcome) addTrace(why history.Explanation, sources map[string][]byte) {
 	c := &o.Checks[slices.Index(o.Checks, o.failure())]
-	rows := checkRows - fixedRows
-	for line := range strings.Lines(c.Finding) {
-		rows -= 1 + len(line)/70
-	}
-	trace := Trace(why.Trace(history.TraceOptions{Caret: c.At, Finding: c.Finding, Rows: rows})).WithCode(sources)
+	trace := Trace(why.Trace(history.TraceOptions{Caret: c.At, Finding: c.Finding})).WithCode(sources)
 	if len(trace) > 0 {
 		c.Trace = &trace
 	}

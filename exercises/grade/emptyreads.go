@@ -19,6 +19,9 @@ func emptyReads(ctx context.Context, grader func(t *T), o Options, graded *outco
 	if o.FailFast || graded.memory.requests == 0 || failed.Faults != "" || failed.History != "" {
 		return nil
 	}
+	if runenv.RealDataOpens() > answer.realDataOpens { // a repetition could change that data again
+		return nil
+	}
 	// The verdict must arrive in time even if the repetition does not finish.
 	ctx, cancel := withEarlierDeadline(ctx)
 	defer cancel()

@@ -85,7 +85,7 @@ func (o outcome) withHistory(options Options) (_ outcome, why history.Explanatio
 		pointedAt = x.Entry(failed.Event)
 	}
 	q := &history.Question{
-		Own: own, Sources: options.Sources, NameOf: options.NameOf, Watch: options.Watch, Pointed: failed.At,
+		Own: own, Sources: options.Sources, NameOf: options.NameOf, Pointed: failed.At,
 		Until: int64(len(e.entries)), Recent: slices.Max(append([]int64{0}, e.passes...)),
 	}
 	q.Fields, _, q.Elements = firstDifference(e.got, e.want)
@@ -292,6 +292,9 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 			return r, true
 		}
 	}
+	if i := slices.IndexFunc(unchecked, e.quotesAck); i >= 0 {
+		return unchecked[i], false
+	}
 	return unchecked[max(0, slices.IndexFunc(unchecked, func(r *journal.Entry) bool {
 		return strings.Contains(e.finding, r.Object) && e.isNamed(r)
 	}))], false
@@ -326,6 +329,13 @@ func (e *evidence) readOfPart() *journal.Entry {
 		}
 	}
 	return nil
+}
+
+// quotesAck reports whether an entry is an ack with a string that the finding quotes.
+func (e *evidence) quotesAck(r *journal.Entry) bool {
+	return r.Kind == journal.Ack && slices.ContainsFunc(r.Vals, func(v any) bool {
+		return value.KindOf(v) == value.KindString && strings.Contains(e.finding, value.String(v))
+	})
 }
 
 // isNamed reports whether the finding has the first key of a select, or the first argument of a query.

@@ -27,6 +27,8 @@ type answerFacts struct {
 	capSets  bool
 	// advice has the arguments of T.Advise, by code.
 	advice map[string]Advice
+	// realDataOpens is runenv.RealDataOpens at the start of Run.
+	realDataOpens int64
 }
 
 // The "answer" variable holds everything that was registered through Hooks. It is global, so calls of Run must not

@@ -40,7 +40,7 @@ func (t *T) Search(s Search) *Violation {
 	if t.memory.isBrief() {
 		scope = review.Scope{}
 	}
-	p := review.Program{Main: s.Main, Where: runenv.Get().Where, NameOf: t.options.NameOf, Watch: t.options.Watch}
+	p := review.Program{Main: s.Main, Where: runenv.Get().Where, NameOf: t.options.NameOf, Lines: t.options.Lines}
 	if show := t.options.Measuring; show != nil && scope != (review.Scope{}) {
 		p.Progress = func(_ string, soFar *review.Report) { show(fmt.Sprint("checking invariants: run ", soFar.Runs+1)) }
 	}

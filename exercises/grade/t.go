@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/golines"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
@@ -269,9 +270,17 @@ type Options struct {
 	Measuring func(step string)
 	// Where, if not nil, returns the position of the last Go statement that ran.
 	Where func() string
-	// NameOf, if not nil, names a Go function. Watch, if not nil, provides the lines that a call of it ran.
+	// NameOf, if not nil, names a Go function.
 	NameOf func(fn any) string
-	Watch  history.Watch
+	// Lines, if not nil, records the statements of the learner's Go functions.
+	Lines *golines.Recorder
+	// Watch is ignored.
+	//
+	// Deprecated: A trace no longer repeats a call.
+	Watch func(call func() bool, format func(v any) string) ([]history.Step, bool)
+	// Settled, if not nil, receives a failing result before each step that only explains it. The caller can use that result
+	// if Run does not return in time.
+	Settled func(Result)
 	// Sources, if not nil, has the text of the learner's files by name, so that a trace can quote them.
 	Sources map[string][]byte
 }
@@ -286,7 +295,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 		o.Timeout = time.Minute
 	}
 	start := time.Now()
-	answer.running = true
+	answer.running, answer.realDataOpens = true, runenv.RealDataOpens()
 	defer func() { answer = answerFacts{} }()
 	for _, v := range answer.variables {
 		v.initial = snapshot.Take(v.value)
@@ -304,16 +313,20 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	first, explained := checkMemory(ctx, grader, o, first)
 	var why history.Explanation
 	if !explained && first.Status == NotYet && first.Cost == nil {
+		first.settle(o)
 		first, why = diagnose(ctx, grader, o, explainCollision(first))
 	}
 	first.addAdvice(why)
 	if first.Status == NotYet && !o.FailFast {
 		first = withOtherWarnings(first, why)
-		first.addTrace(why, o.Sources)
 	}
 	first.nameIDsInFindings()
 	if o.Journal != nil {
 		o.Journal(first.entries)
+	}
+	if first.Status == NotYet && !o.FailFast {
+		first.settle(o)
+		first.addTrace(why, o.Sources)
 	}
 	first.Duration = time.Since(start)
 	return first.Result

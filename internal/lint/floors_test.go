@@ -16,6 +16,7 @@ const module = "github.com/ramaworkshop/ramaworkshop/"
 var floors = map[string]int{
 	"internal/near":                1,
 	"internal/spelling":            1,
+	"internal/golines":             2,
 	"internal/snapshot":            1,
 	"internal/analysis":            3,
 	"internal/linediff":            1,

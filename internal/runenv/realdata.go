@@ -19,7 +19,12 @@ func GuardRealData(guard func(call string) error) { realDataGuard.Store(&guard) 
 
 // OpenRealData must be called before a real cluster or data on disk is opened. It returns the guard's refusal. A
 // process without a guard has access, unless its calls are being recorded.
-func OpenRealData(call string) error {
+func OpenRealData(call string) (err error) {
+	defer func() {
+		if err == nil {
+			realDataOpens.Add(1)
+		}
+	}()
 	if guard := realDataGuard.Load(); guard != nil {
 		return (*guard)(call)
 	}
@@ -28,6 +33,11 @@ func OpenRealData(call string) error {
 	}
 	return nil
 }
+
+var realDataOpens atomic.Int64
+
+// RealDataOpens returns how often OpenRealData has given its permission.
+func RealDataOpens() int64 { return realDataOpens.Load() }
 
 // DenyRealData is the guard of a process that has no permission: OpenCluster fails, and OnDisk is ignored.
 func DenyRealData(call string) error {

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"reflect"
 	"slices"
+	"sync"
 	"unsafe"
 )
 
@@ -16,6 +17,7 @@ type Snapshot struct {
 	visited map[reference]bool
 	// synchronized is set if the data includes a lock or an atomic value.
 	synchronized bool
+	partial      bool // see IsPartial
 	// spare is the number of saved elements that lie beyond the length of their slice.
 	spare int
 }
@@ -65,7 +67,10 @@ func (s *Snapshot) saveReachable(v reflect.Value) {
 		if !v.IsNil() && !isOpaque(v.Type().Elem()) {
 			s.saveReachable(asSlice(v.Elem()))
 		}
+	case reflect.Func:
+		s.partial = s.partial || !v.IsNil()
 	case reflect.Struct:
+		s.partial = s.partial || v.Type() == reflect.TypeFor[sync.Map]()
 		if isOpaque(v.Type()) {
 			return
 		}
@@ -107,6 +112,9 @@ func (s *Snapshot) firstVisit(v reflect.Value) bool {
 	s.visited[r] = true
 	return first
 }
+
+// IsPartial reports whether the data has a function or a sync.Map, whose contents a snapshot cannot restore.
+func (s *Snapshot) IsPartial() bool { return s.partial }
 
 // Changed reports whether any of the original values has been modified since the snapshot was taken.
 func (s *Snapshot) Changed() bool {

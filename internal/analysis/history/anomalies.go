@@ -58,14 +58,15 @@ func (c *chain) markMisplaced(write, read *journal.Entry, p Place, relevance flo
 func (c *chain) markTask(e *journal.Entry, relevance float64, text string) {
 	c.mark(e, relevance, remark{text, lessonOnTasks, fact})
 	for _, p := range c.preceding(e) {
-		if p.Kind == journal.Hop && !c.isRoutine(p) {
+		if p.Kind == journal.Hop && (!c.isRoutine(p) || p.Why == "AllPartition") {
 			c.mark(p, relevance*toOperand, remark{"", lessonOnTasks, anomaly})
 			return
 		}
 	}
-	if r := c.trail(e.ID); r.record != nil {
+	if r := c.trail(e.ID); r.record != nil && c.work > 0 {
 		depot := &journal.Entry{ID: r.start.ID, Kind: journal.Launch, At: c.declarations[r.source.object]}
-		text = fmt.Sprintf("put the record on task %d; no partitioner follows", r.start.Task)
+		text = fmt.Sprintf("put the record on task %d; no partitioner follows before %s", r.start.Task,
+			lineSeenFrom(positionOf(e), depot.At))
 		c.mark(depot, relevance*toOperand, remark{text, lessonOnTasks, anomaly})
 	}
 }
@@ -160,6 +161,9 @@ func (c *chain) markRace(r *trail, relevance float64) {
 
 // otherWriter returns the trail of another record that changed a place between two entries of a record, or nil.
 func (c *chain) otherWriter(p Place, from, to *journal.Entry) *trail {
+	if !c.spend(int(to.ID - from.ID)) {
+		return nil
+	}
 	for _, e := range c.entries[from.ID:to.ID] {
 		if r := c.trail(e.ID); p.isWrittenBy(e) && p.isOn(e) && r.source != c.trail(to.ID).source && !c.isUndone(e) {
 			return r
@@ -222,5 +226,7 @@ func (c *chain) changesAgain(e *journal.Entry) bool {
 		return false
 	}
 	return e.Container != journal.InSet && !value.Equal(e.Old, e.New) &&
-		slices.ContainsFunc(first.entries, func(w *journal.Entry) bool { return w.At == e.At && !c.isUndone(w) })
+		slices.ContainsFunc(first.entries, func(w *journal.Entry) bool {
+			return w.At == e.At && w.Kind == journal.Write && PlaceOf(e).isUsedBy(w) && !c.isUndone(w)
+		})
 }

@@ -35,14 +35,16 @@ const (
 // maxRecordsPerValue is the number of the latest records that are followed for one value, besides retries.
 const maxRecordsPerValue = 4
 
-// maxChain limits the steps of one explanation.
-const maxChain = 20_000
+// An explanation may examine baseWork entries, and workPerEntry more for each entry of the journal. Then it follows no
+// further records, so that its cost is linear. It starts with the latest ones.
+const baseWork, workPerEntry = 1_000_000, 30
 
 type chain struct {
 	*Index
 	Question
 	source
-	code      *Code
+	flow
+	code      program
 	relevance map[*journal.Entry]float64
 	// diverted has the entries that kept a record from writing.
 	diverted map[*journal.Entry]bool
@@ -51,13 +53,18 @@ type chain struct {
 	tasks map[string]int
 	// attempts has, for each trail of a record, all trails of equal records through the same source, in order.
 	attempts map[*trail][]*trail
-	// appends has the Append entry of each record that dataflow has sent, with the position of its DepotAppend.
-	appends map[location]*journal.Entry
 	// skipped has, for a Stop, the position of the write that it kept the record from.
 	skipped map[*journal.Entry]string
 	// withPaths caches the results of located.
 	withPaths map[*journal.Entry]*journal.Entry
-	steps     int
+	// work is the number of entries that may still be examined.
+	work int
+}
+
+// spend deducts the work for n entries, and reports whether any was left.
+func (c *chain) spend(n int) bool {
+	c.work -= n
+	return c.work+n > 0
 }
 
 // groupAttempts finds the retries and the resends.
@@ -170,6 +177,9 @@ func outcomeOf(e *journal.Entry) outcome { return outcome{e.At, e.Why, e.Kind} }
 func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance float64) {
 	key, followed := p.Keys[:min(1, len(p.Keys))], 0
 	isResult := read == nil || c.trail(read.ID).start.Kind == journal.Ask
+	if !c.spend(len(c.trails) + int(until)/8) {
+		return
+	}
 	for _, r := range slices.Backward(c.trailsOf(p.Module, until)) {
 		entries := r.until(until)
 		if r.start.Kind == journal.Ask || len(entries) == 0 {
@@ -185,6 +195,9 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 			continue
 		case isOld:
 			share *= toVerified
+		}
+		if !c.spend(len(entries) + len(c.attempts[r])) {
+			return
 		}
 		wrote := c.followWrites(p, read, entries, share)
 		if len(key) > 0 && !wrote && !mentions(r, entries, key) {
@@ -311,14 +324,13 @@ func isChoice(e *journal.Entry) bool {
 
 // follow adds an entry, which may be nil, and all that it depends on.
 func (c *chain) follow(e *journal.Entry, relevance float64) {
-	if e == nil || relevance < minRelevance || c.steps > maxChain {
+	if e == nil || relevance < minRelevance {
 		return
 	}
 	r := c.trail(e.ID)
 	if r == nil || relevance <= c.relevance[e] {
 		return
 	}
-	c.steps++
 	c.relevance[e] = relevance
 	s := c.code.at(e.At)
 	wanted := slices.Clone(s.uses)
@@ -348,6 +360,9 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 			c.follow(p, operand)
 		}
 	}
+	if c.work <= 0 {
+		return
+	}
 	if r.batch == r {
 		c.followRows(e, r, operand)
 	} else if r.isRecord() {
@@ -367,12 +382,19 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 
 // preceding returns the last entry of each statement that ran on the way to e, newest first.
 func (c *chain) preceding(e *journal.Entry) (out []*journal.Entry) {
-	event, until, seen := e.Event, e.ID-1, map[outcome]bool{}
-	for _, p := range slices.Backward(c.trail(e.ID).until(until)) {
+	if !c.spend(len(c.trail(e.ID).entries)) {
+		return nil
+	}
+	event, seen, rows := e.Event, map[outcome]bool{}, selection{}
+	rows.add(c.originOf(e).row)
+	// Earlier iterations and calls can have computed an operand, but other emits cannot.
+	maps.DeleteFunc(rows, func(f *fan, _ []*row) bool { return !f.isParallel() || f.size == 1 })
+	for _, p := range slices.Backward(c.trail(e.ID).until(e.ID)) {
 		if start := c.Entry(event); start != nil && start.Cause == p.ID {
 			event = p.Event
 		}
-		if key := (outcome{at: p.At, kind: p.Kind}); p.Event == event && !seen[key] {
+		key := outcome{at: p.At, kind: p.Kind}
+		if p != e && p.Event == event && !seen[key] && len(rows.conflicts(c.originOf(p).row)) == 0 {
 			seen[key] = true
 			out = append(out, p)
 		}
@@ -382,7 +404,8 @@ func (c *chain) preceding(e *journal.Entry) (out []*journal.Entry) {
 
 // followRows follows the last rows that a microbatch aggregated before e. It prefers those that have e's key.
 func (c *chain) followRows(e *journal.Entry, batch *trail, relevance float64) {
-	rows := lists.Filter(c.entries[batch.start.ID:e.ID-1], func(row *journal.Entry) bool {
+	c.spend(int(e.ID - batch.start.ID))
+	rows := lists.Filter(c.entries[batch.start.ID:e.ID], func(row *journal.Entry) bool {
 		return row.Kind == journal.Row && (row.At == e.At || c.code.at(e.At).after[row.At])
 	})
 	hasKey := func(row *journal.Entry) bool { return involves(row, e.Path) }
@@ -398,32 +421,9 @@ func locationOf(e *journal.Entry) location {
 	return location{e.Module, e.Object, e.Partition, e.Offset}
 }
 
-// locateAppends fills c.appends. The journal has no position for an append, so its statement is taken to be the
-// DepotAppend that follows the most statements of its trail.
-func (c *chain) locateAppends() {
-	positions := slices.Sorted(maps.Keys(c.code.statements))
-	for _, e := range c.entries[:c.Until] {
-		if e.Kind != journal.Append || c.trail(e.ID) == nil {
-			continue
-		}
-		located, most := *e, -1
-		located.Event = cmp.Or(c.Entry(e.Cause).Event, e.Cause)
-		for _, at := range lists.Filter(positions, func(at string) bool { return c.code.at(at).target == e.Object }) {
-			precedes := func(p *journal.Entry) bool { return c.code.at(at).after[p.At] }
-			if n := len(lists.Filter(c.trail(e.ID).until(e.ID), precedes)); n > most {
-				located.At, most = at, n
-			}
-		}
-		c.appends[locationOf(e)] = &located
-	}
-}
-
-// located returns an entry with the position of the code behind it. That is a copy for an append by dataflow, and for
-// a client's access whose path the program has returned.
+// located returns an entry with the position of the code behind it. That is a copy for a client's access whose path the
+// program has returned.
 func (c *chain) located(e *journal.Entry) *journal.Entry {
-	if e.Kind == journal.Append {
-		return cmp.Or(c.appends[locationOf(e)], e)
-	}
 	if c.withPaths[e] != nil || e.Event != 0 || e.Steps == nil {
 		return cmp.Or(c.withPaths[e], e)
 	}

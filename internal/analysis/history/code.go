@@ -5,28 +5,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
-	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// Code is what a journal lacks to explain a value: how its statements depend on each other, and what their Go functions
-// returned. It is a dataflow.Observer, and must observe the run from before its modules are launched.
-type Code struct {
-	// Recorded returns the number of entries in the journal so far.
-	Recorded func() int
-
-	mu         sync.Mutex
+// program says how the statements of a run depend on each other.
+type program struct {
 	statements map[string]*statement
-	// calls are indexed by the ID of the entry that followed them, and unrecordedCalls by an element of unrecorded.
-	calls           map[int64][]goCall
-	unrecordedCalls map[*journal.Entry][]goCall
-	// paths has the last paths that the program's functions have returned.
-	paths []returnedPath
-	// unrecorded has a Bind without Names for each statement that the journal omits. Its ID is that of the entry before.
-	unrecorded []*journal.Entry
+	paths      []returnedPath
 }
 
 // statement describes the dataflow at one position. The expansions of a macro share one statement.
@@ -50,76 +37,17 @@ type statement struct {
 // ack is the target of an AckReturn.
 const ack = "ack"
 
-type returnedPath struct {
-	at         string
-	navigators any
-}
-
-type goCall struct {
-	fn *dataflow.GoFunc
-	// results is nil if the call failed.
-	args, results []any
-}
-
-// maxCallsPerEntry keeps the last calls of a statement that applies a function to many elements.
-const maxCallsPerEntry = 4
-
-// Returned implements dataflow.Observer.
-func (c *Code) Returned(fn *dataflow.GoFunc, args, results []any) {
-	call := goCall{fn: fn, args: slices.Clone(args), results: slices.Clone(results)}
-	next := int64(c.Recorded()) + 1
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.calls == nil {
-		c.calls, c.unrecordedCalls = map[int64][]goCall{}, map[*journal.Entry][]goCall{}
+func (c *Code) program() program {
+	p := program{map[string]*statement{}, c.paths}
+	for _, body := range c.bodies {
+		walker{p, map[string][]string{}, map[*dataflow.Def]bool{}}.block(body, nil)
 	}
-	calls := append(c.calls[next], call)
-	c.calls[next] = calls[max(0, len(calls)-maxCallsPerEntry):]
-}
-
-// Evaluated implements dataflow.Observer.
-func (c *Code) Evaluated(at dataflow.Pos, v any) {
-	id := int64(c.Recorded())
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	n := len(c.unrecorded)
-	switch {
-	case n >= journal.DefaultLimit:
-		return
-	case n == 0 || c.unrecorded[n-1].ID != id || c.unrecorded[n-1].At != string(at):
-		c.unrecorded = append(c.unrecorded, &journal.Entry{ID: id, Kind: journal.Bind, At: string(at), Vals: []any{v}})
-	case len(c.unrecorded[n-1].Vals) < maxListed:
-		c.unrecorded[n-1].Vals = append(c.unrecorded[n-1].Vals, v)
-	}
-	if calls, e := c.calls[id+1], c.unrecorded[len(c.unrecorded)-1]; len(calls) > 0 {
-		calls = append(c.unrecordedCalls[e], calls...)
-		c.unrecordedCalls[e] = calls[max(0, len(calls)-maxCallsPerEntry):]
-		delete(c.calls, id+1)
-	}
-}
-
-// PathReturned records that the return statement at a position has built a path, which is a slice of navigators.
-func (c *Code) PathReturned(at string, navigators any) {
-	const kept = 100
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.paths = append(c.paths[max(0, len(c.paths)-kept):], returnedPath{at, navigators})
-}
-
-// Compiled implements dataflow.Observer.
-func (c *Code) Compiled(body []dataflow.Stmt) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.statements == nil {
-		c.statements = map[string]*statement{}
-	}
-	w := walker{c, map[string][]string{}, map[*dataflow.Def]bool{}}
-	w.block(body, nil)
+	return p
 }
 
 // at returns the statement at a position. It is empty for a source's binding, and for code that was not observed.
-func (c *Code) at(position string) *statement {
-	if s := c.statements[position]; s != nil {
+func (p program) at(position string) *statement {
+	if s := p.statements[position]; s != nil {
 		return s
 	}
 	return &statement{}
@@ -127,7 +55,7 @@ func (c *Code) at(position string) *statement {
 
 // walker indexes the statements of one source or query.
 type walker struct {
-	*Code
+	program
 	anchors map[string][]string
 	entered map[*dataflow.Def]bool
 }
@@ -210,7 +138,7 @@ func (w walker) call(c *dataflow.Call, before []string) []string {
 	case dataflow.TransformOp:
 		target = op.PState
 	case dataflow.AppendOp:
-		target = op.Depot
+		target, verb = op.Depot, "sent"
 	case dataflow.AckReturnOp:
 		target = ack
 	case dataflow.SubBatchOp:

@@ -3,56 +3,110 @@ package history
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
-	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
-// Watch runs a call of interpreted code, possibly several times. It returns each line that the call ran, once, with
-// the last values that it assigned or tested. ok is false if call returns false, or if its runs differ.
-type Watch func(call func() bool, format func(v any) string) (lines []Step, ok bool)
+// This file finds the calls of Go functions that produced an entry.
 
-// callsOf returns the calls of Go functions that led to an entry. A statement that emits several times has made them
-// before its first entry.
-func (c *chain) callsOf(e *journal.Entry) []goCall {
-	if c.Entry(e.ID).Kind != e.Kind || e.Kind == journal.Bind && e.Names == nil {
-		return c.code.unrecordedCalls[e] // the entry is not one of the journal
-	}
-	for id := e.ID; id > e.Event; id-- {
-		other := c.Entry(id)
-		if other.At != e.At && e.Kind != journal.Bind || e.ID-id > maxCallDistance {
-			break
-		}
-		if calls := c.code.calls[id]; other.At == e.At && other.Event == e.Event && len(calls) > 0 {
-			return calls
-		}
-	}
-	return c.code.calls[e.ID]
+// A chosenCall is one of a statement's calls of a function.
+type chosenCall struct {
+	*goCall
+	number, of int
 }
 
-// maxCallDistance is the number of entries that callsOf searches.
-const maxCallDistance = 200
+// callsOf returns all calls of Go functions by the execution that recorded an entry.
+func (c *chain) callsOf(e *journal.Entry) []*goCall {
+	if x := c.originOf(e).statement; x != nil && e.Kind != journal.Launch {
+		return x.calls
+	}
+	return nil
+}
 
-// ownCalls returns one call of each function of the program that led to an entry. It prefers a call that concerns the
-// wrong part of the value, and then the last one.
-func (c *chain) ownCalls(e *journal.Entry) []goCall {
-	calls := lists.Filter(c.callsOf(e), func(call goCall) bool { return c.nameOf(call) != "" })
-	slices.Reverse(calls)
-	concerned := lists.Filter(calls, func(call goCall) bool {
-		return call.results == nil || slices.ContainsFunc(call.args, func(v any) bool { return contains(v, c.Elements) })
+// ownCalls returns, for each function of the program, the call that produced an entry, if that is known.
+func (c *chain) ownCalls(e *journal.Entry) (out []chosenCall) {
+	all := c.callsOf(e)
+	byFunction := map[*dataflow.GoFunc][]*goCall{}
+	for _, call := range all {
+		byFunction[call.fn] = append(byFunction[call.fn], call)
+	}
+	chosen := map[*goCall]int{}
+	for _, calls := range byFunction {
+		if call := c.producer(e, calls); call != nil && c.nameOf(call) != "" {
+			chosen[call] = slices.Index(calls, call) + 1
+		}
+	}
+	for _, call := range all {
+		if n := chosen[call]; n > 0 {
+			out = append(out, chosenCall{call, n, len(byFunction[call.fn])})
+		}
+	}
+	return out
+}
+
+// producer returns the call of one function that produced an entry, or nil if several could have.
+func (c *chain) producer(e *journal.Entry, calls []*goCall) *goCall {
+	x, latest := c.originOf(e).statement, calls[len(calls)-1]
+	isAggregation := x.id == nil && e.Event != 0 // its calls may have been for other groups
+	if e.Kind == journal.Error || len(calls) == 1 && !isAggregation {
+		return latest
+	}
+	old, now := c.partInQuestion(e)
+	matching := lists.Filter(calls, func(call *goCall) bool {
+		return hasAny(call.results, now) && (old == nil || hasAny(call.args, []any{old}))
 	})
-	function := func(call goCall) string { return fmt.Sprintf("%p", call.fn) }
-	calls = lists.FirstOfEach(append(concerned, calls...), 1, function)
-	slices.Reverse(calls)
-	return calls
+	if len(matching) == 0 { // the function may be a predicate
+		tested := append([]any{old}, e.Vals...)
+		matching = lists.Filter(calls, func(call *goCall) bool { return hasAny(call.args[:min(1, len(call.args))], tested) })
+	}
+	switch {
+	case len(matching) == 1:
+		return matching[0]
+	case len(x.entries) > 1 || isAggregation:
+		return c.byOrder(e, matching)
+	case len(matching) > 1:
+		calls = matching
+	}
+	// All calls have contributed to the only entry.
+	for _, call := range slices.Backward(calls) {
+		if slices.ContainsFunc(slices.Concat(call.args, call.results), func(v any) bool { return contains(v, c.Elements) }) {
+			return call
+		}
+	}
+	return calls[len(calls)-1]
+}
+
+// byOrder pairs equal calls with the equal entries of their statement. It returns nil if their numbers differ.
+func (c *chain) byOrder(e *journal.Entry, calls []*goCall) *goCall {
+	equal := lists.Filter(c.originOf(e).statement.entries, func(o *journal.Entry) bool {
+		return value.Equal(o.Old, e.Old) && value.Equal(o.New, e.New) && slices.EqualFunc(o.Vals, e.Vals, value.Equal)
+	})
+	if i := slices.Index(equal, c.Entry(e.ID)); i >= 0 && len(equal) == len(calls) {
+		return calls[i]
+	}
+	return nil
+}
+
+// partInQuestion returns the value that an entry has replaced, or nil, and those that it has written or bound.
+func (c *chain) partInQuestion(e *journal.Entry) (old any, now []any) {
+	if e.Kind != journal.Write {
+		return nil, e.Vals
+	}
+	var inner []any
+	for _, p := range c.Places {
+		if len(p.Keys) > len(e.Path) && p.isWrittenBy(e) {
+			inner = p.Keys[len(e.Path):]
+		}
+	}
+	return dig(e.Old, inner), []any{dig(e.New, inner)}
 }
 
 // nameOf returns "" for a function of a library.
-func (c *chain) nameOf(call goCall) string {
+func (c *chain) nameOf(call *goCall) string {
 	if c.NameOf == nil {
 		return call.fn.Name
 	}
@@ -60,103 +114,22 @@ func (c *chain) nameOf(call goCall) string {
 }
 
 // describeCall says which fields of its first argument a call has changed, or else what it has returned.
-func (c *chain) describeCall(call goCall) (text string, isChange bool) {
+func (c *chain) describeCall(call chosenCall) (text string, isChange bool) {
+	name, which := c.nameOf(call.goCall), ""
+	if call.of > 1 {
+		which = fmt.Sprintf(" in call %d of %d", call.number, call.of)
+	}
 	if len(call.args) > 0 && len(call.results) > 0 && changesFields(call.args[0], call.results[0]) {
-		return c.nameOf(call) + " changed " + c.changedFields(call.args[0], call.results[0]), true
+		return name + " changed " + c.changedFields(call.args[0], call.results[0]) + which, true
 	}
 	args := c.list(call.args)
-	if len(args) > wholeChange/2 {
+	// A value outside the data model, such as a task global, may have changed since the call.
+	isMutable := func(v any) bool { return value.KindOf(v) == value.KindNone }
+	if len(args) > wholeChange/2 || slices.ContainsFunc(call.args, isMutable) {
 		args = "…"
 	}
-	return fmt.Sprintf("%s(%s) returned %s", c.nameOf(call), args, cmp.Or(c.list(call.results), "nothing")), false
-}
-
-// linesOf repeats a call, and returns the lines that it ran. A compiled function has none.
-func (c *chain) linesOf(call goCall) []Step {
-	if c.Watch == nil || call.fn.CheckArity(len(call.args)) != nil { // it needs a context or an emitter too
-		return nil
+	if call.results == nil {
+		return fmt.Sprintf("%s(%s) failed%s", name, args, which), false
 	}
-	lines, ok := c.Watch(func() bool {
-		again := call.fn.Repeat(call.args)
-		return (again == nil) == (call.results == nil) && slices.EqualFunc(again, call.results, value.Equal)
-	}, c.formatGo)
-	if !ok {
-		text := "the lines of " + c.nameOf(call) + " are not shown, because the call ran differently when it was repeated"
-		lines = []Step{{Text: text}}
-	}
-	for i := range lines {
-		lines[i].Depth = inFunction
-	}
-	return lines
-}
-
-// formatGo prints the beginning of a Go value. It calls no method of the program.
-func (x *Index) formatGo(v any) string {
-	var b strings.Builder
-	writeGo(&b, reflect.ValueOf(v), 0)
-	return x.cut(b.String(), maxValue)
-}
-
-func writeGo(b *strings.Builder, v reflect.Value, depth int) {
-	const limit = 8 * maxValue
-	list := func(brackets string, n int, element func(i int)) {
-		b.WriteByte(brackets[0])
-		for i := 0; i < n && b.Len() < limit; i++ {
-			b.WriteString(", "[:min(i, 1)*2])
-			element(i)
-		}
-		b.WriteByte(brackets[1])
-	}
-	switch kind := v.Kind(); {
-	case b.Len() >= limit || depth > limit:
-	case !v.IsValid():
-		b.WriteString("nil")
-	case v.CanInterface() && isLibraryText(v):
-		fmt.Fprintf(b, "%.*v", limit, v.Interface())
-	case kind == reflect.Pointer || kind == reflect.Interface:
-		writeGo(b, v.Elem(), depth+1)
-	case kind == reflect.Slice || kind == reflect.Array:
-		list("[]", v.Len(), func(i int) { writeGo(b, v.Index(i), depth+1) })
-	case kind == reflect.Struct:
-		list("{}", v.NumField(), func(i int) {
-			b.WriteString(v.Type().Field(i).Name + ": ")
-			writeGo(b, v.Field(i), depth+1)
-		})
-	case kind == reflect.Map:
-		var entries []string
-		for it := v.MapRange(); it.Next() && depth < maxListed; {
-			var entry strings.Builder
-			writeGo(&entry, it.Key(), depth+1)
-			entry.WriteString(": ")
-			writeGo(&entry, it.Value(), depth+1)
-			entries = append(entries, entry.String())
-		}
-		slices.Sort(entries)
-		list("{}", len(entries), func(i int) { b.WriteString(entries[i]) })
-	case kind == reflect.String:
-		fmt.Fprintf(b, "%.*q", limit, v.String())
-	case kind == reflect.Bool:
-		fmt.Fprint(b, v.Bool())
-	case v.CanInt():
-		fmt.Fprint(b, v.Int())
-	case v.CanUint():
-		fmt.Fprint(b, v.Uint())
-	case v.CanFloat():
-		fmt.Fprint(b, v.Float())
-	default:
-		b.WriteString(v.Type().String())
-	}
-}
-
-// isLibraryText reports whether v prints itself with a method of a compiled package, as a UUID does.
-func isLibraryText(v reflect.Value) bool {
-	t := v.Type()
-	if t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	switch v.Interface().(type) {
-	case fmt.Stringer, error:
-		return slices.Contains([]string{"time", "errors", "fmt"}, t.PkgPath()) || strings.Contains(t.PkgPath(), "/")
-	}
-	return false
+	return fmt.Sprintf("%s(%s) returned %s%s", name, args, cmp.Or(c.list(call.results), "nothing"), which), false
 }

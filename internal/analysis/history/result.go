@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // result says what a statement did, without repeating its code.
@@ -18,7 +19,7 @@ func (c *chain) result(e *journal.Entry) string {
 		// The statement's own text has a result that it has bound or written.
 		isKnown := len(call.results) == 1 &&
 			(hasAny(e.Vals, call.results) || e.Kind == journal.Write && hasAny([]any{e.New}, call.results))
-		if text, isChange := c.describeCall(call); call.results != nil && (!isKnown || isChange && e.Kind != journal.Write) {
+		if text, isChange := c.describeCall(call); !isKnown || call.of > 1 || isChange && e.Kind != journal.Write {
 			parts = append(parts, text)
 		}
 	}
@@ -34,6 +35,8 @@ func (c *chain) effect(e *journal.Entry) string {
 	}
 	switch stopped := e.Kind == journal.Stop; {
 	case e.Kind == journal.Launch || e.Kind == journal.Event || e.Kind == journal.Read: // it has only a remark
+		return ""
+	case e.Kind == journal.Bind && e.Vals == nil: // it has only calls
 		return ""
 	case e.Kind == journal.Write && len(e.Path) == len(keys) && changesFields(e.Old, e.New):
 		return place + ": " + c.changedFields(e.Old, e.New) + c.rollback(e)
@@ -65,7 +68,7 @@ func (c *chain) effect(e *journal.Entry) string {
 	case e.Why == journal.WhySelect && len(e.Steps) > 0 && stopped:
 		return "stopped: " + c.shortDeadEnd(e.Steps)
 	case e.Why == journal.WhySelect && len(e.Steps) > 0:
-		return "found a value in " + place
+		return "continued: " + c.found(e.Steps[len(e.Steps)-1]) + " from " + place
 	case e.Why == journal.WhyFilter && stopped:
 		return "stopped: false" + with
 	case e.Why == journal.WhyElse:
@@ -74,6 +77,14 @@ func (c *chain) effect(e *journal.Entry) string {
 		return "true" + with
 	}
 	return c.Decision(e)
+}
+
+// found describes the values that the last navigator of a select has visited.
+func (c *chain) found(end path.Step) string {
+	if end.Visited == 1 && len(end.First) == 1 {
+		return "selected " + c.format(end.First[0])
+	}
+	return "selected " + plural.Count(end.Visited, "value")
 }
 
 // shortDeadEnd is deadEnd with at most one navigator before the one that visited nothing.

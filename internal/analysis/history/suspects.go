@@ -35,9 +35,8 @@ type Question struct {
 	Sources map[string][]byte
 	// Own, if set, selects the positions that the reader can change.
 	Own func(at string) bool
-	// NameOf, if set, names a Go function. Watch, if set, provides the lines that it ran.
+	// NameOf, if set, names a Go function.
 	NameOf func(fn any) string
-	Watch  Watch
 }
 
 // Suspect is a line to look at.
@@ -66,24 +65,27 @@ type Explanation struct {
 	Suspects []Suspect
 	// Lesson is the ID of a lesson about what happened at the Suspects, or "".
 	Lesson string
-	// Complete is false if the chain was cut short. There are no Suspects then.
+	// Complete is false if the recording ends before the run. There are no Suspects then.
 	Complete bool
 	chain    *chain
+	// isPartial is set if the chain lacks some of the earlier records.
+	isPartial bool
 }
 
 // Explain follows a wrong value backward. The journal must have been recorded with journal.Recorder.Steps.
 func (x *Index) Explain(code *Code, q Question) Explanation {
 	c := &chain{
-		Index: x, Question: q, code: code, relevance: map[*journal.Entry]float64{}, diverted: map[*journal.Entry]bool{},
-		remarks: map[*journal.Entry]remark{}, attempts: map[*trail][]*trail{}, appends: map[location]*journal.Entry{},
+		Index: x, Question: q, relevance: map[*journal.Entry]float64{}, diverted: map[*journal.Entry]bool{},
+		remarks: map[*journal.Entry]remark{}, attempts: map[*trail][]*trail{},
 		tasks: map[string]int{}, withPaths: map[*journal.Entry]*journal.Entry{}, source: parse(q.Sources),
-		skipped: map[*journal.Entry]string{},
+		skipped: map[*journal.Entry]string{}, work: baseWork + workPerEntry*int(q.Until),
 	}
-	if len(x.entries) >= journal.DefaultLimit {
+	if len(x.entries) >= journal.DefaultLimit || !code.covers(q.Until) {
 		return Explanation{chain: c}
 	}
 	c.groupAttempts()
-	c.locateAppends()
+	c.code = code.program()
+	c.readFlow(code.log)
 	for _, p := range q.Places {
 		c.Fields = slices.Concat(c.Fields, p.Keys)
 		c.followValue(p, nil, q.Until, 1)
@@ -92,17 +94,17 @@ func (x *Index) Explain(code *Code, q Question) Explanation {
 	for _, id := range q.Results {
 		c.followResult(x.Entry(id))
 	}
+	isPointedMissing := q.Pointed != "" && !c.includes(q.Pointed)
 	for _, e := range slices.Backward(x.entries[:q.Until]) {
-		if q.Pointed != "" && isAt(e, q.Pointed) && !c.includes(q.Pointed) {
+		if isPointedMissing && isAt(e, q.Pointed) {
 			c.follow(e, toOperand)
 			break
 		}
 	}
-	if c.steps > maxChain {
-		return Explanation{chain: c}
-	}
+	isPartial := c.work <= 0
+	c.work = baseWork
 	c.markTiming()
-	out := Explanation{Complete: true, chain: c}
+	out := Explanation{Complete: true, chain: c, isPartial: isPartial}
 	ranked := slices.SortedFunc(maps.Keys(c.relevance), c.compare)
 	ranked = lists.Filter(ranked, func(e *journal.Entry) bool { return c.isShown(e) })
 	ranked = lists.FirstOfEach(ranked, 1, func(e *journal.Entry) string { return lineOf(positionOf(e)) })
@@ -133,16 +135,16 @@ func (e Explanation) Includes(at string) bool { return e.Complete && e.chain.inc
 
 // Excludes reports whether the statement at a position is known to have no bearing on the wrong value.
 func (e Explanation) Excludes(at string) bool {
-	if len(e.Suspects) == 0 || e.Includes(at) {
+	if len(e.Suspects) == 0 || e.Includes(at) || e.isPartial {
 		return false
 	}
 	// A statement whose value is dropped matters if it ran for a record on the chain.
-	c, ranIn := e.chain, map[*trail]bool{}
-	for _, u := range c.code.unrecorded {
-		ranIn[c.trailAt(u.ID)] = ranIn[c.trailAt(u.ID)] || u.At == at
-	}
+	c, onChain := e.chain, map[*trail]bool{}
 	for entry := range c.relevance {
-		if r := c.trail(entry.ID); r != nil && ranIn[r] {
+		onChain[c.trail(entry.ID)] = true
+	}
+	for r := range onChain {
+		if slices.ContainsFunc(c.unrecorded[r], func(u *journal.Entry) bool { return u.At == at }) {
 			return false
 		}
 	}
@@ -191,6 +193,9 @@ func (c *chain) isShown(e *journal.Entry) bool {
 	isRoutine := e.Kind == journal.Event || e.Kind == journal.Read ||
 		e.Why == journal.WhyOn || e.Kind == journal.Hop && !c.code.at(e.At).isPartitioner && e.Key == nil ||
 		c.isRoutine(e) && (e.Kind != journal.Bind || e.Names != nil && len(c.callsOf(e)) == 0)
+	if e.Kind == journal.Bind && e.Vals == nil {
+		isRoutine = len(c.ownCalls(e)) == 0 // a library's function
+	}
 	return c.isOwn(positionOf(e)) && (!isRoutine || c.remarks[e].text != "")
 }
 

@@ -2,27 +2,30 @@ package history
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
-	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 )
 
 // This file selects the lines of a trace.
 
 // MaxSteps is the largest number of lines in a trace.
-const MaxSteps = 15
+const MaxSteps = 32
+
+// shortTrace is the length up to which a trace includes records other than the failing one.
+const shortTrace = 15
 
 // TraceOptions describe the report in which a trace appears.
 type TraceOptions struct {
 	// Caret is the position to mark, or "". Finding is the text above the trace, which need not be repeated.
 	Caret, Finding string
-	// Rows is the room at 80 columns. It limits only the lines that do not belong to the failing record or query.
-	Rows int
 	// Shrunk says that the run has only the records that the failure needs, so that early ones matter too.
 	Shrunk bool
 }
@@ -36,67 +39,100 @@ type tracer struct {
 	owner map[*journal.Entry]*trail
 	// failing has the trails to show whole.
 	failing map[*trail]bool
-	shown   []*journal.Entry
-	// nested has the lines of the Go functions that an entry's statement called.
+	// shown has the selected entries, rows has their rows, and size is the number of steps that they take.
+	shown    []*journal.Entry
+	rows     selection
+	size     int
+	deciding *journal.Entry
+	// nested has the lines of the Go functions that an entry's statement called, and listed their positions.
+	listed map[string]bool
 	nested map[*journal.Entry][]Step
 }
 
 // Trace lists the statements that the failing record or query ran. If they are too many, it prefers those on the chain.
-// It fills the remaining room with other records on the chain. It may call the program's Go functions again.
+// It fills a short trace with other records on the chain. It only reads the recording, and runs no code of the program.
 func (e Explanation) Trace(o TraceOptions) []Step {
 	if !e.Complete {
 		return nil
 	}
-	t := &tracer{
-		chain: e.chain, TraceOptions: o, ran: map[*trail][]*journal.Entry{}, owner: map[*journal.Entry]*trail{},
-		nested: map[*journal.Entry][]Step{},
-	}
-	ranked := t.collect()
-	t.failing = t.failingTrails(ranked)
-	isFailing := func(e *journal.Entry) bool { return t.failing[t.owner[e]] }
-	isRepeated := func(e *journal.Entry) bool { // e belongs to a failing record, or to one that is equal to it
-		return slices.ContainsFunc(t.attempts[t.owner[e]], func(r *trail) bool { return t.failing[r] })
-	}
-	const anyRows = 1 << 30
-	t.add(anyRows, lists.Filter(ranked, func(e *journal.Entry) bool {
-		isEarlierAttempt := t.remarks[e].text != "" && isRepeated(e) && t.remarks[e].lesson != lessonOnTasks
-		return isEarlierAttempt ||
-			isFailing(e) && (t.levelOf(e) > note || t.skipped[e] != "" || isAt(e, o.Caret) || isAt(e, t.Pointed))
-	})...)
-	t.add(anyRows, lists.Filter(ranked, func(e *journal.Entry) bool {
-		return isFailing(e) && t.relevance[e] > 0 && t.decides(e)
-	})...)
-	t.expand(anyRows, t.shown)
-	t.add(anyRows, lists.Filter(ranked, func(e *journal.Entry) bool { return isFailing(e) && t.relevance[e] > 0 })...)
-	rest := lists.Filter(ranked, isFailing)
-	t.addAll(anyRows, rest, t.repeats)
-	t.expand(o.Rows, t.shown)
-	for _, e := range ranked {
-		matters := o.Shrunk || isRepeated(e) && t.remarks[e].lesson != lessonOnTasks ||
-			e.ID > t.Since && (o.Caret == "" || !t.includes(o.Caret))
-		if matters && (t.relevance[e] > 0 || isRepeated(e) && t.decides(e)) && t.add(o.Rows, e) {
-			t.expand(o.Rows, []*journal.Entry{e})
+	return guarded(traceTimeLimit, func() []Step {
+		t := &tracer{
+			chain: e.chain, TraceOptions: o, ran: map[*trail][]*journal.Entry{}, owner: map[*journal.Entry]*trail{},
+			nested: map[*journal.Entry][]Step{}, listed: map[string]bool{}, rows: selection{},
 		}
-	}
-	t.add(o.Rows, rest...)
-	// A statement that ran several times appears once, unless there is room for the whole run.
-	t.addAll(o.Rows, rest, func(e, shown *journal.Entry) bool {
-		return e.At == shown.At && t.owner[e] == t.owner[shown] && (e.Kind != shown.Kind || t.result(e) == t.result(shown))
+		t.choose(t.collect())
+		return t.steps()
 	})
-	return t.steps()
 }
 
-// addAll shows all of the entries that repeat no shown one, if they fit, and otherwise none.
-func (t *tracer) addAll(rows int, entries []*journal.Entry, repeats func(e, shown *journal.Entry) bool) {
-	before := slices.Clip(t.shown)
-	for _, e := range entries {
-		if len(t.shown) <= MaxSteps && !slices.ContainsFunc(t.shown, func(o *journal.Entry) bool { return repeats(e, o) }) {
-			t.shown = append(t.shown, e)
+// traceTimeLimit is several times what the trace of the longest journal takes.
+const traceTimeLimit = 2 * time.Second
+
+// guarded returns the result of trace, or a note if it panics or takes longer than limit.
+func guarded(limit time.Duration, trace func() []Step) []Step {
+	ctx, cancel := timelimit.WithTimeout(context.Background(), limit)
+	defer cancel()
+	done := make(chan []Step, 1)
+	go func() {
+		defer func() {
+			if p := recover(); p != nil {
+				done <- Unavailable(fmt.Sprintf("of a bug in the workshop (%v)", p))
+			}
+		}()
+		done <- trace()
+	}()
+	select {
+	case steps := <-done:
+		return steps
+	case <-ctx.Done():
+		return Unavailable(fmt.Sprintf("building it took longer than %v", limit))
+	}
+}
+
+// Unavailable returns a trace that only gives the reason for its absence.
+func Unavailable(because string) []Step {
+	return []Step{{Text: "There is no trace, because " + because + "."}}
+}
+
+// choose fills t.shown from the entries that can be shown, of which the most relevant come first.
+func (t *tracer) choose(ranked []*journal.Entry) {
+	t.failing = t.failingTrails(ranked)
+	repeated := map[*trail]bool{} // the failing records, and those that are equal to them
+	for r := range t.failing {
+		for _, attempt := range t.attempts[r] {
+			repeated[attempt] = true
 		}
 	}
-	if !t.fits(rows) {
-		t.shown = before
+	t.deciding = t.decidingEntry(ranked)
+	if t.deciding != nil {
+		t.add(MaxSteps, t.deciding)
 	}
+	t.add(MaxSteps, lists.Filter(ranked, func(e *journal.Entry) bool {
+		isEarlierAttempt := t.remarks[e].text != "" && repeated[t.owner[e]] && t.remarks[e].lesson != lessonOnTasks
+		standsOut := t.levelOf(e) > note || t.skipped[e] != "" || isAt(e, t.Caret) || isAt(e, t.Pointed)
+		return isEarlierAttempt || t.failing[t.owner[e]] && standsOut
+	})...)
+	failing := lists.Filter(ranked, func(e *journal.Entry) bool { return t.failing[t.owner[e]] })
+	onChain := lists.Filter(failing, func(e *journal.Entry) bool { return t.relevance[e] > 0 })
+	t.add(shortTrace, lists.Filter(onChain, t.decides)...)
+	t.expand(MaxSteps)
+	t.add(MaxSteps, failing...)
+	// Only the failing record's own row counts toward the room for other records.
+	before := t.size
+	t.addOtherRows(failing)
+	t.expand(MaxSteps)
+	t.add(MaxSteps, failing...)
+	limit := min(MaxSteps, shortTrace+t.size-before)
+	isCaretOnChain := t.includes(t.Caret)
+	for _, e := range ranked {
+		isRepeated := repeated[t.owner[e]]
+		matters := t.Shrunk || isRepeated && t.remarks[e].lesson != lessonOnTasks || e.ID > t.Since && !isCaretOnChain
+		if matters && (t.relevance[e] > 0 || isRepeated && t.decides(e)) {
+			t.add(limit, e)
+		}
+	}
+	t.expand(MaxSteps)
+	t.addOtherResults(limit, failing)
 }
 
 // collect fills t.ran and t.owner, and returns their entries with the most relevant first.
@@ -113,7 +149,7 @@ func (t *tracer) collect() (all []*journal.Entry) {
 	seeds := slices.SortedFunc(maps.Keys(t.relevance), t.compare)
 	if !slices.ContainsFunc(seeds, t.isShown) {
 		seeds = t.entries[min(t.Recent, t.Until):t.Until]
-		seeds = lists.Filter(seeds[max(0, len(seeds)-maxChain):], func(e *journal.Entry) bool {
+		seeds = lists.Filter(seeds, func(e *journal.Entry) bool {
 			return t.trail(e.ID) != nil && e.Event != 0 || e.Object != "" && e.Kind != journal.Append && t.isShown(t.located(e))
 		})
 		slices.Reverse(seeds)
@@ -124,30 +160,18 @@ func (t *tracer) collect() (all []*journal.Entry) {
 			add(nil, e)
 		} else if len(trails) < maxTrails && !slices.Contains(trails, r) {
 			trails = append(trails, r)
-			unrecorded := lists.Filter(t.code.unrecorded, func(u *journal.Entry) bool { return t.trailAt(u.ID) == r })
-			add(r, slices.Concat(t.firstPartitioner(r), r.until(t.Until), unrecorded)...)
+			add(r, slices.Concat(t.firstPartitioner(r), r.until(t.Until), t.unrecorded[r])...)
 		}
 		if slices.Contains(trails, r) && t.relevance[e] > 0 { // a line that a remark has added
 			add(r, e)
 		}
-	}
-	for _, entries := range t.ran {
-		slices.SortStableFunc(entries, func(a, b *journal.Entry) int { return cmp.Compare(a.ID, b.ID) })
 	}
 	slices.SortStableFunc(all, t.compare)
 	return all
 }
 
 // maxTrails is more than a trace has room for.
-const maxTrails = 3 * MaxSteps
-
-// trailAt returns the trail of the event that was running when an entry was recorded, or nil.
-func (c *chain) trailAt(id int64) *trail {
-	if id < 1 || id > c.Until {
-		return nil
-	}
-	return cmp.Or(c.trail(id), c.trail(c.Entry(id).Event))
-}
+const maxTrails = 3 * shortTrace
 
 // firstPartitioner returns a hop for the partitioner with which a query starts, if any. The client has applied it.
 func (t *tracer) firstPartitioner(r *trail) []*journal.Entry {
@@ -184,161 +208,121 @@ func (t *tracer) failingTrails(ranked []*journal.Entry) map[*trail]bool {
 	return failing
 }
 
-// add shows each entry that fits, unless the trace already has its statement with that outcome. It reports whether it
-// has added the last one.
-func (t *tracer) add(rows int, entries ...*journal.Entry) (added bool) {
-	for _, e := range entries {
-		isRepeated := func(shown *journal.Entry) bool { return t.repeats(e, shown) }
-		added = len(t.shown) < MaxSteps && !slices.ContainsFunc(t.shown, isRepeated)
-		if !added {
-			continue
-		}
-		t.shown = append(t.shown, e)
-		if !t.fits(rows) {
-			t.shown, added = t.shown[:len(t.shown)-1], false
-		}
+// decidingEntry returns the entry with the caret. Otherwise it returns the statement that produced a query's result, or
+// that last wrote the wrong value or stopped its record.
+func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
+	ranked = lists.Filter(ranked, func(e *journal.Entry) bool { return !t.isHeading(e) })
+	if i := slices.IndexFunc(ranked, func(e *journal.Entry) bool { return isAt(e, t.Caret) }); i >= 0 {
+		return ranked[i]
 	}
-	return added
-}
-
-// repeats reports whether an entry adds little to one that is shown.
-func (t *tracer) repeats(e, shown *journal.Entry) bool {
-	switch {
-	case e.At != shown.At:
-		return false
-	case t.owner[e] == t.owner[shown]:
-		return t.skipped[e] == "" || shown.Kind == journal.Stop
+	ends := []journal.Kind{
+		journal.Write, journal.Unchanged, journal.Stop, journal.Error, journal.AckReturn, journal.Select,
 	}
-	return outcomeOf(e) == outcomeOf(shown) && (t.remarks[e].text == "" || t.remarks[e].text == t.remarks[shown].text)
-}
-
-func (t *tracer) fits(rows int) bool {
-	steps := t.steps()
-	return len(steps) <= MaxSteps && len(steps) <= rows
-}
-
-// expand adds the lines of the Go functions that some entries called. A function is expanded once.
-func (t *tracer) expand(rows int, entries []*journal.Entry) {
-	for _, e := range entries {
-		room := MaxSteps - len(t.steps())
-		calls := t.ownCalls(e)
-		if _, done := t.nested[e]; done || len(calls) == 0 || room <= 0 {
-			continue
-		}
-		var lines []Step
-		for _, call := range calls {
-			lines = append(lines, t.linesOf(call)...)
-		}
-		all := t.steps()
-		lines = slices.DeleteFunc(lines, func(s Step) bool {
-			return s.At != "" && slices.ContainsFunc(all, func(o Step) bool { return o.Depth == s.Depth && o.At == s.At })
-		})
-		t.nested[e] = t.shortened(lines, room)
-		if !t.fits(rows) {
-			t.nested[e] = nil
-		}
-	}
-}
-
-// shortened keeps n lines of a function, of which the last counts the others. It prefers the lines that name the wrong
-// field, then those with a result, and then the later ones.
-func (t *tracer) shortened(lines []Step, n int) []Step {
-	if len(lines) <= n {
-		return lines
-	}
-	rank := func(s Step) int {
-		for _, field := range t.Fields {
-			if name, ok := field.(string); ok && strings.Contains(strings.ToLower(s.Text), strings.ToLower(name)) {
-				return 2
-			}
-		}
-		return min(1, len(s.Text))
-	}
-	byRank := slices.SortedStableFunc(slices.Values(lines), func(a, b Step) int { return rank(a) - rank(b) })
-	omitted := byRank[:len(lines)-n+1]
-	lines = slices.DeleteFunc(lines, func(s Step) bool { return slices.Contains(omitted, s) })
-	return append(lines, Step{Depth: inFunction, Text: fmt.Sprintf("… %d more lines ran", len(omitted))})
-}
-
-// steps returns the lines so far. Each trail has a heading, and the trails are in the order of their first lines.
-func (t *tracer) steps() (out []Step) {
-	// A statement that is shown for several executions has the place of the first, so that a loop keeps its order.
-	places := map[*journal.Entry]*journal.Entry{}
-	for _, e := range t.shown {
-		places[e] = cmp.Or(append(t.executions(e), e)...)
-	}
-	entries := slices.SortedStableFunc(slices.Values(t.shown), func(a, b *journal.Entry) int {
-		ran, a, b := t.ran[t.owner[a]], places[a], places[b]
-		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(slices.Index(ran, a), slices.Index(ran, b)))
+	candidates := lists.Filter(ranked, func(e *journal.Entry) bool {
+		r := t.owner[e]
+		isOfQuery := r != nil && r.start.Kind == journal.Ask && e.Kind == journal.Bind
+		return t.failing[r] && (slices.Contains(ends, e.Kind) || t.diverted[e] || isOfQuery)
 	})
-	marked := slices.IndexFunc(t.shown, func(e *journal.Entry) bool { return isAt(e, t.Caret) })
-	owner := func(e *journal.Entry) string { return fmt.Sprintf("%p", t.owner[e]) }
-	for _, first := range lists.FirstOfEach(entries, 1, owner) {
-		r := t.owner[first]
-		if r != nil && r.start.Kind != journal.Run {
-			out = append(out, t.heading(r))
-		}
-		for _, e := range entries {
-			if t.owner[e] != r || r != nil && e == r.start {
-				continue
-			}
-			s := Step{At: positionOf(e), Text: t.result(e), Depth: inTrail, Marked: marked >= 0 && e == t.shown[marked]}
-			s.Deciding, s.DeadEnd = e == t.shown[max(0, marked)], t.deadEndOf(e)
-			if all := t.executions(e); len(all) > 0 {
-				s.Text += fmt.Sprintf(" (%d of %d)", slices.Index(all, e)+1, len(all))
-			}
-			if e.Kind == journal.Error && strings.Contains(t.Finding, e.Text) {
-				s.Text = "failed with this error"
-			}
-			if statement, _, isMacro := strings.Cut(e.At, Via); isMacro {
-				out, s.At, s.Depth = append(out, Step{At: s.At, Depth: inTrail}), statement, inFunction
-			}
-			out = append(append(out, s), t.nested[e]...)
-			if at, _, _ := strings.Cut(t.skipped[e], Via); at != "" && t.isOwn(at) && t.failing[r] {
-				out = append(out, Step{At: at, Text: "did not run", Depth: inTrail})
-			}
-		}
+	if len(candidates) == 0 {
+		return cmp.Or(ranked...)
 	}
-	return out
+	return slices.MaxFunc(candidates, func(a, b *journal.Entry) int {
+		return cmp.Or(cmp.Compare(t.relevance[a], t.relevance[b]), t.inOrder(a, b))
+	})
 }
 
-func (t *tracer) heading(r *trail) Step {
-	s := Step{At: r.start.At, Text: t.title(r)}
-	if first := t.firstAttempt(r); first != nil && r.attempt == 1 {
-		s.Text += ", again" // it may be a resend, or a new request with the same content
-	}
-	if remark := t.remarks[r.start].text; remark != "" {
-		s.Text += "; " + remark
-	} else if on := slices.IndexFunc(r.entries, func(e *journal.Entry) bool { return e.Why == journal.WhyOn }); on >= 0 {
-		s.At = r.entries[on].At
-	}
-	hidden := map[string]bool{}
-	for _, e := range t.ran[r] {
-		if e.Kind != journal.Launch {
-			hidden[e.At] = true
+// add shows the entries that belong to the selected rows and repeat no shown one, while the trace is shorter than limit.
+func (t *tracer) add(limit int, entries ...*journal.Entry) {
+	for _, e := range entries {
+		if t.size < limit && !t.repeats(e) && len(t.rows.conflicts(t.originOf(e).row)) == 0 {
+			t.show(limit, e)
 		}
 	}
+}
+
+// show adds an entry if all of its steps fit.
+func (t *tracer) show(limit int, e *journal.Entry) {
+	size := 1
+	isOfTrail := func(o *journal.Entry) bool { return t.owner[o] == t.owner[e] }
+	for _, needsStep := range []bool{
+		!slices.ContainsFunc(t.shown, isOfTrail), strings.Contains(t.statementAt(e), Via), t.skipped[e] != "",
+		t.statementAt(e) != e.At,
+	} {
+		if needsStep {
+			size++
+		}
+	}
+	if t.size+size <= limit {
+		t.shown, t.size = append(t.shown, e), t.size+size
+		t.rows.add(t.originOf(e).row)
+	}
+}
+
+// repeats reports whether an entry adds little to those that are shown.
+func (t *tracer) repeats(e *journal.Entry) bool {
+	return slices.ContainsFunc(t.shown, func(shown *journal.Entry) bool {
+		switch {
+		case e.At != shown.At:
+			return false
+		case t.owner[e] == t.owner[shown]:
+			isSameRow := slices.Equal(t.originOf(e).row.context(), t.originOf(shown).row.context())
+			return isSameRow && (t.skipped[e] == "" || shown.Kind == journal.Stop)
+		}
+		return outcomeOf(e) == outcomeOf(shown) && (t.remarks[e].text == "" || t.remarks[e].text == t.remarks[shown].text)
+	})
+}
+
+// addOtherRows shows the rows that have also contributed to the value, if they ran a statement that the trace lacks. The
+// other iterations of a loop and the other calls of a function can always contribute.
+func (t *tracer) addOtherRows(entries []*journal.Entry) {
+	isEmit := func(w *row) bool { return w.fan.isParallel() }
+	for _, e := range entries {
+		isKnown := func(shown *journal.Entry) bool {
+			return shown.At == e.At && (e.Kind != journal.Stop || shown.Kind == e.Kind)
+		}
+		if t.size >= MaxSteps || slices.ContainsFunc(t.shown, isKnown) {
+			continue
+		}
+		hasContributed := t.relevance[e] > 0 || len(t.relevance) == 0
+		if hasContributed || !slices.ContainsFunc(t.rows.conflicts(t.originOf(e).row), isEmit) {
+			t.show(MaxSteps, e)
+		}
+	}
+}
+
+// addOtherResults shows the statements that ran again in the selected rows, as in a macro, or that wrote several values.
+// It adds all of them or none.
+func (t *tracer) addOtherResults(limit int, entries []*journal.Entry) {
+	others := lists.Filter(entries, func(e *journal.Entry) bool {
+		isAlike := func(shown *journal.Entry) bool { return shown.At == e.At && shown.Kind == e.Kind }
+		return slices.ContainsFunc(t.shown, isAlike) && !slices.Contains(t.shown, e) && len(t.callsOf(e)) <= 1 &&
+			len(t.rows.conflicts(t.originOf(e).row)) == 0
+	})
+	if t.size+len(others) > limit {
+		return
+	}
+	for _, e := range others {
+		if len(t.rows.conflicts(t.originOf(e).row)) == 0 {
+			t.show(limit, e)
+		}
+	}
+}
+
+// expand adds the lines of the Go functions that the shown entries called, unless the trace has all of them already.
+func (t *tracer) expand(limit int) {
+	const minRoom, maxRoom = 3, 16
 	for _, e := range t.shown {
-		if t.owner[e] == r {
-			delete(hidden, e.At)
+		if _, done := t.nested[e]; done || limit-t.size < minRoom {
+			continue
 		}
+		lines := t.linesOf(e, min(limit-t.size, maxRoom))
+		isNew := func(s Step) bool { return !t.listed[s.At] && (s.At != "" || len(lines) == 1) }
+		if !slices.ContainsFunc(lines, isNew) {
+			lines = nil
+		}
+		for _, s := range lines {
+			t.listed[s.At] = true
+		}
+		t.nested[e], t.size = lines, t.size+len(lines)
 	}
-	if len(hidden) > 0 {
-		s.Text += " (" + plural.Count(len(hidden), "line") + " omitted)"
-	}
-	if !t.isOwn(s.At) {
-		s.At = ""
-	}
-	return s
-}
-
-// executions returns the entries of a trail that are like e, or nil if the trace shows them all.
-func (t *tracer) executions(e *journal.Entry) []*journal.Entry {
-	isAlike := func(o *journal.Entry) bool { return o.At == e.At && o.Kind == e.Kind && slices.Equal(o.Names, e.Names) }
-	alike := lists.Filter(t.ran[t.owner[e]], isAlike)
-	isHidden := func(o *journal.Entry) bool { return !slices.Contains(t.shown, o) }
-	if e.Kind == journal.Launch || !slices.ContainsFunc(alike, isHidden) {
-		return nil
-	}
-	return alike
 }

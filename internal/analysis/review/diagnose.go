@@ -10,32 +10,55 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// A rerun repeats the run of a finding with PathSteps. The question is nil unless an invariant says what is wrong.
-type rerun func() (*replay.Replay, *history.Question)
+// A rerun repeats the run of a finding with PathSteps. earlier is the journal of a previous run, which it must match. The
+// question is nil unless an invariant says what is wrong.
+type rerun func() (_ *replay.Replay, earlier []*journal.Entry, _ *history.Question)
 
-// diagnose adds to each error a trace, and the history of what its statement last did.
-func (r *reviewer) diagnose() {
-	runs := r.report.Runs // these replays check nothing
-	for i := range r.report.Findings {
-		f := &r.report.Findings[i]
-		wanted := f.Level == Error || isViolation(*f)
+// diagnose adds to each error a trace, and the history of what its statement last did. It returns false if a replay
+// hangs.
+func (r *reviewer) diagnose() bool {
+	r.Runs = new(int) // these replays check nothing
+	for i, f := range r.report.Findings {
+		wanted := f.Level == Error || isViolation(f)
 		if !wanted || r.reruns[f.Replay] == nil || r.Ctx.Err() != nil {
 			continue
 		}
-		p, q := r.reruns[f.Replay]()
-		r.addTrace(f, p, q)
-		if f.Level == Error {
-			f.History = historyOf(withoutCallers(p.Entries), *f)
+		hanging := r.watchdog.watch(cmp.Or(r.program.Patience, DefaultPatience), func() { r.explainByReplay(&f) })
+		if len(hanging) > 0 {
+			return false
 		}
+		r.report.Findings[i] = f
 	}
-	r.report.Runs = runs
+	return true
 }
 
-// traceRows is the room for the trace of a finding.
-const traceRows = 2 * history.MaxSteps
+func (r *reviewer) explainByReplay(f *Finding) {
+	p, earlier, q := r.reruns[f.Replay]()
+	if !sameEffects(p.Entries, earlier) {
+		f.Trace = history.Unavailable("a replay of this run gave other results")
+		return
+	}
+	r.addTrace(f, p, q)
+	if f.Level == Error {
+		f.History = historyOf(withoutCallers(p.Entries), *f)
+	}
+}
+
+// sameEffects reports whether two journals have the same writes, results and errors, in the same order.
+func sameEffects(a, b []*journal.Entry) bool {
+	isEffect := func(e *journal.Entry) bool {
+		return e.Kind == journal.Write || e.Kind == journal.AckReturn || e.Kind == journal.Answer || e.Kind == journal.Error
+	}
+	return slices.EqualFunc(lists.Filter(a, isEffect), lists.Filter(b, isEffect), func(x, y *journal.Entry) bool {
+		return x.Kind == y.Kind && x.Task == y.Task && x.Object == y.Object && value.Equal(x.New, y.New) &&
+			slices.EqualFunc(x.Path, y.Path, value.Equal)
+	})
+}
 
 func (r *reviewer) addTrace(f *Finding, p *replay.Replay, q *history.Question) {
 	switch e := lastAt(p.Entries, f.At); {
@@ -50,7 +73,7 @@ func (r *reviewer) addTrace(f *Finding, p *replay.Replay, q *history.Question) {
 		return
 	}
 	q.Until, q.Sources = int64(len(p.Entries)), r.program.Sources
-	q.NameOf, q.Watch = r.program.NameOf, r.program.Watch
+	q.NameOf = r.program.NameOf
 	q.Own = func(at string) bool {
 		file, _, _ := strings.Cut(at, ":")
 		return r.program.Sources[file] != nil || len(r.program.Sources) == 0 && runenv.IsOwn(at)
@@ -63,7 +86,7 @@ func (r *reviewer) addTrace(f *Finding, p *replay.Replay, q *history.Question) {
 	if (len(x.Suspects) > 0 || !x.Complete) && f.Code != report.WrongTask && f.Code != report.VolatileState {
 		f.Suspects = x.Suspects
 	}
-	f.Trace = x.Trace(history.TraceOptions{Caret: f.Caret(), Finding: f.Text, Rows: traceRows, Shrunk: true})
+	f.Trace = x.Trace(history.TraceOptions{Caret: f.Caret(), Finding: f.Text, Shrunk: true})
 	f.Trace.WithCode(r.program.Sources)
 	if f.Code == report.Invariant {
 		f.Lesson = cmp.Or(x.Lesson, f.Lesson)
@@ -89,9 +112,12 @@ func (t *trial) question() *history.Question {
 	q := &history.Question{Since: entryBefore(t.Outcomes[t.last:])}
 	for _, o := range v.read {
 		p := history.Place{Module: o.Module, PState: o.Name, Task: history.AnyTask}
-		for _, e := range t.Entries { // the error of invariant.Diff starts with the key
-			if e.Object == o.Name && len(e.Path) > 0 && strings.HasPrefix(v.err.Error(), "["+value.String(e.Path[0])+"]") {
-				p.Keys = e.Path[:1]
+		for _, e := range t.Entries {
+			if e.Object != o.Name {
+				continue
+			}
+			if keys := keysNamed(v.err.Error(), e); len(keys) > len(p.Keys) {
+				p.Keys = keys
 			}
 		}
 		q.Places = append(q.Places, p)
@@ -119,6 +145,32 @@ func (t *trial) question() *history.Question {
 		}
 	}
 	return q
+}
+
+// keysNamed returns the keys of an entry's path and value with which an error of invariant.Diff starts, as in ["a"][2].
+func keysNamed(text string, e *journal.Entry) (keys []any) {
+	take := func(k any) (ok bool) {
+		if text, ok = strings.CutPrefix(text, "["+value.String(k)+"]"); ok {
+			keys = append(keys, k)
+		}
+		return ok
+	}
+	for _, k := range e.Path {
+		if !take(k) {
+			return keys
+		}
+	}
+	for v := e.New; v != nil && strings.HasPrefix(text, "["); {
+		elements := brief.Elements(v)
+		v = nil
+		for element := range elements {
+			if take(element.Key) {
+				v = element.Value
+				break
+			}
+		}
+	}
+	return keys
 }
 
 // lastAt returns the last write or failure at a position, or else the last entry there, or nil.
@@ -172,6 +224,8 @@ func (r *reviewer) replayOf(gotLabel string, got replay.Scenario, wantLabel stri
 	out := &Replay{GotLabel: gotLabel, WantLabel: wantLabel, Journals: func() (_, _ []*journal.Entry) {
 		return withoutCallers(run(got).Entries), withoutCallers(run(want).Entries)
 	}}
-	r.reruns[out] = func() (*replay.Replay, *history.Question) { return run(got), nil }
+	r.reruns[out] = func() (*replay.Replay, []*journal.Entry, *history.Question) {
+		return run(got), run(got).Entries, nil
+	}
 	return out
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
@@ -96,11 +97,11 @@ func (g *inputSearch) reportFailure(t *trial, byMain bool) bool {
 		Level: Error, Lesson: "invariants", Input: sent.Lines(),
 		Replay: g.replayOf("with the generated input", t.Scenario, "", replay.Scenario{}),
 	}
-	g.reruns[f.Replay] = func() (*replay.Replay, *history.Question) {
+	g.reruns[f.Replay] = func() (*replay.Replay, []*journal.Entry, *history.Question) {
 		o := t.trialOptions
 		o.explains = true
 		again := g.try(t.given, o)
-		return again.Replay, again.question()
+		return again.Replay, t.Entries, again.question()
 	}
 	v := t.violation
 	if v == nil {

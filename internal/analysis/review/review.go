@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/golines"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
@@ -49,8 +49,8 @@ type Program struct {
 	Modules func() []*engine.Module
 	// Where, if set, returns the position of the statement that Main is running.
 	Where func() string
-	// Watch, if set, provides the lines that a call of a Go function ran.
-	Watch history.Watch
+	// Lines, if set, records the statements of the program's Go functions.
+	Lines *golines.Recorder
 	// NameOf, if set, returns the name of a function of an interpreted program, or "".
 	NameOf func(fn any) string
 	// Explain, if set, finds the positions in an error of Main.
@@ -61,6 +61,8 @@ type Program struct {
 	Enough func(soFar *Report) bool
 	// Progress, if set, is called with the report so far, before each check and after each finding.
 	Progress func(check string, soFar *Report)
+	// Settled, if set, receives the complete report before the traces are added.
+	Settled func(*Report)
 
 	scope *Scope // set by FirstViolation
 }
@@ -84,9 +86,25 @@ func Run(ctx context.Context, p Program) *Report {
 		return report.New(p.nothingToReview(nil))
 	}
 	defer runenv.Set(runenv.Get()) // an abandoned replay does not restore the settings
-	result, wallMillis := report.New(), time.Now().UnixMilli()
+	result, macros := report.New(), replay.Macros{}
+	defer macros.Unmark()
 	result.ReadComments(p.Sources)
-	defer func() { result.CheckComments(p.Input == nil) }()
+	reviewers := runChecks(ctx, p, result, macros)
+	result.CheckComments(p.Input == nil)
+	if p.Settled != nil {
+		p.Settled(result)
+	}
+	for _, r := range reviewers {
+		if !r.diagnose() {
+			break
+		}
+	}
+	return result
+}
+
+// runChecks fills a report, and returns the reviewers that can explain its findings.
+func runChecks(ctx context.Context, p Program, result *Report, macros replay.Macros) []*reviewer {
+	wallMillis := time.Now().UnixMilli()
 	initial := p.saveVariables()
 	recordAgain := func(idOffset int64) *recording {
 		for _, v := range initial {
@@ -118,7 +136,7 @@ func Run(ctx context.Context, p Program) *Report {
 	default:
 		again := recordAgain(0)
 		if !deterministic(result, rec, again, wallMillis) {
-			return result
+			return nil
 		}
 		// Large IDs cannot be confused with the amounts in later calls.
 		rec = again
@@ -130,8 +148,8 @@ func Run(ctx context.Context, p Program) *Report {
 	}
 	result.NotChecked = append(result.NotChecked, rec.gaps...)
 	result.Incomplete = rec.incomplete
-	covered, dog, macros := newCoverage(), &watchdog{}, replay.Macros{}
-	defer macros.Unmark()
+	covered, dog := newCoverage(), &watchdog{}
+	var finished []*reviewer
 	hanging := dog.watch(cmp.Or(p.Patience, DefaultPatience), func() {
 		for _, c := range rec.clusters {
 			if !slices.ContainsFunc(c.calls, (*replay.Call).IsWrite) || ctx.Err() != nil || p.Input != nil && result.Runs > 0 {
@@ -140,7 +158,7 @@ func Run(ctx context.Context, p Program) *Report {
 			r := &reviewer{
 				Runner: replay.Runner{
 					Ctx: ctx, Definitions: replay.DefinitionsOf(c.calls), Variables: c.variables, IDOffset: rec.idOffset,
-					HeldClock: c.heldClock, Macros: macros, Effort: p.Effort, Runs: &result.Runs,
+					HeldClock: c.heldClock, Macros: macros, Effort: p.Effort, Runs: &result.Runs, Lines: p.Lines,
 				},
 				program: &p, report: result, statements: &c.statements, watchdog: dog, covered: covered,
 				reruns:    map[*Replay]rerun{},
@@ -148,7 +166,7 @@ func Run(ctx context.Context, p Program) *Report {
 			}
 			r.prepare(c)
 			r.review(wallMillis, rec.err != nil)
-			r.diagnose()
+			finished = append(finished, r)
 		}
 	})
 	result.Problems = append(result.Problems, hanging...)
@@ -161,7 +179,10 @@ func Run(ctx context.Context, p Program) *Report {
 			result.Add(f)
 		}
 	}
-	return result
+	if len(hanging) > 0 { // a replay is still running
+		return nil
+	}
+	return finished
 }
 
 func (rec *recording) calls() (out []*replay.Call) {

@@ -171,6 +171,10 @@ func (c *compiler) typedCall(fn any, args []expr) (result expr, ok bool) {
 		return call2(c, fn, args), true
 	case func(float64, float64) float64:
 		return call2(c, fn, args), true
+	case func(any) bool:
+		return call1(c, fn, args), true
+	case func(int, int) int:
+		return call2(c, fn, args), true
 	case func(any, any) bool:
 		return call2(c, fn, args), true
 	case func(any, int) bool:

@@ -7,6 +7,7 @@ import (
 	"io"
 	"reflect"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/golines"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
@@ -28,8 +29,8 @@ type Options struct {
 	Kept *Kept
 	// Func receives the function values that lower.Config.Func asks for. It is nil if that is nil.
 	Func func(number int, fn any)
-	// Watcher receives the reports of the unit's probes. It is nil if Func is.
-	Watcher *host.Watcher
+	// Lines receives the reports of the unit's probes. It is nil if Func is.
+	Lines *golines.Recorder
 }
 
 // Linked is a program's surroundings.
@@ -83,8 +84,11 @@ func Link(u *lower.Unit, o Options) (*Linked, error) {
 			o.Func(number, fn)
 			return fn
 		})
-		l.vals["Watching"] = reflect.ValueOf(&o.Watcher.Active).Elem()
-		l.vals["Reached"], l.vals["Saw"] = reflect.ValueOf(o.Watcher.Reached), reflect.ValueOf(o.Watcher.Saw)
+		watching := &host.Cell{}
+		o.Lines.Probes, o.Lines.Active = u.Probes, &watching.N
+		o.Lines.Alone = func() bool { return !u.HidesGoroutines && l.host.Alone() }
+		l.vals["Watching"], l.vals["Resume"] = reflect.ValueOf(watching).Elem(), reflect.ValueOf(o.Lines.Resume)
+		l.vals["Reached"], l.vals["Saw"] = reflect.ValueOf(o.Lines.Reached), reflect.ValueOf(o.Lines.Saw)
 		l.vals["ReturnsPath"] = reflect.ValueOf(runenv.NotePath)
 	}
 	l.functions()

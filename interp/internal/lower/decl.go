@@ -330,7 +330,7 @@ func (f *fun) function(params []param, t *ast.FuncType, sig *types.Signature, bo
 		}
 		f.p("%s", strings.TrimSpace("return "+strings.Join(vals, ", ")))
 	}
-	f.stmts(body.List)
+	f.probedBody(body)
 }
 
 // startFunction writes the function that gives the package variables their values, in the

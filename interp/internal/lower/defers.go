@@ -24,7 +24,7 @@ func (f *fun) deferringBody(body *ast.BlockStmt) {
 			g.p("return")
 		}
 		g.open("fn := func() {")
-		g.stmts(body.List)
+		g.probedBody(body)
 		g.shut()
 	})
 	f.risk()

@@ -31,6 +31,7 @@ type fun struct {
 	exits   *exits // the loop whose body this function is, in a range over a function
 
 	checks []check
+	probes probing
 
 	pos   token.Pos // of the statement being written
 	risky bool      // the lines since the statement began can fail or take time

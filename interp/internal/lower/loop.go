@@ -62,7 +62,7 @@ func (f *fun) shortFor(s *ast.ForStmt, t *target, cond val, post []string) {
 	}
 	f.open("%s{", head)
 	f.loopBody(s.For, func() {
-		f.stmts(s.Body.List)
+		f.iteration(s, s.Body)
 		if t.usedCont {
 			f.landing(t.cont)
 		}
@@ -82,7 +82,7 @@ func (f *fun) longFor(s *ast.ForStmt, t *target, cond val, condLines, post []str
 			f.p("}")
 		}
 		f.open("{")
-		f.stmts(s.Body.List)
+		f.iteration(s, s.Body)
 		f.shut()
 		if t.usedCont {
 			f.landing(t.cont)

@@ -27,7 +27,7 @@ type Config struct {
 	Stops bool
 	// Func, if not nil, numbers each expression of the program that converts a function to any, or passes one to the
 	// DSL. The lowered text then reports the function value with that number to link.Options.Func. With Func, the code
-	// that Warns selects also gets a Probe in each statement.
+	// that Warns selects also gets probes in each statement.
 	Func func(ast.Node) int
 	// Warns, if not nil, selects the code that reports discarded client errors and missing map keys when it runs.
 	Warns func(token.Pos) bool

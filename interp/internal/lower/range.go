@@ -140,7 +140,7 @@ func (f *fun) inLoop(s *ast.RangeStmt, label, head string, first func()) {
 	f.open("%s {", head)
 	f.loopBody(s.For, func() {
 		first()
-		f.stmts(s.Body.List)
+		f.iteration(s, s.Body)
 	})
 	if t.usedCont {
 		f.landing(t.cont)

@@ -56,6 +56,7 @@ func (f *fun) rangeFunc(s *ast.RangeStmt, label string, sig *types.Signature) {
 	body := f.maker(s.Body, yield, f.free(s.Key, s.Value, s.Body), f.shared(s, x), func(g *fun) {
 		f.inherit(g)
 		g.exits = x
+		g.probes = probing{f.probes.call, make([]string, len(f.probes.counters))}
 		g.yieldBody(s, label, yield, x)
 	})
 	b := f.temp(body)
@@ -68,7 +69,7 @@ func (f *fun) rangeFunc(s *ast.RangeStmt, label string, sig *types.Signature) {
 // shared are the variables of the text that the body needs besides the program's own.
 func (f *fun) shared(s *ast.RangeStmt, x *exits) []*local {
 	out := append([]*local{x.state}, x.boxes...)
-	for _, lo := range []*local{f.frame, f.recover} {
+	for _, lo := range []*local{f.frame, f.recover, f.probes.call} {
 		if lo != nil {
 			out = append(out, lo)
 		}
@@ -106,7 +107,7 @@ func (g *fun) yieldBody(s *ast.RangeStmt, label string, yield *types.Signature, 
 		}
 		g.yielded(s, e, params[i])
 	}
-	g.loopBody(s.For, func() { g.stmts(s.Body.List) })
+	g.loopBody(s.For, func() { g.iteration(s, s.Body) })
 	g.pop()
 	g.p("return %s", g.l.boolean(true))
 	g.shut()

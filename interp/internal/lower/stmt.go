@@ -5,13 +5,13 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/golines"
 )
 
 func (f *fun) stmts(list []ast.Stmt) {
 	for _, s := range list {
-		f.probe(s, nil, nil)
-		f.step(s.Pos(), func() { f.stmt(s) })
-		f.probeResults(s)
+		f.probed(s, func() { f.step(s.Pos(), func() { f.stmt(s) }) })
 	}
 }
 
@@ -108,21 +108,25 @@ func (f *fun) ifStmt(s *ast.IfStmt) {
 		defer f.shut()
 		f.step(s.Init.Pos(), func() { f.stmt(s.Init) })
 	}
-	f.probeOperands(s, s.Cond)
+	f.probe(golines.Tested, s, s.Cond)
 	c := f.condition(s.Cond, f.typ(s.Cond))
 	f.open("if %s {", c.s)
+	f.probe(golines.True, s)
 	f.stmts(s.Body.List)
 	f.depth--
 	switch e := s.Else.(type) {
 	case nil:
 		f.p("}")
+		f.probe(golines.False, s) // the recorder ignores it after True
 	case *ast.BlockStmt:
 		f.open("} else {")
+		f.probe(golines.False, s)
 		f.stmts(e.List)
 		f.shut()
 	default:
 		f.open("} else {")
-		f.step(e.Pos(), func() { f.stmt(e) })
+		f.probe(golines.False, s)
+		f.stmts([]ast.Stmt{e})
 		f.shut()
 	}
 }
@@ -264,6 +268,10 @@ func (f *fun) labeled(s *ast.LabeledStmt) {
 	if f.pkg.gotos[f.info.Defs[s.Label]] {
 		f.landing("U_" + ident(label))
 	}
+	f.probed(s.Stmt, func() { f.withLabel(s, label) })
+}
+
+func (f *fun) withLabel(s *ast.LabeledStmt, label string) {
 	switch st := s.Stmt.(type) {
 	case *ast.ForStmt:
 		f.forStmt(st, label)

@@ -6,6 +6,8 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/golines"
 )
 
 // switchStmt writes a switch as a row of conditions, each with a jump behind the row.
@@ -17,7 +19,7 @@ func (f *fun) switchStmt(s *ast.SwitchStmt, label string) {
 		f.step(s.Init.Pos(), func() { f.stmt(s.Init) })
 	}
 	if s.Tag != nil {
-		f.probeOperands(s, s.Tag)
+		f.probe(golines.Tested, s, s.Tag)
 	}
 	tag := f.switchTag(s)
 	var clauses []*ast.CaseClause
@@ -79,14 +81,17 @@ func (f *fun) cases(clauses []*ast.CaseClause, tag *tag, t *target) {
 			last = c
 			continue
 		}
-		f.probeOperands(c, c.List...)
+		f.probe(golines.Started, c)
+		f.probe(golines.Tested, c, c.List...)
 		f.step(c.Pos(), func() { f.open("if %s {", f.anyCase(c, tag)) })
+		f.probe(golines.True, c)
 		f.stmts(c.Body)
 		if i < len(clauses)-1 || last != nil {
 			t.usedBrk = true
 			f.p("goto %s", t.brk)
 		}
 		f.shut()
+		f.probe(golines.False, c)
 	}
 	if last != nil {
 		f.stmts(last.Body)

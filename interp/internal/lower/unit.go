@@ -4,6 +4,8 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/golines"
 )
 
 // Unit is a lowered program: source text in the small language that the interpreter runs
@@ -26,8 +28,10 @@ type Unit struct {
 	Variables []*types.Var
 	// Marks are P0, P1, ...: positions of statements.
 	Marks []token.Pos
-	// Probes are those that the text names in its calls of Reached and Saw.
-	Probes []Probe
+	// Probes are those that the text names in its calls of Reached.
+	Probes []golines.Probe
+	// HidesGoroutines is set if code with probes can run on goroutines that the host does not count.
+	HidesGoroutines bool
 	// Tables are the methods that compiled code can call.
 	Tables []Table
 	// Impls are the program's interfaces that a compiled value is tested against.

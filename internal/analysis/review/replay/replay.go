@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -111,6 +112,10 @@ func (r *Runner) Run(s Scenario) *Replay {
 	var observer dataflow.Observer // nil suspends that of a grader
 	if s.PathSteps {
 		p.Code = &history.Code{Recorded: func() int { return len(p.Entries) }}
+		// A cache that earlier replays have filled would show lines that a first run does not execute.
+		if !slices.ContainsFunc(r.Variables, (*snapshot.Snapshot).IsPartial) {
+			p.Code.Lines = r.Lines
+		}
 		observer = p.Code
 	}
 	defer dataflow.Observe(observer)()

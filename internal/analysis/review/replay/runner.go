@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
+	"github.com/ramaworkshop/ramaworkshop/internal/golines"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 )
@@ -35,6 +36,8 @@ type Runner struct {
 	// HeldClock is set if Main controls the clock with a SimTime.
 	HeldClock bool
 	Macros    Macros
+	// Lines, if not nil, records the statements of Go functions in a replay with PathSteps.
+	Lines *golines.Recorder
 
 	Trace []*Call
 	// Generates has the IDs of the calls that returned generated values.

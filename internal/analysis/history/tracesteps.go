@@ -1,0 +1,165 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// This file turns the entries that a tracer has selected into steps.
+
+// steps returns the trace. Each trail has a heading, and the trails are in the order of their first lines.
+func (t *tracer) steps() (out []Step) {
+	entries := slices.SortedStableFunc(slices.Values(t.shown), t.inOrder)
+	shownRows, labeled := selection{}, map[*row]bool{}
+	for _, e := range entries {
+		for _, w := range t.originOf(e).row.context() {
+			if !slices.Contains(shownRows[w.fan], w) {
+				shownRows[w.fan] = append(shownRows[w.fan], w)
+			}
+		}
+	}
+	// A row is named at its first line or, if the trace has an alternative to it, at each line.
+	labelsOf := func(e *journal.Entry) (labels []string) {
+		for _, w := range slices.Backward(t.originOf(e).row.context()) {
+			isUnify := w.fan.scope == dataflow.MergeScope && w.fan.at == ""
+			if len(shownRows[w.fan]) > 1 || !labeled[w] && !isUnify {
+				labels, labeled[w] = append(labels, t.label(w, t.statementAt(e))), true
+			}
+		}
+		return append(labels, t.whichWrite(e)...)
+	}
+	owner := func(e *journal.Entry) string { return fmt.Sprintf("%p", t.owner[e]) }
+	for _, first := range lists.FirstOfEach(entries, 1, owner) {
+		r := t.owner[first]
+		if r == nil && len(out) > 0 {
+			out = append(out, Step{Text: "outside any topology"})
+		} else if r != nil && (r.start.Kind != journal.Run || len(out) > 0) {
+			out = append(out, t.heading(r))
+		}
+		for _, e := range entries {
+			if t.owner[e] == r && !t.isHeading(e) {
+				out = append(out, t.stepsOf(e, labelsOf(e))...)
+			}
+		}
+	}
+	return out
+}
+
+func (t *tracer) inOrder(a, b *journal.Entry) int { return t.originOf(a).order - t.originOf(b).order }
+
+func (t *tracer) isHeading(e *journal.Entry) bool { return t.owner[e] != nil && e == t.owner[e].start }
+
+// statementAt returns the position of an entry's dataflow statement. A panic itself has the position of a Go statement.
+func (t *tracer) statementAt(e *journal.Entry) string {
+	if x := t.originOf(e).statement; e.Kind == journal.Error && x != nil && t.isOwn(x.at) {
+		return x.at
+	}
+	return e.At
+}
+
+// stepsOf returns the step of an entry, and those that belong to it.
+func (t *tracer) stepsOf(e *journal.Entry, labels []string) (out []Step) {
+	s := Step{
+		At: t.statementAt(e), Text: t.result(e), Depth: inTrail, DeadEnd: t.deadEndOf(e), Deciding: e == t.deciding,
+		Marked: e == t.deciding && isAt(e, t.Caret),
+	}
+	if e.Kind == journal.Error && strings.Contains(t.Finding, e.Text) {
+		s.Text = "failed with this error"
+	}
+	nested := t.nested[e]
+	if s.At != e.At {
+		nested, s.Marked = withPanic(nested, Step{At: e.At, Text: "failed here", Depth: inFunction, Marked: s.Marked}), false
+	}
+	if len(labels) > 0 {
+		s.Text = strings.TrimSpace(s.Text + " (" + strings.Join(labels, ", ") + ")")
+	}
+	if statement, caller, isMacro := strings.Cut(s.At, Via); isMacro {
+		out, s.At, s.Depth = append(out, Step{At: caller, Depth: inTrail}), statement, inFunction
+	}
+	out = append(out, s)
+	for _, line := range nested {
+		line.Depth += s.Depth - inTrail
+		out = append(out, line)
+	}
+	if at := t.notRun(e); at != "" {
+		out = append(out, Step{At: at, Text: "did not run", Depth: inTrail})
+	}
+	return out
+}
+
+// withPanic puts the step of a panic in the place of the statement that did not finish, or else at the end.
+func withPanic(lines []Step, failed Step) []Step {
+	for i, s := range slices.Backward(lines) {
+		if lineOf(s.At) == lineOf(failed.At) && s.Text == "" {
+			failed.Depth = s.Depth
+			return slices.Concat(lines[:i], []Step{failed}, lines[i+1:])
+		}
+	}
+	return append(lines, failed)
+}
+
+// notRun returns the position of the write that a Stop has kept the failing record from, or "".
+func (t *tracer) notRun(e *journal.Entry) string {
+	at, _, _ := strings.Cut(t.skipped[e], Via)
+	if !t.isOwn(at) || !t.failing[t.owner[e]] {
+		return ""
+	}
+	stopped := selection{}
+	stopped.add(t.originOf(e).row)
+	for _, other := range t.ran[t.owner[e]] { // another branch or iteration may have reached it
+		if other.At == t.skipped[e] && len(stopped.conflicts(t.originOf(other).row)) == 0 {
+			return ""
+		}
+	}
+	return at
+}
+
+// whichWrite returns a label for a write, unless the trace has all writes of its statement.
+func (t *tracer) whichWrite(e *journal.Entry) []string {
+	x := t.originOf(e).statement
+	isHidden := func(o *journal.Entry) bool { return !slices.Contains(t.shown, t.located(o)) }
+	if e.Kind != journal.Write || x == nil {
+		return nil
+	}
+	writes := lists.Filter(x.entries, func(o *journal.Entry) bool { return o.Kind == journal.Write })
+	if !slices.ContainsFunc(writes, isHidden) {
+		return nil
+	}
+	return []string{fmt.Sprintf("write %d of %d", slices.Index(writes, t.Entry(e.ID))+1, len(writes))}
+}
+
+func (t *tracer) heading(r *trail) Step {
+	s := Step{At: r.start.At, Text: t.title(r)}
+	if first := t.firstAttempt(r); first != nil && r.attempt == 1 {
+		s.Text += ", again" // it may be a resend, or a new request with the same content
+	}
+	if remark := t.remarks[r.start].text; remark != "" {
+		s.Text += "; " + remark
+	} else if on := slices.IndexFunc(r.entries, func(e *journal.Entry) bool { return e.Why == journal.WhyOn }); on >= 0 {
+		s.At = r.entries[on].At
+	}
+	hidden := map[string]bool{}
+	for _, e := range t.ran[r] {
+		if e.Kind != journal.Launch {
+			hidden[e.At] = true
+		}
+	}
+	for _, e := range t.shown {
+		if t.owner[e] == r {
+			delete(hidden, e.At)
+		}
+	}
+	if len(hidden) > 0 {
+		s.Text += " (" + plural.Count(len(hidden), "line") + " omitted)"
+	}
+	if !t.isOwn(s.At) {
+		s.At = ""
+	}
+	return s
+}
