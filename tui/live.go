@@ -131,8 +131,8 @@ func (d *promptDock) open() (cmd tea.Cmd) {
 // the prompt cannot repeat, it opens the graded run instead.
 func (d *promptDock) openAtFailure() tea.Cmd {
 	b := d.bench
-	if x, ok := b.subject.(*subject.Exercise); ok && b.focus == pane.Verdict {
-		if why := x.OpenUnrepeatable(); why != "" {
+	if b.focus == pane.Verdict {
+		if why := b.subject.OpenUnrepeatable(); why != "" {
 			b.showRecorded()
 			b.turnTo(pane.Partitions)
 			b.ui.notice = why + " This is its graded run. Press ← or → to step, or 8 for the prompt."

@@ -40,6 +40,8 @@ type Subject interface {
 	Prompt() Prompt
 	// Failure returns the failure with which the prompt should start when it is opened from a pane, or nil.
 	Failure(focus pane.ID) Failure
+	// OpenUnrepeatable goes to the selected failure in its recorded run if the prompt cannot repeat it, and says why.
+	OpenUnrepeatable() string
 
 	// Recorded returns the subject's own run. The methods that store a run in it do not show it.
 	Recorded() *runview.Run
@@ -122,6 +124,7 @@ func (b *base) Title() string                              { return b.title }
 func (b *base) Status() string                             { return "" }
 func (b *base) NoPane(id pane.ID) string                   { return "There is no " + string(id) + " pane here." }
 func (b *base) Prompt() Prompt                             { return b.prompt }
+func (b *base) OpenUnrepeatable() string                   { return "" }
 func (b *base) Failure(pane.ID) Failure                    { return nil }
 func (b *base) Recorded() *runview.Run                     { return b.run }
 func (b *base) Describe(*runview.Run) Description          { return Description{Of: "Main"} }
