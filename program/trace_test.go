@@ -2,6 +2,7 @@ package program_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,24 +55,69 @@ func TestTraceOfGoFunctions(t *testing.T) {
 		return n
 	}
 	return -1`, []string{"false, with n = 4", "true, with m = 0", "n += 2  n = 6", "true, with n = 6", "returned 6", "!n = 100", "!-1"}},
-		{"differs", "\n calls++\n return n + 1 + calls", []string{"ran differently when it was repeated", "!calls ="}},
+		{"package variable", "\n calls++\n return n + 1 + calls", []string{"calls = 5", "returned 12"}},
 		{"panic", "\n var p *struct{ N int }\n if p != nil && p.N > 0 {\n return 0\n }\n return p.N", []string{"false, with p = nil", "(marked)"}},
 		{"long loop", `
 	sum := []int{}
 	for i := range 1_000_000 {
 		sum = append(sum, i)
 	}
-	return len(sum)`, []string{"1000000 iterations", "sum = [0, 1, 2,", "returned 1000000"}},
+	return len(sum)`, []string{"iteration 100 of 1000000", "sum = [0 1 2 ", "returned 1000000"}},
 		{"recursion", "\n if n < 2000 {\n return next(n + 1)\n }\n return n", []string{"false, with n = 2000", "returned 2000"}},
 		{"huge and cyclic values", `
 	type node struct{ text string; next *node }
 	a := &node{text: strings.Repeat("x", 1<<20)}
 	a.next = a
 	defer fmt.Print("not again")
-	return 7`, []string{`a = {text: "xxx`, "returned 7"}},
-		{"many lines", strings.Repeat("\n n++", 40) + "\n return n", []string{"more lines ran", "returned 120"}},
+	return 7`, []string{`a = node{text: "xxx`, "returned 7"}},
+		{"many lines", strings.Repeat("\n n++", 40) + "\n return n", []string{"lines of Go omitted", "returned 120"}},
+		{"return from a long loop", `
+	for i := 0; ; i++ {
+		if i == 4999 {
+			return i
+		}
+	}`, []string{"iteration 5000 of 5000", "earlier lines were not recorded", "returned 4999"}},
+		{"jump out of a long loop", `
+outer:
+	for range 2 {
+		for i := range 500 {
+			if i == 400 {
+				break outer
+			}
+		}
 	}
-	for _, c := range cases[:suite.Size(3, len(cases))] {
+	return 9`, []string{"iteration 100 of at least 101", "reached its limit"}},
+		{"deep recursion", "\n if n%50_000 == 49_999 {\n return 0\n }\n return next(n + 1)", []string{"reached its limit", "!true"}},
+		{"base case", "\n if n == 5 {\n return 0\n }\n return next(n + 1)", []string{"5 levels deeper", "true, with n = 5"}},
+		{"goroutine", `
+	done := make(chan int)
+	go func() { done <- n + 7 }()
+	return <-done`, []string{"the program uses goroutines", "!done <- n + 7  "}},
+		{"operands that do not exist", `
+	m, list := map[any]int{}, []int{1}
+	var key any = list
+	if n < 0 && (list[n+5] > 0 || list[7] > 0 || m[key] > 0) {
+		return 0
+	}
+	list[0] = 8
+	return 8`, []string{"false, with n = 8", "list[0] = 8", "!list[7] ="}},
+		{"a condition with an effect", `
+	bump := func() bool { n = 40; return true }
+	if bump() && n == 40 {
+		return 9
+	}
+	return 0`, []string{"n == 40  true", "!with n = 9"}},
+		{"iterator, defer and recover", `
+	defer func() { recover() }()
+	for word := range strings.SplitSeq("a b", " ") {
+		n += len(word)
+	}
+	panic(n)`, []string{`iteration 2 of 2, with word = "b"`, "n = 2", "recover()"}},
+	}
+	for _, c := range cases[:suite.Few(t, 3, len(cases))] {
+		if (c.name == "long loop" || c.name == "deep recursion") && !suite.Long() {
+			continue
+		}
 		more := "\nvar calls int\nvar _ = strings.Repeat\nfunc next(n int) int {" + c.body + "\n}\n"
 		_, trace := traceOf(t, g, "first-module", more, "ops.Inc", "next", `"fmt"`, `"fmt"; "strings"`,
 			`"github.com/ramaworkshop/ramaworkshop/rama/ops"`, "")
@@ -97,6 +143,63 @@ func TestTraceHasLinesOutsideTheJournal(t *testing.T) {
 	for _, c := range cases[:suite.Size(2, len(cases))] {
 		if _, trace := traceOf(t, g, c.id, "", c.right, c.wrong); !strings.Contains(trace, c.want) {
 			t.Errorf("%s: want %q in %s", c.id, c.want, trace)
+		}
+	}
+}
+
+func TestTraceFollowsOneRow(t *testing.T) {
+	t.Parallel()
+	g := program.NewGrader()
+	defer g.Close()
+	const declarations = `
+var sizes = GoOp("sizes", func(emit Emitter) {
+	for _, size := range []int{10, 20, 30} {
+		emit("", size)
+	}
+})
+var down = RamaOp("down", In("*n"), If(ops.Gt("*n", 0), Self(ops.Dec("*n")), Emit()).Else(Emit(), Emit()))
+func isBig(name string) bool { return len(name) > 9 }
+`
+	cases := []struct{ before, want, not string }{
+		{`sizes.Call().Out("*size"),
+Filter(ops.Lt("*size", 30)),`, "iteration 2 of 3, with size = 20", "size = 10"},
+		{`Cond(
+Case(Call(isBig, "*name")),
+Case(true, ops.Range(0, 2))),`, `isBig("alice") returned false`, "returned false; true"},
+		{`AllPartition(),
+HashPartition("*name"),`, "row 4 of 4", "no partitioner"},
+		{`down.Call(1000),`, "of 1001", "no trace"},
+	}
+	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
+		_, trace := traceOf(t, g, "first-module", declarations, "LocalTransform(", c.before+"\nLocalTransform(")
+		if !strings.Contains(trace, c.want) || strings.Contains(trace, c.not) {
+			t.Errorf("want %q and not %q in %s", c.want, c.not, trace)
+		}
+	}
+}
+
+// The search for empty reads repeats the run. These answers survive only the first one.
+func TestVerdictSurvivesItsExplanation(t *testing.T) {
+	t.Parallel()
+	g := program.NewGrader()
+	defer g.Close()
+	e := exercises.All().Find("first-module")
+	endings := []string{"new(sync.Mutex).Unlock()", "for {}"}
+	for _, ending := range endings[:suite.Size(1, len(endings))] {
+		text := strings.NewReplacer("ops.Inc", "next", `"fmt"`, `"fmt"; "sync"`).Replace(string(e.Solution)) + `
+var _, _ = ops.Inc, sync.OnceFunc
+var next = func(calls int) func(int) int {
+	return func(n int) int {
+		if calls++; calls > 5 {
+			` + ending + `
+		}
+		return n + 2
+	}
+}(0)`
+		v, err := g.Grade(t.Context(), e, []byte(text), exercises.Options{})
+		isAboutCount := func(c grade.Check) bool { return c.Name == "alice is counted" && c.Got == "6" }
+		if err != nil || v.Status != grade.NotYet || !slices.ContainsFunc(v.Checks, isAboutCount) {
+			t.Errorf("%s: %v, %+v", ending, err, v)
 		}
 	}
 }

@@ -15,8 +15,10 @@ import (
 // error fails the event.
 type GoFunc struct {
 	Name string
-	fn   reflect.Value
-	in   []reflect.Type
+	// Emits is set for the function of a GoOp.
+	Emits bool
+	fn    reflect.Value
+	in    []reflect.Type
 	// variadic is the type of each further argument, nil when there are none.
 	variadic reflect.Type
 	results  int // without the error

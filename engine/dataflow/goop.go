@@ -36,7 +36,7 @@ func NewGoOp(name string, fn any) (*GoOp, error) {
 		return nil, fmt.Errorf("the Go function of %s must have no return value, or return only an error: use the Emitter "+
 			"to emit results", name)
 	}
-	g.Name = name
+	g.Name, g.Emits = name, true
 	return &GoOp{name, g}, nil
 }
 

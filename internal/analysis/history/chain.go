@@ -57,6 +57,8 @@ type chain struct {
 	skipped map[*journal.Entry]string
 	// withPaths caches the results of located.
 	withPaths map[*journal.Entry]*journal.Entry
+	// lastWrite is the latest write to the wrong value since it was correct, or nil.
+	lastWrite *journal.Entry
 	// work is the number of entries that may still be examined.
 	work int
 }
@@ -118,6 +120,21 @@ func (c *chain) followResult(e *journal.Entry) {
 		c.followQuery(r.until(e.ID))
 	default:
 		c.follow(e, 1)
+	}
+}
+
+// followLastWrite finds c.lastWrite, however many records have mentioned its key since.
+func (c *chain) followLastWrite(p Place) {
+	for _, e := range slices.Backward(c.entries[min(c.Since, c.Until):c.Until]) {
+		switch {
+		case e.Module != p.Module:
+		case e.Kind == journal.Launch:
+			return
+		case p.isWrittenBy(e) && p.isOn(e) && !c.isUndone(e):
+			c.lastWrite = e
+			c.follow(e, minRelevance)
+			return
+		}
 	}
 }
 

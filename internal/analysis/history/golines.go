@@ -44,8 +44,7 @@ func (c *chain) linesOf(e *journal.Entry, room int) []Step {
 	gap := ""
 	for _, call := range c.ownCalls(e) {
 		l.until = math.MaxInt
-		hasEmitter := call.fn.CheckArity(len(call.args)) != nil
-		if o := c.originOf(e); hasEmitter && o.row != nil && o.row.parent == o.statement {
+		if o := c.originOf(e); call.fn.Emits && o.row != nil && o.row.parent == o.statement {
 			l.until = o.row.time
 		}
 		if call.lines != nil && l.until > 0 {

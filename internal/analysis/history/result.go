@@ -16,8 +16,12 @@ import (
 func (c *chain) result(e *journal.Entry) string {
 	var parts []string
 	for _, call := range c.ownCalls(e) {
+		if call.fn.Emits && e.Vals != nil {
+			continue
+		}
 		// The statement's own text has a result that it has bound or written.
-		isKnown := len(call.results) == 1 &&
+		isDropped := e.Kind == journal.Bind && e.Names == nil && c.code.at(e.At).verb == ""
+		isKnown := len(call.results) == 1 && !isDropped &&
 			(hasAny(e.Vals, call.results) || e.Kind == journal.Write && hasAny([]any{e.New}, call.results))
 		if text, isChange := c.describeCall(call); !isKnown || call.of > 1 || isChange && e.Kind != journal.Write {
 			parts = append(parts, text)
@@ -92,6 +96,9 @@ func (x *Index) shortDeadEnd(steps []path.Step) string {
 	i := slices.IndexFunc(steps, func(s path.Step) bool { return s.Visited == 0 })
 	if i < 0 && len(steps) > 0 && steps[len(steps)-1].Nav == "None" {
 		return "there was no value to remove"
+	}
+	if i < 0 && len(steps) > 0 && steps[len(steps)-1].Visited > 1 {
+		return fmt.Sprintf("all %d values stayed the same", steps[len(steps)-1].Visited)
 	}
 	if i < 0 && len(steps) > 0 && len(steps[len(steps)-1].First) > 0 {
 		return "the value was already " + x.list(steps[len(steps)-1].First[:1])

@@ -90,6 +90,9 @@ func (x *Index) Explain(code *Code, q Question) Explanation {
 		c.Fields = slices.Concat(c.Fields, p.Keys)
 		c.followValue(p, nil, q.Until, 1)
 	}
+	if len(q.Places) == 1 && len(q.Places[0].Keys) > 0 && len(q.Elements) == 0 {
+		c.followLastWrite(q.Places[0])
+	}
 	c.followPath(x.Entry(q.Select))
 	for _, id := range q.Results {
 		c.followResult(x.Entry(id))

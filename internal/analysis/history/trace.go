@@ -107,6 +107,9 @@ func (t *tracer) choose(ranked []*journal.Entry) {
 	if t.deciding != nil {
 		t.add(MaxSteps, t.deciding)
 	}
+	if slices.Contains(ranked, t.lastWrite) && t.lastWrite != t.deciding {
+		t.show(MaxSteps, t.lastWrite)
+	}
 	t.add(MaxSteps, lists.Filter(ranked, func(e *journal.Entry) bool {
 		isEarlierAttempt := t.remarks[e].text != "" && repeated[t.owner[e]] && t.remarks[e].lesson != lessonOnTasks
 		standsOut := t.levelOf(e) > note || t.skipped[e] != "" || isAt(e, t.Caret) || isAt(e, t.Pointed)
