@@ -19,6 +19,8 @@ type row struct {
 	parent, cause *execution
 	// time is that of the observation.
 	time int
+	// These cache the results of context and choices.
+	cachedContext, cachedChoices []*row
 }
 
 // A fan groups the rows that are alternatives to each other, such as those of one Explode.
@@ -109,7 +111,13 @@ func (r *row) outward(next func(*row) *row) iter.Seq[*row] {
 
 // context returns the rows that tell r from its alternatives, innermost first. Of the calls of a recursive function,
 // only the innermost one counts.
-func (r *row) context() (rows []*row) {
+func (r *row) context() []*row {
+	if r == nil {
+		return nil
+	} else if r.cachedContext != nil {
+		return r.cachedContext
+	}
+	rows := []*row{}
 	calls := map[*fan]int{} // the length of rows after each function's innermost call
 	for w := range r.outward(parentOf) {
 		if n, isRecursive := calls[w.fan]; isRecursive {
@@ -121,7 +129,25 @@ func (r *row) context() (rows []*row) {
 			}
 		}
 	}
-	return rows
+	r.cachedContext = slices.Clip(rows)
+	return r.cachedContext
+}
+
+// choices returns the context, and the rows of loops and operations that have emitted it.
+func (r *row) choices() []*row {
+	if r == nil {
+		return nil
+	} else if r.cachedChoices != nil {
+		return r.cachedChoices
+	}
+	r.cachedChoices = r.context()
+	for w := range r.outward(causeOf) {
+		isRepeated := w.fan.scope == dataflow.EmitScope || w.fan.scope == dataflow.IterationScope
+		if isRepeated && w.fan.size > 1 && !slices.Contains(r.context(), w) {
+			r.cachedChoices = append(r.cachedChoices, w)
+		}
+	}
+	return r.cachedChoices
 }
 
 // A selection has the rows that a trace follows, by fan.
@@ -132,17 +158,9 @@ func (s selection) conflicts(r *row) (rows []*row) {
 	if len(s) == 0 {
 		return nil
 	}
-	consider := func(w *row) {
-		if len(s[w.fan]) > 0 && !slices.Contains(s[w.fan], w) && !slices.Contains(rows, w) {
+	for _, w := range r.choices() {
+		if selected := s[w.fan]; len(selected) > 0 && !slices.Contains(selected, w) {
 			rows = append(rows, w)
-		}
-	}
-	for _, w := range r.context() {
-		consider(w)
-	}
-	for w := range r.outward(causeOf) {
-		if w.fan.size > 1 && (w.fan.scope == dataflow.EmitScope || w.fan.scope == dataflow.IterationScope) {
-			consider(w)
 		}
 	}
 	return rows
