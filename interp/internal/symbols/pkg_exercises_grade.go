@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "3ceb17988dd8022c",
+		API:        "18a0037bcbb96d50",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Advice":         reflect.ValueOf((*grade.Advice)(nil)),

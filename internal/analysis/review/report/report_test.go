@@ -1,8 +1,11 @@
 package report
 
 import (
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 )
 
 func TestRepeatedAdviceIsExplainedOnce(t *testing.T) {
@@ -16,5 +19,17 @@ func TestRepeatedAdviceIsExplainedOnce(t *testing.T) {
 		if got := strings.Count(b.String(), text); got != want {
 			t.Errorf("%q appears %d times, want %d:\n%s", text, got, want, &b)
 		}
+	}
+}
+
+func TestFindingLeadsWithItsStatement(t *testing.T) {
+	r := New()
+	r.Findings = []Finding{{At: "main.go:2:1", Text: "It is wrong. It was retried.", Trace: traceview.Trace{
+		{Text: "a record"}, {At: "main.go:2:1", Code: "f()", Text: "wrote", Depth: 1, Deciding: true},
+	}}}
+	var b strings.Builder
+	r.Write(&b, nil, nil)
+	if !regexp.MustCompile(`(?s)is wrong.*f\(\).*wrote.*a record.*was retried.*Remedy`).MatchString(b.String()) {
+		t.Errorf("got\n%s", &b)
 	}
 }
