@@ -14,7 +14,7 @@ import (
 
 const (
 	// minExcerpt is the width below which a part of a value is not recognizable.
-	minExcerpt = 7
+	minExcerpt = 6
 	// maxLevels is the number of nested collections that are shown in part. It bounds the time spent on a deep value.
 	maxLevels = 8
 )

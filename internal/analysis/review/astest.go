@@ -11,9 +11,11 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -105,7 +107,9 @@ func (g *inputSearch) replayInput(steps []Step) {
 	t := g.try(in, trialOptions{invariants: g.open(), allTicks: true, traces: true})
 	g.report.Inputs++
 	for _, r := range t.refused {
-		g.misused(r.by.at, "This assumption refuses %s, so the input was not replayed as given.", r.Call)
+		// A test prints this message, so the record is spelled as a program would print it.
+		g.misused(r.by.at, "This assumption refuses %s, so the input was not replayed as given.",
+			brief.Text(value.String(r.Call.Args[0]), fields.ShownWidth))
 	}
 	switch {
 	case t.violation != nil || t.Poison != nil:

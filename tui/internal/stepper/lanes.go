@@ -199,14 +199,19 @@ func (l *laneLayout) otherRowsOf(task, n int) (rows []laneRow, omitted int) {
 	})
 }
 
-// drawCells draws several tasks on each line, each with its first row.
+// drawCells draws several tasks on each line, each with its first row and the number of further ones.
 func (l *laneLayout) drawCells(tasks []int, columns, cellWidth int) (lines []string) {
 	for row := range slices.Chunk(tasks, columns) {
 		line := draw.Spaces(marginWidth)
 		for _, task := range row {
 			text := draw.Muted.Render("empty")
-			if rows, _ := l.otherRowsOf(task, 1); len(rows) > 0 {
-				text, _ = rows[0].oneLine(l.Keys, 0, cellWidth-l.nameWidth-len("   ")-1)
+			if rows, omitted := l.otherRowsOf(task, 1); len(rows) > 0 {
+				count := ""
+				if omitted > 0 {
+					count = draw.Muted.Render(" +" + strconv.Itoa(omitted))
+				}
+				text, _ = rows[0].oneLine(l.Keys, 0, cellWidth-l.nameWidth-len("   ")-1-draw.Width(count))
+				text += count
 			}
 			line += draw.Fit(draw.Title.Render(draw.Pad(l.name(task), l.nameWidth))+"   "+text, cellWidth)
 		}
