@@ -29,9 +29,9 @@ func (v *Verdict) Outlook() string {
 	switch {
 	case v.Status != grade.NotYet || !compiles:
 	case v.SolutionChecks == 0:
-		return "More checks may follow once these pass."
+		return "More checks may follow once nothing fails."
 	case len(v.Checks) < v.SolutionChecks:
-		return "More checks follow once these pass."
+		return "More checks follow once nothing fails."
 	}
 	return ""
 }

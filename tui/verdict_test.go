@@ -227,10 +227,10 @@ func TestLateTraceMovesNothingAboveIt(t *testing.T) {
 
 func TestProgressCountsChecksThatHaveNotRun(t *testing.T) {
 	for total, want := range map[int]string{
-		15: "1 of 15 checks passed; More checks follow once these pass.",
+		15: "1 of 15 checks passed; More checks follow once nothing fails.",
 		2:  "1 of 2 checks passed; ",
 		1:  "1 of 2 checks passed; ",
-		0:  "1 check passed so far; More checks may follow once these pass.",
+		0:  "1 check passed so far; More checks may follow once nothing fails.",
 	} {
 		a := attemptAt("", nil, grade.Check{Status: grade.Passed}, grade.Check{Status: grade.NotYet})
 		a.Result.Verdict.SolutionChecks = total
