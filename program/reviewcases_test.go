@@ -107,8 +107,8 @@ const (
 )
 
 var lastWins = reviewCase{module: batch + setM + ") // !invariant", main: highest + sendOne, want: []string{
-	`["ana"] is 1 instead of 2. The last record wrote $$m`,
-	`Input: 1. *d R{id: "r1", k: "ana", n: 2} 2. *d R{id: "r1", k: "ana", n: 1} History of`, "!Results were not checked",
+	`["ana"] is 1 instead of 2.`, `The last record wrote $$m`,
+	`Input: 1. *d R{"r1", "ana", 2} 2. *d R{"r1", "ana", 1} History of`, "!Results were not checked",
 }}
 
 var reviewCases = []reviewCase{
