@@ -20,6 +20,8 @@ func TestTraceHasTheCause(t *testing.T) {
 		{"polls", "random-depot", "DeclareDepot", "no partitioner follows"},
 		{"polls", "hop-between", `HashPartition("*poll")`, "the first attempt ended"},
 		{"orders", "last", "Compound", "$$"},
+		{"schema-errors", "age-left", "return Path", "failed, and wrote nothing"},
+		{"my-lists", "omits-unnamed", "Filter", "stopped"},
 		{"polls", "never-retries", "NoRetry", "has not retried"},
 		{"polls", "tried-alone", "s.Source", "overtook this retry"},
 		{"polls", "no-voters", `HashPartition("*by")`, "with no write to $$voters"},

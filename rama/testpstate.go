@@ -68,7 +68,7 @@ func (s testState) Transform(p *path.Compiled, e *path.Env) error {
 
 func (s testState) Clear(e *path.Env) error {
 	return s.t.commit(func() error {
-		defer s.t.told.transformed(nil)
+		defer s.t.told.transformed(nil, false)
 		return s.t.p.Clear(e)
 	})
 }
@@ -153,8 +153,11 @@ func (t *TestPState) Transform(path ...Nav) error {
 func (t *TestPState) transform(c *path.Compiled, e *path.Env) error {
 	steps := e.Steps
 	return t.commit(func() error {
-		defer t.told.transformed(steps)
-		return t.p.Transform(c, e)
+		succeeded := false
+		defer func() { t.told.transformed(steps, succeeded) }()
+		err := t.p.Transform(c, e)
+		succeeded = err == nil
+		return err
 	})
 }
 

@@ -65,7 +65,7 @@ func (t tested) env() *path.Env {
 
 // transformed adds the writes of a finished transform to the journal. It attaches steps, the trace of the transform's
 // path, to the first entry.
-func (t tested) transformed(steps *path.Steps) {
+func (t tested) transformed(steps *path.Steps, succeeded bool) {
 	if t.journal == nil {
 		return
 	}
@@ -73,6 +73,9 @@ func (t tested) transformed(steps *path.Steps) {
 	*t.pendingWrites = nil
 	if len(writes) == 0 && steps != nil {
 		writes = []journal.Entry{{Kind: journal.Unchanged, Object: testObject}}
+	}
+	if steps != nil && !succeeded {
+		writes[0].Why = journal.WhyFailed
 	}
 	for i, e := range writes {
 		if i == 0 {

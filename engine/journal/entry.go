@@ -99,6 +99,9 @@ const (
 	WhySubSource, WhyOn          = "SubSource", "On"
 )
 
+// WhyFailed is the Why of the first entry of a TestPState's transform that has failed.
+const WhyFailed = "failed"
+
 // WhyTick is the Why of an Append to a tick depot.
 const WhyTick = "Tick"
 

@@ -219,6 +219,8 @@ func (e *evidence) histories(
 	case read.Kind == journal.Select:
 		o.Until, q.Select = read.ID, read.ID
 		return ofValue(e.narrow(read, &o)), certain
+	case read.Kind == journal.Answer && !returned(read, e.got): // the check is about a part of the result
+		o.Focus = append(e.namedRow(read), o.Focus...)
 	}
 	return of(read.ID), certain
 }
@@ -250,9 +252,12 @@ func (e *evidence) lastInput() int64 {
 func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, certain bool) {
 	var all, unchecked []*journal.Entry // the newest first
 	acks := slices.ContainsFunc(e.entries, func(a *journal.Entry) bool { return a.Kind == journal.AckReturn })
+	mayLackAck, hasQueried := acks || e.got == nil, false
 	for _, entry := range slices.Backward(e.entries[input:]) {
 		k := entry.Kind
-		if k == journal.Select || k == journal.Answer || k == journal.Ack && (acks || e.got == nil) {
+		hasQueried = hasQueried || k == journal.Answer
+		isAck := k == journal.Ack && (len(entry.Vals) > 0 || mayLackAck && !hasQueried)
+		if k == journal.Select || k == journal.Answer || isAck {
 			all = append(all, entry)
 			if n := len(e.passes); (n == 0 || entry.ID > e.passes[n-1]) && (k != journal.Ack || len(entry.Vals) > 0) {
 				unchecked = append(unchecked, entry)
@@ -329,6 +334,25 @@ func (e *evidence) readOfPart() *journal.Entry {
 		}
 	}
 	return nil
+}
+
+// namedRow returns a string or ID that a query has bound and that the finding names, other than its arguments, or nil.
+func (e *evidence) namedRow(answer *journal.Entry) []any {
+	names, named := e.idNames(), []any(nil)
+	words := strings.FieldsFunc(names.Apply(e.finding), func(r rune) bool { return strings.ContainsRune(" .,()\n", r) })
+	for _, entry := range slices.Backward(e.entries[:answer.ID]) {
+		if entry.Kind == journal.Ask && entry.Cause == 0 {
+			named = slices.DeleteFunc(named, func(v any) bool { return slices.ContainsFunc(entry.Vals, equalTo(v)) })
+			break
+		}
+		for _, v := range entry.Vals {
+			isName := value.KindOf(v) == value.KindString || value.KindOf(v) == value.KindUUID
+			if entry.Kind == journal.Bind && isName && slices.Contains(words, names.Apply(value.Brief(v))) {
+				named = append(named, v)
+			}
+		}
+	}
+	return named[max(0, len(named)-1):]
 }
 
 // quotesAck reports whether an entry is an ack with a string that the finding quotes.

@@ -199,7 +199,7 @@ func lostHop(attempt *trail) *journal.Entry {
 func (c *chain) stopsOnlyRetry(e *journal.Entry) bool {
 	r := c.trail(e.ID)
 	first := c.firstAttempt(r)
-	if first == nil || first.source != r.source || !c.diverted[e] {
+	if first == nil || first.source != r.source || first.attempt == r.attempt || !c.diverted[e] {
 		return false
 	}
 	reached := false
@@ -222,7 +222,7 @@ func (c *chain) skipsRest(e *journal.Entry, attempt *trail) bool {
 func (c *chain) changesAgain(e *journal.Entry) bool {
 	r := c.trail(e.ID)
 	first := c.firstAttempt(r)
-	if first == nil || first.source != r.source || e.Kind != journal.Write {
+	if first == nil || first.source != r.source || first.attempt == r.attempt || e.Kind != journal.Write {
 		return false
 	}
 	return e.Container != journal.InSet && !value.Equal(e.Old, e.New) &&

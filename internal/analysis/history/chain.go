@@ -425,9 +425,13 @@ func (c *chain) followRows(e *journal.Entry, batch *trail, relevance float64) {
 	rows := lists.Filter(c.entries[batch.start.ID:e.ID], func(row *journal.Entry) bool {
 		return row.Kind == journal.Row && (row.At == e.At || c.code.at(e.At).after[row.At])
 	})
-	hasKey := func(row *journal.Entry) bool { return involves(row, e.Path) }
-	if slices.ContainsFunc(rows, hasKey) {
-		rows = lists.Filter(rows, hasKey)
+	isName := func(v any) bool { return value.KindOf(v) == value.KindString || value.KindOf(v) == value.KindUUID }
+	_, changed := Differences(e.Old, e.New)
+	for _, keys := range [][]any{e.Path, lists.Filter(slices.Concat(changed, e.Vals), isName)} {
+		hasKey := func(row *journal.Entry) bool { return involves(row, keys[:min(len(keys), maxListed)]) }
+		if slices.ContainsFunc(rows, hasKey) {
+			rows = lists.Filter(rows, hasKey)
+		}
 	}
 	for _, row := range rows[max(0, len(rows)-maxRecordsPerValue):] {
 		c.follow(row, relevance)
@@ -452,7 +456,7 @@ func (c *chain) located(e *journal.Entry) *journal.Entry {
 	for _, p := range slices.Backward(c.code.paths) {
 		if fmt.Sprint(p.navigators) == fmt.Sprint(names) {
 			moved := *e
-			moved.At, c.withPaths[e] = p.at, &moved
+			moved.At, c.withPaths[e], c.withPaths[&moved] = p.at, &moved, &moved
 			break
 		}
 	}

@@ -119,7 +119,7 @@ func (x *indexer) add(e *journal.Entry) *trail {
 		r := x.beginRecord(e, e)
 		if outer := x.trail(e.Event); outer != nil {
 			r.batch = outer.batch
-			if r.record == nil && r.batch != nil { // all ticks have one offset
+			if r.batch != nil { // one attempt can read a record twice, and all ticks have one offset
 				r.attempt = r.batch.attempt
 			}
 			x.trailOf[e.Event-1] = r // the event's next entries belong to this record

@@ -46,8 +46,12 @@ func (c *chain) effect(e *journal.Entry) string {
 		return place + ": " + c.changedFields(e.Old, e.New) + c.rollback(e)
 	case e.Kind == journal.Write:
 		return place + ": " + c.change(e, keys) + c.rollback(e)
+	case e.Kind == journal.Unchanged && e.Why == journal.WhyFailed:
+		return "failed, and wrote nothing"
 	case e.Kind == journal.Unchanged:
 		return "wrote nothing: " + c.shortDeadEnd(e.Steps)
+	case e.Kind == journal.Select && e.Why != "":
+		return "failed: " + c.cut(e.Why, maxCode)
 	case e.Kind == journal.Select && len(e.Vals) == 0 && len(e.Steps) > 0:
 		return c.shortDeadEnd(e.Steps)
 	case e.Kind == journal.Select:
@@ -109,7 +113,8 @@ func (x *Index) shortDeadEnd(steps []path.Step) string {
 // deadEndOf returns where the path of an entry ended, or the zero value if it reached something.
 func (x *Index) deadEndOf(e *journal.Entry) DeadEnd {
 	i := slices.IndexFunc(e.Steps, func(s path.Step) bool { return s.Visited == 0 })
-	if i < 0 || e.Kind == journal.Write || e.Kind == journal.Bind || e.Kind == journal.Branch {
+	hasFailed := e.Why == journal.WhyFailed || e.Kind == journal.Select && e.Why != ""
+	if i < 0 || hasFailed || e.Kind == journal.Write || e.Kind == journal.Bind || e.Kind == journal.Branch {
 		return DeadEnd{}
 	}
 	d := DeadEnd{Navigator: x.navigators(e.Steps[i : i+1]), Index: i, Length: len(e.Steps), Received: 1}

@@ -186,6 +186,8 @@ func (c *chain) label(r *row, at string) string {
 		noun = "iteration"
 	case dataflow.CallScope:
 		noun = "call"
+	case dataflow.MergeScope:
+		noun = "merged row"
 	}
 	text := fmt.Sprintf("%s %d of %d", noun, r.number, r.fan.last)
 	source, _, _ := strings.Cut(r.fan.at, Via)

@@ -20,7 +20,7 @@ import (
 const MaxSteps = 32
 
 // shortTrace is the length up to which a trace includes records other than the failing one.
-const shortTrace = 15
+const shortTrace = 13
 
 // TraceOptions describe the report in which a trace appears.
 type TraceOptions struct {
@@ -211,26 +211,37 @@ func (t *tracer) failingTrails(ranked []*journal.Entry) map[*trail]bool {
 	return failing
 }
 
-// decidingEntry returns the entry with the caret. Otherwise it returns the statement that produced a query's result, or
-// that last wrote the wrong value or stopped its record.
+// decidingEntry returns the entry with the caret, or the one that the finding is about. Otherwise it returns the
+// statement that computed a query's result, or that last wrote the wrong value or stopped its record.
 func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
 	ranked = lists.Filter(ranked, func(e *journal.Entry) bool { return !t.isHeading(e) })
-	if i := slices.IndexFunc(ranked, func(e *journal.Entry) bool { return isAt(e, t.Caret) }); i >= 0 {
-		return ranked[i]
+	for _, at := range []string{t.Caret, t.Pointed} {
+		onLine := lists.Filter(ranked, func(e *journal.Entry) bool {
+			return isAt(e, at) && (at == t.Caret || t.failing[t.owner[e]])
+		})
+		if len(onLine) > 0 {
+			return onLine[max(0, slices.IndexFunc(onLine, func(e *journal.Entry) bool { return positionOf(e) == at }))]
+		}
 	}
 	ends := []journal.Kind{
 		journal.Write, journal.Unchanged, journal.Stop, journal.Error, journal.AckReturn, journal.Select,
 	}
 	candidates := lists.Filter(ranked, func(e *journal.Entry) bool {
 		r := t.owner[e]
-		isOfQuery := r != nil && r.start.Kind == journal.Ask && e.Kind == journal.Bind
+		isOfQuery := r != nil && r.start.Kind == journal.Ask && e.Kind == journal.Bind && t.decides(e)
 		return t.failing[r] && (slices.Contains(ends, e.Kind) || t.diverted[e] || isOfQuery)
 	})
 	if len(candidates) == 0 {
 		return cmp.Or(ranked...)
 	}
+	writesField := func(e *journal.Entry) int { // a TestPState has no chain
+		if len(t.relevance) == 0 && hasAny(e.Path, t.Fields) {
+			return 1
+		}
+		return 0
+	}
 	return slices.MaxFunc(candidates, func(a, b *journal.Entry) int {
-		return cmp.Or(cmp.Compare(t.relevance[a], t.relevance[b]), t.inOrder(a, b))
+		return cmp.Or(cmp.Compare(t.relevance[a], t.relevance[b]), writesField(a)-writesField(b), t.inOrder(a, b))
 	})
 }
 

@@ -16,20 +16,13 @@ import (
 // steps returns the trace. Each trail has a heading, and the trails are in the order of their first lines.
 func (t *tracer) steps() (out []Step) {
 	entries := slices.SortedStableFunc(slices.Values(t.shown), t.inOrder)
-	shownRows, labeled := selection{}, map[*row]bool{}
-	for _, e := range entries {
-		for _, w := range t.originOf(e).row.context() {
-			if !slices.Contains(shownRows[w.fan], w) {
-				shownRows[w.fan] = append(shownRows[w.fan], w)
-			}
-		}
-	}
-	// A row is named at its first line or, if the trace has an alternative to it, at each line.
+	// A label applies until another row of its fan is named. A view can show the deciding statement by itself.
+	named := map[*fan]*row{}
 	labelsOf := func(e *journal.Entry) (labels []string) {
 		for _, w := range slices.Backward(t.originOf(e).row.context()) {
-			isUnify := w.fan.scope == dataflow.MergeScope && w.fan.at == ""
-			if len(shownRows[w.fan]) > 1 || !labeled[w] && !isUnify {
-				labels, labeled[w] = append(labels, t.label(w, t.statementAt(e))), true
+			isOnlyUnify := w.fan.scope == dataflow.MergeScope && w.fan.at == "" && len(t.rows[w.fan]) == 1
+			if (named[w.fan] != w || e == t.deciding) && !isOnlyUnify {
+				labels, named[w.fan] = append(labels, t.label(w, t.statementAt(e))), w
 			}
 		}
 		return append(labels, t.whichWrite(e)...)

@@ -52,7 +52,13 @@ func (r *reviewer) explainByReplay(f *Finding) {
 // sameEffects reports whether two journals have the same writes, results and errors, in the same order.
 func sameEffects(a, b []*journal.Entry) bool {
 	isEffect := func(e *journal.Entry) bool {
-		return e.Kind == journal.Write || e.Kind == journal.AckReturn || e.Kind == journal.Answer || e.Kind == journal.Error
+		// Only a journal with PathSteps omits the writes that change nothing.
+		isRepeated := value.Equal(e.Old, e.New)
+		if e.Container == journal.InSet {
+			isRepeated = e.Old != nil
+		}
+		isChange := e.Kind == journal.Write && (e.Removed || !isRepeated)
+		return isChange || e.Kind == journal.AckReturn || e.Kind == journal.Answer || e.Kind == journal.Error
 	}
 	return slices.EqualFunc(lists.Filter(a, isEffect), lists.Filter(b, isEffect), func(x, y *journal.Entry) bool {
 		return x.Kind == y.Kind && x.Task == y.Task && x.Object == y.Object && value.Equal(x.New, y.New) &&

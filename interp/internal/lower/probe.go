@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/golines"
 )
@@ -165,10 +166,18 @@ func variablesOf(loop ast.Stmt) []ast.Expr {
 		return []ast.Expr{s.Key, s.Value}
 	}
 	s := loop.(*ast.ForStmt)
-	if init, ok := s.Init.(*ast.AssignStmt); ok {
-		return init.Lhs
+	if s.Init != nil {
+		return assignedBy(s.Init)
 	}
 	return []ast.Expr{s.Cond}
+}
+
+// assignedBy returns the left side of an assignment, and nil for any other statement.
+func assignedBy(s ast.Stmt) []ast.Expr {
+	if a, ok := s.(*ast.AssignStmt); ok {
+		return slices.Clip(a.Lhs)
+	}
+	return nil
 }
 
 // probeResults follows a simple statement with a probe for the variables that it may have changed.

@@ -108,7 +108,7 @@ func (f *fun) ifStmt(s *ast.IfStmt) {
 		defer f.shut()
 		f.step(s.Init.Pos(), func() { f.stmt(s.Init) })
 	}
-	f.probe(golines.Tested, s, s.Cond)
+	f.probe(golines.Tested, s, append(assignedBy(s.Init), s.Cond)...)
 	c := f.condition(s.Cond, f.typ(s.Cond))
 	f.open("if %s {", c.s)
 	f.probe(golines.True, s)
