@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
 // idNamer names the results of NewUUID after the variables to which a program assigns them.
@@ -77,9 +79,14 @@ func (n *idNamer) made(id [16]byte) {
 		return
 	}
 	n.pending[line] = names[1:]
-	if names[0] != "" {
-		n.named = append(n.named, grade.NamedID{ID: uuid.UUID(id).String(), Name: idnames.Identifier(names[0])})
+	if names[0] == "" {
+		return
 	}
+	name := idnames.Unique(names[0], func(name string) bool {
+		_, isCommand := syntax.Parse(name) // the prompt could not use such a name
+		return isCommand || slices.ContainsFunc(n.named, func(other grade.NamedID) bool { return other.Name == name })
+	})
+	n.named = append(n.named, grade.NamedID{ID: uuid.UUID(id).String(), Name: name})
 }
 
 func (n *idNamer) names() []grade.NamedID {

@@ -20,6 +20,7 @@ var floors = map[string]int{
 	"internal/snapshot":            1,
 	"internal/analysis":            3,
 	"internal/linediff":            1,
+	"internal/brief":               1,
 	"internal/lists":               1,
 	"internal/suite":               1,
 	"engine/value":                 1,

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
-	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
 // A Failure is a recorded run that went wrong, up to the read that showed it. Run.Offer repeats it at the prompt.
@@ -46,11 +46,6 @@ func runUntil(v *exercises.Verdict, c grade.Check) []*journal.Entry {
 		end = call.From
 	}
 	return v.Journal[:min(end, len(v.Journal))]
-}
-
-// HasRecords reports whether the run of a failed check has records to repeat.
-func HasRecords(v *exercises.Verdict, c grade.Check) bool {
-	return slices.ContainsFunc(sinceLaunches(runUntil(v, c)), isClientAppend)
 }
 
 // FailedCheck returns the run that led to a failed check. It returns nil if no record was appended in it.
@@ -249,7 +244,14 @@ func (f *Failure) findCompared(got, want any) bool {
 func (f *Failure) findLast() {
 	for _, e := range f.sinceLastAppend() {
 		if isEventError(e) && !slices.ContainsFunc(f.entries, isFault) {
-			f.read = read{eventError: e.Text, certain: true}
+			f.read = read{}
+			for _, r := range f.lastReads() {
+				if r.Kind == journal.Answer && r.Topology == e.Topology && r.Text != "" { // the event belongs to a query
+					f.readAgain(r)
+					break
+				}
+			}
+			f.eventError, f.certain = e.Text, true
 			return
 		}
 	}
@@ -388,7 +390,7 @@ func elements(v any) []any {
 func arguments(values []any) string {
 	var texts []string
 	for _, v := range values {
-		texts = append(texts, program.GoSyntax(v))
+		texts = append(texts, govalue.ForPrompt(v))
 	}
 	return strings.Join(texts, ", ")
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // NameIDs makes the panes show UUIDs by the names that a grader or Main gave them.
@@ -31,9 +31,9 @@ func (t *Travel) applyNames() {
 // MarkWrong marks the value that a check has rejected, at the current position only. If the check names no PState
 // value, the panes show what the current record or query is about to return.
 func (t *Travel) MarkWrong(l grade.Labels) {
-	t.wrong, t.wrongAt = nil, t.Pos
+	t.wrong, t.wrongAt, t.laterResult = nil, t.Pos, nil
 	checked := slices.Min(append(slices.Collect(maps.Values(l.Failed)), t.Limit))
-	if t.laterResult = nil; len(l.Failed) > 0 && l.PState == "" {
+	if len(l.Failed) > 0 && l.PState == "" {
 		t.laterResult = t.resultUntil(checked)
 	}
 	parsed, _ := value.Parse(l.Keys)
@@ -51,7 +51,7 @@ func (t *Travel) MarkWrong(l grade.Labels) {
 	t.GoTo(checked)
 	if m := t.fold.Modules[l.Module]; m != nil && m.PStates[l.PState] != nil {
 		t.wrong = wrong
-		t.wrongValue, _ = valueview.At(m.PStates[l.PState].Tasks[l.Task], keys...)
+		t.wrongValue, _ = brief.At(m.PStates[l.PState].Tasks[l.Task], keys...)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -83,7 +84,8 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 	if len(names) > 1 {
 		header += fmt.Sprintf(" · %d of %d", v.Object%len(names)+1, len(names)) + v.Selection.Hint(", o for next")
 	}
-	steps := append(stepLines(t, w, h/3), t.Sampled.pstateNotes(p.Name, w)...)
+	notes := t.Sampled.pstateNotes(p.Name, w)
+	steps := append(stepLines(t, w, h/3), notes...)
 	body := max(1, h-1-len(steps))
 	var rows []string
 	at, to := -1, -1
@@ -96,8 +98,13 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 		}
 	}
 	if len(rows) == 0 {
+		steps = append(stepLines(t, w, h-4-len(notes)), notes...)
 		empty := t.Sampled.emptyMessage(p.Name)
 		return append([]string{draw.Muted.Render(draw.Truncate(header, w)), "", empty, ""}, steps...)
+	}
+	if len(rows) < body { // the path gets the rows that the data leaves
+		steps = append(stepLines(t, w, h-1-len(rows)-len(notes)), notes...)
+		body = h - 1 - len(steps)
 	}
 	v.FollowRange(t.Pos, at, to, len(rows), body)
 	v.Selection.Follow(&v.Scroll, t.Pos, at, len(rows), body)
@@ -162,7 +169,7 @@ func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (ro
 		} else if tr.Write == nil && how != crowded {
 			tr.Marks, tr.MarkGlyph = t.recentMarks(partition{m.Name, p.Name, task}, tasks[task]), draw.Changed.Render("~")
 		}
-		empty := valueview.IsEmpty(tasks[task]) || tasks[task] == nil
+		empty := brief.IsEmpty(tasks[task]) || tasks[task] == nil
 		concerned := tr.Write != nil || here && read || task == markedTask
 		if empty && !concerned {
 			continue

@@ -51,18 +51,18 @@ func TestKeyColors(t *testing.T) {
 		{"", "al", `"al"`},
 		{"*count", int64(3), "3"},
 		{"*id", int64(3), on(three, "3")},
-		{"", value.NewRecord(user, int64(3), int64(3)), "User{id: " + on(three, "3") + ", age: 3}"},
+		{"", value.NewRecord(user, int64(3), int64(3)), "User{" + on(three, "3") + ", 3}"},
 		{"", value.NewMap(value.Entry{K: int64(3), V: int64(3)}), "{" + on(three, "3") + ": 3}"},
 		{"", value.NewMap(value.Entry{K: "us", V: "alice"}), "{" + on(us, `"us"`) + ": " + on(alice, `"alice"`) + "}"},
 		{"", value.NewSet(int64(3), int64(5)), "#{" + on(three, "3") + " 5}"},
 		{"", value.NewList(int64(3), value.NewList("a", "b")), "[3 " + on(pair, `["a" "b"]`) + "]"},
 		{"", nil, "nil"},
 	} {
-		got := k.FormatNamed(c.name, c.v)
+		got := k.FormatNamed(c.name, c.v, MaxFormatted)
 		if got != c.want {
 			t.Errorf("%s %s: %q, want %q", c.name, Format(c.v), got, c.want)
 		}
-		if plain := ansi.Strip(got); plain != Format(c.v) || (*KeyColors)(nil).FormatNamed(c.name, c.v) != plain {
+		if plain := ansi.Strip(got); plain != Format(c.v) || (*KeyColors)(nil).FormatNamed(c.name, c.v, MaxFormatted) != plain {
 			t.Errorf("%q is printed as %q", Format(c.v), plain)
 		}
 	}

@@ -6,7 +6,9 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -20,6 +22,10 @@ type Attempt struct {
 	Source    *stepper.SourceFile // of Result
 	Untouched bool                // Result is about the start file
 	Seconds   int                 // how long the current grading has taken
+
+	// prospects caches Prospect for the checks of prospectsOf, because it reads the whole journal.
+	prospects   map[string]live.Prospect
+	prospectsOf *exercises.Verdict
 }
 
 // Update takes the state of a grading event.
@@ -183,13 +189,16 @@ func NothingRan(a *Attempt) string {
 	return "The run launched no module, so there is nothing to step through."
 }
 
-// Holding says how many checks hold.
+// Holding says how many checks have passed. It gives a total only if that includes the checks that have not run.
 func (a *Attempt) Holding() string {
 	held, all := a.Held()
-	if all == 1 {
-		return strconv.Itoa(held) + " of 1 check passed"
+	if v := a.Result.Verdict; v.Status != grade.Passed {
+		if v.SolutionChecks == 0 {
+			return plural.Count(held, "check") + " passed so far"
+		}
+		all = max(all, v.SolutionChecks)
 	}
-	return strconv.Itoa(held) + " of " + strconv.Itoa(all) + " checks passed"
+	return strconv.Itoa(held) + " of " + plural.Count(all, "check") + " passed"
 }
 
 // Held is how many checks hold, of how many.

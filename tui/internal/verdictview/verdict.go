@@ -21,10 +21,9 @@ import (
 
 // View shows the checks of a verdict. One of them is selected.
 type View struct {
-	draw.Scroll
-	Cursor int
+	List
 	// compared are the comparisons that were drawn, as every frame needs them.
-	compared map[comparison]compared
+	compared map[comparison][]string
 }
 
 // comparison is what compare makes lines of.
@@ -33,37 +32,22 @@ type comparison struct {
 	w         int
 }
 
-// compared is what came of it; cramped says that it would be trees if there were more room.
-type compared struct {
-	lines   []string
-	cramped bool
-}
-
 // compare is the function, done once.
-func (v *View) compare(want, got string, w int, names []string) compared {
+func (v *View) compare(want, got string, w int, names []string) []string {
 	key := comparison{want, got, w}
 	c, ok := v.compared[key]
 	if !ok {
 		if len(v.compared) == 0 || len(v.compared) > 1000 {
-			v.compared = map[comparison]compared{}
+			v.compared = map[comparison][]string{}
 		}
-		c.lines = valueview.Compare(want, got, w, names...)
-		if w < valueview.MinSideBySide {
-			_, _, c.cramped = valueview.AsTrees(want, got, valueview.MinSideBySide)
-		}
+		c = valueview.Compare(want, got, w, names...)
 		v.compared[key] = c
 	}
 	return c
 }
 
-// Move selects another failed check. At the first or last one it scrolls, because a check can be taller than the pane.
-func (v *View) Move(d int, a *Attempt) {
-	to := max(0, min(v.Cursor+d, len(a.Failed())-1))
-	if to == v.Cursor {
-		v.By(d)
-	}
-	v.Cursor = to
-}
+// Move scrolls through the selected check, or selects another failed one.
+func (v *View) Move(d int, a *Attempt) { v.Step(d, len(a.Failed())) }
 
 // Selected is the selected check, nil when there is none.
 func (v *View) Selected(a *Attempt) *Checks {
@@ -80,18 +64,18 @@ type Keys struct {
 	Continuation string
 }
 
+const checkIndent = "    "
+
 // Render draws the verdict.
 func (v *View) Render(w, h int, a *Attempt, keys Keys) []string {
 	lines, from, to := v.lines(w, a, keys)
-	if now := [2]int{v.Cursor + 1, h}; now != v.Followed && to > from {
-		v.Followed = now
-		v.Reveal(to-1, h)
-		v.Reveal(from, h)
-		if v.Cursor == 0 {
-			v.Top = 0 // what is above the first check
+	lines = v.Show(lines, from, to, w, h)
+	if isCut := v.below > 0 && len(lines) > 1; isCut && keys.Own { // the keys of a tall check stay in view
+		for _, row := range checkKeys(*v.Selected(a), a) {
+			lines[len(lines)-1] = draw.Truncate(checkIndent+row, w)
 		}
 	}
-	return v.Visible(lines, w, h)
+	return lines
 }
 
 // lines are all lines, and which of them are the selected check.
@@ -117,13 +101,19 @@ func (v *View) lines(w int, a *Attempt, keys Keys) (lines []string, from, to int
 		}
 		lines = append(lines, v.checkLines(c, mark, w, a, keys.Own && i == v.Cursor)...)
 		if i == v.Cursor {
-			to = len(lines)
+			to = len(lines) - 1 // without the blank line
 		}
 	}
 	if a.Result.Verdict != nil {
 		if held, _ := a.Held(); held > 0 {
 			lines = append(lines, "  "+draw.Success.Render("✓ ")+plural.Count(held, "check")+" passed")
 		}
+		if note := a.Result.Verdict.Outlook(); note != "" {
+			lines = append(lines, draw.Indent(draw.Wrap(draw.Muted.Render(note), w-2), "  ")...)
+		}
+	}
+	if n := len(lines); n > 0 && lines[n-1] == "" {
+		lines = lines[:n-1]
 	}
 	return lines, from, to
 }
@@ -193,29 +183,22 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys b
 		name += draw.Muted.Render(" ×" + strconv.Itoa(c.Times))
 	}
 	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
-	const lead = "    "
-	text := checkText{width: w - len(lead), used: len(lines)}
+	text := checkText{width: w - len(checkIndent)}
 	text.Check, text.ids = withNames(c.Check, a.ids())
-	shown := v.compare(text.Want, text.Got, text.width, text.ids)
-	text.comparison = shown.lines
-	var keys []string
-	if shown.cramped && offersKeys {
-		keys = append(keys, draw.Muted.Render("Press ")+draw.Key.Render("z")+draw.Muted.Render(" to compare them as trees."))
-	}
-	if marked := c.Trace != nil && c.Trace.HasCaret() && !a.Source.HasOthers(); c.At != "" && !marked {
+	text.comparison = v.compare(text.Want, text.Got, text.width, text.ids)
+	if c.At != "" && (!text.tracesPosition() || a.Source.HasOthers()) {
 		text.position = PositionLines(a.Source, c.At, text.width)
 	}
-	body := append(slices.Clone(shown.lines), draw.Muted.Render("Same cause as above."))
+	body := append(slices.Clone(text.comparison), draw.Muted.Render("Same cause as above."))
 	if !c.Again {
 		body = text.lines()
 	}
 	if offersKeys {
-		keys = append(keys, checkKeys(c, a)...)
+		for _, row := range checkKeys(c, a) {
+			body = append(body, draw.Wrap(row, text.width)...)
+		}
 	}
-	for _, key := range keys {
-		body = append(body, draw.Wrap(key, text.width)...)
-	}
-	return slices.Concat(lines, draw.Indent(body, lead), []string{""})
+	return slices.Concat(lines, draw.Indent(body, checkIndent), []string{""})
 }
 
 // HistoryLines wraps the history of a check to w cells. It returns nil for "".
@@ -232,8 +215,10 @@ func checkKeys(c Checks, a *Attempt) (out []string) {
 	if a.Story().ByID(a.Event(c)) != nil {
 		more = append(more, draw.Key.Render("enter")+draw.Muted.Render(" jump"))
 	}
-	if a.Repeatable(c.Check) {
+	if p := a.Prospect(c.Check); p.Reproduces {
 		more = append(more, draw.Key.Render("8")+draw.Muted.Render(" try it"))
+	} else if p.Obstacle != "" {
+		more = append(more, draw.Key.Render("8")+draw.Muted.Render(" graded run"))
 	}
 	if c.History != "" {
 		more = append(more, draw.Key.Render("v")+draw.Muted.Render(" history"))
@@ -247,9 +232,17 @@ func checkKeys(c Checks, a *Attempt) (out []string) {
 	return out
 }
 
-// Repeatable reports whether the prompt can repeat the run of a failed check.
-func (a *Attempt) Repeatable(c grade.Check) bool {
-	return c.Status == grade.NotYet && a.Result.Verdict != nil && live.HasRecords(a.Result.Verdict, c)
+// Prospect returns what the prompt can do with a check.
+func (a *Attempt) Prospect(c grade.Check) live.Prospect {
+	if v := a.Result.Verdict; a.prospects == nil || a.prospectsOf != v {
+		a.prospects, a.prospectsOf = map[string]live.Prospect{}, v
+	}
+	p, ok := a.prospects[c.Name]
+	if !ok {
+		p = live.ProspectOf(a.Result.Verdict, c, a.Result.Beside)
+		a.prospects[c.Name] = p
+	}
+	return p
 }
 
 // WroteBy names the entry that a check is about.
