@@ -22,6 +22,8 @@ func TestTraceHasTheCause(t *testing.T) {
 		{"orders", "last", "Compound", "$$"},
 		{"schema-errors", "age-left", "return Path", "failed, and wrote nothing"},
 		{"my-lists", "omits-unnamed", "Filter", "stopped"},
+		{"invoices", "wraps-around", "LocalTransform", "16 → 1"},
+		{"mend-the-counts", "no-ack", "LocalTransform", "with no AckReturn"},
 		{"polls", "never-retries", "NoRetry", "has not retried"},
 		{"polls", "tried-alone", "s.Source", "overtook this retry"},
 		{"polls", "no-voters", `HashPartition("*by")`, "with no write to $$voters"},

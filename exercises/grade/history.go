@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -280,6 +281,9 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 			return all[i], all[i].Kind != journal.Ack || acks
 		}
 	}
+	if r := e.ackInList(); r != nil {
+		return r, true
+	}
 	if r := e.readOfPart(); r != nil {
 		return r, false
 	}
@@ -324,12 +328,31 @@ func firstDifference(got, want any) (keys []any, part any, elements []any) {
 	}
 }
 
+// ackInList returns the first wrong ack if the check has compared a list of all acks, and otherwise nil.
+func (e *evidence) ackInList() (wrong *journal.Entry) {
+	got, _ := e.got.(*value.List)
+	want, _ := e.want.(*value.List)
+	acks := lists.Filter(e.entries, func(a *journal.Entry) bool { return a.Kind == journal.Ack })
+	if got.Len() != want.Len() || got.Len() != len(acks) {
+		return nil
+	}
+	for i, a := range acks {
+		if !returned(a, got.At(i)) {
+			return nil
+		} else if !value.Equal(got.At(i), want.At(i)) {
+			wrong = cmp.Or(wrong, a)
+		}
+	}
+	return wrong
+}
+
 // readOfPart returns the read behind the wrong part of a map in which a grader has collected results, or nil.
 func (e *evidence) readOfPart() *journal.Entry {
 	_, part, _ := firstDifference(e.got, e.want)
 	checked := slices.Max(append([]int64{0}, e.passes...))
 	for _, r := range slices.Backward(e.entries[checked:]) {
-		if e.compared && (r.Kind == journal.Select || r.Kind == journal.Answer) && returned(r, part) {
+		isResult := r.Kind == journal.Select || r.Kind == journal.Answer || r.Kind == journal.Ack && len(r.Vals) > 0
+		if e.compared && isResult && returned(r, part) {
 			return r
 		}
 	}

@@ -96,7 +96,8 @@ func Unavailable(because string) []Step {
 
 // choose fills t.shown from the entries that can be shown, of which the most relevant come first.
 func (t *tracer) choose(ranked []*journal.Entry) {
-	t.failing = t.failingTrails(ranked)
+	// The latest record with the missing or extra element is the failing one, even if it wrote only elsewhere.
+	t.failing = t.failingTrails(slices.Concat(t.ofRecordWithElement(ranked), ranked))
 	repeated := map[*trail]bool{} // the failing records, and those that are equal to them
 	for r := range t.failing {
 		for _, attempt := range t.attempts[r] {
@@ -192,6 +193,18 @@ func (t *tracer) firstPartitioner(r *trail) []*journal.Entry {
 		}
 	}
 	return nil
+}
+
+// ofRecordWithElement returns the most relevant entry since the value was correct whose record has the element in
+// question, if the entry that is otherwise the most relevant is older.
+func (t *tracer) ofRecordWithElement(ranked []*journal.Entry) []*journal.Entry {
+	if len(ranked) == 0 || ranked[0].ID > t.Since || t.levelOf(ranked[0]) > note {
+		return nil
+	}
+	i := slices.IndexFunc(ranked, func(e *journal.Entry) bool {
+		return e.ID > t.Since && t.owner[e] != nil && contains(t.owner[e].record, t.Elements)
+	})
+	return ranked[max(0, i) : i+1]
 }
 
 // failingTrails returns the trails to show whole: the most relevant query, microbatch and record.
