@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -219,6 +220,8 @@ func (e *evidence) histories(
 	case read.Kind == journal.Select:
 		o.Until, q.Select = read.ID, read.ID
 		return ofValue(e.narrow(read, &o)), certain
+	case read.Kind == journal.Answer && !returned(read, e.got): // the check is about a part of the result
+		o.Focus = append(e.namedRow(read), o.Focus...)
 	}
 	return of(read.ID), certain
 }
@@ -250,9 +253,12 @@ func (e *evidence) lastInput() int64 {
 func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, certain bool) {
 	var all, unchecked []*journal.Entry // the newest first
 	acks := slices.ContainsFunc(e.entries, func(a *journal.Entry) bool { return a.Kind == journal.AckReturn })
+	mayLackAck, hasQueried := acks || e.got == nil, false
 	for _, entry := range slices.Backward(e.entries[input:]) {
 		k := entry.Kind
-		if k == journal.Select || k == journal.Answer || k == journal.Ack && (acks || e.got == nil) {
+		hasQueried = hasQueried || k == journal.Answer
+		isAck := k == journal.Ack && (len(entry.Vals) > 0 || mayLackAck && !hasQueried)
+		if k == journal.Select || k == journal.Answer || isAck {
 			all = append(all, entry)
 			if n := len(e.passes); (n == 0 || entry.ID > e.passes[n-1]) && (k != journal.Ack || len(entry.Vals) > 0) {
 				unchecked = append(unchecked, entry)
@@ -274,6 +280,9 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 			}
 			return all[i], all[i].Kind != journal.Ack || acks
 		}
+	}
+	if r := e.ackInList(); r != nil {
+		return r, true
 	}
 	if r := e.readOfPart(); r != nil {
 		return r, false
@@ -319,16 +328,54 @@ func firstDifference(got, want any) (keys []any, part any, elements []any) {
 	}
 }
 
+// ackInList returns the first wrong ack if the check has compared a list of all acks, and otherwise nil.
+func (e *evidence) ackInList() (wrong *journal.Entry) {
+	got, _ := e.got.(*value.List)
+	want, _ := e.want.(*value.List)
+	acks := lists.Filter(e.entries, func(a *journal.Entry) bool { return a.Kind == journal.Ack })
+	if got.Len() != want.Len() || got.Len() != len(acks) {
+		return nil
+	}
+	for i, a := range acks {
+		if !returned(a, got.At(i)) {
+			return nil
+		} else if !value.Equal(got.At(i), want.At(i)) {
+			wrong = cmp.Or(wrong, a)
+		}
+	}
+	return wrong
+}
+
 // readOfPart returns the read behind the wrong part of a map in which a grader has collected results, or nil.
 func (e *evidence) readOfPart() *journal.Entry {
 	_, part, _ := firstDifference(e.got, e.want)
 	checked := slices.Max(append([]int64{0}, e.passes...))
 	for _, r := range slices.Backward(e.entries[checked:]) {
-		if e.compared && (r.Kind == journal.Select || r.Kind == journal.Answer) && returned(r, part) {
+		isResult := r.Kind == journal.Select || r.Kind == journal.Answer || r.Kind == journal.Ack && len(r.Vals) > 0
+		if e.compared && isResult && returned(r, part) {
 			return r
 		}
 	}
 	return nil
+}
+
+// namedRow returns a string or ID that a query has bound and that the finding names, other than its arguments, or nil.
+func (e *evidence) namedRow(answer *journal.Entry) []any {
+	names, named := e.idNames(), []any(nil)
+	words := strings.FieldsFunc(names.Apply(e.finding), func(r rune) bool { return strings.ContainsRune(" .,()\n", r) })
+	for _, entry := range slices.Backward(e.entries[:answer.ID]) {
+		if entry.Kind == journal.Ask && entry.Cause == 0 {
+			named = slices.DeleteFunc(named, func(v any) bool { return slices.ContainsFunc(entry.Vals, equalTo(v)) })
+			break
+		}
+		for _, v := range entry.Vals {
+			isName := value.KindOf(v) == value.KindString || value.KindOf(v) == value.KindUUID
+			if entry.Kind == journal.Bind && isName && slices.Contains(words, names.Apply(value.Brief(v))) {
+				named = append(named, v)
+			}
+		}
+	}
+	return named[max(0, len(named)-1):]
 }
 
 // quotesAck reports whether an entry is an ack with a string that the finding quotes.

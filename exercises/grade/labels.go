@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/google/uuid"
 
@@ -89,11 +90,14 @@ func (t *T) withNames(c Check) Check {
 	return c
 }
 
-// nameIDsInFindings replaces the UUIDs that the grader has named. They come from the errors and warnings that a finding
-// quotes.
+// nameIDsInFindings replaces the UUIDs in findings with the names that the panes use.
 func (o outcome) nameIDsInFindings() {
+	generated := sync.OnceValue(func() *idnames.Table { return idnames.New(o.entries) })
 	for i, c := range o.Checks {
-		names := idnames.New()
+		if !strings.Contains(c.Finding, "-") {
+			continue
+		}
+		names := generated().Clone()
 		failedAt, known := o.Labels.Failed[c.Name]
 		for _, n := range o.Labels.IDs {
 			if !known || n.From <= failedAt { // a later scenario may reuse the ID or the name
