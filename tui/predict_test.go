@@ -92,7 +92,7 @@ func TestBecause(t *testing.T) {
 	f(wordsRun(), words, "a is counted 2 times",
 		"because\na client reads $$counts at Key(\"a\"): 2\n$$counts › \"a\": 1 → 2\nHashPartition *word = \"a\" → task 0")
 	f(wordsRun(), nil, "b 1",
-		"because\nHashPartition *word = \"b\" → task 0\n*lines #0 appended: [\"a\" \"b\" \"a\"]  (Random: task 2)")
+		"because\nHashPartition *word = \"b\" → task 0\n*lines #0 appended: L{\"a\", \"b\", \"a\"}  (Random: task 2)")
 	alone := aloneRun(t)
 	f(alone, stepper.NewSourceFile("alone.go", aloneText), "B 2", "because\n*v = 2")
 	f(alone, stepper.NewSourceFile("alone.go", aloneText), "between", "after\nB 1")

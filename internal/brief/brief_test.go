@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"unicode"
 
 	"github.com/charmbracelet/x/ansi"
 	"github.com/google/uuid"
@@ -243,6 +244,14 @@ func TestBadInput(t *testing.T) {
 		}
 		if n := testing.AllocsPerRun(1, func() { Value(a, 40) }); n > 5000 {
 			t.Errorf("%s: %v allocations for 40 cells", name, n)
+		}
+	}
+}
+
+func TestCellsIsAnUpperBound(t *testing.T) {
+	for r := range rune(0x20000) {
+		if s := string(r); unicode.IsPrint(r) && cells(s) < max(ansi.StringWidth(s), ansi.StringWidthWc(s)) {
+			t.Errorf("%U is wider than %d", r, cells(s))
 		}
 	}
 }

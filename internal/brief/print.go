@@ -65,6 +65,10 @@ func (p Printer) Value(v any, w int) string {
 	switch x := v.(type) {
 	case nil, bool, int64, float64:
 		return ellipsis
+	case uuid.UUID:
+		if p.level > 0 && p.leaf(v, w) != x.String() { // a part of a name could be taken for another name
+			return ellipsis
+		}
 	case string:
 		return p.styled(p.quoted().from(p.namedReference(x), 0, w), v)
 	}
@@ -165,8 +169,10 @@ func (p Printer) leaf(v any, w int) string {
 func (p Printer) someElements(v any, w int, hasMore bool) string {
 	open, separator, end := p.brackets(v)
 	room := w - cells(open+end)
-	if room < 1 || p.level >= maxLevels {
+	if room < 1 && p.level == 0 {
 		return Text(open+ellipsis, min(w, cells(open)))
+	} else if room < 1 || p.level >= maxLevels {
+		return ellipsis
 	}
 	elements := mostTelling(v, w)
 	var parts []string

@@ -149,9 +149,10 @@ func cells(text string) (n int) {
 }
 
 func isWide(r rune) bool {
-	const firstEmoji = 0x1f000
+	// The width of a pictograph depends on the version of Unicode that the terminal knows.
+	isPictograph := r >= 0x2600 && unicode.In(r, unicode.So, unicode.No)
 	kind := width.LookupRune(r).Kind()
-	return kind == width.EastAsianWide || kind == width.EastAsianFullwidth || r >= firstEmoji
+	return kind == width.EastAsianWide || kind == width.EastAsianFullwidth || isPictograph
 }
 
 // lookAlike reports whether a reader could take two printed texts for the same. It accepts the two encodings of "é",

@@ -153,7 +153,15 @@ func (l *laneLayout) placeOthers(w int) (rest []string) {
 			l.open(task, 0)
 		}
 	case l.Live && l.Sampled == nil && l.free > 0 && columns*minCellWidth <= w-marginWidth:
-		rest = l.drawCells(others, columns, (w-marginWidth)/columns)
+		// Lines that the cells do not need become lanes, first for the tasks whose cells would omit rows.
+		for _, minRows := range []int{2, 1} {
+			for _, task := range unplaced() {
+				if rows, _ := l.otherRowsOf(task, minRows); len(rows) == minRows {
+					l.open(task, (len(unplaced())-1+columns-1)/columns)
+				}
+			}
+		}
+		rest = l.drawCells(unplaced(), columns, (w-marginWidth)/columns)
 	case l.free > 0:
 		for _, task := range l.view.lanes {
 			if l.free > 1 && (holdsData(l.module, task) || l.Sampled.note(task) != "") {
