@@ -96,7 +96,8 @@ func Unavailable(because string) []Step {
 
 // choose fills t.shown from the entries that can be shown, of which the most relevant come first.
 func (t *tracer) choose(ranked []*journal.Entry) {
-	t.failing = t.failingTrails(ranked)
+	// The latest record with the missing or extra element is the failing one, even if it wrote only elsewhere.
+	t.failing = t.failingTrails(slices.Concat(t.ofRecordWithElement(ranked), ranked))
 	repeated := map[*trail]bool{} // the failing records, and those that are equal to them
 	for r := range t.failing {
 		for _, attempt := range t.attempts[r] {
@@ -194,6 +195,17 @@ func (t *tracer) firstPartitioner(r *trail) []*journal.Entry {
 	return nil
 }
 
+// ofRecordWithElement returns the most relevant entry of a record that has the element in question, if the first
+// of ranked belongs to an earlier record without it.
+func (t *tracer) ofRecordWithElement(ranked []*journal.Entry) []*journal.Entry {
+	hasElement := func(e *journal.Entry) bool { return t.owner[e] != nil && contains(t.owner[e].record, t.Elements) }
+	if len(ranked) == 0 || hasElement(ranked[0]) || t.levelOf(ranked[0]) > note {
+		return nil
+	}
+	i := slices.IndexFunc(ranked, func(e *journal.Entry) bool { return e.ID > ranked[0].ID && hasElement(e) })
+	return ranked[max(0, i) : i+1]
+}
+
 // failingTrails returns the trails to show whole: the most relevant query, microbatch and record.
 func (t *tracer) failingTrails(ranked []*journal.Entry) map[*trail]bool {
 	failing, kinds := map[*trail]bool{nil: true}, map[journal.Kind]bool{}
@@ -245,7 +257,7 @@ func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
 	})
 }
 
-// add shows the entries that belong to the selected rows and repeat no shown one, while the trace is shorter than limit.
+// add shows the entries that belong to the selected rows and repeat no shown one, up to limit steps.
 func (t *tracer) add(limit int, entries ...*journal.Entry) {
 	for _, e := range entries {
 		if t.size < limit && !t.repeats(e) && len(t.rows.conflicts(t.originOf(e).row)) == 0 {
@@ -286,8 +298,8 @@ func (t *tracer) repeats(e *journal.Entry) bool {
 	})
 }
 
-// addOtherRows shows the rows that have also contributed to the value, if they ran a statement that the trace lacks. The
-// other iterations of a loop and the other calls of a function can always contribute.
+// addOtherRows shows the rows that have also contributed to the value, if they ran a statement that the trace lacks.
+// The other iterations of a loop and the other calls of a function can always contribute.
 func (t *tracer) addOtherRows(entries []*journal.Entry) {
 	isEmit := func(w *row) bool { return w.fan.isParallel() }
 	for _, e := range entries {
@@ -304,7 +316,7 @@ func (t *tracer) addOtherRows(entries []*journal.Entry) {
 	}
 }
 
-// addOtherResults shows the statements that ran again in the selected rows, as in a macro, or that wrote several values.
+// addOtherResults shows the statements that ran again in the selected rows, as in a macro, or wrote several values.
 // It adds all of them or none.
 func (t *tracer) addOtherResults(limit int, entries []*journal.Entry) {
 	others := lists.Filter(entries, func(e *journal.Entry) bool {
