@@ -335,5 +335,5 @@ type Def struct {
 	Body []Stmt
 
 	mu    sync.Mutex
-	progs [2]*prog // compiled: plain, traced
+	progs [3]*prog // plain, traced, and traced for a FlowObserver
 }

@@ -127,7 +127,9 @@ func (p *prog) buildCond(n *nCond, k step) step {
 	}
 	return func(f *frame) error {
 		for i, c := range conds {
-			p.started(n, n.clauseAt[i])
+			if p.traced {
+				(&report{id: n, at: n.clauseAt[i]}).started()
+			}
 			v, err := c(f)
 			if err != nil {
 				return failAt(n.at, err)

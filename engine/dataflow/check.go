@@ -97,7 +97,9 @@ func (c *checker) add(n node) { c.out.nodes = append(c.out.nodes, n) }
 // compileDef compiles a function or operation, once for each way of running it.
 func compileDef(d *Def, trace bool) (*prog, error) {
 	i := 0
-	if trace {
+	if trace && flowObserver() != nil {
+		i = 2
+	} else if trace {
 		i = 1
 	}
 	d.mu.Lock()

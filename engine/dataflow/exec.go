@@ -257,8 +257,9 @@ func (x *Exec) Within(h Host, at Pos, f func() error) error { return x.run(h, at
 // run runs one event: it gives x its host and turns a panic into an error.
 func (x *Exec) run(h Host, at Pos, f func() error) (err error) {
 	x.host, x.stack, x.turns = h, 0, 0
-	if o := flowObserver(); o != nil && o.Entered(EventScope, nil, at) {
-		defer o.Left()
+	if o := flowObserver(); o != nil {
+		o.Entered(EventScope, nil, at)
+		defer o.Left(EventScope)
 	}
 	defer func() {
 		if r := recover(); r != nil {
@@ -290,8 +291,9 @@ func (b Builtin) String() string { return "<ops." + b.Name + ">" }
 // of a client's select. begin prepares h.
 func (x *Exec) For(h Host, begin func()) *Exec {
 	begin()
-	if o := flowObserver(); o != nil && o.Entered(EventScope, nil, "") {
-		o.Left() // the Go calls so far do not belong to this path
+	if o := flowObserver(); o != nil {
+		o.Entered(EventScope, nil, "")
+		o.Left(EventScope) // the Go calls so far do not belong to this path
 	}
 	x.host, x.stack, x.turns = h, 0, 0
 	return x

@@ -20,9 +20,9 @@ type FlowObserver interface {
 	// Evaluated receives each value of a statement that has no journal entry of its own: an Emit, a Continue, a
 	// DepotAppend, or a call without Out.
 	Evaluated(v any)
-	// Entered starts a scope, which lasts until Left. If it returns false, Left is not called.
-	Entered(scope Scope, id any, at Pos) bool
-	Left()
+	// Entered starts a scope, which lasts until Left. A panic skips Left for all scopes except an EventScope.
+	Entered(scope Scope, id any, at Pos)
+	Left(scope Scope)
 }
 
 // A Scope is a sequence of statements that can run several times.
@@ -75,35 +75,61 @@ func observeCompiled(body []Stmt, traced bool) {
 
 // observed returns the step of a node, which in a traced program first reports that it starts. s may be nil.
 func (p *prog) observed(n node, s step) step {
-	if !p.traced || s == nil {
+	if !p.traced || s == nil || flowObserver() == nil {
 		return s
 	}
 	at := nodePos(n)
 	if _, isBind := n.(*nTrace); isBind || at == "" { // it is a part of the statement before it
 		return s
 	}
+	r := &report{id: n, at: at}
 	return func(f *frame) error {
-		p.started(n, at)
+		r.started()
 		return s(f)
 	}
 }
 
-func (p *prog) started(n node, at Pos) {
-	if o := flowObserver(); o != nil && p.traced {
-		o.Started(n, at)
+// A report has the arguments for a FlowObserver. Its methods are not inlined, because the steps that call them stay on
+// the stack during a recursion, and must keep their frames small.
+type report struct {
+	scope Scope
+	id    any
+	at    Pos
+}
+
+//go:noinline
+func (r *report) started() {
+	if o := flowObserver(); o != nil {
+		o.Started(r.id, r.at)
 	}
+}
+
+//go:noinline
+func (r *report) entered() {
+	if o := flowObserver(); o != nil {
+		o.Entered(r.scope, r.id, r.at)
+	}
+}
+
+// left returns err.
+//
+//go:noinline
+func (r *report) left(err error) error {
+	if o := flowObserver(); o != nil {
+		o.Left(r.scope)
+	}
+	return err
 }
 
 // scoped returns a step that in a traced program runs s in a scope. s may be nil.
 func (p *prog) scoped(scope Scope, id any, at Pos, s step) step {
-	if !p.traced || s == nil {
+	if !p.traced || s == nil || flowObserver() == nil {
 		return s
 	}
+	r := &report{scope, id, at}
 	return func(f *frame) error {
-		if o := flowObserver(); o != nil && o.Entered(scope, id, at) {
-			defer o.Left()
-		}
-		return s(f)
+		r.entered()
+		return r.left(s(f))
 	}
 }
 

@@ -78,7 +78,8 @@ func (o outcome) withHistory(options Options) (_ outcome, why history.Explanatio
 	}
 	sameRun := len(o.entries) > 0 && o.entries[0] == e.entries[0]
 	x := history.New(e.entries)
-	x.Shorten = e.idNames().Apply
+	names := e.idNames()
+	x.Shorten = names.Apply
 	var pointedAt *journal.Entry
 	if sameRun && failed.Faults == "" {
 		pointedAt = x.Entry(failed.Event)
@@ -88,6 +89,11 @@ func (o outcome) withHistory(options Options) (_ outcome, why history.Explanatio
 		Until: int64(len(e.entries)), Recent: slices.Max(append([]int64{0}, e.passes...)),
 	}
 	q.Fields, _, q.Elements = firstDifference(e.got, e.want)
+	for _, v := range q.Elements { // a grader can compare the names of IDs
+		if id, isName := names.Lookup(value.Text(v)); isName {
+			q.Elements = append(q.Elements, id)
+		}
+	}
 	var hs []*history.History
 	certain := false
 	if history.IsTestPState(e.entries[len(e.entries)-1]) {

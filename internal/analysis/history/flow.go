@@ -49,10 +49,16 @@ type cursor struct {
 	isRunning bool
 }
 
+// An openScope has the cursor to restore at its end.
+type openScope struct {
+	scope dataflow.Scope
+	outer cursor
+}
+
 type flowReader struct {
 	*chain
 	cursor
-	stack []cursor
+	stack []openScope
 	// resumes is where the next event continues. latest is the last statement that started, and failed the last one
 	// whose Go function failed. loose collects the calls outside any statement.
 	resumes, latest, failed, loose *execution
@@ -112,15 +118,18 @@ func (r *flowReader) observe(o observation) {
 	case called:
 		r.call(o.of.(*goCall))
 	case entered:
-		r.stack = append(r.stack, r.cursor)
+		r.stack = append(r.stack, openScope{o.scope, r.cursor})
 		if o.scope != dataflow.EventScope {
 			r.cursor = cursor{&execution{row: r.newRow(o)}, true}
 		} else if len(r.stack) == 1 {
 			r.cursor, r.loose = cursor{execution: r.resumes}, nil
 		}
 	case left:
-		if n := len(r.stack); n > 0 {
-			r.cursor, r.stack = r.stack[n-1], r.stack[:n-1]
+		for i, open := range slices.Backward(r.stack) { // a panic leaves scopes open
+			if open.scope == o.scope {
+				r.cursor, r.stack = open.outer, r.stack[:i]
+				break
+			}
 		}
 	}
 }

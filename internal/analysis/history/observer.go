@@ -103,12 +103,12 @@ func (c *Code) Started(id any, at dataflow.Pos) { c.add(observation{kind: starte
 func (c *Code) Evaluated(v any) { c.add(observation{kind: evaluated, of: v}) }
 
 // Entered implements dataflow.FlowObserver.
-func (c *Code) Entered(scope dataflow.Scope, id any, at dataflow.Pos) bool {
-	return c.add(observation{kind: entered, scope: scope, of: id, at: at})
+func (c *Code) Entered(scope dataflow.Scope, id any, at dataflow.Pos) {
+	c.add(observation{kind: entered, scope: scope, of: id, at: at})
 }
 
 // Left implements dataflow.FlowObserver.
-func (c *Code) Left() { c.add(observation{kind: left}) }
+func (c *Code) Left(scope dataflow.Scope) { c.add(observation{kind: left, scope: scope}) }
 
 // Called implements dataflow.Observer.
 func (c *Code) Called(fn *dataflow.GoFunc, args []any) (returned func(results []any)) {
