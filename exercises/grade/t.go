@@ -278,7 +278,7 @@ type Options struct {
 	//
 	// Deprecated: A trace no longer repeats a call.
 	Watch func(call func() bool, format func(v any) string) ([]history.Step, bool)
-	// Settled, if not nil, receives a failing result before each step that only explains it. The caller can use that result
+	// Settled, if not nil, receives a failing result before each step that only explains it. The caller can use it
 	// if Run does not return in time.
 	Settled func(Result)
 	// Sources, if not nil, has the text of the learner's files by name, so that a trace can quote them.

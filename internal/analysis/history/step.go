@@ -16,7 +16,7 @@ type Step struct {
 	Text string `json:"text"`
 	// Source is the whole statement, on its own lines. Of a statement with a body, such as If, it is only the head.
 	Source string `json:"source,omitempty"`
-	// Depth is 0 for the heading of a record or a query, 1 for a statement, and 2 for a line of a Go function.
+	// Depth is 0 for the heading of a record or a query, 1 for a statement, and 2 or more for a line of Go.
 	Depth int `json:"depth"`
 	// Marked is set for the line with the caret.
 	Marked bool `json:"marked,omitempty"`

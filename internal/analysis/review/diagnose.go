@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// A rerun repeats the run of a finding with PathSteps. earlier is the journal of a previous run, which it must match. The
-// question is nil unless an invariant says what is wrong.
+// A rerun repeats the run of a finding with PathSteps. earlier is the journal of a previous run, which it must match.
+// The question is nil unless an invariant says what is wrong.
 type rerun func() (_ *replay.Replay, earlier []*journal.Entry, _ *history.Question)
 
 // diagnose adds to each error a trace, and the history of what its statement last did. It returns false if a replay
