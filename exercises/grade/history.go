@@ -90,7 +90,7 @@ func (o outcome) withHistory(options Options) (_ outcome, why history.Explanatio
 	}
 	q.Fields, _, q.Elements = firstDifference(e.got, e.want)
 	for _, v := range q.Elements { // a grader can compare the names of IDs
-		if id, isName := names.Lookup(value.Text(v)); isName {
+		if id, isName := names.Lookup(idnames.Identifier(value.Text(v))); isName {
 			q.Elements = append(q.Elements, id)
 		}
 	}
