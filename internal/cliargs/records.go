@@ -205,9 +205,7 @@ func instantiate(spec *ast.TypeSpec, args []ast.Expr) ast.Expr {
 			bound[name.Name], args = typeText(args[0]), args[1:]
 		}
 	}
-	var text strings.Builder
-	_ = format.Node(&text, token.NewFileSet(), spec.Type) // a failure makes the text invalid
-	typ, err := parser.ParseExpr(identifier.ReplaceAllStringFunc(text.String(), func(name string) string {
+	typ, err := parser.ParseExpr(identifier.ReplaceAllStringFunc(typeText(spec.Type), func(name string) string {
 		return cmp.Or(bound[name], name)
 	}))
 	if err != nil {
@@ -218,5 +216,9 @@ func instantiate(spec *ast.TypeSpec, args []ast.Expr) ast.Expr {
 
 var dslNames = strings.NewReplacer("uuid.UUID", "UUIDValue", "rama.", "")
 
-// typeText prints a type for code that imports the DSL with a dot.
-func typeText(typ ast.Expr) string { return dslNames.Replace(types.ExprString(typ)) }
+// typeText prints a type for code that imports the DSL with a dot. Unlike types.ExprString, it keeps tags.
+func typeText(typ ast.Expr) string {
+	var text strings.Builder
+	_ = format.Node(&text, token.NewFileSet(), typ) // a failure makes the text invalid
+	return dslNames.Replace(text.String())
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"go/scanner"
 	"go/token"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
@@ -165,14 +167,39 @@ func (p *process) typeRecords(code string) string {
 		sources = append(sources, string(f.Text))
 	}
 	for _, in := range p.inputs {
-		if strings.HasPrefix(in.text, "type") && !in.failed {
-			sources = append(sources, "package main\n"+in.text)
+		if !in.rejected && strings.Contains(in.text, "type") {
+			sources = append(sources, "package main\n"+typeDeclarations(in.text))
 		}
+	}
+	for _, name := range lists.Filter([]string{"NaN", "Inf"}, p.session.Declares) { // the user's names are not floats
+		sources = slices.Insert(sources, 0, "package main; var "+name+" any")
 	}
 	return cliargs.TypeRecords(code, sources, func(name string) bool {
 		_, isID := p.names.Lookup(name)
 		return isID
 	})
+}
+
+// typeDeclarations returns the top-level type declarations of an input, which may also have statements.
+func typeDeclarations(text string) (declarations string) {
+	var s scanner.Scanner
+	file := token.NewFileSet().AddFile("", -1, len(text))
+	s.Init(file, []byte(text), nil, 0)
+	depth, start := 0, -1
+	for {
+		switch pos, tok, _ := s.Scan(); {
+		case tok == token.EOF:
+			return declarations
+		case tok == token.LPAREN || tok == token.LBRACE:
+			depth++
+		case tok == token.RPAREN || tok == token.RBRACE:
+			depth--
+		case depth == 0 && tok == token.TYPE:
+			start = file.Offset(pos)
+		case depth == 0 && tok == token.SEMICOLON && start >= 0:
+			declarations, start = declarations+text[start:file.Offset(pos)]+"\n", -1
+		}
+	}
 }
 
 // typedOffset maps an offset in the code to one in the input. Generated code maps to the start of the input.

@@ -19,7 +19,7 @@ import (
 
 // A Failure is a recorded run that went wrong, up to the read that showed it. Run.Offer repeats it at the prompt.
 type Failure struct {
-	// what is "the failed check" or "the finding".
+	// what is "the failed check" or theFinding.
 	what string
 	// finding is the text of a failed check. It may quote the error of the read.
 	finding string
@@ -27,6 +27,8 @@ type Failure struct {
 	names   *idnames.Table
 	read
 }
+
+const theFinding = "the finding"
 
 // A read is the last input of a Failure. Its results are printed as the prompt prints them, with full IDs.
 type read struct {
@@ -37,6 +39,8 @@ type read struct {
 	eventError string
 	// certain is unset if the read is only the last one before the failure.
 	certain bool
+	// isCall is set if input calls the learner's Go code. A check can compare its result without quoting its error.
+	isCall bool
 }
 
 // runUntil returns the part of a verdict's journal that led to a failed check.
@@ -72,7 +76,7 @@ func FailedCheck(v *exercises.Verdict, c grade.Check) *Failure {
 	first := slices.IndexFunc(v.Checks, func(o grade.Check) bool { return o.Status == grade.NotYet })
 	switch call, called := l.Calls[c.Name]; {
 	case called:
-		f.read = read{input: call.Text, got: c.Got, want: c.Want, certain: compared}
+		f.read = read{input: call.Text, got: c.Got, want: c.Want, certain: compared, isCall: true}
 	case compared && isAbout && first >= 0 && v.Checks[first].Name == c.Name:
 		f.readPlace(history.Place{Module: l.Module, PState: l.PState, Task: l.Task, Keys: value.ElemsOf(place)}, got, want)
 	case !compared || !f.findCompared(got, want):
@@ -110,7 +114,7 @@ func withIDs(v any, ids map[string]string) any {
 // Finding returns the run that shows a finding of a review. want is the correct run, or nil. The result is nil if no
 // record was appended.
 func Finding(got, want []*journal.Entry) *Failure {
-	f := newFailure("the finding", got)
+	f := newFailure(theFinding, got)
 	if f == nil {
 		return nil
 	}

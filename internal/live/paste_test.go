@@ -101,3 +101,18 @@ func TestShownRecordsCanBeAppended(t *testing.T) {
 		t.Errorf("the command reads %v, %v; want %v", got, err, order)
 	}
 }
+
+func TestAppendUsesDeclarationsOfThePrompt(t *testing.T) {
+	t.Parallel()
+	p := openAnswer(t, []byte(pasteSource))
+	for _, c := range []struct{ declaration, record, want string }{
+		{`Inf, NaN := 7, "x"`, `L{-Inf, NaN}`, `[-7 "x"]`},
+		{`type R struct{ A []int }`, `R{L{1}}`, `R{a: [1]}`},
+		{`x := 1; type R struct{ A L } // again`, `R{L{"a"}}`, `R{a: ["a"]}`},
+		{`func f() { type R struct{ A []int } }`, `R{L{"b"}}`, `R{a: ["b"]}`},
+		{"type T struct{ S struct{ A int `rama:\"z\"` } }", `T{{1}}`, `{z: 1}`},
+	} {
+		p.enter(c.declaration)
+		p.want(p.enter("append "+c.record), c.want)
+	}
+}

@@ -69,7 +69,7 @@ func (f *Failure) unrepeatable(l grade.Labels) string {
 			return "another version of the module prepared its state"
 		case slices.Contains(l.Interrupts, int(e.ID)):
 			return "the grader interrupted an event"
-		case isFault(e) && faultCommand(e) == "":
+		case lacksCommand(e):
 			return fmt.Sprintf("its run has the fault %q", e.Text)
 		case isClientAppend(e) && unacknowledged > 0 && !hasFaults: // a fault delays acks at the prompt too
 			return "its records were appended concurrently"

@@ -23,8 +23,8 @@ const maxFailureRecords = 300
 // loadFailure is the input that confirms an offer.
 const loadFailure = "load failure"
 
-// Offer replaces the inputs with those of a failure. If the user has typed inputs, it only says how to do that.
-// f may be nil.
+// Offer replaces the inputs with those of a failure. If the user has typed inputs, or if the prompt cannot express the
+// fault of a finding, it only says how to do that. f may be nil.
 func (r *Run) Offer(ctx context.Context, f *Failure) error {
 	if f == nil {
 		r.note("That run has no records to repeat.")
@@ -34,6 +34,11 @@ func (r *Run) Offer(ctx context.Context, f *Failure) error {
 		return err
 	}
 	r.offered = f
+	if i := slices.IndexFunc(f.entries, lacksCommand); i >= 0 && f.what == theFinding { // a check has a Prospect
+		r.note("The prompt cannot repeat the finding, because its run has the fault %q. Open the finding to step "+
+			"through that run, or enter %s to replace your inputs with its records.", f.entries[i].Text, loadFailure)
+		return nil
+	}
 	typed := lists.Filter(r.p.inputs, func(in *input) bool { return !in.loaded })
 	if len(typed) == 0 && !r.p.realData {
 		_, err := r.loadOffered(ctx)
@@ -87,6 +92,8 @@ func (r *Run) loadOffered(ctx context.Context) (reproduced bool, err error) {
 		r.note("These inputs reproduce %s. A save replays them.", f.what)
 	case !f.certain:
 		r.note("These inputs may not reproduce %s, which is not about the result of one read.", f.what)
+	case f.isCall && len(r.p.inputs) > 0 && r.p.inputs[len(r.p.inputs)-1].failed:
+		r.note("These inputs end with the call of %s, which fails here. A save replays them.", f.what)
 	default:
 		r.note("These inputs do not reproduce %s: %s.", f.what, f.obstacle())
 	}
@@ -162,6 +169,9 @@ func faultCommand(e *journal.Entry) string {
 	}
 	return ""
 }
+
+// lacksCommand reports whether an entry is a fault that the prompt cannot request.
+func lacksCommand(e *journal.Entry) bool { return isFault(e) && faultCommand(e) == "" }
 
 // launches returns the sizes of the modules: those in the failure's run, and otherwise those of Main.
 func (c code) launches() map[string]rama.Launch {

@@ -127,6 +127,22 @@ func TestFindingAtThePrompt(t *testing.T) {
 	p.want(p.save(right), "1 (was nil) ✓")
 	p.want(p.offer(live.Finding(got.Entries, want.Entries)), "do not reproduce the finding: there, the result was nil")
 	p.want(p.offer(live.Finding(got.Entries, nil)), "> select $$counts", "may not reproduce")
+
+	fault := &journal.Entry{Kind: journal.Fault, Module: got.Entries[0].Module, Why: "double", Text: "double hop 1"}
+	out := p.offer(live.Finding(append(got.Entries, fault), want.Entries))
+	p.want(out, `cannot repeat the finding, because its run has the fault "double hop 1"`)
+	if strings.Contains(out, "> append") {
+		t.Errorf("the records were loaded without their fault:\n%s", out)
+	}
+	p.want(p.enter("load failure"), "> append")
+}
+
+// The check compares the nil that accompanies the error, and does not quote the error.
+func TestFailingCallAtThePrompt(t *testing.T) {
+	t.Parallel()
+	v, c, text := gradeWrong(t, answertest.Verdicts{}, exercises.All().Find("route-selects"), "must-one")
+	p := openAnswer(t, text)
+	p.want(p.offer(live.FailedCheck(v, c)), `"nobody")`, "the call of the failed check, which fails here")
 }
 
 func TestNamesOfIDs(t *testing.T) {
@@ -223,7 +239,9 @@ func loadWrongAnswer(
 	out := "\n" + p.offer(f)
 	last := out[max(0, strings.LastIndex(out, "\n> ")):]
 	if !strings.Contains(last, "These inputs reproduce") {
-		p.want(last, " not reproduce the failed check")
+		if !strings.Contains(last, "which fails here") {
+			p.want(last, " not reproduce the failed check")
+		}
 		t.Logf("not reproduced (%s): got %.80s%s", kind, c.Got, last)
 		return kind, false
 	}
