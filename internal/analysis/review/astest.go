@@ -15,7 +15,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
-	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -109,7 +108,7 @@ func (g *inputSearch) replayInput(steps []Step) {
 	for _, r := range t.refused {
 		// A test prints this message, so the record is spelled as a program would print it.
 		g.misused(r.by.at, "This assumption refuses %s, so the input was not replayed as given.",
-			brief.Text(value.String(r.Call.Args[0]), fields.ShownWidth))
+			fields.Printed(r.Call.Args[0], fields.ShownWidth))
 	}
 	switch {
 	case t.violation != nil || t.Poison != nil:

@@ -201,7 +201,7 @@ func (r raceCheck) explainRace(
 		wantEntries, _ := want.Since(p.a)
 		s := r.suspects(diffs, entries, wantEntries)[0]
 		f.At, f.Text, blamed = s.at, f.Text+s.Difference.String(), s.Object
-		f.Place = slices.Concat(s.Got, s.Want)[0].Place()
+		f.Place = slices.Concat(s.Got, s.Want)[0].PrintedPlace()
 		structural = slices.ContainsFunc(diffs, func(d replay.Difference) bool {
 			return number.ReplaceAllString(replay.ShowLeaves(d.Got), "") != number.ReplaceAllString(replay.ShowLeaves(d.Want),
 				"")
@@ -219,9 +219,10 @@ func (r raceCheck) explainRace(
 	f.Text += ". Neither order of the two records gives that result."
 	read, write, sameRecord, stale := r.staleRead(p, accesses)
 	if stale {
-		f.Place = replay.Leaf{Object: replay.PStateOf(read), Path: read.Keys}.Place()
+		leaf := replay.Leaf{Object: replay.PStateOf(read), Path: read.Keys}
+		f.Place = leaf.PrintedPlace()
 		f.Text += fmt.Sprintf(" The select at %s reads %s, and a later event changes it at %s.", report.LineOf(read.At),
-			f.Place, report.LineOf(write.At))
+			leaf.Place(), report.LineOf(write.At))
 	}
 	if sameRecord {
 		f.At, blamed = write.At, replay.PStateOf(write)

@@ -85,11 +85,11 @@ func (r taskCheck) checkUnread() {
 			continue
 		}
 		if home, err := def.TaskOf(tasks, a.Keys[0]); err == nil && home != a.Task {
-			place := replay.Leaf{Object: replay.PStateOf(a), Path: a.Keys[:1]}.Place()
+			leaf := replay.Leaf{Object: replay.PStateOf(a), Path: a.Keys[:1]}
 			r.add(Finding{
-				Code: report.WrongTask, Level: Advice, At: a.At, Place: place, Lesson: "hops",
+				Code: report.WrongTask, Level: Advice, At: a.At, Place: leaf.PrintedPlace(), Lesson: "hops",
 				Text: fmt.Sprintf("This statement writes %s on task %d of %d, but a client would look on task %d. Main "+
-					"never reads %s.", place, a.Task, tasks, home, a.PState),
+					"never reads %s.", leaf.Place(), a.Task, tasks, home, a.PState),
 				Remedy: "Put HashPartition with the PState's first key before this statement, or read with PKey.",
 				Replay: r.replayOf(fmt.Sprintf("on %d tasks", tasks), replay.Whole(calls, tasks), "on 1 task",
 					replay.Whole(calls, 1)),
@@ -243,9 +243,10 @@ func (r taskCheck) explainMiss(f *Finding, got *replay.Replay, m miss) task.Acce
 	} else if m.access.Write {
 		verb = "changes"
 	}
-	f.At, f.Place = culprit.At, replay.Leaf{Object: replay.PStateOf(m.write), Path: m.write.Keys}.Place()
+	leaf := replay.Leaf{Object: replay.PStateOf(m.write), Path: m.write.Keys}
+	f.At, f.Place = culprit.At, leaf.PrintedPlace()
 	f.Text += fmt.Sprintf(" The statement at %s writes %s on task %d, but %s %s it on task %d.", report.LineOf(m.write.At),
-		f.Place, m.write.Task, who, verb, m.access.Task)
+		leaf.Place(), m.write.Task, who, verb, m.access.Task)
 	event := got.Entry(culprit.Event)
 	if cause := got.Entry(event.Cause); cause.Kind == journal.Append && cause.Why != journal.WhyTick && cause.Cause == 0 {
 		depot := r.Depots[replay.Object{Module: cause.Module, Name: cause.Object}]

@@ -94,7 +94,7 @@ func (g *inputSearch) reportFailure(t *trial, byMain bool) bool {
 	g.covered.add(t.Replay)
 	sent := t.asSent()
 	f := Finding{
-		Level: Error, Lesson: "invariants", Input: sent.Lines(),
+		Level: Error, Lesson: "invariants", Input: sent.PrintedLines(), ShownInput: sent.Lines(),
 		Replay: g.replayOf("with the generated input", t.Scenario, "", replay.Scenario{}),
 	}
 	g.reruns[f.Replay] = func() (*replay.Replay, []*journal.Entry, *history.Question) {

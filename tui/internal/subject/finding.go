@@ -47,7 +47,7 @@ func (f *FindingRuns) Position() int {
 		}
 		if e.At == f.At && f.At != "" {
 			last = i + 1
-			if len(e.Path) > 0 && strings.HasPrefix(f.Place, e.Object+"["+valueview.Format(e.Path[0])+"]") {
+			if len(e.Path) > 0 && strings.HasPrefix(f.Place, e.Object+"["+valueview.Verbatim.Format(e.Path[0])+"]") {
 				named = last
 			}
 		}

@@ -27,6 +27,9 @@ const ShownWidth = 120
 // Show shortens a value for use in a sentence.
 func Show(v any) string { return brief.Value(v, ShownWidth) }
 
+// Printed returns the beginning of value.String(v), for output that programs read.
+func Printed(v any, limit int) string { return value.Cut(value.String(v), limit) }
+
 // MapScalars replaces the Strings, Longs and UUIDs in v, except for the keys of maps.
 func MapScalars(field string, v any, f func(field string, v any) any) any {
 	each := func(elems []any) []any {

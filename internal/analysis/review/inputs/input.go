@@ -77,14 +77,19 @@ func (in Input) Identity() uint64 {
 }
 
 // Lines describes each record, wait and update of an input.
-func (in Input) Lines() (out []string) {
+func (in Input) Lines() []string { return in.lines(brief.Printer{}.Record) }
+
+// PrintedLines is like Lines, but spells records as programs print them.
+func (in Input) PrintedLines() []string { return in.lines(fields.Printed) }
+
+func (in Input) lines(record func(v any, limit int) string) (out []string) {
 	for _, s := range in {
 		var text string
 		switch {
 		case s.IsWait():
 			text = fmt.Sprint("wait ", time.Duration(s.Wait)*time.Millisecond)
 		case s.IsRecord():
-			text = fmt.Sprint(s.Name, " ", brief.Printer{}.Record(s.Args[0], maxRecordLength))
+			text = fmt.Sprint(s.Name, " ", record(s.Args[0], maxRecordLength))
 		case s.Kind == replay.UpdateCall:
 			text = "update " + s.Module
 		default:

@@ -21,10 +21,15 @@ type Leaf struct {
 }
 
 // Place returns, for example, $$balances["ana"].
-func (l Leaf) Place() string {
+func (l Leaf) Place() string { return l.place(brief.Value) }
+
+// PrintedPlace is like Place, but spells keys as programs print them.
+func (l Leaf) PrintedPlace() string { return l.place(fields.Printed) }
+
+func (l Leaf) place(key func(v any, limit int) string) string {
 	s := l.Name
 	for _, k := range l.Path {
-		s += "[" + fields.Show(k) + "]"
+		s += "[" + key(k, fields.ShownWidth) + "]"
 	}
 	return s
 }

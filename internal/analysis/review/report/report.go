@@ -89,6 +89,8 @@ type Finding struct {
 	// Input has a line for each step of a generated input, and Test is a Go test that replays it.
 	Input []string `json:"input,omitempty"`
 	Test  string   `json:"test,omitempty"`
+	// ShownInput is Input with the records as they are typed at the prompt.
+	ShownInput []string `json:"shown_input,omitempty"`
 	// TestImports are the packages that Test needs.
 	TestImports []string `json:"test_imports,omitempty"`
 	// Trace lists the statements that the failing record or query ran. Suspects are up to three lines to look at.
@@ -109,12 +111,15 @@ type Finding struct {
 
 // InputText returns the numbered lines of the finding's input, or "" if it has none.
 func (f Finding) InputText(indent string) string {
-	if len(f.Input) == 0 {
+	if f.ShownInput == nil { // a native review may use an earlier release
+		f.ShownInput = f.Input
+	}
+	if len(f.ShownInput) == 0 {
 		return ""
 	}
 	const shownAtEachEnd = 10
-	text, hidden := indent+"Input:\n", len(f.Input)-2*shownAtEachEnd
-	for i, line := range f.Input {
+	text, hidden := indent+"Input:\n", len(f.ShownInput)-2*shownAtEachEnd
+	for i, line := range f.ShownInput {
 		if hidden < shownAtEachEnd || i < shownAtEachEnd || i >= shownAtEachEnd+hidden {
 			text += fmt.Sprintf("%s  %d. %s\n", indent, i+1, value.Escape(line))
 		} else if i == shownAtEachEnd {
