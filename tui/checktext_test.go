@@ -42,7 +42,7 @@ func wantSummary(t *testing.T, source []byte, v *exercises.Verdict) {
 	pane := new(verdictview.View).Render(columns, far, a, verdictview.Keys{})
 	pane = pane[slices.IndexFunc(pane, func(l string) bool { return strings.Contains(l, draw.HereGlyph) }):]
 	for mode, lines := range map[string][]string{
-		"check": slices.Insert(verdictview.PrintedCheck(c.Check, c.At, string(source), columns, false), 0, "  ✗ "+c.Name),
+		"check": slices.Insert(verdictview.PrintedCheck(c.Check, c.At, string(source), columns, false, v.Labels), 0, "  ✗ "+c.Name),
 		"plain": verdictview.SpokenCheck(c, a, columns),
 		"pane":  pane,
 	} {
@@ -115,4 +115,28 @@ func TestVerdictOpensHistoryAndLesson(t *testing.T) {
 	d.save("polls", d.wrongAnswer("polls", "random-depot")).sees("lesson hops").misses("History of")
 	d.press("v").sees("History of $$counts").press("esc").misses("History of")
 	d.press("l").sees(lessons.Find(lessons.All(), "hops").Title)
+}
+
+func TestPrintedCheck(t *testing.T) {
+	const id = "01234567-89ab-cdef-0123-456789abcdef"
+	labels := grade.Labels{
+		IDs:    []grade.NamedID{{ID: id, Name: "first"}, {ID: id, Name: "home", From: 2}, {ID: id, Name: "later", From: 9}},
+		Failed: map[string]int{"renamed": 5},
+	}
+	for want, c := range map[string]grade.Check{
+		"want nil got home": {Name: "renamed", Want: "nil", Got: id},
+		"Twice. Faults injected: lose hop 1. want 1 got 2 Advice.": {
+			Finding: "Twice. Advice.\nFaults injected: lose hop 1.", Faults: "lose hop 1", Want: "1", Got: "2",
+		},
+		"Twice. Faults injected: lose hop 1. want 1 got 2": {
+			Finding: "Twice.\nFaults injected: lose hop 1.", Faults: "lose hop 1", Want: "1", Got: "2",
+		},
+		`want a b got a\nb`:             {Want: "a b", Got: "a\nb"},
+		`want caf\u00e9 got cafe\u0301`: {Want: "caf\u00e9", Got: "cafe\u0301"},
+	} {
+		lines := verdictview.PrintedCheck(c, "", "", 80, false, labels)
+		if got := strings.Join(strings.Fields(strings.Join(lines, " ")), " "); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
 }

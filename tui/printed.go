@@ -92,8 +92,8 @@ func TooWide(text string) []string { return markdown.OverwideLines(text) }
 
 // CheckLines returns the indented lines that follow the name of a failed check when it is printed to w. place is the
 // check's At as it is shown, and source the text of its file. plainly describes differences in words.
-func CheckLines(w io.Writer, c grade.Check, place, source string, plainly bool, ids ...grade.NamedID) []string {
-	return verdictview.PrintedCheck(c, place, source, draw.PrintWidth(w), plainly, ids...)
+func CheckLines(w io.Writer, c grade.Check, place, source string, plainly bool, labels grade.Labels) []string {
+	return verdictview.PrintedCheck(c, place, source, draw.PrintWidth(w), plainly, labels)
 }
 
 // Excerpt returns the source around a position such as "main.go:12:3" with a caret below it, or nil if text does not

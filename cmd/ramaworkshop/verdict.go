@@ -47,7 +47,7 @@ func verdictText(w io.Writer, file, path string, v *exercises.Verdict, plainly b
 			c.Finding, c.At, c.Lesson = "Same cause as above.", "", ""
 		}
 		said[why] = true
-		for _, l := range tui.CheckLines(w, c, at(file, c.At), sourceAt(path, c.At), plainly, v.Labels.IDs...) {
+		for _, l := range tui.CheckLines(w, c, at(file, c.At), sourceAt(path, c.At), plainly, v.Labels) {
 			fmt.Fprintln(&b, l)
 		}
 		for _, l := range tui.HistoryLines(c.History, historyWidth) {

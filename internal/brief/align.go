@@ -80,9 +80,11 @@ func alignLists(as, bs []Element) []Match {
 	return inOrder(matches, as[endA:], bs[endB:])
 }
 
+// printed returns the beginning of each element. That suffices, because inOrder compares the matched elements in full.
 func printed(elements []Element) (texts []string) {
+	const maxPrinted = 4 << 10
 	for _, e := range elements {
-		texts = append(texts, value.String(e.Value))
+		texts = append(texts, value.String(value.Beginning(e.Value, new(maxPrinted))))
 	}
 	return texts
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -250,8 +251,21 @@ func TestBadInput(t *testing.T) {
 
 func TestCellsIsAnUpperBound(t *testing.T) {
 	for r := range rune(0x20000) {
-		if s := string(r); unicode.IsPrint(r) && cells(s) < max(ansi.StringWidth(s), ansi.StringWidthWc(s)) {
-			t.Errorf("%U is wider than %d", r, cells(s))
+		if s := string(r); unicode.IsPrint(r) && Cells(s) < max(ansi.StringWidth(s), ansi.StringWidthWc(s)) {
+			t.Errorf("%U is wider than %d", r, Cells(s))
 		}
+	}
+}
+
+// Narrowed runs for every frame, so it must not print huge elements.
+func TestNarrowedCopiesLittle(t *testing.T) {
+	huge := strings.Repeat("a", 20<<20)
+	c := Change{Old: value.NewList("x", huge+"1"), New: value.NewList("y", huge+"2")}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	path := c.Narrowed().Path
+	runtime.ReadMemStats(&after)
+	if n := after.TotalAlloc - before.TotalAlloc; n > 1<<20 || path != nil {
+		t.Errorf("allocated %d bytes, and narrowed two changes to %v", n, path)
 	}
 }

@@ -23,7 +23,7 @@ func (p Printer) Pair(a, b any, w int) (string, string) {
 	}
 	slices.Reverse(path)
 	plain := Printer{Names: p.Names}
-	p.escaped = lookAlike(plain.around(path, w))
+	p.escaped = LookAlike(plain.around(path, w))
 	return p.around(path, w)
 }
 
@@ -96,7 +96,7 @@ func (p Printer) around(path []step, w int) (string, string) {
 		return a, b
 	}
 	for from := max(1, len(path)-maxLevels); ; from++ {
-		if a, b, ok := p.within(path[from:], w-2*cells(ellipsis)); ok {
+		if a, b, ok := p.within(path[from:], w-2*Cells(ellipsis)); ok {
 			return marked(a), marked(b)
 		}
 	}
@@ -127,7 +127,7 @@ func (p Printer) within(path []step, w int) (a, b string, ok bool) {
 	}
 	beforeA, afterA := p.frame(s, 0, w)
 	beforeB, afterB := p.frame(s, 1, w)
-	a, b, ok = inner.within(path[1:], w-max(cells(beforeA+afterA), cells(beforeB+afterB)))
+	a, b, ok = inner.within(path[1:], w-max(Cells(beforeA+afterA), Cells(beforeB+afterB)))
 	return beforeA + a + afterA, beforeB + b + afterB, ok
 }
 
@@ -173,7 +173,7 @@ func (p Printer) difference(s step, w int) (a, b string) {
 	}
 	// A cut may hide the difference between UUIDs or bytes, and the names of fields and packages are not printed at all.
 	for _, full := range []func(any) string{value.String, value.Exact} {
-		if lookAlike(a, b) {
+		if LookAlike(a, b) {
 			a, b = TextPair(full(x), full(y), w)
 		}
 	}
@@ -185,7 +185,7 @@ func (p Printer) ending(v any, index, w int) string {
 	index = min(index, Len(v)-1)
 	e := First(v, index+1)[index]
 	before, after := p.frame(step{values: [2]any{v}, index: index, elements: [2]Element{e}}, 0, w)
-	room := w - cells(before+after)
+	room := w - Cells(before+after)
 	if room < 1 {
 		return p.Value(v, w)
 	}

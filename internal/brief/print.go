@@ -92,7 +92,7 @@ type line struct {
 
 // add appends s, and reports whether the line still fits.
 func (l *line) add(s string) bool {
-	l.text, l.room = append(l.text, s...), l.room-cells(s)
+	l.text, l.room = append(l.text, s...), l.room-Cells(s)
 	return l.room >= 0
 }
 
@@ -168,9 +168,9 @@ func (p Printer) leaf(v any, w int) string {
 // someElements prints a collection that does not fit in w cells. hasMore is set if v itself lacks some elements.
 func (p Printer) someElements(v any, w int, hasMore bool) string {
 	open, separator, end := p.brackets(v)
-	room := w - cells(open+end)
+	room := w - Cells(open+end)
 	if room < 1 && p.level == 0 {
-		return Text(open+ellipsis, min(w, cells(open)))
+		return Text(open+ellipsis, min(w, Cells(open)))
 	} else if room < 1 || p.level >= maxLevels {
 		return ellipsis
 	}
@@ -179,7 +179,7 @@ func (p Printer) someElements(v any, w int, hasMore bool) string {
 	for i, e := range elements {
 		reserved := 0
 		if hasMore || i < Len(v)-1 {
-			reserved = cells(separator + ellipsis)
+			reserved = Cells(separator + ellipsis)
 		}
 		whole := line{room: room - reserved}
 		fits := p.writeElement(&whole, v, e)
@@ -194,7 +194,7 @@ func (p Printer) someElements(v any, w int, hasMore bool) string {
 		if text == "" {
 			break
 		}
-		parts, room = append(parts, text), room-cells(text+separator)
+		parts, room = append(parts, text), room-Cells(text+separator)
 	}
 	if hasMore || len(parts) < Len(v) {
 		parts = append(parts, ellipsis)
@@ -238,7 +238,7 @@ func (p Printer) partOfElement(in any, e Element, w int) string {
 	if value.KindOf(in) == value.KindMap {
 		label = p.forKey().Value(e.Key, max(w*2/3, leafWidth)) + ": "
 	}
-	w -= cells(label)
+	w -= Cells(label)
 	if w < minExcerpt {
 		return ""
 	}

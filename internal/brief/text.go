@@ -21,7 +21,7 @@ func Text(s string, w int) string { return excerpt{}.from(s, 0, w) }
 // TextPair returns the parts of two texts around their first difference, each in w cells.
 func TextPair(a, b string, w int) (string, string) {
 	x, y := excerpt{}.pair(a, b, w)
-	if a != b && lookAlike(x, y) {
+	if a != b && LookAlike(x, y) {
 		return excerpt{escaped: true}.pair(a, b, w)
 	}
 	return x, y
@@ -81,7 +81,7 @@ func (e excerpt) take(s string, at, w int) (text string, end int) {
 	var b strings.Builder
 	for at < len(s) {
 		char, size := e.char(s, at)
-		w -= cells(char)
+		w -= Cells(char)
 		if w < 0 {
 			break
 		}
@@ -97,7 +97,7 @@ func (e excerpt) from(s string, start, w int) string {
 	if start > 0 {
 		open = ellipsis + e.quote
 	}
-	w -= cells(open + e.quote)
+	w -= Cells(open + e.quote)
 	if text, end := e.take(s, start, w); end == len(s) && w >= 0 {
 		return open + text + e.quote
 	}
@@ -117,12 +117,12 @@ func (e excerpt) pair(a, b string, w int) (string, string) {
 	after := max(w/2, len(`\U0010ffff`))
 	restA, _ := e.take(a, start, after)
 	restB, _ := e.take(b, start, after)
-	room := w - max(cells(restA), cells(restB)) - 2*cells(e.quote+ellipsis)
+	room := w - max(Cells(restA), Cells(restB)) - 2*Cells(e.quote+ellipsis)
 	for start > 0 {
 		_, size := utf8.DecodeLastRuneInString(a[:start])
 		charA, _ := e.char(a, start-size)
 		charB, _ := e.char(b, start-size)
-		room -= max(cells(charA), cells(charB))
+		room -= max(Cells(charA), Cells(charB))
 		if room < 0 {
 			break
 		}
@@ -131,9 +131,9 @@ func (e excerpt) pair(a, b string, w int) (string, string) {
 	return e.from(a, start, w), e.from(b, start, w)
 }
 
-// cells returns an upper bound of the width of a text, without the colours that Printer.Style added. A combining mark
+// Cells returns an upper bound of the width of a text, without the colours that Printer.Style added. A combining mark
 // counts as a cell, so that a width also limits the number of bytes.
-func cells(text string) (n int) {
+func Cells(text string) (n int) {
 	inColor := false
 	for _, r := range text {
 		switch {
@@ -155,9 +155,9 @@ func isWide(r rune) bool {
 	return kind == width.EastAsianWide || kind == width.EastAsianFullwidth || isPictograph
 }
 
-// lookAlike reports whether a reader could take two printed texts for the same. It accepts the two encodings of "é",
+// LookAlike reports whether a reader could take two printed texts for the same. It accepts the two encodings of "é",
 // the Latin and the Cyrillic "a", and one space and two. It rejects "é" and "e".
-func lookAlike(a, b string) bool {
+func LookAlike(a, b string) bool {
 	return slices.EqualFunc(visibleRunes(a), visibleRunes(b), func(x, y rune) bool {
 		if x == y || max(x, y) < utf8.RuneSelf {
 			return x == y

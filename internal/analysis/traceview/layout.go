@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // Style colours the parts of a trace. Code returns one row for each line of its argument.
@@ -39,7 +40,7 @@ func Styled(t Trace, width int, style Style) []string {
 	if len(files) > 1 {
 		p.file = ""
 	}
-	p.room = width - p.digits - cells("▸  │ ")
+	p.room = width - p.digits - brief.Cells("▸  │ ")
 	lead, owner, rest := t.split()
 	if lead != nil {
 		p.deciding(lead[0], owner)
@@ -113,7 +114,7 @@ func (p *page) steps(t Trace, depth int) {
 	indentOf := func(s history.Step) int { return min(2*max(0, s.Depth-depth), p.room/3) }
 	column := 0
 	for _, s := range t {
-		if end := indentOf(s) + cells(cmp.Or(s.Source, s.Code)) + gap; end <= p.room*3/5 {
+		if end := indentOf(s) + brief.Cells(cmp.Or(s.Source, s.Code)) + gap; end <= p.room*3/5 {
 			column = max(column, end)
 		}
 	}
@@ -132,12 +133,12 @@ func (p *page) steps(t Trace, depth int) {
 			code = append(code[:last], prefix(code[last], room-2)+" …")
 		}
 		rows, last, text := p.Code(strings.Join(code, "\n")), len(code)-1, value.Escape(s.Text)
-		if free := room - cells(code[last]) - cells(text); free >= gap {
-			rows[last] += spaces(min(free, max(gap, column-indent-cells(code[last])))) + text
+		if free := room - brief.Cells(code[last]) - brief.Cells(text); free >= gap {
+			rows[last] += spaces(min(free, max(gap, column-indent-brief.Cells(code[last])))) + text
 		} else {
 			lead := p.Muted(below)
-			for _, row := range wrap(s.Text, room-cells(below)) {
-				rows, lead = append(rows, lead+row), spaces(cells(below))
+			for _, row := range wrap(s.Text, room-brief.Cells(below)) {
+				rows, lead = append(rows, lead+row), spaces(brief.Cells(below))
 			}
 		}
 		p.add(s, bar, rows)
@@ -155,7 +156,7 @@ func fold(source string, marked span, width int) (rows []string, underlines map[
 		for lead := indent; rest != ""; lead = max(indent, 4) {
 			row, at := breakCode(rest, width-lead), end-len(rest)
 			if from, to := max(0, marked.from-at), min(len(row), marked.to-at); from < to {
-				underlines[len(rows)] = spaces(lead+cells(row[:from])) + strings.Repeat("^", cells(row[from:to]))
+				underlines[len(rows)] = spaces(lead+brief.Cells(row[:from])) + strings.Repeat("^", brief.Cells(row[from:to]))
 			}
 			rows, rest = append(rows, spaces(lead)+row), strings.TrimLeft(rest[len(row):], " ")
 		}

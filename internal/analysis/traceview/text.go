@@ -5,6 +5,7 @@ import (
 	"unicode"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // Programs link this package through ramatest, so it measures and wraps text without a terminal library.
@@ -66,20 +67,9 @@ func breakText(text string, width int) (row, rest string) {
 // prefix returns the start of a text that fits in a width.
 func prefix(text string, width int) string {
 	for i, r := range text {
-		if width -= cells(string(r)); width < 0 {
+		if width -= brief.Cells(string(r)); width < 0 {
 			return text[:i]
 		}
 	}
 	return text
-}
-
-// cells returns the width of a text on a terminal. It errs on the wide side for East Asian scripts and emoji.
-func cells(text string) (n int) {
-	for _, r := range text {
-		n++
-		if r >= 0x2600 || 0x1100 <= r && r < 0x1160 {
-			n++
-		}
-	}
-	return n
 }

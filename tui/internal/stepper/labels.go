@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
@@ -16,14 +17,20 @@ func (t *Travel) NameIDs(names []grade.NamedID) {
 	t.applyNames()
 }
 
-// applyNames gives each UUID the name that it has at the position, or else its first name.
 func (t *Travel) applyNames() {
-	for _, n := range slices.Backward(t.IDs) {
-		t.Keys.Names().Set(n.UUID(), n.Name)
+	if len(t.IDs) > 0 {
+		SetNames(t.Keys.Names(), t.IDs, t.Pos)
 	}
-	for _, n := range t.IDs {
-		if n.From <= t.Pos {
-			t.Keys.Names().Set(n.UUID(), n.Name)
+}
+
+// SetNames gives each UUID the name that it has at a position in the journal, or else its first name.
+func SetNames(names *idnames.Table, ids []grade.NamedID, pos int) {
+	for _, n := range slices.Backward(ids) {
+		names.Set(n.UUID(), n.Name)
+	}
+	for _, n := range ids {
+		if n.From <= pos {
+			names.Set(n.UUID(), n.Name)
 		}
 	}
 }

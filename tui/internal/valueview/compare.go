@@ -94,7 +94,28 @@ func (c comparison) hasParts(w int) bool {
 	}
 	_, wantFits := c.Whole(c.want, room)
 	_, gotFits := c.Whole(c.got, room)
-	return !wantFits || !gotFits
+	return (!wantFits || !gotFits) && !c.hasSimilarKeys(w*maxValueRows)
+}
+
+// hasSimilarKeys reports whether a missing key or set element looks like an unexpected one in w cells. Separate rows
+// would not show how they differ.
+func (c comparison) hasSimilarKeys(w int) bool {
+	var keys []any
+	for change := range brief.Changes(c.want, c.got) {
+		if len(keys) == maxDifferences {
+			break
+		} else if !change.Added && !change.Removed {
+			continue
+		}
+		key := change.Path[len(change.Path)-1]
+		for _, other := range keys {
+			if !value.Equal(key, other) && brief.LookAlike(c.Value(key, w), c.Value(other, w)) {
+				return true
+			}
+		}
+		keys = append(keys, key)
+	}
+	return false
 }
 
 // nested reports whether a value has a collection in it.
@@ -145,9 +166,11 @@ func UnquoteIDs(text string, ids []string) string {
 // IsClearAsText reports whether two formatted values need no help from Compare in w cells.
 func IsClearAsText(want, got string, w int) bool {
 	c := newComparison(want, got, nil)
+	if c.isText {
+		return want == got || !brief.LookAlike(Flatten(want), Flatten(got))
+	}
 	shownWant, shownGot := c.texts(w - len("want "))
-	isRespelled := !c.isText && (shownWant != want || shownGot != got)
-	return !isRespelled && !c.hasParts(w)
+	return shownWant == want && shownGot == got && !c.hasParts(w)
 }
 
 // Flatten sanitizes text and replaces its newlines with spaces.

@@ -364,3 +364,20 @@ func TestDiff(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 }
+
+func TestSimilarKeysLookDifferent(t *testing.T) {
+	long := strings.Repeat("z", 900)
+	for _, c := range []struct {
+		want, got any
+		shown     string
+	}{
+		{value.NewSet("caf\u00e9", long), value.NewSet("cafe\u0301", long), `\u0301`},
+		{value.MapOf("caf\u00e9", long), value.MapOf("cafe\u0301", long), `\u0301`},
+		{value.NewSet(long + "X"), value.NewSet(long + "Y"), "Y"},
+	} {
+		text := strings.Join(Compare(value.String(c.want), value.String(c.got), 74), "\n")
+		if !strings.Contains(text, c.shown) {
+			t.Errorf("no %s in\n%s", c.shown, text)
+		}
+	}
+}

@@ -26,7 +26,8 @@ type checkText struct {
 	inWords bool
 }
 
-// lines returns the first sentence of the finding, want and got, the position, the trace, and the rest of the finding.
+// lines returns the first sentence of the finding, the faults, want and got, the position, the trace, and the rest of
+// the finding.
 func (c checkText) lines() []string {
 	var trace []string
 	if c.Trace != nil && c.inWords {
@@ -40,6 +41,10 @@ func (c checkText) lines() []string {
 	first, rest := c.Finding, ""
 	if len(c.comparison)+len(trace) > 0 {
 		first, rest = traceview.FirstSentence(c.Finding)
+	}
+	if c.Faults != "" && rest != "" && !strings.Contains(first, c.Faults) { // they explain the difference
+		faults := "\nFaults injected: " + c.Faults + "."
+		first, rest = first+faults, strings.TrimPrefix(strings.Replace("\n"+rest, faults, "", 1), "\n")
 	}
 	if rest != "" && len(trace) > 0 && !c.inWords {
 		trace = append(trace, "")
@@ -67,10 +72,10 @@ func TraceLines(t grade.Trace, w int) []string {
 }
 
 // PrintedCheck returns the indented lines that follow the name of a failed check on a terminal of some columns.
-func PrintedCheck(c grade.Check, place, source string, columns int, plainly bool, ids ...grade.NamedID) []string {
+func PrintedCheck(c grade.Check, place, source string, columns int, plainly bool, labels grade.Labels) []string {
 	const indent = "      "
 	width := max(1, columns-len(indent))
-	c, names := withNames(c, ids)
+	c, names := withNames(c, labels)
 	text := checkText{Check: c, width: width, ids: names, inWords: plainly}
 	if c.At != "" {
 		text.position = append([]string{"at " + place}, stepper.Excerpt(source, c.At, width)...)
@@ -103,7 +108,7 @@ func SpokenCheck(c Checks, a *Attempt, w int) []string {
 	const indent = "  "
 	name := "Check failed: " + c.Name + "."
 	text := checkText{width: w - len(indent), unwrapped: true, inWords: true}
-	text.Check, text.ids = withNames(c.Check, a.ids())
+	text.Check, text.ids = withNames(c.Check, a.labels())
 	text.position = SpokenPosition(a.Source, c.At, min(ExcerptWidth, text.width-len(indent)))
 	if c.At != "" && text.tracesPosition() {
 		text.position = []string{"At " + c.At + "."}

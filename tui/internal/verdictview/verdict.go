@@ -184,7 +184,7 @@ func (v *View) checkLines(c Checks, mark string, w int, a *Attempt, offersKeys b
 	}
 	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
 	text := checkText{width: w - len(checkIndent)}
-	text.Check, text.ids = withNames(c.Check, a.ids())
+	text.Check, text.ids = withNames(c.Check, a.labels())
 	text.comparison = v.compare(text.Want, text.Got, text.width, text.ids)
 	if c.At != "" && (!text.tracesPosition() || a.Source.HasOthers()) {
 		text.position = PositionLines(a.Source, c.At, text.width)
