@@ -84,6 +84,9 @@ func TestWorkbench(t *testing.T) {
 		d.sees("reviewing · races", "1. error: race").press("1").sees("ran slow").press("4").sees("60").press("9").sees("*deposits")
 		f.text.Store("deposit()")
 		d.press("2").sees("1. error: not-idempotent", "a.go:1:1  deposit()", "Use an ID.", "Refunds never ran.")
+		if before, _, _ := strings.Cut(d.screen(), "1. error"); strings.Contains(before, "error found") {
+			t.Errorf("the summary precedes the finding:\n%s", before)
+		}
 		if !d.poll(f.cancelled.Load) {
 			t.Error("the save did not cancel the review")
 		}

@@ -239,3 +239,12 @@ func TestProgressCountsChecksThatHaveNotRun(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckWithoutCaretIsAtItsDecidingStatement(t *testing.T) {
+	trace := &grade.Trace{{At: "main.go:1:1"}, {At: "main.go:2:1", Deciding: true}, {At: "main.go:3:1"}}
+	for at, want := range map[string]string{"": "main.go:2:1", "main.go:4:1": "main.go:4:1"} {
+		if got := (verdictview.Checks{Check: grade.Check{At: at, Trace: trace}}).Position(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -53,7 +53,9 @@ func TestPair(t *testing.T) {
 		{"ada", "\u0430da", `"ada" "\u0430da"`},
 		{"a b", "a  b", `"a b" "a \x20b"`},
 		{value.NewList(long, "milk"), value.NewList(long, "cream"), `[… 1: "milk"] [… 1: "cream"]`},
-		{value.NewList(long, "a"), value.NewList(long, "a", "b"), `[… 1: "a"] [… 2: "b"]`},
+		{value.NewList(long, "a"), value.NewList(long, "a", "b"), `[… 2: (absent)] [… 2: "b"]`},
+		{value.NewSet(long, "b", "c"), value.NewSet(long), `#{… "b" …} #{… (absent)}`},
+		{value.MapOf("a", long), value.MapOf("a", long, "b", nil), `{…, "b": (absent)} {…, "b": nil}`},
 		{
 			value.NewRecord(item, long, "a", true), value.NewRecord(item, long, "b", true),
 			`Item{…, name: "a", …} Item{…, name: "b", …}`,
@@ -267,5 +269,13 @@ func TestNarrowedCopiesLittle(t *testing.T) {
 	runtime.ReadMemStats(&after)
 	if n := after.TotalAlloc - before.TotalAlloc; n > 1<<20 || path != nil {
 		t.Errorf("allocated %d bytes, and narrowed two changes to %v", n, path)
+	}
+}
+
+func TestBreakKeepsRepeatedSpaces(t *testing.T) {
+	for text, want := range map[string]string{"ab cd ef": "ab cd|ef", "ab cd  ef": "ab|cd  ef", "abcd   e": "abcd|   e"} {
+		if row, rest := Break(text, 6); row+"|"+rest != want {
+			t.Errorf("got %q and %q, want %q", row, rest, want)
+		}
 	}
 }

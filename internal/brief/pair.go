@@ -169,7 +169,7 @@ func (p Printer) difference(s step, w int) (a, b string) {
 	p.Style = nil // the texts are compared below
 	a, b = p.Value(x, w), p.Value(y, w)
 	if SameKind(x, y) && s.index > 0 {
-		a, b = p.ending(x, s.index, w), p.ending(y, s.index, w)
+		a, b = p.ending(s, 0, w), p.ending(s, 1, w)
 	}
 	// A cut may hide the difference between UUIDs or bytes, and the names of fields and packages are not printed at all.
 	for _, full := range []func(any) string{value.String, value.Exact} {
@@ -180,14 +180,24 @@ func (p Printer) difference(s step, w int) (a, b string) {
 	return a, b
 }
 
-// ending prints the element of v at an index, or the last one if v ends before it.
-func (p Printer) ending(v any, index, w int) string {
-	index = min(index, Len(v)-1)
-	e := First(v, index+1)[index]
-	before, after := p.frame(step{values: [2]any{v}, index: index, elements: [2]Element{e}}, 0, w)
+// Absent stands for an element that only the other value has.
+const Absent = "(absent)"
+
+// ending prints one side of a step at the first element that only the longer collection has.
+func (p Printer) ending(s step, side, w int) string {
+	v, longer := s.values[side], s.values[0]
+	if Len(longer) == s.index {
+		longer = s.values[1]
+	}
+	e := First(longer, s.index+1)[s.index]
+	s.elements[side] = e
+	before, after := p.frame(s, side, w)
 	room := w - Cells(before+after)
-	if room < 1 {
+	switch isAbsent := Len(v) == s.index; {
+	case room < 1 || isAbsent && room < len(Absent):
 		return p.Value(v, w)
+	case isAbsent:
+		return before + Absent + after
 	}
 	return before + p.forElement(v, e).Value(e.Value, room) + after
 }

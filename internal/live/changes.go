@@ -61,6 +61,18 @@ func resultPair(was, is string, names *idnames.Table) (string, string) {
 	return brief.Printer{Names: names.Apply}.PrintedPair(was, is, excerptWidth)
 }
 
+// wantRemark states the expected result. If the actual result is long or looks the same, the remark also has the part
+// of it that differs.
+func wantRemark(want string, result any, names *idnames.Table) string {
+	const width = 4 * excerptWidth
+	printer := brief.Printer{Names: names.Apply}
+	want, got := printer.PrintedPair(want, value.String(result), width)
+	if whole, _ := printer.Whole(result, width); got == whole || got == want {
+		return "want " + want
+	}
+	return "want " + want + ", got " + got
+}
+
 // state returns the recorded state of a simulated process, even after it has been closed.
 func (p *process) state() *journal.Fold {
 	steps, _ := p.session.Steps() // a simulated session keeps its journal in this process, so this cannot fail

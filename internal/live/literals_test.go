@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 func TestLoadedRecordsEqualTheOriginals(t *testing.T) {
@@ -42,5 +43,34 @@ var App = Module("App", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("
 	p.enter("reset")
 	if _, got := appended(p.offer(live.Finding(entries, nil))); !value.Equal(got, want) {
 		t.Errorf("loaded %v, want %v", got, want)
+	}
+}
+
+func TestLoadedFailureShowsItsDifference(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	p := openAnswer(t, []byte(`package main
+import ("sort"; . "github.com/ramaworkshop/ramaworkshop/rama")
+type R struct{ Text string; N int }
+type Foreign struct{ S sort.IntSlice }
+var App = Module("App", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*in", Random)
+	s := topologies.Stream("s")
+	s.DeclarePState("$$p", MapSchema(String, Object))
+	s.Source("*in", "*r", HashPartition("k"), LocalTransform("$$p", Key("k"), TermVal("*r")))
+})`))
+	for record, want := range map[string]string{
+		`R{"a", %d}`:                       `append *in R{"a", 1}`,
+		`R{strings.Repeat("a", 9000), %d}`: "want R{…, n: 2}, got R{…, n: 1}",
+		`Foreign{[]int{%d}}`:               "want Foreign{L{2}}", // the prompt needs the Go type
+	} {
+		run := func(n int) []*journal.Entry {
+			p.enter("append " + fmt.Sprintf(record, n))
+			s, _ := p.State()
+			p.enter("reset")
+			return s.Entries
+		}
+		p.want(p.offer(live.Finding(run(1), run(2))), want, "These inputs reproduce")
+		p.enter("reset")
 	}
 }

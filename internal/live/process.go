@@ -313,7 +313,7 @@ func (p *process) showValue(v any) {
 		o.Text = id.String() // a screen shows the value by its name
 	}
 	if want := p.current.want; want != "" {
-		o.Text = "want " + p.names.Apply(want)
+		o.Text = wantRemark(want, o.Value, p.names)
 	}
 	p.emitResult(o, value.String(o.Value)+"\n")
 }

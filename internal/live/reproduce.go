@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -61,10 +63,11 @@ func (r *Run) loadOffered(ctx context.Context) (reproduced bool, err error) {
 		r.note("The run of %s has %d records, but the prompt loads at most %d.", f.what, len(records), maxFailureRecords)
 		return false, nil
 	}
-	inputs, err := r.p.inputsOf(ctx, f, records)
+	shown, typed, err := r.p.spellings(ctx, records)
 	if err != nil {
 		return false, err
 	}
+	inputs := f.inputs(records, shown)
 	how := rerun{code: r.p.code, inputs: inputs, verbose: true, limit: loadLimit}
 	how.failure = f
 
@@ -73,6 +76,11 @@ func (r *Run) loadOffered(ctx context.Context) (reproduced bool, err error) {
 	emit := r.o.Emit
 	r.o.Emit = func(o Output) { held = append(held, o) }
 	ok, err := r.rerun(ctx, how)
+	if ok && slices.ContainsFunc(r.p.inputs, func(in *input) bool { return in.rejected }) {
+		inputs = f.inputs(records, typed)
+		held, how.inputs = nil, inputs
+		ok, err = r.rerun(ctx, how)
+	}
 	reproduced = ok && r.p.reproduces(f)
 	how.inputs = lists.Filter(inputs, func(in *input) bool { return !in.isFault })
 	if ok && f.certain && !reproduced && len(how.inputs) < len(inputs) {
@@ -100,16 +108,23 @@ func (r *Run) loadOffered(ctx context.Context) (reproduced bool, err error) {
 	return reproduced, err
 }
 
-// inputsOf returns the inputs that repeat a failure, whose appends are given.
-func (p *process) inputsOf(ctx context.Context, f *Failure, appends []*journal.Entry) (inputs []*input, err error) {
+// spellings returns the appended records as verdicts show them, and with their Go types. The prompt needs the latter
+// if it cannot find the declaration of a type.
+func (p *process) spellings(ctx context.Context, appends []*journal.Entry) (shown, typed []string, err error) {
 	var records [][]byte
 	for _, e := range appends {
 		records = append(records, value.Encode(nil, e.New))
+		shown = append(shown, brief.Printer{}.Record(e.New, math.MaxInt/2))
 	}
 	a, err := p.session.Do(ctx, program.Request{Literals: records})
 	if err != nil || len(a.Literals) != len(records) {
-		return nil, err
+		return shown, shown, err
 	}
+	return shown, a.Literals, nil
+}
+
+// inputs returns the inputs that repeat a failure, given its appends and the text of their records.
+func (f *Failure) inputs(appends []*journal.Entry, records []string) (inputs []*input) {
 	add := func(format string, args ...any) *input {
 		inputs = append(inputs, &input{text: f.names.Apply(strings.TrimSpace(fmt.Sprintf(format, args...))), loaded: true})
 		return inputs[len(inputs)-1]
@@ -132,7 +147,7 @@ func (p *process) inputsOf(ctx context.Context, f *Failure, appends []*journal.E
 		switch i := slices.Index(appends, e); {
 		case i >= 0:
 			waitUntil(e.Millis)
-			lastAppend = add("append %s %s", e.Object, a.Literals[i])
+			lastAppend = add("append %s %s", e.Object, records[i])
 		case faultCommand(e) != "":
 			fault := &input{text: faultCommand(e), loaded: true, isFault: true}
 			inputs = slices.Insert(inputs, max(0, slices.Index(inputs, lastAppend)), fault)
@@ -156,7 +171,7 @@ func (p *process) inputsOf(ctx context.Context, f *Failure, appends []*journal.E
 		add("%s", f.input)
 	}
 	inputs[len(inputs)-1].want = f.want
-	return inputs, nil
+	return inputs
 }
 
 // faultCommand returns the command that is closest to the fault in an entry, or "".

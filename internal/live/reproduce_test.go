@@ -103,7 +103,7 @@ func TestFailedCheckAtThePrompt(t *testing.T) {
 	p.enter(`append CreateUser{NewUUID(), "zoe", "Zoe"}`)
 	p.want(p.offer(f), "Enter load failure to replace your 1 input")
 	p.want(p.enter(`select $$profiles Key("zoe", "name")`), `"Zoe"`)
-	p.want(p.enter("load failure"), `> append *userDepot ShareList{Username: "alice", ListID: home, ToUsername: "bob"}`,
+	p.want(p.enter("load failure"), `> append *userDepot ShareList{"alice", home, "bob"}`,
 		"> select $$profiles Key(\"bob\", \"lists\"), All\nbobs  want [home bobs]\nThese inputs reproduce the failed check.")
 	p.want(p.save(e.Solution), "[home bobs] (was bobs) ✓")
 	p.want(p.enter("undo"), "Removed select $$profiles")

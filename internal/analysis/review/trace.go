@@ -49,7 +49,7 @@ func (r *reviewer) prepare(rec *recorder) {
 		r.sampled, r.covered.sampled = true, true
 		r.ranOut("The review replayed a sample of %d of Main's %d records: the first ones that run each set of "+
 			"statements, and those whose data they read. It skipped %s.", records, rec.appends,
-			cmp.Or(listOf(lists.Filter(skipped, (*replay.Call).IsAppend)), "the last ones"))
+			someOf(lists.Filter(skipped, (*replay.Call).IsAppend), rec.appends-records))
 	}
 	if others := lists.Filter(skipped, func(c *replay.Call) bool { return c.IsRead() || c.Busy }); len(others) > 0 {
 		r.ranOut("The review replayed a sample of Main's reads and ticks. It skipped %s.", listOf(others))
@@ -64,6 +64,17 @@ func (r *reviewer) prepare(rec *recorder) {
 		}
 		r.extend(reads...)
 	}
+}
+
+// someOf names a few skipped records and counts the others. The total includes repeated and unrecorded ones.
+func someOf(records []*replay.Call, total int) string {
+	const maxNamed = 3
+	records = lists.InTurns(lists.FirstOfEach(records, 1, (*replay.Call).Identity), (*replay.Call).Shape)
+	records = records[:min(len(records), maxNamed)]
+	if len(records) == 0 || len(records) == total {
+		return cmp.Or(listOf(records), "the last ones")
+	}
+	return fmt.Sprintf("%s, and %d more", listOf(records), total-len(records))
 }
 
 // extend adds copies of calls to the end of the trace.

@@ -76,18 +76,24 @@ func (p *page) add(s history.Step, bar string, rows []string) {
 
 // deciding adds a whole statement beside a bar, and below it what it did.
 func (p *page) deciding(s history.Step, owner string) {
-	const label = " the path ended here"
+	const label = "the path ended here"
 	source := value.EscapeLines(cmp.Or(s.Source, s.Code))
 	deadEnd := deadEndIn(source, s.DeadEnd)
 	code, underlines := fold(source, deadEnd, p.room)
 	var rows []string
 	for i, row := range p.Code(strings.Join(code, "\n")) {
 		rows = append(rows, row)
-		if line := underlines[i]; line != "" {
-			if underlines[i+1] == "" && len(line+label) <= p.room {
-				line += label
-			}
+		switch line := underlines[i]; {
+		case line == "":
+		case underlines[i+1] != "":
 			rows = append(rows, p.Accent(line))
+		case len(line+label) < p.room:
+			rows = append(rows, p.Accent(line+" "+label))
+		default:
+			rows = append(rows, p.Accent(line))
+			for _, part := range wrap(label, p.room) {
+				rows = append(rows, spaces(min(strings.Index(line, "^"), p.room-len(label)))+p.Accent(part))
+			}
 		}
 	}
 	notes := wrap(s.Text, p.room)
@@ -130,7 +136,7 @@ func (p *page) steps(t Trace, depth int) {
 		}
 		code, _ := fold(source, span{}, room)
 		if last := maxCodeRows - 1; len(code) > maxCodeRows {
-			code = append(code[:last], prefix(code[last], room-2)+" …")
+			code = append(code[:last], brief.Prefix(code[last], room-2)+" …")
 		}
 		rows, last, text := p.Code(strings.Join(code, "\n")), len(code)-1, value.Escape(s.Text)
 		if free := room - brief.Cells(code[last]) - brief.Cells(text); free >= gap {
@@ -166,7 +172,7 @@ func fold(source string, marked span, width int) (rows []string, underlines map[
 
 // breakCode returns the first row of a line of code. It prefers the least nested comma in the row's second half.
 func breakCode(line string, width int) string {
-	row, rest := breakText(line, width)
+	row, rest := brief.Break(line, width)
 	if rest == "" {
 		return row
 	}

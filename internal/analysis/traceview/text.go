@@ -47,29 +47,10 @@ func endsSentence(text string) bool {
 func wrap(text string, width int) (rows []string) {
 	for rest := value.Escape(text); rest != ""; {
 		var row string
-		row, rest = breakText(rest, width)
+		row, rest = brief.Break(rest, width)
 		rows = append(rows, row)
 	}
 	return rows
 }
 
 func spaces(n int) string { return strings.Repeat(" ", max(0, n)) }
-
-// breakText splits a text before the first word that does not fit in a width.
-func breakText(text string, width int) (row, rest string) {
-	row = prefix(text, max(2, width))
-	if i := strings.LastIndexByte(text[:min(len(text), len(row)+1)], ' '); len(row) < len(text) && i > 0 {
-		row = text[:i]
-	}
-	return row, strings.TrimLeft(text[len(row):], " ")
-}
-
-// prefix returns the start of a text that fits in a width.
-func prefix(text string, width int) string {
-	for i, r := range text {
-		if width -= brief.Cells(string(r)); width < 0 {
-			return text[:i]
-		}
-	}
-	return text
-}

@@ -83,6 +83,7 @@ func TestDeadEndIsUnderlinedOnlyInALiteralPath(t *testing.T) {
 			}
 			all := strings.Join(strings.Fields(strings.Join(rows, " ")), " ")
 			if got != want || strings.Contains(all, "ended at navigator 2 of 3") != (want == "") ||
+				strings.Contains(strings.ReplaceAll(all, "│ ", ""), "the path ended here") != (want != "") ||
 				!strings.Contains(all, `Must("k") found nothing in 4 values; the first is {}`) {
 				t.Fatalf("underlined %q, want %q:\n%s", got, want, strings.Join(rows, "\n"))
 			}

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -74,6 +75,9 @@ func Wrap(s string, w int) []string {
 func WrapStyled(s string, w int) []string {
 	w = max(1, w)
 	s = HideHyphens.Replace(s)
+	if strings.Contains(s, "  ") {
+		s = quotedString.ReplaceAllStringFunc(s, hideRepeatedSpaces)
+	}
 	if strings.Contains(s, slashes) {
 		words := strings.Split(s, " ")
 		for i, word := range words {
@@ -88,7 +92,17 @@ func WrapStyled(s string, w int) []string {
 	} else {
 		s = widthMethod().Wrap(s, w, breaks)
 	}
-	return strings.Split(RestoreHyphens.Replace(s), "\n")
+	return strings.Split(strings.ReplaceAll(RestoreHyphens.Replace(s), keptSpace, " "), "\n")
+}
+
+// keptSpace stands for one of several adjacent spaces in a quoted string, which a line break would remove.
+const keptSpace = "\ue002"
+
+var quotedString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+
+func hideRepeatedSpaces(s string) string {
+	const two = keptSpace + keptSpace
+	return strings.ReplaceAll(strings.ReplaceAll(s, "  ", two), keptSpace+" ", two)
 }
 
 // Indent puts a prefix before the first line, and spaces of the same width before the other lines.

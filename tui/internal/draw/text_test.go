@@ -38,3 +38,12 @@ func TestWidthsFollowTheTerminal(t *testing.T) {
 		}
 	}
 }
+
+func TestWrapKeepsSpacesInStrings(t *testing.T) {
+	for w := 10; w < 30; w++ {
+		got := strings.Join(Wrap(`it is "ab  cd \" ef   gh"`, w), "\n")
+		if !strings.Contains(got, "ab  cd") || !strings.Contains(got, "ef   gh") {
+			t.Errorf("got\n%s", got)
+		}
+	}
+}

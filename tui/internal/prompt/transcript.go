@@ -189,7 +189,7 @@ func (t *transcript) restyle(change func()) {
 	}
 }
 
-// beside adds a remark to the last row if it fits in w cells, and otherwise as a new row.
+// beside adds a remark to the last row if it fits in w cells, and otherwise below it.
 func beside(rows []string, remark string, w int) []string {
 	last := len(rows) - 1
 	switch {
@@ -197,7 +197,7 @@ func beside(rows []string, remark string, w int) []string {
 	case draw.Width(rows[last])+1+draw.Width(remark) <= w:
 		rows[last] += " " + remark
 	default:
-		rows = append(rows, draw.Truncate(remark, w))
+		rows = append(rows, draw.Wrap(remark, w)...)
 	}
 	return rows
 }
@@ -218,7 +218,7 @@ func (t *transcript) render(s *transcriptItem, w int) []string {
 			return rows
 		}
 		expansion := draw.OneLine(value.Cut(s.expansion, valueview.MaxFormatted))
-		return beside(rows, draw.Muted.Render("  "+expansion), w)
+		return beside(rows, draw.Truncate(draw.Muted.Render("  "+expansion), w), w)
 	case live.Value:
 		rows := beside(valueLines(s.Value, w, names), draw.Muted.Render(" "+s.Text), w)
 		return beside(rows, draw.Changed.Render(names.Abbreviate(draw.OneLine(s.change))), w)

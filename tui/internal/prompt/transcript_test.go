@@ -78,3 +78,11 @@ func TestErrorsNameIDs(t *testing.T) {
 		}
 	}
 }
+
+func TestLongWantWraps(t *testing.T) {
+	tr := newTranscript()
+	tr.add(live.Output{Kind: live.Value, Text: "want [" + strings.Repeat("1 ", 40) + "2]"})
+	if rows, _ := tr.view(40, 9, 0); !strings.HasSuffix(tuitest.PlainLines(rows), "2]") {
+		t.Errorf("got %q", rows)
+	}
+}

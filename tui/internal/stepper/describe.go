@@ -122,7 +122,7 @@ func (t Describer) describe(e *journal.Entry) string {
 		if len(e.Vals) == 0 {
 			return fmt.Sprintf("query %s invoked with no arguments", e.Topology)
 		}
-		return fmt.Sprintf("query %s invoked with %s", e.Topology, t.results(e.Vals))
+		return fmt.Sprintf("query %s invoked with %s", e.Topology, t.arguments(e.Vals))
 	case journal.Answer:
 		if e.Text != "" {
 			return fmt.Sprintf("query %s fails: %s", e.Topology, draw.OneLine(e.Text))
@@ -390,6 +390,13 @@ func (t Describer) acked(e *journal.Entry) string {
 		s += "; the client receives " + t.bindings(e)
 	}
 	return s
+}
+
+func (t Describer) arguments(vs []any) string {
+	if len(vs) == 0 {
+		return "no arguments"
+	}
+	return t.results(vs)
 }
 
 func (t Describer) results(vs []any) string {

@@ -320,7 +320,7 @@ func (l *laneLayout) drawOther(r laneRow, note string) []string {
 	line, isWhole := r.oneLine(l.Keys, l.indent, width)
 	lines := []string{line}
 	if !isWhole && l.free > 0 {
-		lines = r.whole(l.Keys, l.indent, width, 1+min(l.free, 2))
+		lines = r.whole(l.Keys, l.indent, width, 1+l.free)
 		l.free -= len(lines) - 1
 	}
 	for i, line := range lines {

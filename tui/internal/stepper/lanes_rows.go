@@ -118,7 +118,7 @@ func (t *Travel) rowOf(e *journal.Entry, j journey, m *journal.Module) (r laneRo
 			r.value = e.Vals[0]
 		}
 	case e.Kind == journal.Ask:
-		r = laneRow{task: e.Task, place: "query " + draw.OneLine(e.Topology), text: t.Describer().results(e.Vals)}
+		r = laneRow{task: e.Task, place: "query " + draw.OneLine(e.Topology), text: t.Describer().arguments(e.Vals)}
 	case e.Kind == journal.Hop:
 		r = laneRow{task: e.To, place: draw.Arrow.Render(draw.OneLine(e.Why)), text: t.messageOf(e).labels(t)[0]}
 	default:

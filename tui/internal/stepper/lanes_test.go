@@ -260,3 +260,14 @@ func TestRecordsAreShownOrCounted(t *testing.T) {
 		}
 	}
 }
+
+func TestLanesUseBlankRows(t *testing.T) {
+	t.Parallel()
+	tr := NewTravel(tuitest.Journal(1,
+		journal.Entry{Kind: journal.Append, Object: "*d", New: strings.Repeat("word ", 50) + "end"},
+		journal.Entry{Kind: journal.Ask, Topology: "top"},
+	))
+	if got := renderTasks(tr, 70, 20); !strings.Contains(got, `end"`) || !strings.Contains(got, "no arguments") {
+		t.Errorf("got\n%s", got)
+	}
+}

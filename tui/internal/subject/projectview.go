@@ -19,15 +19,22 @@ func (v *reviewView) Render(w, h int, p *Project) []string {
 	if p.Report != nil {
 		lines = draw.Wrap(draw.Sanitize(p.Report.Conclusion()), w)
 	}
+	var conclusion []string
+	if p.Report != nil && len(p.Report.Findings) > 0 { // the findings come first
+		lines, conclusion = nil, append([]string{""}, lines...)
+	}
 	var from, to int
 	for i, it := range p.Items() {
 		start := len(lines)
-		lines = append(append(lines, ""), it.lines(w, p, i == v.Cursor)...)
+		if start > 0 {
+			lines = append(lines, "")
+		}
+		lines = append(lines, it.lines(w, p, i == v.Cursor)...)
 		if i == v.Cursor {
 			from, to = start, len(lines)
 		}
 	}
-	return v.Show(lines, from, to, w, h)
+	return v.Show(append(lines, conclusion...), from, to, w, h)
 }
 
 func (it ReviewItem) lines(w int, p *Project, selected bool) []string {

@@ -6,19 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-const (
-	// maxValueRows is about the number of rows to which a huge value is shortened, around its first difference.
-	maxValueRows = 6
-	// absent stands for an element that only the other value has.
-	absent = "(absent)"
-)
+// maxValueRows is about the number of rows to which a huge value is shortened, around its first difference.
+const maxValueRows = 6
 
 // Compare draws an expected and an actual value, both given as text, in w cells. Long or nested collections become a
 // table of their differences. Otherwise short values share a line, and long values wrap, with a marker under the first
@@ -139,20 +133,27 @@ func stacked(want, got string, w int) []string {
 		}
 	}
 	if same := brief.CommonPrefix(want, got); same > 0 && want != got {
-		before := breakLines(got[:same]+"^", room)
-		line := draw.Spaces(draw.Width(before[len(before)-1])-1) + marker
+		rows, row := breakLines(got, room), 0
+		for ; row < len(rows)-1 && same >= len(rows[row]); row++ {
+			same -= len(rows[row])
+		}
+		line := draw.Spaces(min(room-1, draw.Width(rows[row][:same]))) + marker
 		if len(line) > room {
 			line = strings.TrimSuffix(line, marker[1:])
 		}
-		sides[gotSide] = slices.Insert(sides[gotSide], min(len(before), len(sides[gotSide])), draw.Muted.Render(line))
+		sides[gotSide] = slices.Insert(sides[gotSide], row+1, draw.Muted.Render(line))
 	}
 	return append(draw.Indent(sides[wantSide], draw.Muted.Render("want ")),
 		draw.Indent(sides[gotSide], draw.Muted.Render("got  "))...)
 }
 
 // breakLines wraps a printed value. Unlike draw.Wrap, it keeps every space, because a space may be the difference.
-func breakLines(text string, w int) []string {
-	return strings.Split(ansi.HardwrapWc(text, w, true), "\n")
+func breakLines(text string, w int) (rows []string) {
+	for brief.Prefix(text, w) != text {
+		_, rest := brief.Break(text, w-1)
+		rows, text = append(rows, strings.TrimSuffix(text, rest)), rest
+	}
+	return append(rows, text)
 }
 
 // UnquoteIDs replaces the string "<id>" with id, for each of ids.

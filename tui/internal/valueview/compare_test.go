@@ -93,17 +93,17 @@ want {"a": {"b": 1}}       got {"a": {"b": 2}}`,
 			`{"k": {"text": "` + long + `Y` + long + `"}, "l": 1}`, 60, `
 "k"
   "text"
-    want "abc abc abc abc abc abc abc abc abc abc abc abc ab
-         c abc abc abc abc abc abc abc abc abc abc abc abc a
-         bc abc abc abc abc Xabc abc abc abc abc abc abc abc
-          abc abc abc abc abc abc abc abc abc abc abc abc ab
-         c abc abc abc abc abc abc abc abc abc "
-    got  "abc abc abc abc abc abc abc abc abc abc abc abc ab
-         c abc abc abc abc abc abc abc abc abc abc abc abc a
-         bc abc abc abc abc Yabc abc abc abc abc abc abc abc
-                            ^ first difference
-          abc abc abc abc abc abc abc abc abc abc abc abc ab
-         c abc abc abc abc abc abc abc abc abc "
+    want "abc abc abc abc abc abc abc abc abc abc abc abc
+         abc abc abc abc abc abc abc abc abc abc abc abc
+         abc abc abc abc abc abc Xabc abc abc abc abc abc
+         abc abc abc abc abc abc abc abc abc abc abc abc
+         abc abc abc abc abc abc abc abc abc abc abc abc "
+    got  "abc abc abc abc abc abc abc abc abc abc abc abc
+         abc abc abc abc abc abc abc abc abc abc abc abc
+         abc abc abc abc abc abc Yabc abc abc abc abc abc
+                                 ^ first difference
+         abc abc abc abc abc abc abc abc abc abc abc abc
+         abc abc abc abc abc abc abc abc abc abc abc abc "
 1 equal value`,
 		}, {
 			"other kinds",
@@ -313,11 +313,11 @@ func TestCompare(t *testing.T) {
 		{
 			long + "A" + long, long + "B" + long, 50,
 			[]string{
-				"want [1 2 3] [1 2 3] [1 2 3] A[1 2 3] [1 2 3] [1 2",
-				"      3]",
-				"got  [1 2 3] [1 2 3] [1 2 3] B[1 2 3] [1 2 3] [1 2",
+				"want [1 2 3] [1 2 3] [1 2 3] A[1 2 3] [1 2 3] [1",
+				"     2 3]",
+				"got  [1 2 3] [1 2 3] [1 2 3] B[1 2 3] [1 2 3] [1",
 				"                             ^",
-				"      3]",
+				"     2 3]",
 			},
 		},
 	} {
@@ -378,6 +378,22 @@ func TestSimilarKeysLookDifferent(t *testing.T) {
 		text := strings.Join(Compare(value.String(c.want), value.String(c.got), 74), "\n")
 		if !strings.Contains(text, c.shown) {
 			t.Errorf("no %s in\n%s", c.shown, text)
+		}
+	}
+}
+
+func TestCompareKeepsWordsAndColumns(t *testing.T) {
+	const want, got = `["a rather long text" "tea" "a text"]`, `["tea" "a rather long text" "milk"]`
+	for w := 20; w < 42; w++ {
+		columns := map[int]bool{}
+		for _, line := range Compare(want, got, w) {
+			if before, _, ok := strings.Cut(line, draw.DifferGlyph); ok {
+				columns[draw.Width(before)] = true
+			}
+		}
+		wrapped := strings.Join(Compare("["+strings.Repeat("true ", 9)+"true]", "nil", w), "\n")
+		if len(columns) > 1 || strings.Count(wrapped, "true") != 10 {
+			t.Errorf("width %d: the signs are in columns %v, and a list is\n%s", w, columns, wrapped)
 		}
 	}
 }

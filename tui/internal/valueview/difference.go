@@ -18,7 +18,9 @@ func DescribeComparison(want, got string, ids ...string) []string {
 	c := newComparison(want, got, ids)
 	want, got = c.texts(draw.ProseWidth * maxValueRows)
 	lines := []string{"Want " + want, "Got  " + got}
-	if !c.hasParts(draw.ProseWidth) {
+	// Brackets are hard to follow by ear, even in a short value.
+	isNested := brief.SameKind(c.want, c.got) && nested(c.want) && nested(c.got) && !c.hasSimilarKeys(SentenceWidth)
+	if !isNested && !c.hasParts(draw.ProseWidth) {
 		return lines
 	}
 	n := 0

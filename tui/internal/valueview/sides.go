@@ -47,8 +47,8 @@ type table struct {
 	width int
 	rows  []tableRow
 	// The widths of the columns grow with the rows.
-	labelWidth, wantWidth int
-	differences           int
+	labelWidth, wantWidth, gotWidth int
+	differences                     int
 }
 
 // A tableRow is a label and two cells, or a line of text that spans the columns.
@@ -101,7 +101,7 @@ func (t *table) label(in, key any) string {
 // difference adds two unequal elements: side by side if they fit, or else in parts, or else below each other.
 func (t *table) difference(m brief.Match, label string, depth int) {
 	limit := t.width * maxValueRows
-	want, got, hasParts := absent, absent, false
+	want, got, hasParts := brief.Absent, brief.Absent, false
 	switch {
 	case m.A == nil:
 		got = t.Value(m.B.Value, limit)
@@ -134,24 +134,24 @@ func (t *table) difference(m brief.Match, label string, depth int) {
 	t.addText(draw.Indent(stacked(want, got, t.width-draw.Width(lead)), lead)...)
 }
 
-// addCells adds a row, unless it is too wide.
+// addCells adds a row, unless that would make the columns too wide.
 func (t *table) addCells(label, want, got string) bool {
 	if label != "" {
 		label += "  "
 	}
-	if draw.Width(label+want+got)+SideGap > t.width {
+	labelWidth, wantWidth := max(t.labelWidth, draw.Width(label)), max(t.wantWidth, draw.Width(want), len("want"))
+	gotWidth := max(t.gotWidth, draw.Width(got), len("got"))
+	if labelWidth+wantWidth+SideGap+gotWidth > t.width {
 		return false
 	}
-	t.labelWidth, t.wantWidth = max(t.labelWidth, draw.Width(label)), max(t.wantWidth, draw.Width(want), len("want"))
+	t.labelWidth, t.wantWidth, t.gotWidth = labelWidth, wantWidth, gotWidth
 	t.rows = append(t.rows, tableRow{label: label, want: want, got: got})
 	return true
 }
 
-// pad returns the label and the first cell of a row, aligned with the columns as far as the width allows.
-func (t *table) pad(label, want, got string) string {
-	room := t.width - SideGap - draw.Width(got)
-	label = draw.Pad(label, min(t.labelWidth, room-draw.Width(want)))
-	return draw.Pad(label+want, min(t.labelWidth+t.wantWidth, room))
+// pad returns the label and the first cell of a row, aligned with the columns.
+func (t *table) pad(label, want string) string {
+	return draw.Pad(label, t.labelWidth) + draw.Pad(want, t.wantWidth)
 }
 
 func (t *table) addText(lines ...string) {
@@ -162,11 +162,11 @@ func (t *table) addText(lines ...string) {
 
 func (t *table) lines() (lines []string) {
 	if t.wantWidth > 0 {
-		lines = append(lines, draw.Muted.Render(t.pad("", "want", "got")+draw.Spaces(SideGap)+"got"))
+		lines = append(lines, draw.Muted.Render(t.pad("", "want")+draw.Spaces(SideGap)+"got"))
 	}
 	for _, r := range t.rows {
 		if r.text == "" {
-			r.text = t.pad(r.label, draw.Success.Render(r.want), r.got) +
+			r.text = t.pad(r.label, draw.Success.Render(r.want)) +
 				" " + draw.Changed.Render(draw.DifferGlyph) + " " + draw.Warning.Render(r.got)
 		}
 		lines = append(lines, r.text)

@@ -81,8 +81,15 @@ func (a *Attempt) Event(c Checks) int64 {
 	return 0
 }
 
-// Position returns the line of a check, or else its most likely suspect.
+// Position returns the line of a check, or else that of its deciding statement or its most likely suspect.
 func (c Checks) Position() string {
+	if c.At == "" && c.Trace != nil {
+		for _, s := range *c.Trace {
+			if s.Deciding && s.At != "" {
+				return s.At
+			}
+		}
+	}
 	if c.At == "" && c.Suspects != nil && len(*c.Suspects) > 0 {
 		return (*c.Suspects)[0].At
 	}

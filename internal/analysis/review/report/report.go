@@ -4,6 +4,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
@@ -315,9 +316,12 @@ func (r *Report) MapPositions(place func(at string) string) {
 	}
 }
 
+// unbroken matches the text between two single spaces. Repeated spaces would be invisible at the end of a line.
+var unbroken = regexp.MustCompile(`[^ ]*(?:  +[^ ]*)*`)
+
 // paragraph prints text in lines of up to 80 columns.
 func paragraph(w io.Writer, firstIndent, indent, text string) {
-	words := strings.Split(value.Escape(text), " ")
+	words := unbroken.FindAllString(value.Escape(text), -1)
 	line := firstIndent + words[0]
 	for _, word := range words[1:] {
 		if len(line)+len(word) < 79 {

@@ -33,3 +33,11 @@ func TestFindingLeadsWithItsStatement(t *testing.T) {
 		t.Errorf("got\n%s", &b)
 	}
 }
+
+func TestParagraphKeepsRepeatedSpaces(t *testing.T) {
+	var b strings.Builder
+	paragraph(&b, "", "", strings.Repeat("a  long-word ", 40))
+	if strings.Count(b.String(), "a  long") != 40 {
+		t.Errorf("got\n%s", &b)
+	}
+}
