@@ -18,11 +18,15 @@ type Choice struct {
 // string constants, as in answer = Twice. The quoted form, answer = "Twice", is accepted too. If the answer matches no
 // choice, the failure message lists the choices.
 func (c *C) Choose(variable, answer string, choices []Choice) {
+	fail := func(code, why string, args ...any) {
+		c.During(Span{}) // a choice is not the result of a run
+		c.Fail(code, why, args...)
+	}
 	var names []string
 	for _, o := range choices {
 		if answer == o.Text {
 			if o.Code != "" {
-				c.Fail(o.Code, "%s", o.Why)
+				fail(o.Code, "%s", o.Why)
 			}
 			return
 		}
@@ -37,12 +41,12 @@ func (c *C) Choose(variable, answer string, choices []Choice) {
 			continue
 		}
 		if o.Code != "" {
-			c.Fail("name-in-quotes", "%s is the string %q, but it must be a constant, written without quotes: %s = %s. The "+
+			fail("name-in-quotes", "%s is the string %q, but it must be a constant, written without quotes: %s = %s. The "+
 				"answer that you chose is also wrong. %s", variable, answer, variable, o.Name, o.Why)
 		}
 		return
 	}
-	c.Fail("no-choice", "%s is the string %q, which is not one of the possible answers. Set it to one of these "+
+	fail("no-choice", "%s is the string %q, which is not one of the possible answers. Set it to one of these "+
 		"constants, without quotes: %s.", variable, answer, joinOr(names))
 }
 

@@ -88,11 +88,22 @@ func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome)
 			}
 			if w.At != at {
 				w.Text = w.String()
+			} else {
+				w.Text = asSentence(w.Text)
 			}
 			return graded.withFinding(at, graded.evidence.shorten(w.Text)+"\n"+failed.Finding), why
 		}
 	}
 	return graded, why
+}
+
+// asSentence capitalizes a warning that starts with a determiner. Any other first word may be an identifier.
+func asSentence(text string) string {
+	switch word, _, _ := strings.Cut(text, " "); word {
+	case "a", "the", "this":
+		return strings.ToUpper(text[:1]) + text[1:]
+	}
+	return text
 }
 
 // settle passes a copy of the result so far to Options.Settled.

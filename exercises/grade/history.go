@@ -30,6 +30,7 @@ type evidence struct {
 	passes  []int64          // the length of the journal at each check that had passed
 	names   []NamedID
 	place   *history.Place
+	span    Span // zero if the check has not named one
 	// compared is set if the check compared got with want.
 	compared  bool
 	got, want any
@@ -53,6 +54,9 @@ func (t *T) noteEvidence(c *C) {
 		}
 		t.evidence.got, _ = value.From(c.got) // what is not a value matches no entry
 		t.evidence.want, _ = value.From(c.want)
+		if c.span != nil {
+			t.evidence.restrictTo(*c.span)
+		}
 	case !c.errorOnly && !slices.Contains(t.passes[max(0, len(t.passes)-1):], n):
 		t.passes, t.lastPass = append(t.passes, n), c.check.Name
 	}
@@ -97,16 +101,16 @@ func (o outcome) withHistory(options Options) (_ outcome, why history.Explanatio
 	var hs []*history.History
 	certain := false
 	if history.IsTestPState(e.entries[len(e.entries)-1]) {
-		if !e.compared {
+		q.Recent, q.Until = e.testedPState()
+		if !e.compared || q.Until == 0 {
 			return o, why
 		}
-		q.Recent, q.Until = e.testedPState()
 	} else {
 		hs, certain = e.histories(x, failed, pointedAt, q)
 	}
 	if len(hs) == 0 { // the trace can only show what has run lately
 		if e.compared {
-			q.Recent = min(q.Recent, e.lastInput())
+			q.Recent = max(e.span.from, min(q.Recent, e.lastInput()))
 		}
 		if !e.quiet {
 			q.Pointed = ""
@@ -206,12 +210,12 @@ func (e *evidence) histories(
 	if e.place != nil {
 		return ofValue(*e.place), true
 	}
-	for _, entry := range slices.Backward(e.entries) {
+	for _, entry := range slices.Backward(e.entries[e.span.from:]) {
 		if entry.Kind == journal.Error && entry.At == c.At && own(c.At) {
 			return of(entry.ID), true
 		}
 	}
-	read, certain := e.observation(input, o.Focus)
+	read, certain := e.observation(max(input, e.span.from), o.Focus)
 	switch {
 	case !certain && pointedAt != nil && pointedAt.Kind == journal.Write:
 		p := history.PlaceOf(pointedAt)
@@ -230,14 +234,24 @@ func (e *evidence) histories(
 	return of(read.ID), certain
 }
 
-// testedPState returns the first and the last entry of the TestPState that the check is about. That is the one whose
-// select returned the compared value, or else the last.
-func (e *evidence) testedPState() (first, last int64) {
-	end := e.entries[len(e.entries)-1]
+// testedPState returns the bounds of the entries of the TestPState that the check is about, or zeros if they are
+// unknown. Without a span, that is the only TestPState whose select returned the compared value.
+func (e *evidence) testedPState() (from, to int64) {
+	if e.span.to > 0 {
+		return e.span.from, e.span.to
+	}
+	var end *journal.Entry
 	for _, entry := range e.entries {
-		if entry.Kind == journal.Select && returned(entry, e.got) {
-			end = entry
+		if entry.Kind != journal.Select || !returned(entry, e.got) {
+			continue
 		}
+		if end != nil && end.Module != entry.Module {
+			return 0, 0
+		}
+		end = entry
+	}
+	if end == nil {
+		return 0, 0
 	}
 	start := slices.IndexFunc(e.entries, func(entry *journal.Entry) bool { return entry.Module == end.Module })
 	return e.entries[start].ID, end.ID

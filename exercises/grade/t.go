@@ -195,6 +195,7 @@ type C struct {
 
 	got, want any            // the first values that differ
 	place     *history.Place // set by About
+	span      *Span          // set by During
 	errorOnly bool           // a pass does not show that any value is correct
 }
 

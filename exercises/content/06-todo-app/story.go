@@ -447,8 +447,8 @@ var remedies = []grade.Advice{
 		"that ID."},
 	{Code: "another-id", Text: "Use the ID that the client generated."},
 	{Code: "only-first", Text: "The test for a duplicate must match only an item with the new item's ID. Use " +
-`Key("todoID") to navigate to each item's ID, and then PredEq("*todoID") to compare that ID with the one in ` +
-"the record."},
+		`Key("todoID") to navigate to each item's ID, and then PredEq("*todoID") to compare that ID with the one in ` +
+		"the record."},
 	{Code: "item-twice", Text: "To move the item instead of copying it, use IndexedVals, which visits each item as an " +
 		"[index item] pair. Find the item's pair, and set its index to the new position."},
 	{Code: "below-the-first", Text: "Check the index against the lower bound as well as the upper bound."},

@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "18a0037bcbb96d50",
+		API:        "136aa5812cd8a8cb",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Advice":         reflect.ValueOf((*grade.Advice)(nil)),
@@ -58,6 +58,7 @@ func init() {
 				"Result":         reflect.ValueOf((*grade.Result)(nil)),
 				"Run":            reflect.ValueOf(grade.Run),
 				"Search":         reflect.ValueOf((*grade.Search)(nil)),
+				"Span":           reflect.ValueOf((*grade.Span)(nil)),
 				"Status":         reflect.ValueOf((*grade.Status)(nil)),
 				"Suspect":        reflect.ValueOf((*grade.Suspect)(nil)),
 				"T":              reflect.ValueOf((*grade.T)(nil)),

@@ -4,6 +4,7 @@ package main
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -33,7 +34,7 @@ func Grade(t *grade.T) {
 	for _, w := range t.Writes("$$visits") {
 		if len(w.Path) > 0 && w.Task != grade.TaskOf(w.Path[0], tasks) {
 			where := "on the task where the visit was appended"
-			if h, ok := t.HopTo(w); ok {
+			if h, ok := t.HopTo(w); ok && !strings.HasPrefix(h.Why, "records of") { // not the Invoke of a microbatch
 				where = "on the task that " + h.Why + " chose"
 			}
 			t.DiagnoseAt(w.At, w.Event, "no-hop", "Your topology counts each visit %s. However, clients use the hash of "+

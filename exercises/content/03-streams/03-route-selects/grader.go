@@ -32,6 +32,7 @@ func Grade(t *grade.T) {
 	}
 
 	t.Check("CountOf", func(k *grade.C) {
+		k.During(clientCode)
 		v, reads, err := countOf(t, counts, "alice")
 		if len(reads) > 0 && !strings.Contains(reads[0].Path, "\"alice\"") {
 			k.Fail("another-key", `CountOf was called with "alice", but its path %s does not contain that key.`, reads[0].Path)
@@ -55,12 +56,14 @@ func Grade(t *grade.T) {
 	})
 
 	t.Check("Neighbours", func(k *grade.C) {
+		k.During(clientCode)
 		for _, name := range []string{"alice", "bob", "carol", "nobody"} {
 			judgeNeighbours(t, k, counts, want, name)
 		}
 	})
 
 	t.Check("Total", func(k *grade.C) {
+		k.During(clientCode)
 		judgeTotal(t, k, counts, want)
 		// One record more, and it has to be two more.
 		before, err := Total(ctx, counts, tasks)
@@ -80,6 +83,9 @@ func Grade(t *grade.T) {
 	t.Separately(manyKeys)
 }
 
+// clientCode stands for the learner's functions, whose statements are not recorded.
+var clientCode grade.Span
+
 // manyKeys tests all three functions with many keys and another number of tasks.
 func manyKeys(t *grade.T) {
 	const tasks, keys = 2, 120
@@ -91,6 +97,7 @@ func manyKeys(t *grade.T) {
 	}
 	counts := c.PState("StreamModule", "$$counts")
 	t.Check("the functions work with many keys", func(k *grade.C) {
+		k.During(clientCode)
 		for _, key := range []string{"", "Key 1", "Key 2", "Key 3", "Key 119", "key 1"} {
 			count, err1 := CountOf(ctx, counts, key)
 			neighbours, err2 := Neighbours(ctx, counts, key)

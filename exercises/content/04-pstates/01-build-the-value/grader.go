@@ -25,17 +25,18 @@ func Grade(t *grade.T) {
 	}
 	alone := M{"a0": M{"a1": L{9, 3, 6}, "b1": L{0, 8}}, "b0": M{"c1": L{"x", "y"}}}
 
-	got, err := builtOn(t, M{})
+	got, span, err := builtOn(t, M{})
 	if err != nil {
 		explainRefusal(t, err)
 		t.NoError("Build returns no error", err)
 	}
 	recognise(t, got)
 	t.Check("Build creates the value in an empty PState", func(k *grade.C) {
+		k.During(span)
 		k.Equal(got, alone, "Build did not create the expected value in an empty PState.")
 	})
 
-	got, err = builtOn(t, before)
+	got, span, err = builtOn(t, before)
 	t.NoError("Build returns no error", err)
 	if grade.Field(got, other) == nil {
 		t.Diagnose("top-replaced", "The existing key %q is missing after Build. A write of the top-level value replaces "+
@@ -45,6 +46,7 @@ func Grade(t *grade.T) {
 			"that whole map replaces all of its keys. Navigate one key deeper, to the location of each list.", nested)
 	}
 	t.Check("Build preserves existing data", func(k *grade.C) {
+		k.During(span)
 		k.Equal(got, want, "Build must preserve the data that the PState already contained: %v", Value(before))
 	})
 	if !Equal(got, want) {
@@ -62,9 +64,10 @@ func Grade(t *grade.T) {
 	})
 	besideEachList(t)
 	old := M{"a0": M{"a1": L{1, 2, 3, 4}, "b1": L{0}}, "b0": M{"c1": L{"old"}}}
-	got, err = builtOn(t, old)
+	got, span, err = builtOn(t, old)
 	t.NoError("Build returns no error", err)
 	t.Check("Build replaces existing lists", func(k *grade.C) {
+		k.During(span)
 		const why = "Each of the three locations already had a list. Build must replace those lists"
 		for _, p := range places {
 			if list := grade.Field(grade.Field(got, p.outer), p.inner); Equal(list, old[p.outer].(M)[p.inner]) {
@@ -87,9 +90,10 @@ func besideEachList(t *grade.T) {
 	for _, p := range places {
 		want[p.outer].(M)[p.inner] = p.list
 	}
-	got, err := builtOn(t, neighbours())
+	got, span, err := builtOn(t, neighbours())
 	t.NoError("Build returns no error", err)
 	t.Check("Build preserves existing data", func(k *grade.C) {
+		k.During(span)
 		if !Equal(got, want) {
 			k.Fail("neighbours-changed", "Build must write the three lists and change nothing else. Before Build, the PState "+
 				"contained %v.", Value(neighbours()))
@@ -116,16 +120,17 @@ func without(refused place) Schema {
 }
 
 // builtOn returns the value that Build makes of another.
-func builtOn(t *grade.T, before any) (any, error) {
+func builtOn(t *grade.T, before any) (v any, span grade.Span, err error) {
 	p := t.TestPState(Tree)
 	defer p.Close()
 	t.NoError("the grader can write to a PState with the schema Tree", p.Transform(TermVal(before)))
-	if err := Build(p); err != nil {
-		return nil, err
+	span = t.Span(func() { err = Build(p) })
+	if err != nil {
+		return nil, span, err
 	}
-	v, err := p.SelectOne(Stay)
+	v, err = p.SelectOne(Stay)
 	t.NoError("the PState can be read", err)
-	return v, nil
+	return v, span, nil
 }
 
 // explainRefusal says what a schema error means.

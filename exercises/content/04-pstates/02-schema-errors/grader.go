@@ -40,7 +40,9 @@ func Grade(t *grade.T) {
 	first := ""
 	for _, f := range fields {
 		p := t.TestPState(Profiles)
-		got, err := store(p, user, f)
+		var got any
+		var err error
+		span := t.Span(func() { got, err = store(p, user, f) })
 		code, why := explainField(f, user, got, err)
 		// One finding can stand beside want and got, the one of the first mistake.
 		if code != "" && first == "" {
@@ -48,6 +50,7 @@ func Grade(t *grade.T) {
 			t.Diagnose(code, "%s", why)
 		}
 		t.Check(f.check(), func(k *grade.C) {
+			k.During(span)
 			if err != nil || code != first {
 				if code != "" {
 					k.Fail(code, "%s", why)
@@ -56,7 +59,7 @@ func Grade(t *grade.T) {
 			}
 			k.Equal(got, f.want, "The transform did not produce the expected profile.")
 			if first == "" {
-				overwrites(k, p, user, f.name)
+				overwrites(t, k, p, user, f.name)
 			}
 		})
 		p.Close()
@@ -102,7 +105,7 @@ func store(p *TestPState, user string, f field) (any, error) {
 }
 
 // overwrites sets a field that already has a value. The new values are zero values and a score with many digits.
-func overwrites(k *grade.C, p *TestPState, user, name string) {
+func overwrites(t *grade.T, k *grade.C, p *TestPState, user, name string) {
 	for _, w := range []struct {
 		field string
 		path  []Nav
@@ -123,7 +126,9 @@ func overwrites(k *grade.C, p *TestPState, user, name string) {
 		if w.field != name {
 			continue
 		}
-		k.NoError(p.Transform(w.path...))
+		var err error
+		k.During(t.Span(func() { err = p.Transform(w.path...) }))
+		k.NoError(err)
 		got, err := p.SelectOne(Key(user, name))
 		if k.NoError(err); !Equal(got, w.want) {
 			k.Fail(name+"-not-replaced", "The grader set the field %q again, but the stored value differs from the value "+

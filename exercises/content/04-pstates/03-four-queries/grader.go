@@ -37,6 +37,9 @@ func Grade(t *grade.T) {
 		if two.right() {
 			two.p.Close()
 			two = askOf(t, NewTestPState(Tree), q, unusualTree())
+			if !two.right() {
+				two.span = recordAgain(t, q, two)
+			}
 		}
 		defer one.p.Close()
 		defer two.p.Close()
@@ -53,6 +56,7 @@ func Grade(t *grade.T) {
 				name += ", on a second value"
 			}
 			t.Check(name, func(k *grade.C) {
+				k.During(a.span)
 				if !a.right() && (a.err != nil || code != first) {
 					k.Fail(code, "%s", why)
 				}
@@ -69,11 +73,22 @@ type answer struct {
 	got  []any
 	want L
 	err  error
+	span grade.Span
 }
 
 func (a answer) right() bool { return a.err == nil && Equal(a.got, a.want) }
 
 func ask(t *grade.T, q query, tree M) answer { return askOf(t, t.TestPState(Tree), q, tree) }
+
+// recordAgain repeats a query that was not recorded. It returns the zero Span if the result differs.
+func recordAgain(t *grade.T, q query, a answer) grade.Span {
+	again := ask(t, q, a.tree)
+	defer again.p.Close()
+	if !Equal(again.got, a.got) {
+		return grade.Span{}
+	}
+	return again.span
+}
 
 // askOf writes a tree to the PState seen, runs a query on it, and closes it.
 func askOf(t *grade.T, seen *TestPState, q query, tree M) answer {
@@ -82,7 +97,7 @@ func askOf(t *grade.T, seen *TestPState, q query, tree M) answer {
 	defer seen.Close()
 	t.NoError("the value can be written", errors.Join(p.Transform(TermVal(tree)), seen.Transform(TermVal(tree))))
 	a := answer{tree: tree, p: p, want: q.want(tree)}
-	a.got, a.err = seen.Select(q.path...)
+	a.span = t.Span(func() { a.got, a.err = seen.Select(q.path...) })
 	return a
 }
 
@@ -249,6 +264,9 @@ func evenMistake(q query, a answer) (code, why string) {
 			"filter that keeps only integers. Error: " + a.err.Error()
 	case grade.HasCode(a.err, "panic") && strings.Contains(a.err.Error(), "int64"),
 		a.err == nil && len(a.got) == 0 && len(a.want) > 0 && uses(q, "Pred("):
+		if a.err == nil && !a.filtersReject(q, 6) {
+			return "long-is-int64", "Your path selects nothing."
+		}
 		return "long-is-int64", "No number passes the filter. A Long is an int64 in Go, so a type assertion such as " +
 			"v.(int) or v.(float64) would always fail. isNumber checks for int64."
 	case a.err == nil && Equal(a.got, evenOrNegative(a.tree)):
@@ -267,6 +285,18 @@ func evenMistake(q query, a answer) (code, why string) {
 		return "odd-ones-too", "Your path selects all numbers. Add a filter that keeps only the even ones."
 	}
 	return "", ""
+}
+
+// filtersReject reports whether the query's Pred navigators reject a number when they are applied directly to it.
+func (a answer) filtersReject(q query, n int) bool {
+	path := Path(Key("no such key"), NilToVal(n))
+	for _, nav := range q.path {
+		if strings.HasPrefix(fmt.Sprint(nav), "Pred(") {
+			path = append(path, nav)
+		}
+	}
+	vs, err := a.p.Select(path...)
+	return err == nil && len(vs) == 0
 }
 
 // rejected reports whether a navigator failed on a value of the given kind.

@@ -29,14 +29,23 @@ func Grade(t *grade.T) {
 	shown := M{"a0": M{"a1": L{9, 3, 6}, "b1": L{0, 8}}, "b0": M{"c1": L{"x", "y"}}}
 	first := ""
 	for _, e := range edits {
-		one, two := apply(t.TestPState(Tree), e, shown), apply(t.TestPState(Tree), e, anotherTree(int(t.Seed())))
+		one, two := apply(t, t.TestPState(Tree), e, shown), apply(t, t.TestPState(Tree), e, anotherTree(int(t.Seed())))
+		recorded := two.span
 		for n := 0; n < 5 && two.right(); n++ {
-			two = apply(NewTestPState(Tree), e, treeOfLength(n))
+			two = apply(t, NewTestPState(Tree), e, treeOfLength(n))
 		}
 		if two.right() {
-			two = apply(NewTestPState(Tree), e, unusualTree())
+			two = apply(t, NewTestPState(Tree), e, unusualTree())
+		}
+		if !two.right() && two.span != recorded { // repeat the edit with a journal, for the trace
+			if again := apply(t, t.TestPState(Tree), e, two.tree); Equal(again.got, two.got) {
+				two.span = again.span
+			}
 		}
 		code, why := explainEdit(e, one, two)
+		if shownCode, shownWhy := explainEdit(e, one, one); shownCode == code {
+			why = shownWhy // an error then quotes the value of the first failed check
+		}
 		// One finding can be diagnosed for all checks, the one of the first mistake; the checks of
 		// others name theirs.
 		if code != "" && first == "" {
@@ -49,6 +58,7 @@ func Grade(t *grade.T) {
 				name += ", on a second value"
 			}
 			t.Check(name, func(k *grade.C) {
+				k.During(a.span)
 				if !a.right() && (a.err != nil || code != first) {
 					k.Fail(code, "%s", why)
 				}
@@ -64,6 +74,7 @@ type edited struct {
 	tree      M
 	got, want any
 	err       error
+	span      grade.Span
 }
 
 func (a edited) right() bool { return a.err == nil && Equal(a.got, a.want) }
@@ -88,9 +99,9 @@ func changed(p *TestPState, tree M, path []Nav) (any, error) {
 	return v, err
 }
 
-func apply(p *TestPState, e edit, tree M) edited {
+func apply(t *grade.T, p *TestPState, e edit, tree M) edited {
 	a := edited{path: fmt.Sprint(e.path), tree: tree, want: e.want(tree)}
-	a.got, a.err = changed(p, tree, e.path)
+	a.span = t.Span(func() { a.got, a.err = changed(p, tree, e.path) })
 	return a
 }
 

@@ -12,7 +12,7 @@ import (
 func Grade(t *grade.T) {
 	n := int(t.Seed())
 	inputs := [][]int{{1, 2}, {10, 3}, {0, 1}, {1, 0}, {-4, 7}, {0, 0}, {3, -10}, {5, 2}, {-2, -3}, {100_000_001, 1}, {n + 5, 3*n + 2}}
-	got, failed := ask(t, inputs)
+	got, spans, failed := ask(t, inputs)
 	diagnose(t, inputs, got, failed)
 	for i, in := range inputs {
 		t.Check(fmt.Sprintf("formula(%d, %d)", in[0], in[1]), func(k *grade.C) {
@@ -20,6 +20,7 @@ func Grade(t *grade.T) {
 				k.NoError(failed)
 				return
 			}
+			k.During(spans[i])
 			k.Equal(got[i], formulaOf(in[0], in[1]), "Expected the product of 10·%d + 3·%d = %d and 2·%[1]d − 5·%[2]d = "+
 				"%[4]d.", in[0], in[1], 10*in[0]+3*in[1], 2*in[0]-5*in[1])
 		})
@@ -34,7 +35,8 @@ func Grade(t *grade.T) {
 
 // ofDoubles tells who calculates in Go: the operations of dataflow take any numbers.
 func ofDoubles(t *grade.T, k *grade.C) {
-	got, failed := ask(t, [][]float64{{1.5, 2}})
+	got, spans, failed := ask(t, [][]float64{{1.5, 2}})
+	k.During(spans[0])
 	if failed == nil && Equal(got[0], -147.0) {
 		return
 	}
@@ -45,6 +47,7 @@ func ofDoubles(t *grade.T, k *grade.C) {
 
 // ofMixed tests each combination of a Long and a Double, also where a factor is 0.
 func ofMixed(k *grade.C) {
+	k.During(grade.Span{}) // Invoke is not recorded
 	for _, in := range [][]int{{1, 2}, {0, 0}, {3, -10}, {5, 2}, {0, 1}, {1, 0}} {
 		x, y := in[0], in[1]
 		for _, args := range []L{{float64(x), y}, {x, float64(y)}, {float64(x), float64(y)}} {
@@ -66,7 +69,7 @@ func ofMixed(k *grade.C) {
 }
 
 // ask calls Formula in a module, whose journal shows what each statement binds.
-func ask[N int | float64](t *grade.T, inputs [][]N) (got []any, failed error) {
+func ask[N int | float64](t *grade.T, inputs [][]N) (got []any, spans []grade.Span, failed error) {
 	m := Module("Calls", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*calls", Random)
 		topologies.Stream("calls").Source("*calls", Elems("*x", "*y"),
@@ -78,15 +81,16 @@ func ask[N int | float64](t *grade.T, inputs [][]N) (got []any, failed error) {
 	if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
 		t.NoError("Formula can be called with x and y", err)
 	}
-	got = make([]any, len(inputs))
+	got, spans = make([]any, len(inputs)), make([]grade.Span, len(inputs))
 	for i, in := range inputs {
-		acks, err := c.Depot("Calls", "*calls").Append(t.Context(), L{in[0], in[1]})
-		if err != nil {
-			return got, err
+		var acks map[string]any
+		spans[i] = t.Span(func() { acks, failed = c.Depot("Calls", "*calls").Append(t.Context(), L{in[0], in[1]}) })
+		if failed != nil {
+			return got, spans, failed
 		}
 		got[i] = acks["calls"].([]any)[0]
 	}
-	return got, nil
+	return got, spans, nil
 }
 
 func formulaOf(x, y int) int { return (10*x + 3*y) * (2*x - 5*y) }

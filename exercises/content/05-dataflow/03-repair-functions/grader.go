@@ -5,6 +5,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -21,6 +22,7 @@ type call struct {
 	err     error
 	printed string
 	want    any
+	span    grade.Span
 }
 
 // function is one of the three.
@@ -52,6 +54,7 @@ func Grade(t *grade.T) {
 			if m.code == "" {
 				return
 			}
+			k.During(f.failing().span)
 			k.FailAt(m.at, 0, m.code, "%s", m.why)
 			for _, c := range f.calls {
 				if fn != nil && c.err == nil {
@@ -121,13 +124,24 @@ func callAll(t *grade.T, fn *Fn, f *function) {
 	for i := range f.calls {
 		one := &f.calls[i]
 		before := len(t.Printed())
-		acks, err := c.Depot("Calls", "*calls").Append(t.Context(), one.args)
+		var acks map[string]any
+		var err error
+		one.span = t.Span(func() { acks, err = c.Depot("Calls", "*calls").Append(t.Context(), one.args) })
 		if one.printed = strings.TrimSpace(t.Printed()[before:]); err != nil {
 			one.err = err
 			continue
 		}
 		one.got = acks["calls"].([]any)[0]
 	}
+}
+
+// failing returns the first call that failed, or else the first with a wrong result, or else the first.
+func (f function) failing() call {
+	i := slices.IndexFunc(f.calls, func(c call) bool { return c.err != nil })
+	if i < 0 {
+		i = slices.IndexFunc(f.calls, func(c call) bool { return !Equal(c.got, c.want) })
+	}
+	return f.calls[max(0, i)]
 }
 
 // right reports whether all calls emitted what they should.

@@ -29,14 +29,30 @@ func Grade(t *grade.T) {
 			}
 		})
 	}
+	recorded := false
 	for i, n := range inputs {
 		t.Check(fmt.Sprintf("fib(%d)", n), func(k *grade.C) {
+			if !recorded && errs[i] == nil && !Equal(got[i], fibOf(n)) {
+				k.During(recordAgain(t, n, got[i]))
+				recorded = true
+			}
 			k.NoError(errs[i])
 			if errs[i] == nil {
 				k.Equal(got[i], fibOf(n), "fib(%d) is %s.", n, because(n))
 			}
 		})
 	}
+}
+
+// recordAgain repeats a call, because Invoke is not recorded. It returns the zero Span if the result differs from got.
+func recordAgain(t *grade.T, n int, got any) grade.Span {
+	var again any
+	var err error
+	span := t.Span(func() { err = Run(Call(func(v any) { again = v }, Fib.Call(n))) })
+	if err != nil || !Equal(again, got) {
+		return grade.Span{}
+	}
+	return span
 }
 
 // callsItself calls Fib once in a module, whose journal shows how often its parameter is bound.

@@ -22,6 +22,7 @@ type answer struct {
 	got  L // pairs
 	want L
 	err  error
+	span grade.Span
 }
 
 func Grade(t *grade.T) {
@@ -50,6 +51,7 @@ func Grade(t *grade.T) {
 			name = fmt.Sprint("entries of ", Value(a.m))
 		}
 		t.Check(name, func(k *grade.C) {
+			k.During(a.span)
 			if len(a.got) > most {
 				k.True(false, "ExplodeMap never stops emitting.")
 				return
@@ -91,7 +93,7 @@ func ask(t *grade.T, answers []answer) []answer {
 	for i := range answers {
 		a := &answers[i]
 		emitted = L{}
-		_, a.err = c.Depot("Calls", "*maps").Append(t.Context(), a.m)
+		a.span = t.Span(func() { _, a.err = c.Depot("Calls", "*maps").Append(t.Context(), a.m) })
 		if a.got = emitted; a.err != nil {
 			return answers[:i+1]
 		}

@@ -21,6 +21,7 @@ type call struct {
 	got  L
 	want L
 	err  error
+	span grade.Span
 }
 
 func Grade(t *grade.T) {
@@ -73,7 +74,7 @@ func severalClosures(t *grade.T) {
 var times10 = RamaFn("times10", In("*y"), Emit(ops.Times("*y", 10)))
 
 func line(a, b, x int) call {
-	return call{fmt.Sprintf("Line(%d, %d), called with %d", a, b, x), []int{a, b, x}, L{}, L{a*x + b}, nil}
+	return call{text: fmt.Sprintf("Line(%d, %d), called with %d", a, b, x), in: []int{a, b, x}, want: L{a*x + b}}
 }
 
 func multiplesOf(step, n int) call {
@@ -81,11 +82,11 @@ func multiplesOf(step, n int) call {
 	for i := 0; i < n; i++ {
 		want = append(want, i*step)
 	}
-	return call{fmt.Sprintf("Multiples(%d), called with %d", step, n), []int{step, n}, L{}, want, nil}
+	return call{text: fmt.Sprintf("Multiples(%d), called with %d", step, n), in: []int{step, n}, want: want}
 }
 
 func twoOf(x int) call {
-	return call{fmt.Sprintf(`Both("add 1", "times 10"), called with %d`, x), []int{x}, L{}, L{(x + 1) * 10}, nil}
+	return call{text: fmt.Sprintf(`Both("add 1", "times 10"), called with %d`, x), in: []int{x}, want: L{(x + 1) * 10}}
 }
 
 // ask makes the calls in a module, whose journal shows what each statement binds, and returns them up
@@ -109,7 +110,7 @@ func ask(t *grade.T, name string, calls []call, in Binding, body ...Stmt) []call
 	for i := range calls {
 		one := &calls[i]
 		emitted = L{}
-		_, one.err = c.Depot(name, "*calls").Append(t.Context(), one.in)
+		one.span = t.Span(func() { _, one.err = c.Depot(name, "*calls").Append(t.Context(), one.in) })
 		if one.got = emitted; one.err != nil {
 			return calls[:i+1]
 		}
@@ -123,6 +124,7 @@ type mistake struct{ code, why string }
 func tell(t *grade.T, name string, calls []call, m mistake) {
 	for _, c := range calls {
 		t.Check(c.text, func(k *grade.C) {
+			k.During(c.span)
 			if c.err == nil && Equal(c.got, c.want) {
 				return
 			}

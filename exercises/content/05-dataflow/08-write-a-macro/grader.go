@@ -34,7 +34,7 @@ const mine = 987654321
 
 // around puts statements into a program that has all of names, and returns what vars hold at the
 // end, and which of names have changed.
-func around(vars []any, body ...Stmt) (got []any, changed []string, err error) {
+func around(t *grade.T, vars []any, body ...Stmt) (got []any, changed []string, span grade.Span, err error) {
 	values, watched := L{}, []any{}
 	for _, n := range names {
 		if !contains(vars, n) {
@@ -51,8 +51,8 @@ func around(vars []any, body ...Stmt) (got []any, changed []string, err error) {
 		}
 	}
 	program = append(program, body...)
-	err = Run(append(program, Call(look, L(vars), L(watched)))...)
-	return got, changed, err
+	span = t.Span(func() { err = Run(append(program, Call(look, L(vars), L(watched)))...) })
+	return got, changed, span, err
 }
 
 // fixed returns the variables that a macro overwrites under the same name whenever it is used, except those that it is
@@ -89,10 +89,10 @@ func contains(vs []any, v any) bool {
 
 func gradeSwap(t *grade.T) {
 	n := int(t.Seed())
-	got, changed, err := around(L{"*left", "*right"},
+	got, changed, span, err := around(t, L{"*left", "*right"},
 		Let(n).Out("*left"), Let("r").Out("*right"), Swap("*left", "*right"))
 	// Two swaps, with the variables of the first in the second.
-	twice, _, err2 := around(L{"*p", "*q", "*r"},
+	twice, _, spanOfTwice, err2 := around(t, L{"*p", "*q", "*r"},
 		Let(1).Out("*p"), Let(2).Out("*q"), Let(n).Out("*r"), Swap("*p", "*q"), Swap("*q", "*r"))
 	if len(changed) == 0 && Equal(got, L{"r", n}) {
 		changed = fixed(L{"*p", "*q"}, func() Stmt { return Swap("*p", "*q") })
@@ -123,6 +123,10 @@ func gradeSwap(t *grade.T) {
 			"temporary variable again."}
 	}
 	t.Check("Swap", func(k *grade.C) {
+		k.During(span)
+		if m.code == "always-left-and-right" || m.code == "only-once" {
+			k.During(spanOfTwice)
+		}
 		if m.code != "" {
 			k.Fail(m.code, "%s", m.why)
 		}
@@ -130,11 +134,13 @@ func gradeSwap(t *grade.T) {
 			k.Equal(got, L{"r", n}, "*left and *right have the wrong values after Swap.")
 		}
 		if err == nil && err2 == nil {
+			k.During(spanOfTwice)
 			k.Equal(twice, L{2, n, 1}, "The grader swapped the first two of three variables, and then the last two. The "+
 				"resulting values are wrong.")
 		}
 		for _, pair := range []L{{nil, 1}, {1, nil}, {false, L{}}, {L{1, 2}, false}, {0, 0}} {
-			got, _, err := around(L{"*p", "*q"}, Let(pair).Out(Elems("*p", "*q")), Swap("*p", "*q"), Swap("*p", "*p"))
+			got, _, span, err := around(t, L{"*p", "*q"}, Let(pair).Out(Elems("*p", "*q")), Swap("*p", "*q"), Swap("*p", "*p"))
+			k.During(span)
 			if k.NoError(err); !Equal(got, L{pair[1], pair[0]}) {
 				k.Fail("other-values", "The grader swapped two variables with the values %v, and then swapped the first with "+
 					"itself. The resulting values are wrong.", Value(pair))
@@ -166,9 +172,10 @@ func gradeAverage(t *grade.T) {
 	for _, tr := range trials {
 		var got []any
 		var changed []string
+		var span grade.Span
 		macro, err := averageOf(tr.list)
 		if err == nil {
-			got, changed, err = around(L{"*answer"}, Let(L{3, 4, 8}).Out("*mine"), Let(4).Out("*four"), macro)
+			got, changed, span, err = around(t, L{"*answer"}, Let(L{3, 4, 8}).Out("*mine"), Let(4).Out("*four"), macro)
 		}
 		if len(got) == 1 && sameNumber(got[0], tr.want) {
 			got[0] = tr.want
@@ -184,6 +191,7 @@ func gradeAverage(t *grade.T) {
 			m = wrong
 		}
 		t.Check("Average of "+tr.name, func(k *grade.C) {
+			k.During(span)
 			if m.code != "" {
 				k.Fail(m.code, "%s", m.why)
 			}
@@ -196,7 +204,7 @@ func gradeAverage(t *grade.T) {
 	count := func() any { calls++; return L{2, 4} }
 	macro, err := averageOf(Call(count))
 	if err == nil {
-		_, _, err = around(L{"*answer"}, macro)
+		_, _, _, err = around(t, L{"*answer"}, macro)
 	}
 	if err != nil || calls == 0 {
 		return

@@ -171,7 +171,6 @@ func (s *shop) read(pstate, key string) any {
 	got, err := s.c.PState("Shop", pstate).SelectOne(s.t.Context(), Key(key))
 	s.t.NoError(pstate+" can be read", err)
 	ws := s.t.Writes(pstate)
-	// tooLate is true if a GlobalPartition (a hop to task 0) came before the first write to this PState.
 	for _, w := range ws {
 		home := grade.TaskOf(key, tasks)
 		if len(w.Path) == 0 || !Equal(w.Path[0], key) || w.Task == home || s.t.DiagnoseSign() {

@@ -126,6 +126,8 @@ type app struct {
 	failed bool
 
 	launched int64 // the minute in which the module was launched
+	// replaced is the minute and the command type of a count that was overwritten, or nil.
+	replaced []any
 }
 
 func (a *app) append(depot string, command any) {
@@ -212,6 +214,9 @@ func (a *app) look(from, to int64, want map[string]int, stopped bool) {
 		came += n
 	}
 	a.t.Check(name, func(k *grade.C) {
+		if a.replaced != nil {
+			k.About(module, "$$telemetry", grade.TaskOf(a.replaced[0], tasks), a.replaced...)
+		}
 		k.Equal(got, want, "$$telemetry has the wrong counts for a minute in which %d commands arrived.", came)
 	})
 }
@@ -275,6 +280,7 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		for _, of := range sorted(want) {
 			before, _ := grade.Field(w.Old, of).(int64)
 			if after, _ := grade.Field(w.New, of).(int64); before > 1 && after < before {
+				a.replaced = L{w.Path[0], of}
 				a.t.DiagnoseAt(w.At, w.Event, "replaced", "The count for command type %s in this minute was %d, and later "+
 					"commands overwrote it with %d.", of, before, after)
 				return

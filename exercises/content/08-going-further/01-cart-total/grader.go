@@ -153,8 +153,7 @@ func (s *shop) miscounted() {
 			}
 		}
 	}
-	s.t.Diagnose("wrong-total", "The total must be the sum of each item's price multiplied by its quantity. A price or "+
-		"a quantity can be 0.")
+	s.t.Diagnose("wrong-total", "The total must be the sum of each item's price multiplied by its quantity.")
 }
 
 // mistake is a common mistake and the total that it produces.
@@ -268,6 +267,7 @@ func largeCarts(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
+	{Code: "wrong-total", Text: "A price or a quantity can be 0.", Guess: true},
 	{Code: "pairs", Text: "Use MapVals to emit only the item."},
 	{Code: "result-for-each", Text: "Use an aggregator to combine all rows into one value."},
 	{Code: "asks-everybody", Text: `Use HashPartition("*customer") to go directly to the cart's task.`},

@@ -311,7 +311,7 @@ var remedies = []grade.Advice{
 	{Code: "of-somebody-else", Text: "To emit only this user's list IDs, select from $$profiles with this path: " +
 		`Key("*username", "lists"), All.`},
 	{Code: "not-both", Text: `Pass M{"name": "*name", "open": "*open"} as each list's value, such as the ` +
-"second argument of aggs.MapAgg."},
+		"second argument of aggs.MapAgg."},
 	{Code: "not-all-lists", Text: `To emit every list ID, add the All navigator after the key "lists".`},
 	{Code: "nothing-open-not-there", Text: "Include it, with the count 0. Check for a Filter that drops it, or a " +
 		"select that emits nothing. Subselect collects the matching items and emits once even if there are none. Note " +

@@ -32,6 +32,10 @@ func Grade(t *grade.T) {
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
 	if err != nil {
 		refused(t, err)
+		t.Check("the module Shop launches", func(k *grade.C) {
+			k.During(grade.Span{}) // the records so far are those of Users
+			k.NoError(err)
+		})
 	}
 	t.NoError("the module Shop launches", err)
 	register("carol", "dave")

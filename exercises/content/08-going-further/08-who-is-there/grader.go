@@ -80,6 +80,7 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 		diagnose(t, got, want, p != nil, followed)
 	}
 	t.Check("every member who joins or leaves is reported", func(k *grade.C) {
+		k.During(grade.Span{}) // the callback is not recorded
 		k.Equal(got, want, "The messages do not match what happened in the room %q after Follow was called. First bob "+
 			"joined, and then carol replaced alice. Next, bob left and rejoined. Finally, one more member joined.", room)
 	})
@@ -104,6 +105,7 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 		p.Close()
 	}
 	t.Check("changes in an empty room are reported", func(k *grade.C) {
+		k.During(grade.Span{}) // the callback is not recorded
 		if Equal(got, want[1:]) {
 			k.Fail("first-member-missed", "Follow was called for a room that had no entry in $$members, and the first member "+
 				"who joined was not reported. For that change, the callback's old value is nil, and d.Leaves() contains "+
@@ -144,6 +146,7 @@ func followsReconnection(t *grade.T) bool {
 	p.Close()
 	slices.Sort(got)
 	t.Check("changes during a reconnection are reported", func(k *grade.C) {
+		k.During(grade.Span{}) // the callback is not recorded
 		if Equal(got, want[2:]) {
 			k.Fail("resync-ignored", "carol replaced alice while the proxy was disconnected, and that was not reported. "+
 				`The proxy delivered the new set in a diff whose Kind is "resync".`)

@@ -121,6 +121,7 @@ func (s *shop) right(when string) bool {
 // during the migration may apply the migration function to an already migrated price.
 func (s *shop) idempotent() (ok bool) {
 	s.t.Check("the migration leaves prices in cents unchanged", func(k *grade.C) {
+		k.During(grade.Span{}) // a direct call is not recorded
 		for _, price := range []int{320, 1, 0, 79_000_043, huge} {
 			got, migrates, err := s.t.Migrate(After, "$$prices", price)
 			if ok = !migrates || err == nil && Equal(got, price); ok {
