@@ -130,7 +130,7 @@ func withoutUnrelatedSlips(finding, at string, why history.Explanation) (string,
 			continue
 		}
 		finding = strings.Replace(finding, w.String()+"\n", "", 1)
-		if rest, ok := strings.CutPrefix(finding, w.Text+"\n"); ok && at == w.At {
+		if rest, ok := strings.CutPrefix(finding, asSentence(w.Text)+"\n"); ok && at == w.At {
 			finding, at = rest, ""
 		}
 	}

@@ -63,7 +63,7 @@ func (s *slips) before(c *Check, failedAt bool) {
 			continue
 		case told == nil && (!failedAt || w.At == at):
 			at = w.At
-			told = append(told, w.Text)
+			told = append(told, asSentence(w.Text))
 		default:
 			told = append(told, w.String())
 		}
@@ -94,7 +94,9 @@ func withOtherWarnings(o outcome, why history.Explanation) outcome {
 	for _, w := range runenv.Warnings() {
 		// A grader that points at a slip has described it in its own words.
 		told := w.At == failed.At && slices.Contains(runenv.ProbableMistakes(), w) && mayExplain(w) ||
-			slices.ContainsFunc(o.Checks, func(c Check) bool { return strings.Contains(c.Finding, w.Text) })
+			slices.ContainsFunc(o.Checks, func(c Check) bool {
+				return strings.Contains(c.Finding, w.Text) || strings.Contains(c.Finding, asSentence(w.Text))
+			})
 		if !told && !why.Excludes(w.At) && (w.At == "" || own(w.At)) {
 			text += "\nWarning: " + w.String()
 		}

@@ -44,12 +44,24 @@ func Grade(t *grade.T) {
 	}
 }
 
+// callsModule returns a module that responds to each record with the result of Fib.
+func callsModule() *ModuleDef {
+	return Module("Calls", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*calls", Random)
+		topologies.Stream("calls").Source("*calls", "*number", Fib.Call("*number").Out("*result"), AckReturn("*result"))
+	})
+}
+
 // recordAgain repeats a call, because Invoke is not recorded. It returns the zero Span if the result differs from got.
 func recordAgain(t *grade.T, n int, got any) grade.Span {
-	var again any
-	var err error
-	span := t.Span(func() { err = Run(Call(func(v any) { again = v }, Fib.Call(n))) })
-	if err != nil || !Equal(again, got) {
+	c := t.Cluster()
+	err := c.Launch(t.Context(), callsModule(), Launch{Tasks: 1})
+	if err != nil {
+		return grade.Span{}
+	}
+	var acks map[string]any
+	span := t.Span(func() { acks, err = c.Depot("Calls", "*calls").Append(t.Context(), n) })
+	if err != nil || !Equal(acks["calls"], got) {
 		return grade.Span{}
 	}
 	return span
@@ -57,12 +69,8 @@ func recordAgain(t *grade.T, n int, got any) grade.Span {
 
 // callsItself calls Fib once in a module, whose journal shows how often its parameter is bound.
 func callsItself(t *grade.T) bool {
-	m := Module("Calls", func(setup *Setup, topologies *Topologies) {
-		setup.DeclareDepot("*calls", Random)
-		topologies.Stream("calls").Source("*calls", "*number", Fib.Call("*number").Out("*result"))
-	})
 	c := t.Cluster()
-	t.NoError("Fib can be called in a module", c.Launch(t.Context(), m, Launch{Tasks: 1}))
+	t.NoError("Fib can be called in a module", c.Launch(t.Context(), callsModule(), Launch{Tasks: 1}))
 	_, err := c.Depot("Calls", "*calls").Append(t.Context(), 3)
 	t.NoError("Fib can be called in a module", err)
 	times, at := 0, ""

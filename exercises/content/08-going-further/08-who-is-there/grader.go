@@ -53,7 +53,7 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 		t.Diagnose("not-one-value", "A proxy's path must visit exactly one value, which must not be subindexed. Watch "+
 			"the whole set: Path(Key(room)).")
 	}
-	t.NoError("Follow returns without an error", err)
+	checkFollow(t, err)
 	if p != nil && !p.Active() {
 		t.Diagnose("closed-at-once", "The proxy is already closed when the function Follow returns, so no changes are "+
 			"reported.")
@@ -87,12 +87,23 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	return Equal(got, want)
 }
 
+// checkFollow ends the run if Follow has returned an error.
+func checkFollow(t *grade.T, err error) {
+	t.Check("Follow returns without an error", func(k *grade.C) {
+		k.During(grade.Span{}) // Follow is not recorded
+		k.NoError(err)
+	})
+	if err != nil {
+		t.Stop()
+	}
+}
+
 // followsEmpty tests the learner's Follow function on a chat room that does not exist yet. It also checks the
 // notifications when the room's only member leaves, and when a non-member leaves.
 func followsEmpty(t *grade.T, c *Cluster) bool {
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, "attic", func(text string) { told <- text })
-	t.NoError("Follow returns without an error", err)
+	checkFollow(t, err)
 	for _, change := range []Change{
 		{"attic", "alice", ""}, {"attic", "", "bob"}, {"attic", "", "alice"}, {"attic", "bob", ""},
 		{"attic", "the last one", ""},
@@ -132,7 +143,7 @@ func followsReconnection(t *grade.T) bool {
 	feed(t, c.Depot("Chat", "*changes"), Change{Room: "hall", Comes: "alice"}, Change{Room: "hall", Comes: "bob"})
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, "hall", func(text string) { told <- text })
-	t.NoError("Follow returns without an error", err)
+	checkFollow(t, err)
 	replace := func(members Set) Set {
 		if slices.Contains(members, any("alice")) {
 			return Set{"bob", "carol"}
@@ -259,7 +270,7 @@ func followsTwo(t *grade.T, c *Cluster) bool {
 	for _, room := range rooms {
 		messages := make(chan string, 1<<15)
 		p, err := Follow(t.Context(), c, room, func(text string) { messages <- text })
-		t.NoError("Follow returns without an error", err)
+		checkFollow(t, err)
 		proxies, told = append(proxies, p), append(told, messages)
 	}
 	want, present := make([][]string, len(rooms)), map[Change]bool{}
