@@ -56,7 +56,7 @@ func TestTraceOfGoFunctions(t *testing.T) {
 	}
 	return -1`, []string{"false, with n = 4", "true, with m = 0", "n += 2  n = 6", "true, with n = 6", "returned 6", "!n = 100", "!-1"}},
 		{"package variable", "\n calls++\n return n + 1 + calls", []string{"calls = 5", "returned 12"}},
-		{"panic", "\n var p *struct{ N int }\n if p != nil && p.N > 0 {\n return 0\n }\n return p.N", []string{"false, with p = nil", "(marked)"}},
+		{"panic", "\n var p *struct{ N int }\n if p != nil && p.N > 0 {\n return 0\n }\n return p.N", []string{"false, with p = a nil pointer", "(marked)"}},
 		{"long loop", `
 	sum := []int{}
 	for i := range 1_000_000 {
@@ -69,7 +69,7 @@ func TestTraceOfGoFunctions(t *testing.T) {
 	a := &node{text: strings.Repeat("x", 1<<20)}
 	a.next = a
 	defer fmt.Print("not again")
-	return 7`, []string{`a = node{text: "xxx`, "returned 7"}},
+	return 7`, []string{`a = node{"xxx`, "returned 7"}},
 		{"many lines", strings.Repeat("\n n++", 40) + "\n return n", []string{"lines of Go omitted", "returned 120"}},
 		{"return from a long loop", `
 	for i := 0; ; i++ {
@@ -101,6 +101,30 @@ outer:
 	}
 	list[0] = 8
 	return 8`, []string{"false, with n = 8", "list[0] = 8", "!list[7] ="}},
+		{"a target that moves", `
+	a, i, names := []int{1, 2}, 0, map[int]string{}
+	a[i], i = 9, i+1
+	names[len(names)] = "ada"
+	return a[0]`, []string{"a = [9 2], i = 1", `names = {0: "ada"}`}},
+		{"a panic in a loop", `
+	for _, v := range []int{1, 0, 2} {
+		n = n / v
+		n++
+	}
+	return n`, []string{"iteration 2 of at least 2, with v = 0", "failed here", "!v = 1"}},
+		{"an operand beside a call", `
+	bump := func() int { n = 40; return n }
+	if n == bump() {
+		n++
+	}
+	return 7`, []string{"n == bump()", "!with n = 7"}},
+		{"values that look alike", `
+	var x any = 3.0
+	a, b := strings.Repeat("x", 90)+"one", strings.Repeat("x", 90)+"two"
+	if x == 3 || a == b {
+		n++
+	}
+	return 7`, []string{"false, with x = 3.0", `xone", b = `}},
 		{"a condition with an effect", `
 	bump := func() bool { n = 40; return true }
 	if bump() && n == 40 {

@@ -122,7 +122,7 @@ func (g *loggingProgram) fan() {
 		g.line(`Ran(#, "emitted %%v", "*j"), Emit("*j"),`)
 		g.line(`Ran(#, "continued with %%v", ops.Inc("*j")), Continue(ops.Inc("*j")),`)
 		g.line(`).Else(Ran(%d, "false, with *j = %%v", "*j")),`, test)
-		g.line(")" + strings.ReplaceAll(each, "#", fmt.Sprint(at)))
+		g.line(`).Out("*i"), Inside("row", %d), Ran(%[1]d, " *i = %%v", "*i"),`, at)
 	}
 	g.line(`ops.Plus("*v", "*i").Out("*v"), Ran(#, " *v = %%v", "*v"),`)
 }

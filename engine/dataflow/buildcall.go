@@ -250,6 +250,9 @@ func (p *prog) buildSelect(n *nSelect, k step) step {
 		var found []any
 		err := read(f, e, func(v any) error {
 			found = append(found, v)
+			if decision != nil {
+				observeFound()
+			}
 			return nil
 		})
 		f.x.drop(e)

@@ -20,6 +20,8 @@ type FlowObserver interface {
 	// Evaluated receives each value of a statement that has no journal entry of its own: an Emit, a Continue, a
 	// DepotAppend, or a call without Out.
 	Evaluated(v any)
+	// Found reports that the path of a select has reached a value, which it emits when the whole path has run.
+	Found()
 	// Entered starts a scope, which lasts until Left. A panic skips Left for all scopes except an EventScope.
 	Entered(scope Scope, id any, at Pos)
 	Left(scope Scope)
@@ -70,6 +72,12 @@ func flowObserver() FlowObserver {
 func observeCompiled(body []Stmt, traced bool) {
 	if o := flowObserver(); o != nil && traced {
 		o.Compiled(body)
+	}
+}
+
+func observeFound() {
+	if o := flowObserver(); o != nil {
+		o.Found()
 	}
 }
 

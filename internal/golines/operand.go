@@ -1,6 +1,10 @@
 package golines
 
-import "reflect"
+import (
+	"reflect"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+)
 
 // An Operand is a variable, a constant, or a part of another operand. The program passes only the variables and
 // constants to Saw, from left to right. The recorder selects their parts, because a nil pointer or a bad index must
@@ -14,13 +18,25 @@ type Operand struct {
 	Field     string
 }
 
+// maxPaired limits the bytes that one probe compares.
+const maxPaired = 8 << 10
+
 // valuesOf prints the operands that exist.
 func valuesOf(operands []*Operand, variables []any) (out []Value) {
 	defer func() { _ = recover() }() // a map's key can be unhashable; the remaining operands are then omitted
+	var previous reflect.Value
 	for _, o := range operands {
-		if v := o.read(&variables); v.IsValid() {
-			out = append(out, Value{o.Name, snapshot(v)})
+		v := o.read(&variables)
+		if !v.IsValid() {
+			continue
 		}
+		out = append(out, Value{o.Name, snapshot(v)})
+		// Two strings are probably being compared, so their difference matters more than their beginnings.
+		if v.Kind() == reflect.String && previous.Kind() == reflect.String && v.Len()+previous.Len() < maxPaired {
+			n := len(out)
+			out[n-2].Text, out[n-1].Text = brief.Pair(previous.String(), v.String(), width)
+		}
+		previous = v
 	}
 	return out
 }

@@ -70,6 +70,7 @@ func (r *Recorder) End() (lines int) {
 	if s.muted != nil { // a jump or a panic has left the loop
 		s.stop(gapLimit)
 	}
+	s.abandon(0)
 	r.running = s.outer
 	r.update()
 	return s.time
@@ -103,12 +104,18 @@ func (r *Recorder) update() {
 }
 
 func (s *session) stop(gap string) {
-	for _, f := range s.stack {
+	s.abandon(0)
+	s.Gap, s.muted = gap, nil
+}
+
+// abandon keeps n frames. The loops of the others have not been seen to end.
+func (s *session) abandon(n int) {
+	for _, f := range s.stack[n:] {
 		for _, l := range f.loops {
 			l.Loop.IsOpen = true
 		}
 	}
-	s.Gap, s.stack, s.muted = gap, nil, nil
+	s.stack = s.stack[:n]
 }
 
 // Saw passes a variable to the next call of Reached. See Operand for the order.
@@ -173,11 +180,12 @@ func (s *session) enter(f *frame) {
 	s.stack = append(s.stack, f)
 }
 
-// unwindTo removes the frames above a call, such as those that a panic has ended. It reports whether the call exists.
+// unwindTo removes the frames above a call, as after a panic or in a range over a function. It reports whether the call
+// exists.
 func (s *session) unwindTo(call int) bool {
 	for i, f := range slices.Backward(s.stack) {
 		if f.id == call {
-			s.stack = s.stack[:i+1]
+			s.abandon(i + 1)
 			return true
 		}
 	}

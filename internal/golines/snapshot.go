@@ -11,15 +11,19 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
-// A snapshot has at most maxParts scalars and collections, and maxRunes characters of each string. The entries of a
+// A snapshot has at most maxParts scalars and collections, and width cells for each string. The entries of a
 // map must be sorted, so one with more than maxEntries is only counted.
-const maxParts, maxRunes, maxEntries = 10, 60, 16
+const maxParts, width, maxEntries = 20, 60, 16
 
 // snapshot prints the start of a Go value, which may be cyclic or huge, and can change after this call. It marks each
 // omission, and calls no method of the program.
 func snapshot(v reflect.Value) string {
+	if v.Kind() == reflect.Pointer && v.IsNil() {
+		return "a nil pointer" // in an interface, it does not equal nil
+	}
 	p := printer{parts: maxParts}
 	return p.print(v)
 }
@@ -35,7 +39,7 @@ func (p *printer) print(v reflect.Value) string {
 		return text
 	}
 	switch kind := v.Kind(); {
-	case !v.IsValid() || kind == reflect.Pointer && v.IsNil():
+	case !v.IsValid() || (kind == reflect.Pointer || kind == reflect.Map || kind == reflect.Slice) && v.IsNil():
 		return "nil"
 	case kind == reflect.String:
 		return quote(v.String())
@@ -46,7 +50,8 @@ func (p *printer) print(v reflect.Value) string {
 	case v.CanUint():
 		return strconv.FormatUint(v.Uint(), 10)
 	case v.CanFloat():
-		return strconv.FormatFloat(v.Float(), 'g', -1, v.Type().Bits())
+		shortest, _ := strconv.ParseFloat(strconv.FormatFloat(v.Float(), 'g', -1, v.Type().Bits()), 64)
+		return value.String(shortest)
 	case p.parts < 0:
 		return "…"
 	case kind == reflect.Pointer:
@@ -57,6 +62,9 @@ func (p *printer) print(v reflect.Value) string {
 		return "{" + p.entries(v) + "}"
 	case kind == reflect.Struct && (v.Type().PkgPath() == "" || v.Type().PkgPath() == "main"):
 		field := func(i int) string { return v.Type().Field(i).Name + ": " + p.print(v.Field(i)) }
+		if v.Type().Name() != "" { // as a record is shown
+			field = func(i int) string { return p.print(v.Field(i)) }
+		}
 		return v.Type().Name() + "{" + p.list(v.NumField(), ", ", field) + "}"
 	}
 	return "<" + v.Type().String() + ">"
@@ -91,15 +99,7 @@ func (p *printer) entries(m reflect.Value) string {
 	return p.list(len(all), ", ", func(i int) string { return all[i].key + ": " + p.print(all[i].value) })
 }
 
-func quote(s string) string {
-	n := 0
-	for i := range s {
-		if n++; n > maxRunes {
-			return strconv.Quote(s[:i]) + "…"
-		}
-	}
-	return strconv.Quote(s)
-}
+func quote(s string) string { return brief.Value(s, width) }
 
 // libraryText prints the values of compiled packages whose methods are known not to call the program.
 func libraryText(v reflect.Value) (text string, ok bool) {
@@ -110,7 +110,7 @@ func libraryText(v reflect.Value) (text string, ok bool) {
 	case time.Time, time.Duration, time.Month, time.Weekday, uuid.UUID:
 		return fmt.Sprint(x), true
 	case *value.List, *value.Set, *value.Map, *value.Record:
-		return value.Brief(x), true
+		return brief.Value(x, width), true
 	case *strings.Builder:
 		return quote(x.String()), true
 	case error:

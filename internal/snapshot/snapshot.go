@@ -113,7 +113,7 @@ func (s *Snapshot) firstVisit(v reflect.Value) bool {
 	return first
 }
 
-// IsPartial reports whether the data has a function or a sync.Map, whose contents a snapshot cannot restore.
+// IsPartial reports whether the data has a function or a sync.Map, whose state a snapshot cannot restore.
 func (s *Snapshot) IsPartial() bool { return s.partial }
 
 // Changed reports whether any of the original values has been modified since the snapshot was taken.

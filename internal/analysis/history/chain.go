@@ -423,19 +423,33 @@ func (c *chain) preceding(e *journal.Entry) (out []*journal.Entry) {
 func (c *chain) followRows(e *journal.Entry, batch *trail, relevance float64) {
 	c.spend(int(e.ID - batch.start.ID))
 	rows := lists.Filter(c.entries[batch.start.ID:e.ID], func(row *journal.Entry) bool {
-		return row.Kind == journal.Row && (row.At == e.At || c.code.at(e.At).after[row.At])
-	})
-	isName := func(v any) bool { return value.KindOf(v) == value.KindString || value.KindOf(v) == value.KindUUID }
-	_, changed := Differences(e.Old, e.New)
-	for _, keys := range [][]any{e.Path, lists.Filter(slices.Concat(changed, e.Vals), isName)} {
-		hasKey := func(row *journal.Entry) bool { return involves(row, keys[:min(len(keys), maxListed)]) }
-		if slices.ContainsFunc(rows, hasKey) {
-			rows = lists.Filter(rows, hasKey)
+		if row.Kind != journal.Row {
+			return false
 		}
+		isJoined := c.code.statements[row.At] == nil && row.Topology == batch.start.Topology // it is at its Batch
+		return isJoined || row.At == e.At || c.code.at(e.At).after[row.At]
+	})
+	_, changed := Differences(e.Old, e.New)
+	keys := slices.Concat(e.Path, lists.Filter(slices.Concat(e.Vals, c.Fields, changed), isName))
+	for _, key := range keys[:min(len(keys), maxListed)] {
+		// Each input of a join has its own rows, and may lack the key.
+		hasKey := map[any]bool{}
+		input := func(row *journal.Entry) any { return cmp.Or(c.originOf(row).statement, &execution{}).id }
+		for _, row := range rows {
+			hasKey[input(row)] = hasKey[input(row)] || involves(row, []any{key})
+		}
+		rows = lists.Filter(rows, func(row *journal.Entry) bool {
+			return !hasKey[input(row)] || involves(row, []any{key})
+		})
 	}
 	for _, row := range rows[max(0, len(rows)-maxRecordsPerValue):] {
 		c.follow(row, relevance)
 	}
+}
+
+// isName reports whether a value is unlikely to equal another one by chance.
+func isName(v any) bool {
+	return value.KindOf(v) == value.KindString || value.KindOf(v) == value.KindUUID
 }
 
 func locationOf(e *journal.Entry) location {

@@ -28,6 +28,8 @@ type statement struct {
 	computes bool
 	// body has the positions of the statements in the functions that it calls.
 	body []string
+	// branches is set if its path can treat values in different ways, so that not all of them meet the same functions.
+	branches bool
 	// isPartitioner is set for HashPartition and the like.
 	isPartitioner bool
 	// verb says what a statement without a journal entry does with its values.
@@ -167,6 +169,8 @@ func (w walker) call(c *dataflow.Call, before []string) []string {
 // lookups are the navigators that only follow keys or store a value.
 var lookups = []string{"Key", "Must", "NilToVal", "Stay", "All", "TermVal", "NoneElem", "AfterElem"}
 
+var branching = []string{"MultiPath", "IfPath", "CondPath", "RecursivePath", "ContinueThenStay", "StayThenContinue"}
+
 // add indexes the statement with some pieces of syntax, and returns its position.
 func (w walker) add(position dataflow.Pos, before []string, syntax ...any) string {
 	at := string(position)
@@ -179,8 +183,12 @@ func (w walker) add(position dataflow.Pos, before []string, syntax ...any) strin
 	}
 	isLogic := func(n path.Nav) bool { return !slices.Contains(lookups, n.Name) }
 	dataflow.Inspect(syntax, func(part any) {
+		if _, isCompound := part.(dataflow.CompoundOp); isCompound {
+			s.branches = true
+		}
 		switch part := part.(type) {
 		case dataflow.Var, string:
+			s.branches = s.branches || slices.Contains(branching, fmt.Sprint(part))
 			if name := fmt.Sprint(part); strings.HasPrefix(name, "*") && !slices.Contains(s.uses, name) {
 				s.uses = append(s.uses, name)
 			}

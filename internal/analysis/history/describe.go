@@ -239,8 +239,8 @@ func (x *Index) deadEnd(steps []path.Step) string {
 	case i == 0:
 		return x.navigators(steps[:1]) + " found nothing"
 	}
-	seen := x.visited(steps[i-1])
-	return fmt.Sprintf("after %s, %s found nothing in %s", x.navigators(steps[:i]), x.navigators(steps[i:i+1]), seen)
+	seen, verb := x.visited(steps[i-1]), DeadEnd{Navigator: steps[i].Nav}.Verb()
+	return fmt.Sprintf("after %s, %s %s %s", x.navigators(steps[:i]), x.navigators(steps[i:i+1]), verb, seen)
 }
 
 // visited lists the first values that a navigator passed on.

@@ -36,6 +36,10 @@ type execution struct {
 	at    string
 	row   *row
 	calls []*goCall
+	// found has the number of calls at each value that a select has reached.
+	found []int
+	// callees has its calls of dataflow functions.
+	callees []*row
 	// iterations counts those that a Continue has run after a partitioner.
 	iterations int
 	// entries are those of the journal. Without any, own represents the execution.
@@ -117,6 +121,8 @@ func (r *flowReader) observe(o observation) {
 		r.evaluate(o.of)
 	case called:
 		r.call(o.of.(*goCall))
+	case reached:
+		r.execution.found = append(r.execution.found, len(r.calls))
 	case entered:
 		r.stack = append(r.stack, openScope{o.scope, r.cursor})
 		if o.scope != dataflow.EventScope {
@@ -140,6 +146,12 @@ func (r *flowReader) evaluate(v any) {
 		return
 	}
 	e.Vals = append(e.Vals, v)
+	for w := range r.row.outward(parentOf) {
+		if w.fan.scope == dataflow.CallScope {
+			w.result = v
+			break
+		}
+	}
 	if strings.HasPrefix(r.code.at(e.At).target, "*") {
 		key := sentKey{e.Event, value.String(v)}
 		r.sent[key] = append(r.sent[key], e)
@@ -191,6 +203,9 @@ func (r *flowReader) entry(e *journal.Entry) {
 	case journal.Error: // it is recorded after its event has ended
 		if x := cmp.Or(r.failed, r.latest); x != nil {
 			o.row, o.statement = x.row, r.failed
+			for w := range x.row.outward(causeOf) {
+				w.fan.isOpen = true
+			}
 		}
 		r.failed = nil
 	default:

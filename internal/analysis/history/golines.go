@@ -33,13 +33,15 @@ type goLister struct {
 	until int
 	// wanted has the printed keys and elements that identify the wrong part of the value.
 	wanted []string
+	// failedAt is the position of a panic in a call that is recorded to its end, or "".
+	failedAt string
 }
 
 // linesOf returns at most room steps for the Go functions that produced an entry.
 func (c *chain) linesOf(e *journal.Entry, room int) []Step {
 	l := &goLister{chain: c, seen: map[string]bool{}, active: map[string]bool{}}
 	for _, v := range slices.Concat(c.Fields, c.Elements) {
-		l.wanted = append(l.wanted, value.Brief(v))
+		l.wanted = append(l.wanted, c.format(v))
 	}
 	gap := ""
 	for _, call := range c.ownCalls(e) {
@@ -48,6 +50,9 @@ func (c *chain) linesOf(e *journal.Entry, room int) []Step {
 			l.until = o.row.time
 		}
 		if call.lines != nil && l.until > 0 {
+			if call.results == nil && call.lines.Gap == "" {
+				l.failedAt = e.At
+			}
 			l.calls(call.lines.Calls, -1)
 			gap = cmp.Or(gap, call.lines.Gap)
 		}
@@ -76,6 +81,10 @@ func (l *goLister) calls(all []*golines.Call, parent int) {
 			continue
 		}
 		totals[first.At] = len(calls)
+		calls = lists.Filter(calls, func(c *golines.Call) bool { return len(c.Lines) > 0 && c.Lines[0].Time <= l.until })
+		if len(calls) == 0 {
+			continue
+		}
 		for _, i := range l.choose(len(calls), len(calls)-1, func(i int) []*golines.Line { return calls[i].Lines }) {
 			chosen[calls[i]] = true
 		}
@@ -169,18 +178,25 @@ func (l *goLister) choose(n, best int, linesOf func(i int) []*golines.Line) []in
 }
 
 func (l *goLister) lines(lines []*golines.Line, parent int) {
-	for _, line := range lines {
+	lines = lists.Filter(lines, func(line *golines.Line) bool { return line.Time <= l.until })
+	for i, line := range lines {
+		isLast := i == len(lines)-1
+		isUnfinished := line.Outcome == golines.Started || line.Outcome == golines.Tested
 		switch {
-		case line.Time > l.until:
 		case line.Loop != nil:
-			l.loop(line, parent)
+			l.loop(line, parent, isLast && (l.until < math.MaxInt || l.failedAt != ""))
+		case isLast && isUnfinished && len(line.Calls) == 0 && line.At == l.failedAt:
+			l.add(parent, line.At, failedHere+l.with(line.Values))
 		default:
 			l.calls(line.Calls, l.add(parent, line.At, l.describeLine(line)))
 		}
 	}
 }
 
-func (l *goLister) loop(line *golines.Line, parent int) {
+const failedHere = "failed here"
+
+// loop lists some iterations. onlyLast is set if the last one has emitted the row in question, or has failed.
+func (l *goLister) loop(line *golines.Line, parent int, onlyLast bool) {
 	loop := line.Loop
 	all := lists.Filter(loop.Iterations, func(it *golines.Iteration) bool { return it.Time <= l.until })
 	total := fmt.Sprint(loop.Count)
@@ -195,7 +211,7 @@ func (l *goLister) loop(line *golines.Line, parent int) {
 	case len(line.Calls) > 0:
 		l.calls(line.Calls, l.add(parent, line.At, "before the first iteration"))
 	}
-	for _, i := range l.iterationsToList(all) {
+	for _, i := range l.iterationsToList(all, onlyLast) {
 		it := all[i]
 		heading := l.add(parent, line.At, fmt.Sprintf("iteration %d of %s%s", it.Number, total, l.with(it.Values)))
 		if it.IsPartial {
@@ -205,13 +221,12 @@ func (l *goLister) loop(line *golines.Line, parent int) {
 	}
 }
 
-// iterationsToList returns only the iteration that has emitted the row, if any. Otherwise all may have contributed. The
-// best is then the one whose variable is the wrong key, or else the last of those that ran the most statements.
-func (l *goLister) iterationsToList(all []*golines.Iteration) []int {
+// iterationsToList prefers the iteration whose variable is the wrong key, or else the last of the longest ones.
+func (l *goLister) iterationsToList(all []*golines.Iteration, onlyLast bool) []int {
 	if len(all) == 0 {
 		return nil
 	}
-	if l.until < math.MaxInt {
+	if onlyLast {
 		return []int{len(all) - 1}
 	}
 	best, named := 0, []int(nil)
@@ -219,7 +234,9 @@ func (l *goLister) iterationsToList(all []*golines.Iteration) []int {
 		if len(it.Lines) >= len(all[best].Lines) {
 			best = i
 		}
-		if slices.ContainsFunc(it.Values, func(v golines.Value) bool { return slices.Contains(l.wanted, v.Text) }) {
+		if slices.ContainsFunc(it.Values, func(v golines.Value) bool {
+			return slices.Contains(l.wanted, l.values([]golines.Value{{Text: v.Text}}))
+		}) {
 			named = append(named, i)
 		}
 	}

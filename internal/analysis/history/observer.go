@@ -17,6 +17,8 @@ type Code struct {
 	Recorded func() int
 	// Lines, if not nil, records the statements of the Go functions.
 	Lines *golines.Recorder
+	// NoLines, if not empty, says why Lines is nil although the functions are interpreted.
+	NoLines string
 
 	mu     sync.Mutex
 	bodies [][]dataflow.Stmt
@@ -53,6 +55,7 @@ const (
 	started observationKind = iota
 	evaluated
 	called
+	reached
 	entered
 	left
 )
@@ -102,6 +105,9 @@ func (c *Code) Started(id any, at dataflow.Pos) { c.add(observation{kind: starte
 // Evaluated implements dataflow.FlowObserver.
 func (c *Code) Evaluated(v any) { c.add(observation{kind: evaluated, of: v}) }
 
+// Found implements dataflow.FlowObserver.
+func (c *Code) Found() { c.add(observation{kind: reached}) }
+
 // Entered implements dataflow.FlowObserver.
 func (c *Code) Entered(scope dataflow.Scope, id any, at dataflow.Pos) {
 	c.add(observation{kind: entered, scope: scope, of: id, at: at})
@@ -131,6 +137,8 @@ func (c *Code) Called(fn *dataflow.GoFunc, args []any) (returned func(results []
 		call.results = slices.Clone(results)
 		if call.lines != nil {
 			c.lines += c.Lines.End()
+		} else if c.NoLines != "" {
+			call.lines = &golines.Recording{Gap: c.NoLines}
 		}
 	}
 }

@@ -70,7 +70,7 @@ func (c *chain) effect(e *journal.Entry) string {
 		text := strings.TrimPrefix(strings.TrimPrefix(c.hop(e), e.Why), " ")
 		return strings.Replace(strings.TrimPrefix(text, "("), ") → task", " → task", 1)
 	case e.Kind == journal.Row:
-		return cmp.Or(c.variables(e), "a row") + fmt.Sprintf(" → task %d", e.To)
+		return cmp.Or(c.variables(e), "a row") + fmt.Sprintf(", collected on task %d", e.To)
 	case e.Kind != journal.Branch && !stopped:
 		return c.describe(e)
 	case e.Why == journal.WhySelect && len(e.Steps) > 0 && stopped:

@@ -19,6 +19,8 @@ type row struct {
 	parent, cause *execution
 	// time is that of the observation.
 	time int
+	// result is the last value that a call has evaluated.
+	result any
 	// These cache the results of context and choices.
 	cachedContext, cachedChoices []*row
 }
@@ -29,6 +31,8 @@ type fan struct {
 	at    string
 	// size is the number of rows, and last the highest number. They differ if a loop continues several times at once.
 	size, last int
+	// isOpen is set if an error may have prevented further rows.
+	isOpen bool
 }
 
 // isParallel reports whether the rows do not build on each other, unlike iterations and calls.
@@ -62,7 +66,11 @@ func (r *flowReader) newRow(o observation) *row {
 		if o.scope == dataflow.MergeScope && r.row != nil && r.row.fan.scope == dataflow.CallScope {
 			key.owner = r.row // each invocation of a query has its own rows
 		}
-		return r.fan(key, o.scope, string(o.at)).add(r.execution, r.execution)
+		added := r.fan(key, o.scope, string(o.at)).add(r.execution, r.execution)
+		if o.scope == dataflow.CallScope {
+			r.callees = append(r.callees, added)
+		}
+		return added
 	}
 	f := r.fan(fanKey{parent, o.scope}, o.scope, parent.at)
 	last, added := f.last, f.add(parent, r.execution)
@@ -190,6 +198,9 @@ func (c *chain) label(r *row, at string) string {
 		noun = "merged row"
 	}
 	text := fmt.Sprintf("%s %d of %d", noun, r.number, r.fan.last)
+	if r.fan.isOpen {
+		text = fmt.Sprintf("%s %d of at least %d", noun, r.number, r.fan.last)
+	}
 	source, _, _ := strings.Cut(r.fan.at, Via)
 	at, _, _ = strings.Cut(at, Via)
 	if noun == "call" || !c.isOwn(source) || lineOf(source) == lineOf(at) {

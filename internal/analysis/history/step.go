@@ -40,6 +40,14 @@ type DeadEnd struct {
 	Text string `json:"text,omitempty"`
 }
 
+// Verb says what the navigator did with the values that it received.
+func (d DeadEnd) Verb() string {
+	if strings.HasPrefix(d.Navigator, "NotSelected(") { // it stops because its path did find something
+		return "rejected"
+	}
+	return "found nothing in"
+}
+
 const inTrail, inFunction = 1, 2
 
 // String describes the step on one line, for screen readers.

@@ -104,6 +104,7 @@ func (t *tracer) choose(ranked []*journal.Entry) {
 			repeated[attempt] = true
 		}
 	}
+	ranked = t.withoutOtherRows(ranked)
 	t.deciding = t.decidingEntry(ranked)
 	if t.deciding != nil {
 		t.add(MaxSteps, t.deciding)
@@ -223,6 +224,24 @@ func (t *tracer) failingTrails(ranked []*journal.Entry) map[*trail]bool {
 	return failing
 }
 
+// withoutOtherRows keeps, of each statement that has emitted the key or element in question once, only that row.
+func (t *tracer) withoutOtherRows(ranked []*journal.Entry) []*journal.Entry {
+	named, names := selection{}, lists.Filter(t.Elements, isName)
+	for _, e := range ranked {
+		if !t.failing[t.owner[e]] || e.Kind != journal.Bind || !hasAny(e.Vals, names) {
+			continue
+		}
+		if w := t.originOf(e).row; w != nil && w.parent == t.originOf(e).statement && w.fan.isParallel() {
+			named[w.fan] = append(named[w.fan], w)
+		}
+	}
+	maps.DeleteFunc(named, func(_ *fan, rows []*row) bool { return len(rows) > 1 })
+	return lists.Filter(ranked, func(e *journal.Entry) bool {
+		isFact := t.levelOf(e) == fact || e.Kind == journal.Write && involves(e, names)
+		return isFact || len(named.conflicts(t.originOf(e).row)) == 0
+	})
+}
+
 // decidingEntry returns the entry with the caret, or the one that the finding is about. Otherwise it returns the
 // statement that computed a query's result, or that last wrote the wrong value or stopped its record.
 func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
@@ -281,6 +300,10 @@ func (t *tracer) show(limit int, e *journal.Entry) {
 	if t.size+size <= limit {
 		t.shown, t.size = append(t.shown, e), t.size+size
 		t.rows.add(t.originOf(e).row)
+		t.rows.add(t.calleeOf(e))
+		if r := t.owner[e]; r != nil && t.appends[r.source] != nil {
+			t.rows.add(t.originOf(t.appends[r.source]).row)
+		}
 	}
 }
 
@@ -320,9 +343,10 @@ func (t *tracer) addOtherRows(entries []*journal.Entry) {
 // It adds all of them or none.
 func (t *tracer) addOtherResults(limit int, entries []*journal.Entry) {
 	others := lists.Filter(entries, func(e *journal.Entry) bool {
+		x := cmp.Or(t.originOf(e).statement, &execution{})
 		isAlike := func(shown *journal.Entry) bool { return shown.At == e.At && shown.Kind == e.Kind }
-		return slices.ContainsFunc(t.shown, isAlike) && !slices.Contains(t.shown, e) && len(t.callsOf(e)) <= 1 &&
-			len(t.rows.conflicts(t.originOf(e).row)) == 0
+		return e.Kind != journal.Launch && slices.ContainsFunc(t.shown, isAlike) &&
+			!slices.Contains(t.shown, e) && len(x.calls)+len(x.callees) == 0 && len(t.rows.conflicts(t.originOf(e).row)) == 0
 	})
 	if t.size+len(others) > limit {
 		return

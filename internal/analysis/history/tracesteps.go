@@ -67,7 +67,7 @@ func (t *tracer) stepsOf(e *journal.Entry, labels []string) (out []Step) {
 	}
 	nested := t.nested[e]
 	if s.At != e.At {
-		nested, s.Marked = withPanic(nested, Step{At: e.At, Text: "failed here", Depth: inFunction, Marked: s.Marked}), false
+		nested, s.Marked = withPanic(nested, Step{At: e.At, Text: failedHere, Depth: inFunction, Marked: s.Marked}), false
 	}
 	if len(labels) > 0 {
 		s.Text = strings.TrimSpace(s.Text + " (" + strings.Join(labels, ", ") + ")")
@@ -89,8 +89,8 @@ func (t *tracer) stepsOf(e *journal.Entry, labels []string) (out []Step) {
 // withPanic puts the step of a panic in the place of the statement that did not finish, or else at the end.
 func withPanic(lines []Step, failed Step) []Step {
 	for i, s := range slices.Backward(lines) {
-		if lineOf(s.At) == lineOf(failed.At) && s.Text == "" {
-			failed.Depth = s.Depth
+		if strings.HasPrefix(s.Text, failedHere) {
+			failed.Depth, failed.Text = s.Depth, s.Text
 			return slices.Concat(lines[:i], []Step{failed}, lines[i+1:])
 		}
 	}

@@ -29,7 +29,7 @@ var compiledVariables []Variable
 
 // RegisterVariable makes a package variable of a compiled program known to Compiled.
 func RegisterVariable(name, at string, pointer any) {
-	compiledVariables = append(compiledVariables, Variable{name, at, reflect.ValueOf(pointer).Elem()})
+	compiledVariables = append(compiledVariables, Variable{Name: name, At: at, Value: reflect.ValueOf(pointer).Elem()})
 }
 
 // Compiled is the main function of "review --native". It saves the report as JSON before each check and at the end.

@@ -2,6 +2,7 @@ package review
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -39,13 +40,15 @@ func (r *reviewer) diagnose() bool {
 
 func (r *reviewer) explainByReplay(f *Finding) {
 	p, earlier, q := r.reruns[f.Replay]()
-	if !sameEffects(p.Entries, earlier) {
+	entries := p.Entries
+	if sameEffects(entries, earlier) {
+		r.addTrace(f, p, q)
+	} else {
+		entries = earlier
 		f.Trace = history.Unavailable("a replay of this run gave other results")
-		return
 	}
-	r.addTrace(f, p, q)
 	if f.Level == Error {
-		f.History = historyOf(withoutCallers(p.Entries), *f)
+		f.History = historyOf(withoutCallers(entries), *f)
 	}
 }
 
@@ -116,15 +119,16 @@ func (t *trial) question() *history.Question {
 		return nil
 	}
 	q := &history.Question{Since: entryBefore(t.Outcomes[t.last:])}
+	keys := keysNamed(v.err.Error())
 	for _, o := range v.read {
 		p := history.Place{Module: o.Module, PState: o.Name, Task: history.AnyTask}
 		for _, e := range t.Entries {
-			if e.Object != o.Name {
-				continue
+			if e.Object == o.Name {
+				p.Keys = keys[:max(len(p.Keys), keysPresent(keys, e))]
 			}
-			if keys := keysNamed(v.err.Error(), e); len(keys) > len(p.Keys) {
-				p.Keys = keys
-			}
+		}
+		if n := len(p.Keys); 0 < n && n < len(keys) { // nothing was written under the next key
+			q.Elements = keys[n : n+1]
 		}
 		q.Places = append(q.Places, p)
 	}
@@ -144,6 +148,9 @@ func (t *trial) question() *history.Question {
 	}
 	if id := cmp.Or(named, latest); id != 0 {
 		q.Results = []int64{id}
+		if len(q.Places) == 0 && len(keys) > 0 {
+			q.Focus, q.Elements = keys[len(keys)-1:], keys[len(keys)-1:]
+		}
 	}
 	for _, e := range t.Entries[q.Since:] {
 		if v.usesAcks && e.Kind == journal.Ack {
@@ -153,30 +160,32 @@ func (t *trial) question() *history.Question {
 	return q
 }
 
-// keysNamed returns the keys of an entry's path and value with which an error of invariant.Diff starts, as in ["a"][2].
-func keysNamed(text string, e *journal.Entry) (keys []any) {
-	take := func(k any) (ok bool) {
-		if text, ok = strings.CutPrefix(text, "["+value.String(k)+"]"); ok {
-			keys = append(keys, k)
+var leadingKey = regexp.MustCompile(`^\[("(?:[^"\\]|\\.)*"|[^]]*)\]`)
+
+// keysNamed returns the keys with which an error of invariant.Diff starts, as in ["a"][2].
+func keysNamed(text string) (keys []any) {
+	for m := leadingKey.FindStringSubmatch(text); m != nil; m = leadingKey.FindStringSubmatch(text) {
+		key, err := value.Parse(m[1])
+		if err != nil {
+			break
 		}
-		return ok
-	}
-	for _, k := range e.Path {
-		if !take(k) {
-			return keys
-		}
-	}
-	for v := e.New; v != nil && strings.HasPrefix(text, "["); {
-		elements := brief.Elements(v)
-		v = nil
-		for element := range elements {
-			if take(element.Key) {
-				v = element.Value
-				break
-			}
-		}
+		keys, text = append(keys, key), text[len(m[0]):]
 	}
 	return keys
+}
+
+// keysPresent returns how many of the keys lead into the path of an entry, and then into its new value.
+func keysPresent(keys []any, e *journal.Entry) int {
+	for n, key := range keys {
+		if n < len(e.Path) {
+			if !value.Equal(key, e.Path[n]) {
+				return n
+			}
+		} else if _, ok := brief.At(e.New, keys[len(e.Path):n+1]...); !ok {
+			return n
+		}
+	}
+	return len(keys)
 }
 
 // lastAt returns the last write or failure at a position, or else the last entry there, or nil.

@@ -71,6 +71,18 @@ type Program struct {
 type Variable struct {
 	Name, At string
 	Value    reflect.Value
+	// IsStateless is set if its declaration shows that its functions capture no variables.
+	IsStateless bool
+}
+
+// unrestored returns the name of a variable that its snapshot cannot reset, or "".
+func (p *Program) unrestored(saved []*snapshot.Snapshot) string {
+	for i, s := range saved {
+		if s.IsPartial() && !p.Variables[i].IsStateless {
+			return p.Variables[i].Name
+		}
+	}
+	return ""
 }
 
 func (p *Program) saveVariables() (out []*snapshot.Snapshot) {
@@ -158,7 +170,8 @@ func runChecks(ctx context.Context, p Program, result *Report, macros replay.Mac
 			r := &reviewer{
 				Runner: replay.Runner{
 					Ctx: ctx, Definitions: replay.DefinitionsOf(c.calls), Variables: c.variables, IDOffset: rec.idOffset,
-					HeldClock: c.heldClock, Macros: macros, Effort: p.Effort, Runs: &result.Runs, Lines: p.Lines,
+					HeldClock: c.heldClock, Macros: macros, Effort: p.Effort, Runs: &result.Runs,
+					Lines: p.Lines, Unrestored: p.unrestored(c.variables),
 				},
 				program: &p, report: result, statements: &c.statements, watchdog: dog, covered: covered,
 				reruns:    map[*Replay]rerun{},

@@ -77,9 +77,9 @@ func outcome(s history.Step) string {
 	}
 	words := d.Navigator + " found nothing"
 	if d.Received > 1 {
-		words += fmt.Sprintf(" in %d values; the first is %s", d.Received, d.First)
+		words = fmt.Sprintf("%s %s %d values; the first is %s", d.Navigator, d.Verb(), d.Received, d.First)
 	} else if d.First != "" {
-		words += " in " + d.First
+		words = d.Navigator + " " + d.Verb() + " " + d.First
 	}
 	return strings.Replace(s.Text, d.Text, words, 1)
 }

@@ -6,8 +6,6 @@ import (
 	"reflect"
 	"strconv"
 	"strings"
-
-	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
 )
 
 func (c *compiler) expr(e ast.Expr) expr {
@@ -33,10 +31,6 @@ func (c *compiler) expr(e ast.Expr) expr {
 	case *ast.StarExpr:
 		return c.deref(c.expr(e.X))
 	case *ast.SelectorExpr:
-		if isName(e.X, "Watching") { // every statement with a probe reads it
-			cell := c.Values["Watching"].Addr().Interface().(*host.Cell)
-			return expr{typ: int64Type, num: func(*frame) int64 { return cell.N }}
-		}
 		return c.field(c.expr(e.X), e.Sel.Name)
 	case *ast.IndexExpr:
 		return c.index(c.expr(e.X), e.Index)

@@ -23,14 +23,16 @@ type frame struct {
 // step is a compiled statement without control flow.
 type step = func(*frame)
 
-// instruction is a statement or a jump. It has one of three forms:
+// instruction is a statement or a jump. It has one of four forms:
 //
 //   - stmt is set: run stmt.
 //   - cond is set: jump to target if cond is false.
-//   - neither is set: jump to target.
+//   - flag is set: jump to target if *flag is 0.
+//   - none is set: jump to target.
 type instruction struct {
 	stmt   step
 	cond   func(*frame) int64
+	flag   *int64
 	target *label
 }
 
@@ -94,6 +96,10 @@ func (fn *function) run(f *frame) {
 		pc++
 		if in.stmt != nil {
 			in.stmt(f)
+		} else if in.flag != nil {
+			if *in.flag == 0 {
+				pc = in.target.pc
+			}
 		} else if in.cond == nil || in.cond(f) == 0 {
 			pc = in.target.pc
 		}

@@ -34,9 +34,31 @@ func (c *compiler) store(to, x expr) {
 }
 
 func (c *compiler) stmts(list []ast.Stmt) {
+	afterProbes := &label{} // one test skips all adjacent probes
 	for _, s := range list {
-		c.stmt(s)
+		body := probeBody(s)
+		if body == nil {
+			c.stmt(s)
+			afterProbes = &label{}
+			continue
+		}
+		cell := c.Values["Watching"].Addr().Interface().(*host.Cell)
+		c.fn.code = append(c.fn.code, instruction{flag: &cell.N, target: afterProbes})
+		c.stmt(body)
+		c.bindLabel(afterProbes)
 	}
+}
+
+// probeBody returns the body of "if Watching.N != 0", and nil for any other statement.
+func probeBody(s ast.Stmt) *ast.BlockStmt {
+	if test, ok := s.(*ast.IfStmt); ok {
+		if cond, ok := test.Cond.(*ast.BinaryExpr); ok {
+			if flag, ok := cond.X.(*ast.SelectorExpr); ok && isName(flag.X, "Watching") {
+				return test.Body
+			}
+		}
+	}
+	return nil
 }
 
 func (c *compiler) stmt(s ast.Stmt) {

@@ -180,14 +180,14 @@ func assignedBy(s ast.Stmt) []ast.Expr {
 	return nil
 }
 
-// probeResults follows a simple statement with a probe for the variables that it may have changed.
+// probeResults follows a statement with a probe for the variables that it may have changed.
 func (f *fun) probeResults(s ast.Stmt) {
 	switch s := s.(type) {
 	case *ast.AssignStmt:
-		f.probe(golines.Finished, s, s.Lhs...)
+		f.probe(golines.Finished, s, f.targetsAfter(s.Lhs, s.Rhs)...)
 	case *ast.IncDecStmt:
-		f.probe(golines.Finished, s, s.X)
-	case *ast.SendStmt, *ast.DeferStmt:
+		f.probe(golines.Finished, s, f.targetsAfter([]ast.Expr{s.X}, nil)...)
+	case *ast.SendStmt, *ast.DeferStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
 		f.probe(golines.Finished, s)
 	case *ast.ExprStmt:
 		if !f.callsBuiltin(s.X, "panic") {

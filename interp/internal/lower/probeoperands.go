@@ -19,7 +19,7 @@ type operands struct {
 // operandsIn finds the variables, fields and elements in some expressions, of which any may be nil.
 func (f *fun) operandsIn(kind golines.Kind, exprs []ast.Expr) (found operands) {
 	// A condition's operands are read in advance, so a call in the condition could change them before they are used.
-	effect := token.NoPos
+	var effect *ast.CallExpr
 	if kind == golines.Tested {
 		effect = f.firstEffect(exprs)
 	}
@@ -34,7 +34,7 @@ func (f *fun) operandsIn(kind golines.Kind, exprs []ast.Expr) (found operands) {
 		}
 		o.Name = types.ExprString(x)
 		isKnown := slices.ContainsFunc(found.all, func(other *golines.Operand) bool { return other.Name == o.Name })
-		mayChange := effect.IsValid() && x.Pos() > effect && !f.isPrivate(x)
+		mayChange := effect != nil && !isReadBefore(x, effect, exprs) && !f.isPrivate(x)
 		if !isKnown && !mayChange && isShownType(f.typ(x)) {
 			found.all, found.variables = append(found.all, o), append(found.variables, variables...)
 		}
@@ -48,18 +48,79 @@ func (f *fun) operandsIn(kind golines.Kind, exprs []ast.Expr) (found operands) {
 	return found
 }
 
-// firstEffect returns the end of the first call in some expressions that could assign a variable, or token.NoPos.
-func (f *fun) firstEffect(exprs []ast.Expr) (end token.Pos) {
+// firstEffect returns the first call in some expressions that could assign a variable, or nil.
+func (f *fun) firstEffect(exprs []ast.Expr) (first *ast.CallExpr) {
 	for _, e := range exprs {
 		for n := range ast.Preorder(e) {
 			call, ok := n.(*ast.CallExpr)
 			hasEffect := ok && !f.info.Types[call.Fun].IsType() && !f.callsBuiltin(call, "len")
-			if hasEffect && (end == token.NoPos || call.End() < end) {
-				end = call.End()
+			if hasEffect && (first == nil || call.End() < first.End()) {
+				first = call
 			}
 		}
 	}
-	return end
+	return first
+}
+
+// isReadBefore reports whether x is an argument of a call, or precedes it across a && or ||. Go does not order other
+// operands and calls.
+func isReadBefore(x ast.Expr, call *ast.CallExpr, exprs []ast.Expr) bool {
+	isIn := func(n, outer ast.Node) bool { return outer.Pos() <= n.Pos() && n.End() <= outer.End() }
+	for _, e := range exprs {
+		for n := range ast.Preorder(e) {
+			b, ok := n.(*ast.BinaryExpr)
+			if ok && (b.Op == token.LAND || b.Op == token.LOR) && isIn(x, b.X) && isIn(call, b.Y) {
+				return true
+			}
+		}
+	}
+	return isIn(x, call)
+}
+
+// targetsAfter returns the expressions that show the effect of an assignment. If a target may denote another place
+// afterward, as a[i] does in "a[i], i = 9, i+1", its variable replaces it.
+func (f *fun) targetsAfter(targets, values []ast.Expr) (shown []ast.Expr) {
+	assigned, changed := map[string]bool{}, map[string]bool{}
+	for _, t := range targets {
+		assigned[types.ExprString(t)], changed[types.ExprString(variableOf(t))] = true, true
+	}
+	hasEffect := f.firstEffect(values) != nil
+	indexMoves := func(index ast.Expr) bool {
+		for n := range ast.Preorder(index) {
+			if id, ok := n.(*ast.Ident); ok && changed[id.Name] {
+				return true
+			}
+		}
+		return hasEffect && f.info.Types[index].Value == nil && !f.isPrivate(index)
+	}
+	for _, t := range targets {
+		for part := t; baseOf(part) != nil; part = baseOf(part) {
+			element, isElement := part.(*ast.IndexExpr)
+			if assigned[types.ExprString(baseOf(part))] || isElement && indexMoves(element.Index) {
+				t = variableOf(t)
+			}
+		}
+		shown = append(shown, t)
+	}
+	return shown
+}
+
+// baseOf returns x for x.f and x[i], and otherwise nil.
+func baseOf(e ast.Expr) ast.Expr {
+	switch e := e.(type) {
+	case *ast.SelectorExpr:
+		return e.X
+	case *ast.IndexExpr:
+		return e.X
+	}
+	return nil
+}
+
+func variableOf(e ast.Expr) ast.Expr {
+	for baseOf(e) != nil {
+		e = baseOf(e)
+	}
+	return e
 }
 
 // isPrivate reports whether an expression is a scalar that no other function can change.

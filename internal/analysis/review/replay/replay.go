@@ -15,7 +15,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
-	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -112,9 +111,10 @@ func (r *Runner) Run(s Scenario) *Replay {
 	var observer dataflow.Observer // nil suspends that of a grader
 	if s.PathSteps {
 		p.Code = &history.Code{Recorded: func() int { return len(p.Entries) }}
-		// A cache that earlier replays have filled would show lines that a first run does not execute.
-		if !slices.ContainsFunc(r.Variables, (*snapshot.Snapshot).IsPartial) {
+		if r.Unrestored == "" || r.Lines == nil {
 			p.Code.Lines = r.Lines
+		} else { // a cache that earlier replays have filled would show lines that a first run does not execute
+			p.Code.NoLines = "a replay cannot reset the variable " + r.Unrestored
 		}
 		observer = p.Code
 	}

@@ -38,6 +38,8 @@ type Runner struct {
 	Macros    Macros
 	// Lines, if not nil, records the statements of Go functions in a replay with PathSteps.
 	Lines *golines.Recorder
+	// Unrestored names a package variable that may keep state between replays, or is "".
+	Unrestored string
 
 	Trace []*Call
 	// Generates has the IDs of the calls that returned generated values.
