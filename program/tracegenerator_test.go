@@ -181,7 +181,7 @@ func (g *loggingProgram) goStatements(n, depth int) {
 			g.line(`if test(at(#, p), cache[x] > 0, p, x) {`)
 			g.line(`return ret(at(#, p), 6)`)
 			g.line(`}`)
-			g.line(`cache[x] = set(at(#, p), "cache[x]", x+1)`)
+			g.line(`cache[k%d] = set(at(#, p), "cache[k%[1]d]", x+1)`, g.line(`k# := set(at(#, p), "k#", x)`))
 		case kind == 5:
 			g.line(`calls = set(at(#, p), "calls", calls+1)`)
 		case kind == 6:

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
@@ -84,8 +85,15 @@ func checkAgainstLog(g *loggingProgram, v *exercises.Verdict) error {
 		return fmt.Errorf("no trace: %+v", v.Result)
 	}
 	r, trace := traceReader{loggingProgram: g, totals: map[string]int{}}, *v.Checks[i].Trace
-	if err := json.NewDecoder(strings.NewReader(v.Output)).Decode(&r.log); err != nil {
-		return err
+	for _, e := range v.Journal {
+		if e.Kind != journal.Print {
+			continue
+		}
+		var part []logged
+		if err := json.Unmarshal([]byte(e.Text), &part); err != nil {
+			return err
+		}
+		r.log = append(r.log, part...)
 	}
 	for _, l := range r.log {
 		end := strings.LastIndex(l.Path, ":")
