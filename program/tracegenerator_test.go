@@ -122,7 +122,7 @@ func (g *loggingProgram) fan() {
 		g.line(`Ran(#, "emitted %%v", "*j"), Emit("*j"),`)
 		g.line(`Ran(#, "continued with %%v", ops.Inc("*j")), Continue(ops.Inc("*j")),`)
 		g.line(`).Else(Ran(%d, "false, with *j = %%v", "*j")),`, test)
-		g.line(")" + strings.ReplaceAll(each, "#", fmt.Sprint(at)))
+		g.line(`).Out("*i"), Inside("row", %d), Ran(%[1]d, " *i = %%v", "*i"),`, at)
 	}
 	g.line(`ops.Plus("*v", "*i").Out("*v"), Ran(#, " *v = %%v", "*v"),`)
 }
@@ -181,7 +181,7 @@ func (g *loggingProgram) goStatements(n, depth int) {
 			g.line(`if test(at(#, p), cache[x] > 0, p, x) {`)
 			g.line(`return ret(at(#, p), 6)`)
 			g.line(`}`)
-			g.line(`cache[x] = set(at(#, p), "cache[x]", x+1)`)
+			g.line(`cache[k%d] = set(at(#, p), "cache[k%[1]d]", x+1)`, g.line(`k# := set(at(#, p), "k#", x)`))
 		case kind == 5:
 			g.line(`calls = set(at(#, p), "calls", calls+1)`)
 		case kind == 6:

@@ -53,7 +53,7 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 		t.Diagnose("not-one-value", "A proxy's path must visit exactly one value, which must not be subindexed. Watch "+
 			"the whole set: Path(Key(room)).")
 	}
-	t.NoError("Follow returns without an error", err)
+	checkFollow(t, err)
 	if p != nil && !p.Active() {
 		t.Diagnose("closed-at-once", "The proxy is already closed when the function Follow returns, so no changes are "+
 			"reported.")
@@ -80,10 +80,22 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 		diagnose(t, got, want, p != nil, followed)
 	}
 	t.Check("every member who joins or leaves is reported", func(k *grade.C) {
+		k.During(grade.Span{}) // the callback is not recorded
 		k.Equal(got, want, "The messages do not match what happened in the room %q after Follow was called. First bob "+
 			"joined, and then carol replaced alice. Next, bob left and rejoined. Finally, one more member joined.", room)
 	})
 	return Equal(got, want)
+}
+
+// checkFollow ends the run if Follow has returned an error.
+func checkFollow(t *grade.T, err error) {
+	t.Check("Follow returns without an error", func(k *grade.C) {
+		k.During(grade.Span{}) // Follow is not recorded
+		k.NoError(err)
+	})
+	if err != nil {
+		t.Stop()
+	}
 }
 
 // followsEmpty tests the learner's Follow function on a chat room that does not exist yet. It also checks the
@@ -91,7 +103,7 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 func followsEmpty(t *grade.T, c *Cluster) bool {
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, "attic", func(text string) { told <- text })
-	t.NoError("Follow returns without an error", err)
+	checkFollow(t, err)
 	for _, change := range []Change{
 		{"attic", "alice", ""}, {"attic", "", "bob"}, {"attic", "", "alice"}, {"attic", "bob", ""},
 		{"attic", "the last one", ""},
@@ -104,6 +116,7 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 		p.Close()
 	}
 	t.Check("changes in an empty room are reported", func(k *grade.C) {
+		k.During(grade.Span{}) // the callback is not recorded
 		if Equal(got, want[1:]) {
 			k.Fail("first-member-missed", "Follow was called for a room that had no entry in $$members, and the first member "+
 				"who joined was not reported. For that change, the callback's old value is nil, and d.Leaves() contains "+
@@ -130,7 +143,7 @@ func followsReconnection(t *grade.T) bool {
 	feed(t, c.Depot("Chat", "*changes"), Change{Room: "hall", Comes: "alice"}, Change{Room: "hall", Comes: "bob"})
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, "hall", func(text string) { told <- text })
-	t.NoError("Follow returns without an error", err)
+	checkFollow(t, err)
 	replace := func(members Set) Set {
 		if slices.Contains(members, any("alice")) {
 			return Set{"bob", "carol"}
@@ -144,6 +157,7 @@ func followsReconnection(t *grade.T) bool {
 	p.Close()
 	slices.Sort(got)
 	t.Check("changes during a reconnection are reported", func(k *grade.C) {
+		k.During(grade.Span{}) // the callback is not recorded
 		if Equal(got, want[2:]) {
 			k.Fail("resync-ignored", "carol replaced alice while the proxy was disconnected, and that was not reported. "+
 				`The proxy delivered the new set in a diff whose Kind is "resync".`)
@@ -256,7 +270,7 @@ func followsTwo(t *grade.T, c *Cluster) bool {
 	for _, room := range rooms {
 		messages := make(chan string, 1<<15)
 		p, err := Follow(t.Context(), c, room, func(text string) { messages <- text })
-		t.NoError("Follow returns without an error", err)
+		checkFollow(t, err)
 		proxies, told = append(proxies, p), append(told, messages)
 	}
 	want, present := make([][]string, len(rooms)), map[Change]bool{}
