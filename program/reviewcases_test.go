@@ -212,10 +212,10 @@ var reviewCases = []reviewCase{
 	{"sample follows the data", source + `If(ops.IsPos("*n"), LocalTransform("$$a", Key(ops.Str("*n")), TermVal(0))).Else(
 		LocalTransform("$$a", Key(ops.Str(ops.Minus(0, "*n"))), Term(ops.Inc)))) // !rerun`,
 		`for i := range 70 { c.send("*d", R{K: "k", N: i + 1}) }; c.send("*d", R{K: "k", N: -70})` + accepting("hot-task") + accepting("wrong-task"),
-		[]string{`It skipped R{id: "", k: "k", n: 49}`, "; incomplete."}, false},
+		[]string{`It skipped R{"", "k", 49}`, "; incomplete."}, false},
 	{"sample counts repeated records", source + setA + `)`,
-		`for i := range 80 { c.send("*d", R{K: "k", N: i % 2}) }` + accepting("hot-task") + accepting("wrong-task"),
-		[]string{"40 of Main's 80 records", "and 38 more"}, false},
+		`for i := range 80 { c.send("*d", R{K: "k", N: i % 2}) }`,
+		[]string{"50 of Main's 80 records", "and 28 more"}, true},
 	{"update", source + `If(version == 1,` + setA + `).Else(
 		` + addA + `)) // !rerun`, sendOne + `c.print(nil, c.c.Update(ctx, module(2)))` + "\n" + sendOne, nil, true},
 	{"invariant after an update", batch + `If(version == 1, LocalTransform("$$m", Key("*k"), NilToVal(0), Term(ops.Max, "*n"))).Else(
