@@ -24,6 +24,7 @@ func TestTraceHasTheCause(t *testing.T) {
 		{"my-lists", "omits-unnamed", "Filter", "stopped"},
 		{"invoices", "wraps-around", "LocalTransform", "16 → 1"},
 		{"mend-the-counts", "no-ack", "LocalTransform", "with no AckReturn"},
+		{"write-a-closure", "both-skips-false", "Emit", "emitted"},
 		{"polls", "never-retries", "NoRetry", "has not retried"},
 		{"polls", "tried-alone", "s.Source", "overtook this retry"},
 		{"polls", "no-voters", `HashPartition("*by")`, "with no write to $$voters"},

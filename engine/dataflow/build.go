@@ -238,7 +238,7 @@ func buildEval(n *nEval) step {
 	slot := n.out.slot
 	if len(n.out.keys) == 0 && len(n.out.elems) == 0 {
 		if slot < 0 {
-			x := buildObserved(n.x)[0]
+			x := buildObserved("", n.x)[0]
 			return func(f *frame) error {
 				if _, err := x(f); err != nil {
 					return failAt(n.at, err)

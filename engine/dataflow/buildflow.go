@@ -236,7 +236,7 @@ var errTwice = errcode.SecondContinue.Errorf(
 		"Continue")
 
 func buildContinue(n *nContinue) step {
-	args, l := buildObserved(n.args...), n.loop
+	args, l := buildObserved("Continue", n.args...), n.loop
 	return func(f *frame) error {
 		fl := &f.loops[l.id]
 		if fl.active && fl.again {
@@ -270,7 +270,7 @@ func buildContinue(n *nContinue) step {
 }
 
 func buildEmit(n *nEmit, k step) step {
-	args := buildObserved(n.args...)
+	args := buildObserved("Emit", n.args...)
 	var emit step
 	switch {
 	case n.loop != nil:

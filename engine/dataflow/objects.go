@@ -289,7 +289,7 @@ func (f *frame) partition(slot int) int {
 
 // buildAppend builds an append: a step of a row when it waits for nothing.
 func buildAppend(n *nAppend, k step) step {
-	x := buildObserved(n.x)[0]
+	x := buildObserved("DepotAppend", n.x)[0]
 	if n.site != nil {
 		n.site.k = k
 	}

@@ -18,8 +18,8 @@ type FlowObserver interface {
 	// Started reports that a statement is about to run. id is the same for all of its executions.
 	Started(id any, at Pos)
 	// Evaluated receives each value of a statement that has no journal entry of its own: an Emit, a Continue, a
-	// DepotAppend, or a call without Out.
-	Evaluated(v any)
+	// DepotAppend, or a call without Out. statement is one of those names, or "" for a call.
+	Evaluated(statement string, v any)
 	// Found reports that the path of a select has reached a value, which it emits when the whole path has run.
 	Found()
 	// Entered starts a scope, which lasts until Left. A panic skips Left for all scopes except an EventScope.
@@ -151,7 +151,7 @@ func (p *prog) eachEmit(n node, k step) step {
 }
 
 // buildObserved is buildAll for the expressions whose values a FlowObserver receives.
-func buildObserved(xs ...expr) []eval {
+func buildObserved(statement string, xs ...expr) []eval {
 	evals := buildAll(xs)
 	if flowObserver() == nil {
 		return evals
@@ -160,7 +160,7 @@ func buildObserved(xs ...expr) []eval {
 		evals[i] = func(f *frame) (any, error) {
 			v, err := x(f)
 			if o := flowObserver(); o != nil && err == nil && f.prog.traced {
-				o.Evaluated(v)
+				o.Evaluated(statement, v)
 			}
 			return v, err
 		}

@@ -93,6 +93,7 @@ func (s *Source) Run(x *Exec, h Host, record any) error {
 
 // Run compiles statements and runs them at once, outside of any module.
 func Run(h Host, at Pos, body []Stmt, trace bool) error {
+	observeCompiled(body, trace)
 	p := &prog{name: "Run", at: at, traced: trace}
 	c := &checker{names: noNames{}, trace: trace, prog: p, vars: scope{}, out: &block{}}
 	p.body = c.body(c.out, body)

@@ -32,8 +32,6 @@ type statement struct {
 	branches bool
 	// isPartitioner is set for HashPartition and the like.
 	isPartitioner bool
-	// verb says what a statement without a journal entry does with its values.
-	verb string
 }
 
 // ack is the target of an AckReturn.
@@ -131,16 +129,12 @@ func (w walker) block(body []dataflow.Stmt, before []string) []string {
 func (w walker) call(c *dataflow.Call, before []string) []string {
 	var body []dataflow.Stmt
 	var operation any = c.Op
-	target, verb := "", ""
+	target := ""
 	switch op := c.Op.(type) {
-	case dataflow.EmitOp:
-		verb = "emitted"
-	case dataflow.ContinueOp:
-		verb = "continued with"
 	case dataflow.TransformOp:
 		target = op.PState
 	case dataflow.AppendOp:
-		target, verb = op.Depot, "sent"
+		target = op.Depot
 	case dataflow.AckReturnOp:
 		target = ack
 	case dataflow.SubBatchOp:
@@ -154,7 +148,7 @@ func (w walker) call(c *dataflow.Call, before []string) []string {
 	inside := w.block(body, before)
 	at := w.add(c.At, inside, operation, c.Args)
 	s := w.statements[at]
-	s.target, s.verb = cmp.Or(target, s.target), verb
+	s.target = cmp.Or(target, s.target)
 	_, s.isPartitioner = c.Op.(dataflow.PartitionOp)
 	if len(inside) > len(before) {
 		s.body = inside[len(before):]

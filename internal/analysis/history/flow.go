@@ -3,7 +3,6 @@ package history
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -118,7 +117,7 @@ func (r *flowReader) observe(o observation) {
 		r.cursor = cursor{&execution{id: o.of, at: string(o.at), row: r.row}, true}
 		r.latest = r.execution
 	case evaluated:
-		r.evaluate(o.of)
+		r.evaluate(o.of.(evaluation))
 	case called:
 		r.call(o.of.(*goCall))
 	case reached:
@@ -140,20 +139,20 @@ func (r *flowReader) observe(o observation) {
 	}
 }
 
-func (r *flowReader) evaluate(v any) {
+func (r *flowReader) evaluate(v evaluation) {
 	e := r.ownEntry()
 	if e == nil {
 		return
 	}
-	e.Vals = append(e.Vals, v)
+	e.Why, e.Vals = v.statement, append(e.Vals, v.value)
 	for w := range r.row.outward(parentOf) {
 		if w.fan.scope == dataflow.CallScope {
-			w.result = v
+			w.result = v.value
 			break
 		}
 	}
-	if strings.HasPrefix(r.code.at(e.At).target, "*") {
-		key := sentKey{e.Event, value.String(v)}
+	if v.statement == "DepotAppend" {
+		key := sentKey{e.Event, value.String(v.value)}
 		r.sent[key] = append(r.sent[key], e)
 	}
 }

@@ -54,7 +54,7 @@ func (c *chain) ownCalls(e *journal.Entry) (out []chosenCall) {
 func (c *chain) producers(e *journal.Entry, calls []*goCall) []*goCall {
 	o := c.originOf(e)
 	x := o.statement
-	isLinear := x.id != nil && !c.code.at(x.at).branches
+	isLinear := c.code.statements[x.at] != nil && !c.code.at(x.at).branches
 	// The calls for an aggregation's write may include those for other groups.
 	isOnlyEntry := len(x.entries) <= 1 && (x.id != nil || e.Event == 0)
 	// A path takes each value through all of its navigators before it visits the next one.

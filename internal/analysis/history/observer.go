@@ -45,7 +45,7 @@ type observation struct {
 	// after is the ID of the latest entry of the journal.
 	after int
 	at    dataflow.Pos
-	// of is the ID of a statement or scope, a value, or a *goCall.
+	// of is the ID of a statement or scope, an evaluation, or a *goCall.
 	of any
 }
 
@@ -59,6 +59,11 @@ const (
 	entered
 	left
 )
+
+type evaluation struct {
+	statement string
+	value     any
+}
 
 type returnedPath struct {
 	at         string
@@ -103,7 +108,9 @@ func (c *Code) Compiled(body []dataflow.Stmt) {
 func (c *Code) Started(id any, at dataflow.Pos) { c.add(observation{kind: started, of: id, at: at}) }
 
 // Evaluated implements dataflow.FlowObserver.
-func (c *Code) Evaluated(v any) { c.add(observation{kind: evaluated, of: v}) }
+func (c *Code) Evaluated(statement string, v any) {
+	c.add(observation{kind: evaluated, of: evaluation{statement, v}})
+}
 
 // Found implements dataflow.FlowObserver.
 func (c *Code) Found() { c.add(observation{kind: reached}) }

@@ -12,6 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
+// verbs say what a statement without a journal entry does with its values.
+var verbs = map[string]string{"Emit": "emitted", "Continue": "continued with", "DepotAppend": "sent"}
+
 // result says what a statement did, without repeating its code.
 func (c *chain) result(e *journal.Entry) string {
 	var parts []string
@@ -20,7 +23,7 @@ func (c *chain) result(e *journal.Entry) string {
 			continue
 		}
 		// The statement's own text has a result that it has bound or written.
-		isDropped := e.Kind == journal.Bind && e.Names == nil && c.code.at(e.At).verb == ""
+		isDropped := e.Kind == journal.Bind && e.Names == nil && verbs[e.Why] == ""
 		isKnown := len(call.results) == 1 && !isDropped &&
 			(hasAny(e.Vals, call.results) || e.Kind == journal.Write && hasAny([]any{e.New}, call.results))
 		if text, isChange := c.describeCall(call); !isKnown || call.of > 1 || isChange && e.Kind != journal.Write {
@@ -56,8 +59,8 @@ func (c *chain) effect(e *journal.Entry) string {
 		return c.shortDeadEnd(e.Steps)
 	case e.Kind == journal.Select:
 		return "selected " + c.format(value.NewList(e.Vals...)) + " from " + place
-	case e.Kind == journal.Bind && e.Names == nil && c.code.at(e.At).verb != "":
-		return c.code.at(e.At).verb + " " + c.list(e.Vals)
+	case e.Kind == journal.Bind && e.Names == nil && verbs[e.Why] != "":
+		return verbs[e.Why] + " " + c.list(e.Vals)
 	case e.Kind == journal.Bind && e.Names == nil && (len(c.callsOf(e)) > 0 || e.Vals[0] == nil):
 		return "" // it may be called for its effect
 	case e.Kind == journal.Bind && e.Names == nil:
