@@ -278,7 +278,7 @@ type Options struct {
 	// Watch is ignored.
 	//
 	// Deprecated: A trace no longer repeats a call.
-	Watch func(call func() bool, format func(v any) string) ([]history.Step, bool)
+	Watch history.Watch
 	// Settled, if not nil, receives a failing result before each step that only explains it. The caller can use it
 	// if Run does not return in time.
 	Settled func(Result)

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
@@ -30,7 +29,7 @@ type page struct {
 }
 
 // Styled is Rows with colours.
-func Styled(t Trace, width int, style Style) []string {
+func Styled(t []Step, width int, style Style) []string {
 	p, files := &page{Style: style}, map[string]bool{}
 	for _, s := range t {
 		if file, line, _ := splitPosition(s.At); s.At != "" {
@@ -41,7 +40,7 @@ func Styled(t Trace, width int, style Style) []string {
 		p.file = ""
 	}
 	p.room = width - p.digits - brief.Cells("▸  │ ")
-	lead, owner, rest := t.split()
+	lead, owner, rest := Trace(t).split()
 	if lead != nil {
 		p.deciding(lead[0], owner)
 		p.steps(lead[1:], lead[0].Depth)
@@ -54,7 +53,7 @@ func Styled(t Trace, width int, style Style) []string {
 }
 
 // add adds the rows of a step. bar separates them from the line number.
-func (p *page) add(s history.Step, bar string, rows []string) {
+func (p *page) add(s Step, bar string, rows []string) {
 	mark, number := " ", ""
 	if s.Marked {
 		mark = p.Accent("▸")
@@ -75,7 +74,7 @@ func (p *page) add(s history.Step, bar string, rows []string) {
 }
 
 // deciding adds a whole statement beside a bar, and below it what it did.
-func (p *page) deciding(s history.Step, owner string) {
+func (p *page) deciding(s Step, owner string) {
 	const label = "the path ended here"
 	source := value.EscapeLines(cmp.Or(s.Source, s.Code))
 	deadEnd := deadEndIn(source, s.DeadEnd)
@@ -109,7 +108,7 @@ func (p *page) deciding(s history.Step, owner string) {
 	p.add(s, p.Accent(" │ "), rows)
 	bar := p.Accent(" ╰ ")
 	for _, note := range notes {
-		p.add(history.Step{}, bar, []string{note})
+		p.add(Step{}, bar, []string{note})
 		bar = "   "
 	}
 }
@@ -117,7 +116,7 @@ func (p *page) deciding(s history.Step, owner string) {
 // steps adds steps, indented from a depth on. A result is beside its code if both fit, and otherwise below it.
 func (p *page) steps(t Trace, depth int) {
 	const gap, below = 3, "  ╰ "
-	indentOf := func(s history.Step) int { return min(2*max(0, s.Depth-depth), p.room/3) }
+	indentOf := func(s Step) int { return min(2*max(0, s.Depth-depth), p.room/3) }
 	column := 0
 	for _, s := range t {
 		if end := indentOf(s) + brief.Cells(cmp.Or(s.Source, s.Code)) + gap; end <= p.room*3/5 {

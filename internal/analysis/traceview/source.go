@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 )
 
 // Limits on the Code and the Source of a step.
@@ -133,7 +132,7 @@ type span struct{ from, to int }
 
 // deadEndIn locates the navigator of a dead end in a statement. It returns the zero span unless the statement spells
 // out the path.
-func deadEndIn(source string, d history.DeadEnd) span {
+func deadEndIn(source string, d DeadEnd) span {
 	const head = "package p; func _() {"
 	file, err := parse(head + source + "\n}")
 	if err != nil || d.Index < 0 || d.Index >= d.Length {

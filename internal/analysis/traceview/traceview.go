@@ -9,15 +9,14 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 )
 
 // Trace is a list of the statements that ran, in order.
-type Trace []history.Step
+type Trace []Step
 
 // HasCaret reports whether a line is marked.
 func (t Trace) HasCaret() bool {
-	return slices.ContainsFunc(t, func(s history.Step) bool { return s.Marked })
+	return slices.ContainsFunc(t, func(s Step) bool { return s.Marked })
 }
 
 // Rows lays the trace out for a terminal of some width, starting with the deciding statement. If the lines are in
@@ -29,8 +28,8 @@ func (t Trace) Rows(width int) []string {
 }
 
 // Shows reports whether a trace points out the statement at a position, which then needs no excerpt.
-func Shows(t Trace, at string) bool {
-	return slices.ContainsFunc(t, func(s history.Step) bool { return s.Marked || s.Deciding && s.At == at })
+func Shows(t []Step, at string) bool {
+	return slices.ContainsFunc(t, func(s Step) bool { return s.Marked || s.Deciding && s.At == at })
 }
 
 // restTitle separates the deciding statement from the other steps.
@@ -39,7 +38,7 @@ const restTitle = "Trace:"
 // split returns the deciding statement with the lines of its Go functions, and the trace with a reference in their
 // place. If the trace has several records or attempts, owner names that of the statement.
 func (t Trace) split() (lead Trace, owner string, rest Trace) {
-	from := slices.IndexFunc(t, func(s history.Step) bool { return s.Deciding && s.Depth > 0 })
+	from := slices.IndexFunc(t, func(s Step) bool { return s.Deciding && s.Depth > 0 })
 	if from < 0 {
 		return nil, "", t
 	}
@@ -65,12 +64,12 @@ func (t Trace) split() (lead Trace, owner string, rest Trace) {
 	if headings == 1 {
 		owner = ""
 	}
-	reference := history.Step{At: t[from].At, Depth: t[from].Depth, Text: "(shown before the trace)"}
+	reference := Step{At: t[from].At, Depth: t[from].Depth, Text: "(shown before the trace)"}
 	return lead, owner, slices.Concat(t[:from], Trace{reference}, t[to:])
 }
 
 // outcome returns the text of a step. It describes a dead end by the navigator and the first value that it received.
-func outcome(s history.Step) string {
+func outcome(s Step) string {
 	d := s.DeadEnd
 	if d.Text == "" {
 		return s.Text
@@ -85,7 +84,7 @@ func outcome(s history.Step) string {
 }
 
 // Spoken returns the content of Rows for screen readers, without columns, wrapping or underlining.
-func Spoken(t Trace) (lines []string) {
+func Spoken(t []Step) (lines []string) {
 	say := func(steps Trace) {
 		for _, s := range steps {
 			source := strings.Split(cmp.Or(s.Source, s.Code), "\n")
@@ -96,7 +95,7 @@ func Spoken(t Trace) (lines []string) {
 			lines = append(lines, s.String())
 		}
 	}
-	lead, owner, rest := t.split()
+	lead, owner, rest := Trace(t).split()
 	say(lead)
 	if lead != nil && lead[0].DeadEnd.Length > 0 {
 		lines = slices.Insert(lines, 1, whereItEnded(lead[0].DeadEnd))
@@ -111,6 +110,6 @@ func Spoken(t Trace) (lines []string) {
 	return lines
 }
 
-func whereItEnded(d history.DeadEnd) string {
+func whereItEnded(d DeadEnd) string {
 	return fmt.Sprintf("The path ended at navigator %d of %d.", d.Index+1, d.Length)
 }

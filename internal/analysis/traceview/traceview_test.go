@@ -6,7 +6,6 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 )
 
@@ -32,10 +31,10 @@ func TestRowsKeepEveryResult(t *testing.T) {
 }
 
 // deciding returns a trace of a statement in a file with Windows line ends.
-func deciding(statement, at string, d history.DeadEnd) traceview.Trace {
+func deciding(statement, at string, d traceview.DeadEnd) traceview.Trace {
 	text := "\ufeffpackage main\nfunc f() {\n\t" + strings.ReplaceAll(statement, "\n", "\n\t") + "\n\tnext()\n}\n"
 	files := map[string][]byte{"main.go": []byte(strings.ReplaceAll(text, "\n", "\r\n"))}
-	step := history.Step{At: "main.go:" + at, Text: "stopped: " + d.Text, Depth: 1, Deciding: true, DeadEnd: d}
+	step := traceview.Step{At: "main.go:" + at, Text: "stopped: " + d.Text, Depth: 1, Deciding: true, DeadEnd: d}
 	return traceview.Trace{step}.WithCode(files)
 }
 
@@ -52,14 +51,14 @@ func TestSourceIsTheStatementWithoutItsBody(t *testing.T) {
 		{"3:2", "for range 3 {\n\tg()\n}", "for range 3"},
 		{"3:2", "return g(1,\n\t2)", "return g(1,\n    2)"},
 	} {
-		if got := deciding(c[1], c[0], history.DeadEnd{})[0].Source; got != c[2] {
+		if got := deciding(c[1], c[0], traceview.DeadEnd{})[0].Source; got != c[2] {
 			t.Errorf("%q at %s: got %q, want %q", c[1], c[0], got, c[2])
 		}
 	}
 }
 
 func TestDeadEndIsUnderlinedOnlyInALiteralPath(t *testing.T) {
-	d := history.DeadEnd{Navigator: `Must("k")`, Index: 1, Length: 3, Received: 4, First: "{}", Text: "a long story"}
+	d := traceview.DeadEnd{Navigator: `Must("k")`, Index: 1, Length: 3, Received: 4, First: "{}", Text: "a long story"}
 	for statement, want := range map[string]string{
 		`LocalSelect("$$p", Key("é", "*b"), Must("*k"), Must("*l")).Out("*v")`: `Must("*k")`,
 		"LocalTransform(p, Must(a),\n\trama.Must(b,\n\t\tc), None)":            `rama.Must(b,c)`,

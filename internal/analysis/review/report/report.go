@@ -95,7 +95,7 @@ type Finding struct {
 	// TestImports are the packages that Test needs.
 	TestImports []string `json:"test_imports,omitempty"`
 	// Trace lists the statements that the failing record or query ran. Suspects are up to three lines to look at.
-	Trace    traceview.Trace   `json:"trace,omitempty"`
+	Trace    history.Trace     `json:"trace,omitempty"`
 	Suspects []history.Suspect `json:"suspects,omitempty"`
 	// History lists the records behind the value that the statement wrote in the replay, on indented lines.
 	History string `json:"history,omitempty"`
