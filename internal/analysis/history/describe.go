@@ -338,6 +338,9 @@ func (x *Index) changedFields(old, now any) string {
 	for _, k := range keys[:min(len(keys), maxListed)] {
 		name := strings.Trim(x.format(k), `"`)
 		was, is := x.printer().Pair(dig(old, []any{k}), dig(now, []any{k}), maxValue)
+		if _, exists := brief.At(now, k); !exists {
+			is = "(absent)"
+		}
 		parts = append(parts, name+" "+was+" → "+is)
 	}
 	if n := len(keys) - maxListed; n > 0 {

@@ -260,7 +260,7 @@ func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
 	candidates := lists.Filter(ranked, func(e *journal.Entry) bool {
 		r := t.owner[e]
 		isOfQuery := r != nil && r.start.Kind == journal.Ask && e.Kind == journal.Bind && t.decides(e)
-		return t.failing[r] && (slices.Contains(ends, e.Kind) || t.diverted[e] || isOfQuery)
+		return t.failing[r] && (slices.Contains(ends, e.Kind) || e.Why == "Emit" || t.diverted[e] || isOfQuery)
 	})
 	if len(candidates) == 0 {
 		return cmp.Or(ranked...)
