@@ -34,7 +34,7 @@ type TraceOptions struct {
 type tracer struct {
 	*chain
 	TraceOptions
-	// ran has the entries of each trail that can be shown, in order. Those outside any trail are under nil.
+	// ran has the entries of each trail that can be shown. Those outside any trail are under nil.
 	ran   map[*trail][]*journal.Entry
 	owner map[*journal.Entry]*trail
 	// failing has the trails to show whole.
@@ -45,8 +45,8 @@ type tracer struct {
 	size     int
 	deciding *journal.Entry
 	// nested has the lines of the Go functions that an entry's statement called, and listed their positions.
-	listed map[string]bool
 	nested map[*journal.Entry][]Step
+	listed map[string]bool
 }
 
 // Trace lists the statements that the failing record or query ran. If they are too many, it prefers those on the chain.
@@ -184,6 +184,9 @@ func (t *tracer) firstPartitioner(r *trail) []*journal.Entry {
 		return nil
 	}
 	for _, e := range r.entries {
+		if e.Topology != r.start.Topology { // it belongs to a query that this one has invoked
+			continue
+		}
 		for at := range t.code.at(e.At).after {
 			if s := t.code.at(at); s.isPartitioner && len(s.after) == 0 {
 				if slices.ContainsFunc(r.entries, func(hop *journal.Entry) bool { return hop.At == at }) {
