@@ -93,7 +93,7 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 		{"add-todo", `Must("*listID"), Key("items")`, `Must("*listID", "items")`, "Must(", `"items") found nothing`},
 		{"create-user", "*registrationID", "*registrationId", "On(CreateUser", `did you mean "registrationID"`},
 		{"edit-todo", `Key("todoID"), PredEq("*todoID")), Key`, `Key("content"), PredEq("*todoID")), Key`, `"items"`,
-			`found nothing in TodoItem{todoID: milk`},
+			`found nothing in TodoItem{milk,`},
 		{"edit-todo", `Key("items"), All,`, `Key("items"),`, `Key("items")`, "its elements with All"},
 		{"move-todo", "Selected(Nth(1), ", "Selected(", "IndexedVals", "one element with Nth"},
 		{"remove-list", `SetElem("*listID")`, `SetElem("*username")`, `"lists"`, "are of class UUID"},

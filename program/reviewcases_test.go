@@ -107,7 +107,7 @@ const (
 )
 
 var lastWins = reviewCase{module: batch + setM + ") // !invariant", main: highest + sendOne, want: []string{
-	`["ana"] is 1 instead of 2.`, `The last record wrote $$m`,
+	`The last record wrote $$m`, `["ana"] is 1 instead of 2.`,
 	`Input: 1. *d R{"r1", "ana", 2} 2. *d R{"r1", "ana", 1} History of`, "!Results were not checked",
 }}
 

@@ -161,7 +161,7 @@ func TestTraceHasLinesOutsideTheJournal(t *testing.T) {
 		{"four-queries", "PredGt(2)", "PredGt(1)", "return Path(MapVals, MapVals, Selected("},
 		{"build-the-value", "L{0, 8}", "L{0, 9}", "b1 nil → [0 9]"},
 		{"cart-total", `HashPartition("*customer")`, "GlobalPartition()", "GlobalPartition()  → task 0"},
-		{"explode-map", "\n\t" + `Emit("*key", "*value")`, "\n\t" + `Emit("*value", "*key")`, `emitted [], "b"`},
+		{"explode-map", "\n\t" + `Emit("*key", "*value")`, "\n\t" + `Emit("*value", "*key")`, `emitted 3, "c"`},
 		{"create-user", `If(ops.IsNil("*since"),`, `Filter("*first"), If(ops.IsNil("*since"),`, "did not run"},
 	}
 	for _, c := range cases[:suite.Size(2, len(cases))] {

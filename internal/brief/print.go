@@ -130,6 +130,10 @@ func (p Printer) writeElement(l *line, in any, e Element) bool {
 	if value.KindOf(in) == value.KindMap && !(p.forKey().write(l, e.Key) && l.add(": ")) {
 		return false
 	}
+	// The learner has not declared a record of the library, such as PartitionInfo, and so does not know its fields.
+	if r, ok := in.(*value.Record); ok && strings.HasPrefix(value.TypeOf(r).Name, "rama.") {
+		l.add(value.Escape(value.Text(e.Key)) + ": ")
+	}
 	return p.forElement(in, e).write(l, e.Value)
 }
 

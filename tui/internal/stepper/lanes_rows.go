@@ -251,7 +251,7 @@ func (t *Travel) otherRows(
 }
 
 // maxValueLines is the number of lines to which a huge value is shortened.
-const maxValueLines = 8
+const maxValueLines = 10
 
 // whole draws the row in at most n lines of w cells. The values start at column indent if they fit on the first line.
 func (r laneRow) whole(keys *valueview.KeyColors, indent, w, n int) []string {
