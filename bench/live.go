@@ -63,8 +63,8 @@ func livePanes(ctx context.Context) (f Figure, err error) {
 func (s *liveScreen) appendUsers(first, last int) (took []float64) {
 	for n := first; n <= last; n++ {
 		s.paste(fmt.Sprintf(`append CreateUser{NewUUID(), "user%d", "Name%[1]d"}`, n))
-		// The first frame describes the record, and the last one shows its entry.
-		took = append(took, s.press("\r", fmt.Sprintf(`username: "user%d"`, n), fmt.Sprintf(`["user%d"]`, n)))
+		// The first frame describes the record and its partitioner, and the last one shows its entry.
+		took = append(took, s.press("\r", fmt.Sprintf(`"Name%d"}  (`, n), fmt.Sprintf(`["user%d"]`, n)))
 	}
 	return took
 }
