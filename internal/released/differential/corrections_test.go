@@ -58,9 +58,20 @@ var corrections = []correction{
 	{"variable", "v0.8.0", "keeps a value that you assign to `c`", func(d difference) bool {
 		return d.key == "output" && strings.HasPrefix(d.was, "a cluster") && !strings.Contains(d.now, "a cluster")
 	}},
+	{"unrelated", "v0.6.0", "no longer explained by unrelated records", lacksUnrelatedTrace},
+	{"unrelated", "v0.7.0", "no longer explained by unrelated records", lacksUnrelatedTrace},
+	{"unrelated", "v0.8.0", "no longer explained by unrelated records", lacksUnrelatedTrace},
 	{"siblings", "v0.6.0", "names them on standard error", func(d difference) bool {
 		return strings.Contains(d.all["included"], d.key+".go")
 	}},
+}
+
+var explanationField = regexp.MustCompile(`^\.exercises\[\]\.checks\[\]\.(at|event|history|suspects|trace)\b`)
+
+// lacksUnrelatedTrace covers the exercises that have checks about something other than a recorded run.
+func lacksUnrelatedTrace(d difference) bool {
+	ids := []string{"route-selects", "who-is-there", "countries", "cents", "arithmetic", "vans", "cart-total"}
+	return d.now == missing && explanationField.MatchString(d.key) && slices.Contains(ids, d.all[".exercises[0].id"])
 }
 
 func isNoLongerStale(d difference) bool { return d.key == "stale" && d.now == "false" }
