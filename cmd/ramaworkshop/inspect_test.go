@@ -57,7 +57,7 @@ func TestLoseANodeInOneTerminal(t *testing.T) {
 	victim := label[:len("node1")]
 	w.expect("cluster kill "+victim+"\r", "silent for", "!◌ cluster")
 	w.expect(`append CreateUser{NewUUID(), "bob", "Bob"}` + "\r")
-	w.expect(`append CreateUser{NewUUID(), "carol", "Carol"}`+"\r", `{"name": `, "◌ append", "No response yet")
+	w.expect(`append CreateUser{NewUUID(), "carol", "Carol"}`+"\r", `"name": "Bob"`, "◌ append", "No response yet")
 	w.expect("cluster start "+victim+"\r", "!◌ append", "!silent for")
 	if err := os.WriteFile(d.folder.File(e), e.Solution, 0o600); err != nil {
 		t.Fatal(err)
