@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -134,7 +134,7 @@ func readRange(
 	p := &partitionRange{offsets: offsets{Partition: partition, Start: o.Start, End: o.End}}
 	p.read = func(each func(r record) error) error {
 		for ; from < to; from += page {
-			rs, err := status.Records(ctx, c, module, depot, partition, from, min(from+page, to))
+			rs, err := browse.Records(ctx, c.Router, module, depot, partition, from, min(from+page, to))
 			if err != nil {
 				return err
 			}

@@ -12,7 +12,7 @@ type Kind uint8
 // The kinds.
 const (
 	// Launch: a module runs; To is its number of tasks, Partition its number of threads, Vals
-	// the names of its depots and PStates.
+	// the names of its depots and PStates. Path has the PStates that clients read on the task of a key's hash.
 	Launch Kind = iota
 	// Append: a depot partition took a record, New, at Offset; Why, Key and To say how the
 	// partition was found. In a state that leaves out records before it, Vals is how many.

@@ -24,6 +24,8 @@ type Module struct {
 	Tasks, Threads int
 	Depots         map[string]*Depot
 	PStates        map[string]*PState
+	// Hashed names the PStates that clients read on the task of a key's hash.
+	Hashed []any
 	// Waiting are the hops to a task whose events have not begun, by task, the oldest first.
 	Waiting map[int][]*Entry
 	// Failing are the records that fail, in the order in which they first did.
@@ -176,7 +178,7 @@ func (m *Module) apply(e *Entry) {
 
 func (f *Fold) launch(e *Entry) {
 	m := &Module{
-		Name: e.Module, Tasks: e.To, Threads: e.Partition,
+		Name: e.Module, Tasks: e.To, Threads: e.Partition, Hashed: e.Path,
 		Depots: map[string]*Depot{}, PStates: map[string]*PState{},
 		Waiting: map[int][]*Entry{}, Batches: map[string]*Entry{}, Rows: map[RowsAt]*Entry{},
 		settled: map[turn]int64{}, replicas: map[replicaKey]ReplicaState{}, past: f.past,

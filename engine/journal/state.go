@@ -11,6 +11,7 @@ func (f *Fold) Entries(maxRecords int) (out []*Entry) {
 	for _, name := range slices.Sorted(maps.Keys(f.Modules)) {
 		m := f.Modules[name]
 		e := Entry{Kind: Launch, Module: name, To: m.Tasks, Partition: m.Threads, Replicas: slices.Concat(m.Groups()...)}
+		e.Path = m.Hashed
 		for _, o := range m.order {
 			e.Vals = append(e.Vals, o)
 		}

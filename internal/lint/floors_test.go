@@ -51,6 +51,7 @@ var floors = map[string]int{
 	"cluster/web/auth":             3,
 	"engine/remote":                2,
 	"engine":                       3,
+	"internal/browse":              3,
 	"internal/runenv":              3,
 	"internal/simtest":             4,
 	"internal/lifecycle":           7,

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 )
 
 // depotCache caches record previews and record counts between refreshes of depot pages. Records are worth caching
@@ -95,7 +95,7 @@ func (a *pageRequest) records(c *client.Opened, module, depot string, q partitio
 	page.records = page.records[:min(int64(len(page.records)), to-from)]
 	next := from + int64(len(page.records))
 	if next < to {
-		rs, err := status.Records(a.ctx, c, module, depot, q.Task, next, to)
+		rs, err := browse.Records(a.ctx, c.Router, module, depot, q.Task, next, to)
 		if err != nil {
 			return q, err
 		}

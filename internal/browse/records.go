@@ -1,4 +1,4 @@
-package status
+package browse
 
 import (
 	"context"
@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -23,7 +23,7 @@ type Record struct {
 // Records reads the offsets [from, to) of a depot partition. Reading applies the depot's migration, if it has one. If
 // the migration fails on a record, the other records are still returned.
 func Records(
-	ctx context.Context, c *client.Opened, module, depot string, partition int, from, to int64,
+	ctx context.Context, c *engine.Router, module, depot string, partition int, from, to int64,
 ) ([]Record, error) {
 	if from >= to {
 		return nil, nil

@@ -1,0 +1,209 @@
+package browse
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+)
+
+// maxKeyText limits the size of a typed key, in bytes.
+const maxKeyText = 64 << 10
+
+// A Query is a key as the user has typed it.
+type Query struct {
+	// Text is a value as the screen shows it, JSON, the output of value.Exact, or a string without its quotes.
+	Text string
+	// Names resolves the names of IDs. It may be nil.
+	Names *idnames.Table
+	// Exact excludes the strings that only start with the text, and those that are written without quotes.
+	Exact bool
+}
+
+// A Match is a key that was found.
+type Match struct {
+	Position
+	// IsPrefix is set if the key only starts with the query.
+	IsPrefix bool
+}
+
+// meanings returns the keys that a query can stand for, and the prefix that it gives, or "".
+func (q Query) meanings(examples []any) (keys []any, prefix string) {
+	text := strings.TrimSpace(q.Text)
+	add := func(v any, err error) {
+		if err == nil && !slices.ContainsFunc(keys, func(k any) bool { return value.Equal(k, v) }) {
+			keys = append(keys, v)
+		}
+	}
+	add(brief.Parse(q.Names.Expand(text), examples))
+	add(value.ParseExact(text))
+	add(value.FromJSON([]byte(text)))
+	if q.Exact {
+		return keys, ""
+	}
+	if n, err := strconv.ParseInt(strings.TrimPrefix(text, "#"), 10, 64); err == nil { // an offset is shown as #8
+		add(n, nil)
+		add(float64(n), nil)
+	}
+	add(text, nil)
+	for _, quoted := range []string{strings.TrimSuffix(text, "…"), text + `"`} {
+		if s, err := strconv.Unquote(quoted); err == nil && text[0] == '"' {
+			return keys, s
+		}
+	}
+	return keys, text
+}
+
+// Find returns the key of a collection that equals the query, or else the first string that starts with it. If several
+// tasks store the key, it prefers the one that clients ask. The error says "not found" only if every task has answered.
+func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
+	o, err := r.Object(p.Object)
+	switch {
+	case err != nil:
+		return Match{}, err
+	case len(q.Text) > maxKeyText:
+		return Match{}, fmt.Errorf("a typed key can have at most %d KB; type its beginning", maxKeyText>>10)
+	case p.Task == NoTask && !o.Keyed:
+		return Match{}, fmt.Errorf("%s has one value on each task; open a task's value to search it", o.Name)
+	}
+	s := search{Reader: r, o: o, place: p, missing: Missing{}}
+	class := keyClass(o, p)
+	var examples []any
+	if class != nil && class.Record != nil {
+		examples = append(examples, value.NewRecord(class.Record, make([]any, len(class.Record.Fields))...))
+	}
+	if strings.Contains(q.Text, "{") { // the screen shows neither the package nor the fields of a record's type
+		examples = append(examples, s.outermostKeys(ctx, 50)...)
+	}
+	keys, prefix := q.meanings(examples)
+	keys = slices.DeleteFunc(keys, func(k any) bool { return !allows(class, value.KindOf(k)) })
+	if len(keys) == 0 && class != nil {
+		return Match{}, wrongType(q, class.String(), s.outermostKeys(ctx, 1))
+	}
+	for _, key := range keys {
+		if at, found := s.exact(ctx, key); found {
+			return Match{Position: at}, nil
+		}
+	}
+	if prefix != "" && allows(class, value.KindString) && len(s.missing) == 0 {
+		for _, e := range s.keys(ctx, p, window{at: Position{Edge: AtKey, Key: prefix}, after: 1}) {
+			if key, ok := e.Key.(string); ok && strings.HasPrefix(key, prefix) {
+				return Match{e.Position(), key != prefix}, nil
+			}
+		}
+	}
+	return Match{}, s.failure(ctx, q, keys)
+}
+
+// keyClass returns the class of the keys at a place, or nil if the schema allows any.
+func keyClass(o Object, p Place) *pstate.Schema {
+	_, s := descend(o.Schema, p.Keys)
+	switch {
+	case s != nil && s.Kind == pstate.MapSchema && s.Key.Class != value.KindNone:
+		return s.Key
+	case s != nil && s.Kind == pstate.SetSchema && s.Elem.Class != value.KindNone:
+		return s.Elem
+	}
+	return nil
+}
+
+// A search is a series of reads in one collection.
+type search struct {
+	*Reader
+	o       Object
+	place   Place
+	missing Missing
+	err     error
+}
+
+func (s *search) keys(ctx context.Context, p Place, w window) []Element {
+	w.keysOnly = true
+	page, err := s.read(ctx, s.o, p, w)
+	maps.Copy(s.missing, page.Missing)
+	s.err = err
+	return page.Elements
+}
+
+// outermostKeys returns the first n keys and the last n keys.
+func (s *search) outermostKeys(ctx context.Context, n int) (keys []any) {
+	for _, w := range []window{{after: n}, {at: Position{Edge: End}, before: n}} {
+		for _, e := range s.keys(ctx, s.place, w) {
+			keys = append(keys, e.Key)
+		}
+	}
+	return keys
+}
+
+// exact looks for a key on the task that clients ask, and then on all tasks, because a topology can write it anywhere.
+func (s *search) exact(ctx context.Context, key any) (at Position, found bool) {
+	places := []Place{s.place}
+	if s.place.Task == NoTask {
+		places = []Place{{Object: s.o.Name, Task: s.home(ctx, s.o, key, 0)}, s.place}
+	}
+	for _, p := range places {
+		for _, e := range s.keys(ctx, p, window{at: Position{Edge: AtKey, Key: key}, after: 1}) {
+			if value.Compare(e.Key, key) == 0 {
+				return e.Position(), true
+			}
+		}
+	}
+	return at, false
+}
+
+// failure explains why none of the keys was found.
+func (s *search) failure(ctx context.Context, q Query, keys []any) error {
+	ends, text := s.outermostKeys(ctx, 1), value.Cut(strings.TrimSpace(q.Text), value.Quoted)
+	switch {
+	case s.err != nil:
+		return s.err
+	case len(s.missing) > 0:
+		return fmt.Errorf("cannot tell whether %s exists (%s); try again later", text, s.missing)
+	case len(ends) < 2:
+		return fmt.Errorf("not found: %s; there are no elements", text)
+	case s.o.IsDepot && len(s.place.Keys) == 0:
+		return fmt.Errorf("not found: %s; type an offset from %v to %v", text, ends[0], ends[1])
+	}
+	// Keys are ordered by their kind, so the first and the last show whether all have the same one.
+	kind := value.KindOf(ends[0])
+	if kind == value.KindOf(ends[1]) && !slices.ContainsFunc(keys, func(k any) bool { return value.KindOf(k) == kind }) {
+		return wrongType(q, kind.String(), ends)
+	}
+	if s.place.Task == NoTask {
+		return fmt.Errorf("not found on any task: %s", text)
+	}
+	return fmt.Errorf("not found: %s", text)
+}
+
+func wrongType(q Query, class string, examples []any) error {
+	text := fmt.Sprintf("the key must be a %s, but got %s", class, value.Cut(strings.TrimSpace(q.Text), value.Quoted))
+	if len(examples) > 0 {
+		text += "; the first key is " + brief.Value(examples[0], value.Quoted)
+	}
+	return errors.New(text)
+}
+
+// Links returns the entries that have a value as their key, one for each PState, starting with the PState after that of
+// from. It omits the entry that contains from.
+func (r *Reader) Links(ctx context.Context, from Place, v any) (links []Place) {
+	own := slices.IndexFunc(r.Objects, func(o Object) bool { return o.Name == from.Object })
+	for _, o := range slices.Concat(r.Objects[own+1:], r.Objects[:own+1]) {
+		top := Place{Object: o.Name, Task: NoTask}
+		isOwnKey := o.Name == from.Object && len(from.Keys) > 0 && value.Equal(from.Keys[0], v)
+		if !o.Keyed || o.Private || isOwnKey || !allows(keyClass(o, top), value.KindOf(v)) {
+			continue
+		}
+		s := search{Reader: r, o: o, place: top, missing: Missing{}}
+		if at, found := s.exact(ctx, v); found {
+			links = append(links, Place{o.Name, at.Task, []any{v}})
+		}
+	}
+	return links
+}

@@ -1,0 +1,128 @@
+package browse
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// An Object is a depot or a PState.
+type Object struct {
+	Name             string
+	Partitions       int
+	IsDepot, Private bool
+	Schema           *pstate.Schema // nil if it is unknown
+	// Keyed is set if each partition is a map. Clients choose the partition by a key's hash if Hashed is set.
+	Keyed, Hashed bool
+}
+
+// ObjectsOf returns a module's depots and PStates, except for mirrors and tick depots, which store no data.
+func ObjectsOf(p *task.Program) (all []Object) {
+	for _, d := range p.Depots {
+		if d.Mirror == nil && d.Every == 0 {
+			all = append(all, Object{Name: d.Name, Partitions: p.Partitions(d.Global), IsDepot: true})
+		}
+	}
+	for _, s := range p.PStates {
+		if s.Mirror == nil {
+			all = append(all, Object{
+				Name: s.Name, Partitions: p.Partitions(s.Global), Private: s.Private, Schema: s.Schema,
+				Keyed:  s.Schema != nil && (s.Schema.Kind != pstate.ClassSchema || s.Schema.Class == value.KindMap),
+				Hashed: !s.Routed && s.KeyPartitioner == nil,
+			})
+		}
+	}
+	return all
+}
+
+// A Source reads the partitions of one module. Its methods are called concurrently.
+type Source interface {
+	Select(ctx context.Context, pstate string, partition int, p *path.Compiled) ([]any, error)
+	// Locate returns the task that clients ask for a key of a PState that is not Hashed, or NoTask if that is unknown.
+	Locate(ctx context.Context, pstate string, key any) (int, error)
+	Offsets(ctx context.Context, depot string, partition int) (task.Offsets, error)
+	Records(ctx context.Context, depot string, partition int, from, to int64) ([]Record, error)
+}
+
+// OfModule returns a Reader for a running module.
+func OfModule(c *engine.Router, p *task.Program, t *Timeouts) *Reader {
+	return &Reader{Objects: ObjectsOf(p), Source: routerSource{c, p.Name}, Timeouts: t}
+}
+
+type routerSource struct {
+	c      *engine.Router
+	module string
+}
+
+func (s routerSource) Select(ctx context.Context, name string, n int, p *path.Compiled) ([]any, error) {
+	return s.c.SelectOn(ctx, s.module, name, n, p)
+}
+
+func (s routerSource) Locate(ctx context.Context, name string, key any) (int, error) {
+	return s.c.TaskOfKey(ctx, s.module, name, key)
+}
+
+func (s routerSource) Offsets(ctx context.Context, name string, n int) (task.Offsets, error) {
+	return s.c.PartitionInfo(ctx, s.module, name, n)
+}
+
+func (s routerSource) Records(ctx context.Context, name string, n int, from, to int64) ([]Record, error) {
+	return Records(ctx, s.c, s.module, name, n, from, to)
+}
+
+// OfJournal returns a Reader for the state of a recorded module, which must not change during a read.
+func OfJournal(m *journal.Module) *Reader {
+	r := &Reader{Source: journalSource{m}}
+	for _, name := range m.Objects() {
+		o := Object{Name: name, Partitions: max(1, m.Tasks), IsDepot: m.Depots[name] != nil}
+		if !o.IsDepot {
+			isOther := func(v any) bool { return v != nil && value.KindOf(v) != value.KindMap }
+			o.Keyed = !slices.ContainsFunc(slices.Collect(maps.Values(m.PStates[name].Tasks)), isOther)
+			o.Hashed = slices.Contains(m.Hashed, any(name))
+		}
+		r.Objects = append(r.Objects, o)
+	}
+	return r
+}
+
+type journalSource struct{ *journal.Module }
+
+func (s journalSource) Select(_ context.Context, name string, n int, p *path.Compiled) ([]any, error) {
+	return selectFrom(s.PStates[name].Tasks[n], p)
+}
+
+func selectFrom(root any, p *path.Compiled) (results []any, err error) {
+	err = p.Select(&path.Env{}, root, func(v any) error {
+		results = append(results, v)
+		return nil
+	})
+	return results, err
+}
+
+func (journalSource) Locate(context.Context, string, any) (int, error) { return NoTask, nil }
+
+func (s journalSource) Offsets(_ context.Context, name string, n int) (o task.Offsets, err error) {
+	if all := s.Depots[name].Records[n]; len(all) > 0 {
+		o.Start, o.End = all[0].Offset, all[len(all)-1].Offset+1
+	}
+	return o, nil
+}
+
+func (s journalSource) Records(_ context.Context, name string, n int, from, to int64) (out []Record, err error) {
+	all := s.Depots[name].Records[n]
+	for offset := from; offset < to; offset++ {
+		i, found := slices.BinarySearchFunc(all, offset, func(r journal.Record, o int64) int { return int(r.Offset - o) })
+		out = append(out, Record{Offset: offset, Dropped: !found})
+		if found {
+			out[len(out)-1].Value = all[i].Value
+		}
+	}
+	return out, nil
+}
