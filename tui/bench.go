@@ -7,6 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -87,7 +88,9 @@ func (b *workbench) update(msg tea.Msg) tea.Cmd {
 		return b.click(msg)
 	case wheelMsg:
 		if p, ok := b.paneAt(msg.x, msg.y); ok {
-			b.scrollOf(p.id).By(msg.lines)
+			if !b.moveInInspector(p.id, msg.lines) {
+				b.scrollOf(p.id).By(msg.lines)
+			}
 		} else if b.prompt.live != nil {
 			b.prompt.live.pane.Scroll(-msg.lines)
 		}
@@ -133,7 +136,7 @@ func (b *workbench) arrangePanes(msg tea.Msg) tea.Cmd {
 	if b.Playing != 0 {
 		frames = min(frames, int(b.ui.pace().interval/frameTime))
 	}
-	return tea.Batch(watch, b.ui.fly(b.Run, msg, frames), b.translateSource())
+	return tea.Batch(watch, b.arrangeInspectors(), b.ui.fly(b.Run, msg, frames), b.translateSource())
 }
 
 // interrupt stops the prompt's code. An open prompt offers ctrl+c for that even if it does not have the focus.
@@ -219,6 +222,8 @@ func (b *workbench) leave() {
 		b.ui.notice = "Stopping Main. The run so far will appear shortly."
 	case b.stopJob():
 		b.ui.notice = "Main was stopped."
+	case b.inspectorReturns():
+		b.inspectorOf(b.focus).Do(browse.Back)
 	case b.Journal.Filter != "":
 		b.Journal.Filter = ""
 	case b.zoom:

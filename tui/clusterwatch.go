@@ -60,6 +60,7 @@ func (c *connection) follow() tea.Cmd {
 		return nil
 	}
 	c.followTarget()
+	c.followCommand()
 	var nodes, data watchKey
 	if c.bench.sees(pane.Cluster) {
 		nodes = watchKey{active: true, target: c.target}

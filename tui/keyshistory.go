@@ -45,11 +45,10 @@ func (b *workbench) showHistory() {
 		}})
 		return
 	}
-	mod, pstate := b.Travel.Module(""), ""
-	if mod != nil {
-		if names := stepper.PStateNames(mod); len(names) > 0 {
-			pstate = names[b.PStates.Object%len(names)]
-		}
+	mod, pstate, row := b.Travel.Module(""), b.shownObject(pane.PStates), b.PStates.SelectedPath()
+	task, keys := row.Task(), row.Keys()
+	if row, ok := b.Entries.Selected(); ok && b.inspecting(pane.PStates) != nil {
+		pstate, task, keys = row.Place.Object, row.Task, row.Place.Keys
 	}
 	var selected stepper.Histories
 	if e := b.Travel.Current(); e != nil && b.focus != pane.PStates {
@@ -61,7 +60,7 @@ func (b *workbench) showHistory() {
 		b.ui.notice = "This entry belongs to no value, record or query."
 		return
 	case b.focus == pane.PStates:
-		selected = b.Travel.HistoryOfRow(mod, pstate, b.PStates.SelectedPath())
+		selected = b.Travel.HistoryOfRow(mod, pstate, task, keys)
 	default:
 		selected = b.Travel.HistoryOfKeys(mod, pstate, "")
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -19,20 +20,24 @@ func (b *workbench) wholeAction() *action {
 	return &action{
 		id: "whole", keys: []string{"enter"}, in: scope.Partitions | scope.PStates | scope.Journal | scope.Cluster,
 		short: "open", rank: 4,
-		long: "on a partition, value or journal entry: show its full contents",
+		long: "open the selection, or follow a value that is a key of a PState",
 		why: func() string {
-			if _, build := b.selectionOutline(); build == nil {
+			if _, build := b.selectionOutline(); build == nil && b.inspectSelection() == nil {
 				return "Nothing to open here."
 			}
 			return ""
 		},
 		do: func() tea.Cmd {
 			b.Playing = 0
+			if inspect := b.inspectSelection(); inspect != nil {
+				inspect()
+				return nil
+			}
 			title, build := b.selectionOutline()
 			outline := build()
 			outline.Keys = b.Travel.Keys.WithFullIDs()
 			b.ui.lay(&overlay{kind: scope.Whole, title: title, wide: true, outline: outline, find: outline.Find})
-			return b.conn.readDetail()
+			return nil
 		},
 	}
 }
@@ -127,7 +132,8 @@ func (b *workbench) selectionOutline() (title string, build func() *valueview.Ou
 		return b.Travel.Status(), func() *valueview.Outline {
 			return stepper.EntryOutline(b.Travel.Describer(), entry, b.Source)
 		}
-	case b.focus == pane.Journal || b.focus == pane.Cluster || mod == nil:
+	case b.focus == pane.Journal || b.focus == pane.Cluster || mod == nil, b.Kind == runview.Cluster,
+		b.inspecting(b.focus) != nil:
 		return "", nil
 	case b.focus == pane.Partitions:
 		return "Partitions of " + mod.Name, func() *valueview.Outline {

@@ -30,10 +30,10 @@ func (b *workbench) paneKeys() []*action {
 		},
 		{
 			id: "leave", keys: []string{"esc", "b"}, in: scope.Stepper, short: "back", rank: 12,
-			long: "go back: clear the filter, turn off zoom, or leave this screen",
+			long: "go back: close a value, clear the filter, turn off zoom, or leave this screen",
 			why: func() string {
 				outermost := b.back == nil && b.prompt.mode != promptStepping
-				if outermost && !b.zoom && b.job == nil && b.Journal.Filter == "" {
+				if outermost && !b.zoom && b.job == nil && b.Journal.Filter == "" && !b.inspectorReturns() {
 					return "Nothing to go back to. Press q to quit."
 				}
 				return ""
@@ -63,6 +63,12 @@ func (b *workbench) paneKeys() []*action {
 		},
 		{
 			id: "unfold", keys: []string{"f"}, in: scope.PStates, long: "expand or collapse long collections",
+			why: func() string {
+				if b.inspecting(pane.PStates) != nil {
+					return "Press enter to open a collection."
+				}
+				return ""
+			},
 			do: func() tea.Cmd { b.PStates.All = !b.PStates.All; return nil },
 		},
 		{
@@ -100,7 +106,7 @@ func (b *workbench) paneKeys() []*action {
 			})
 		}
 	}
-	return append(out, digitKeys(^scope.Lesson, b.focusDigit)...)
+	return slices.Concat(out, b.findActions(), digitKeys(^scope.Lesson, b.focusDigit))
 }
 
 func tableAction(in scope.Set, do func() tea.Cmd) *action {

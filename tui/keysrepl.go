@@ -31,7 +31,7 @@ func (d *promptDock) keys() []*action {
 			long: "run the input, or start a new line if a bracket is open",
 			do: onPane(func(p *prompt.Pane) {
 				if b.conn.connected {
-					p.AcceptNames(b.Travel.Keys.Names())
+					p.AcceptNames(b.Travel.Keys.Names().Clone())
 				}
 				b.ui.notice = p.Submit()
 			}),

@@ -1,17 +1,12 @@
 package tui
 
 import (
-	"context"
-
-	tea "charm.land/bubbletea/v2"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // This file connects the prompt and the Partitions and PStates panes to a real cluster. The panes only read. The
@@ -97,41 +92,6 @@ func (c *connection) followTarget() {
 	case c.connected && !(b.stepping() && recordedHasTasks):
 		b.show(c.data.Run)
 	}
-}
-
-// readDetail reads the selected task in full pages. It replaces the open detail view, which shows the sample.
-func (c *connection) readDetail() tea.Cmd {
-	b := c.bench
-	if b.Kind != runview.Cluster || b.focus == pane.Cluster {
-		return nil
-	}
-	task, pstate, path := b.Partitions.SelectedTask(), "", b.PStates.SelectedPath()
-	if b.focus == pane.PStates {
-		names := stepper.PStateNames(b.Travel.Module(""))
-		task, pstate = path.Task(), names[b.PStates.Object%len(names)]
-	}
-	b.ui.over.title += " (sample)"
-	if task < 0 {
-		return nil
-	}
-	cluster, sample, over := c.cluster(), c.data.Sample, b.ui.over
-	return b.ui.background(func(ctx context.Context) applyMsg {
-		read, err := cluster.ReadTask(ctx, sample.Program, task)
-		if err != nil {
-			return func() tea.Cmd {
-				if b.ui.over == over {
-					b.ui.notice = "Showing the last sample: " + value.Escape(err.Error()) + "."
-				}
-				return nil
-			}
-		}
-		title, outline := sample.Detail(task, read, pstate, path)
-		return func() tea.Cmd {
-			outline.Keys = over.outline.Keys
-			over.title, over.outline, over.find = title, outline, outline.Find
-			return nil
-		}
-	})
 }
 
 // strip returns the lines below the panes while they show a cluster.

@@ -110,7 +110,7 @@ func (d *promptDock) strip(w int) string {
 	b := d.bench
 	e, matches := b.Travel.Current(), b.Travel.Matches
 	switch {
-	case b.Kind == runview.Cluster:
+	case b.Kind == runview.Cluster && b.ui.filter == nil:
 		return " " + b.conn.data.Status()
 	case b.ui.filter != nil || b.Kind != runview.Live:
 		return b.strip(w)[1]

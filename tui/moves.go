@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
@@ -12,6 +13,9 @@ import (
 
 // move moves in the focused pane.
 func (b *workbench) move(d int) {
+	if b.moveInInspector(b.focus, d) {
+		return
+	}
 	switch id := b.focus; id {
 	case pane.Journal:
 		if b.Journal.ShowOutput {
@@ -35,6 +39,9 @@ func (b *workbench) move(d int) {
 
 // scrollOf is how far a pane is scrolled.
 func (b *workbench) scrollOf(id pane.ID) *draw.Scroll {
+	if v := b.inspecting(id); v != nil {
+		return &v.Scroll
+	}
 	switch id {
 	case pane.Partitions:
 		return &b.Partitions.Scroll
@@ -58,6 +65,10 @@ func (b *workbench) sideways(d int) {
 
 // otherObject shows another depot or PState, or the other list of the journal pane.
 func (b *workbench) otherObject() {
+	if v := b.inspecting(b.focus); v != nil {
+		v.Do(browse.Next)
+		return
+	}
 	switch b.focus {
 	case pane.Partitions:
 		b.Partitions.Object++
@@ -77,6 +88,7 @@ func (b *workbench) otherReason() string {
 	case b.focus == pane.Journal, b.focus == pane.Cluster:
 	case mod == nil:
 		return "No module is running at this entry."
+	case b.focus == pane.Partitions && b.inspecting(b.focus) != nil && len(mod.Depots) > 1:
 	case b.focus == pane.Partitions && len(b.Partitions.VisibleDepots(mod, b.focused().w-2)) == len(mod.Depots):
 		return "All depots are already shown."
 	case b.focus == pane.PStates && len(stepper.PStateNames(mod)) < 2:
@@ -100,6 +112,11 @@ func (b *workbench) page() int { return max(1, b.focused().h-1) }
 func (b *workbench) copied() (what, text string) {
 	if own := b.find(b.focus).Copy; own != nil {
 		return own()
+	}
+	if v := b.inspecting(b.focus); v != nil {
+		if row, ok := v.Selected(); ok {
+			return "the value", valueview.Format(row.Value)
+		}
 	}
 	e := b.Travel.Current()
 	switch b.focus {

@@ -16,7 +16,7 @@ func (b *workbench) strip(w int) []string {
 		return b.quiz.strip(w)
 	}
 	if b.ui.filter != nil && b.ui.over == nil {
-		return []string{"", draw.Fit(" "+b.ui.filter.Render("find: ", w-2), w)}
+		return []string{"", draw.Fit(" "+b.ui.filter.Render(cmp.Or(b.ui.filter.label, "find: "), w-2), w)}
 	}
 	if b.Kind == runview.Cluster {
 		return b.conn.strip(w)

@@ -132,6 +132,7 @@ func (u *window) do(a *action) tea.Cmd {
 // filter is a search text that is being typed.
 type filter struct {
 	*draw.Input
+	label string    // replaces "find: " below the panes
 	scope scope.Set // of further keys
 	// find is called when the text changes. When the typing ends, keep or drop is called. keep may be nil.
 	find       func(text string)

@@ -28,6 +28,17 @@ type Query struct {
 	Exact bool
 }
 
+// Exactly returns the query for a key.
+func Exactly(key any) Query { return Query{Text: value.Exact(key), Exact: true} }
+
+// String returns the beginning of the text, for a message.
+func (q Query) String() string {
+	if key, err := value.ParseExact(q.Text); err == nil {
+		return brief.Value(key, value.Quoted)
+	}
+	return value.Cut(strings.TrimSpace(q.Text), value.Quoted)
+}
+
 // A Match is a key that was found.
 type Match struct {
 	Position
@@ -160,7 +171,7 @@ func (s *search) exact(ctx context.Context, key any) (at Position, found bool) {
 
 // failure explains why none of the keys was found.
 func (s *search) failure(ctx context.Context, q Query, keys []any) error {
-	ends, text := s.outermostKeys(ctx, 1), value.Cut(strings.TrimSpace(q.Text), value.Quoted)
+	ends, text := s.outermostKeys(ctx, 1), q.String()
 	switch {
 	case s.err != nil:
 		return s.err
@@ -183,7 +194,7 @@ func (s *search) failure(ctx context.Context, q Query, keys []any) error {
 }
 
 func wrongType(q Query, class string, examples []any) error {
-	text := fmt.Sprintf("the key must be a %s, but got %s", class, value.Cut(strings.TrimSpace(q.Text), value.Quoted))
+	text := fmt.Sprintf("the key must be a %s, but got %s", class, q)
 	if len(examples) > 0 {
 		text += "; the first key is " + brief.Value(examples[0], value.Quoted)
 	}

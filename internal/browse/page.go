@@ -83,10 +83,19 @@ type Page struct {
 	Missing Missing
 }
 
+func (p Page) sort() {
+	slices.SortFunc(p.Elements, func(a, b Element) int { return a.Position().compare(b.Position()) })
+}
+
+// search returns the index of the element after a position, and whether it is the one that the position names.
+func (p Page) search(at Position) (int, bool) {
+	return slices.BinarySearchFunc(p.Elements, at, func(e Element, at Position) int { return e.Position().compare(at) })
+}
+
 // trim sorts the elements, and keeps those within a window.
 func (p *Page) trim(w window) {
-	slices.SortFunc(p.Elements, func(a, b Element) int { return a.Position().compare(b.Position()) })
-	i, _ := slices.BinarySearchFunc(p.Elements, w.at, func(e Element, at Position) int { return e.Position().compare(at) })
+	p.sort()
+	i, _ := p.search(w.at)
 	from, to := max(0, i-w.before), min(len(p.Elements), i+w.after)
 	p.MoreBefore, p.MoreAfter, p.Elements = from > 0, to < len(p.Elements), p.Elements[from:to]
 }

@@ -127,7 +127,7 @@ func (r *Reader) addValues(ctx context.Context, o Object, page *Page) {
 		}
 		page.Elements = append(page.Elements, a.value.Elements...)
 	}
-	slices.SortFunc(page.Elements, func(a, b Element) int { return a.Position().compare(b.Position()) })
+	page.sort()
 }
 
 // excerpt runs an excerptPath on the value at a place, and reports whether that exists.

@@ -30,6 +30,10 @@ type Table struct {
 	ids map[string]uuid.UUID
 	// given holds the names that are not generated.
 	given map[string]bool
+	// used has the UUIDs that have been added since the last call of Limit. It is nil before the first.
+	used map[uuid.UUID]bool
+	// hasForgotten is set once Limit has dropped names.
+	hasForgotten bool
 }
 
 // New returns a table with generated names for the UUIDs in journals.
@@ -86,17 +90,43 @@ func (t *Table) search(v any, budget int) int {
 // generate names a new UUID after its digits, as in id7115. The nil UUID gets no name. It prefers the last ones,
 // because version 7 UUIDs start with a timestamp that a whole run may share.
 func (t *Table) generate(id uuid.UUID) {
+	if t.used != nil {
+		t.used[id] = true
+	}
 	text := id.String()
 	if t.names[text] != "" || id == uuid.Nil {
 		return
 	}
 	digits := strings.ReplaceAll(text, "-", "")
-	for _, part := range []string{digits[28:], digits[26:], digits[24:], digits[:8], digits[20:], digits} {
+	parts := []string{digits[28:], digits[26:], digits[24:], digits[:8], digits[20:], digits}
+	if t.hasForgotten { // a shorter name may have stood for another UUID
+		parts = parts[4:]
+	}
+	for _, part := range parts {
 		if other, taken := t.ids["id"+part]; !taken || other == id {
 			t.names[text], t.ids["id"+part] = "id"+part, id
 			return
 		}
 	}
+}
+
+// Show returns the name of a printed UUID, which it generates if necessary.
+func (t *Table) Show(text string) string {
+	if id, err := uuid.Parse(text); err == nil {
+		t.generate(id)
+	}
+	return t.Apply(text)
+}
+
+// Limit bounds a table of generated names. If it has more than n, it keeps only those of the UUIDs that have been added
+// or shown since the previous call.
+func (t *Table) Limit(n int) {
+	if len(t.names) > n {
+		maps.DeleteFunc(t.ids, func(_ string, id uuid.UUID) bool { return !t.used[id] })
+		maps.DeleteFunc(t.names, func(_, name string) bool { return t.ids[name] == uuid.Nil })
+		t.hasForgotten = true
+	}
+	t.used = map[uuid.UUID]bool{}
 }
 
 // Set names a UUID. Lookup still accepts its previous name. A UUID that had the new name gets a generated one.
@@ -126,7 +156,10 @@ func (t *Table) Release(name string) {
 
 // Clone returns an independent copy.
 func (t *Table) Clone() *Table {
-	return &Table{maps.Clone(t.names), maps.Clone(t.ids), maps.Clone(t.given)}
+	if t == nil {
+		return nil
+	}
+	return &Table{names: maps.Clone(t.names), ids: maps.Clone(t.ids), given: maps.Clone(t.given)}
 }
 
 // Names returns the current names in ascending order.

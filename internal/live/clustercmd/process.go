@@ -47,6 +47,7 @@ func locking(mu *sync.Mutex, f func(string)) func(string) {
 
 // runLine runs a command line. A deployment selects its module.
 func (c *Command) runLine(ctx context.Context, args []string, out Output) error {
+	defer c.r.noteVisit(args)
 	t := c.selected.Target
 	var before *meta.State
 	if args[0] == "deploy" && !slices.Contains(args, "--dry-run") {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -24,6 +25,8 @@ type Runner struct {
 	Files string
 	// ReadOnly refuses the commands that can change a cluster.
 	ReadOnly bool
+
+	visit atomic.Pointer[Visit]
 
 	mu       sync.Mutex
 	selected Selection

@@ -9,11 +9,12 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/inspector"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // Data is the run that shows the latest Sample in the Partitions and PStates panes.
@@ -21,6 +22,9 @@ type Data struct {
 	*runview.Run
 	Sample  Sample
 	changes map[partitionKey]change
+	// names outlives the samples, so that a name keeps its meaning.
+	names   *idnames.Table
+	objects []browse.Object // as of the last sample that had any
 }
 
 type partitionKey struct {
@@ -38,8 +42,11 @@ type change struct {
 // record and its writes can arrive in different samples.
 const markWindow = 5 * sampleInterval / 2
 
+// maxNames is the number of IDs beyond which those that are no longer shown lose their names.
+const maxNames = 20_000
+
 // NewData returns a Data without a sample.
-func NewData() *Data { return &Data{Run: runview.New(runview.Cluster)} }
+func NewData() *Data { return &Data{Run: runview.New(runview.Cluster), names: idnames.New()} }
 
 // Update shows a sample, and marks its differences from the previous one. The marks stay until the next change.
 func (d *Data) Update(s Sample) {
@@ -63,8 +70,18 @@ func (d *Data) Update(s Sample) {
 	if changed {
 		maps.DeleteFunc(d.changes, func(_ partitionKey, c change) bool { return s.At.Sub(c.at) > markWindow })
 	}
-	d.Sample = s
-	d.Load(s.travel(d.changes), nil, "")
+	if s.Module != previous.Module && previous.Module != "" {
+		d.Records.Close()
+		d.Entries.Close()
+	}
+	if d.Sample = s; s.Reader != nil {
+		d.objects = s.Reader.Objects
+	}
+	t := s.travel(d.changes)
+	d.names.Limit(maxNames)
+	d.names.AddEntries(t.All)
+	t.Keys.UseNames(d.names)
+	d.Load(t, nil, "")
 }
 
 // Placeholder explains why the panes have nothing to show, or returns "".
@@ -119,19 +136,21 @@ func (s Sample) Catalog() clustercmd.Catalog {
 	return c
 }
 
-// Detail returns a title and an outline for the result of reading task n in detail. The outline shows the named PState,
-// or the task's depots if pstate is "".
-func (s Sample) Detail(n int, t TaskSample, pstate string, selected stepper.PStatePath) (string, *valueview.Outline) {
-	s.Tasks = make([]TaskSample, n+1)
-	s.Tasks[n] = t
-	travel := s.travel(nil)
-	m := travel.Module("")
-	if pstate == "" {
-		return fmt.Sprintf("Newest records of task %d", n), stepper.PartitionsOutline(travel.Describer(), m, n)
+// Nodes returns the node of each task.
+func (s Sample) Nodes() (nodes []string) {
+	if s.Instance == nil {
+		return nil
 	}
-	title := fmt.Sprintf("%s on task %d", value.Escape(pstate), n)
-	if p := t.Partitions[pstate]; p.More {
-		title += fmt.Sprintf(" · first %d entries; export reads all", len(p.Entries))
+	layout := s.Instance.Layout()
+	for task := range s.Instance.Tasks {
+		nodes = append(nodes, s.Instance.Workers[layout.WorkerOfTask(task)].Node)
 	}
-	return title, stepper.PStateOutline(m.PStates[pstate], selected)
+	return nodes
+}
+
+// Setting returns what the inspectors need to draw the data. It names each ID when that is first drawn.
+func (d *Data) Setting() inspector.Setting {
+	s := inspector.Setting{Objects: d.objects, Nodes: d.Sample.Nodes(), Unreachable: d.Sample.Reader == nil}
+	s.Printer.Names, s.Warning = d.names.Show, d.Placeholder()
+	return s
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -22,21 +23,21 @@ func (s Sample) travel(changes map[partitionKey]change) *stepper.Travel {
 	launch := journal.Entry{Kind: journal.Launch, To: s.Instance.Tasks, Partition: s.Instance.Threads}
 	var j sampleJournal
 	var last []journal.Entry
-	for _, o := range objectsOf(s.Program) {
-		launch.Vals = append(launch.Vals, o.name)
+	for _, o := range browse.ObjectsOf(s.Program) {
+		launch.Vals = append(launch.Vals, o.Name)
 		for n, t := range s.Tasks {
-			now := t.Partitions[o.name]
+			now := t.Partitions[o.Name]
 			before := now
-			c, changed := changes[partitionKey{o.name, n}]
+			c, changed := changes[partitionKey{o.Name, n}]
 			if changed {
 				before = c.before
 			}
-			e := journal.Entry{Object: o.name, Task: n, Partition: n}
-			if o.isDepot {
+			e := journal.Entry{Object: o.Name, Task: n, Partition: n}
+			if o.IsDepot {
 				j.addRecords(e, before, now)
 				continue
 			}
-			j.addEntries(e, o.schema, before, now)
+			j.addEntries(e, o.Schema, before, now)
 		}
 	}
 	for n, t := range s.Tasks {
@@ -129,14 +130,11 @@ func failEntry(n int, r task.FailingRecord) journal.Entry {
 }
 
 func (s Sample) notes() *stepper.Sampled {
-	notes := &stepper.Sampled{Tasks: make([]stepper.SampledTask, s.Instance.Tasks), Schemas: map[string]string{}}
-	objects, layout := objectsOf(s.Program), s.Instance.Layout()
+	notes := &stepper.Sampled{Tasks: make([]stepper.SampledTask, s.Instance.Tasks)}
+	objects, layout := browse.ObjectsOf(s.Program), s.Instance.Layout()
 	for _, o := range objects {
-		if o.private {
-			notes.Private = append(notes.Private, o.name)
-		}
-		if o.schema != nil {
-			notes.Schemas[o.name] = value.Escape(o.schema.String())
+		if o.Private {
+			notes.Private = append(notes.Private, o.Name)
 		}
 	}
 	for n := range notes.Tasks {
@@ -147,8 +145,8 @@ func (s Sample) notes() *stepper.Sampled {
 		node := s.Instance.Workers[layout.WorkerOfTask(n)].Node
 		notes.Tasks[n] = stepper.SampledTask{Node: value.Escape(node), Silent: t.Silent, Unread: t.Partitions == nil}
 		for _, o := range objects {
-			if t.Partitions[o.name].More {
-				notes.Tasks[n].Truncated = append(notes.Tasks[n].Truncated, value.Escape(o.name))
+			if t.Partitions[o.Name].More {
+				notes.Tasks[n].Truncated = append(notes.Tasks[n].Truncated, value.Escape(o.Name))
 			}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 )
 
@@ -42,6 +43,8 @@ type Sample struct {
 	LocalNodes []string
 	Instance   *meta.Instance
 	Program    *task.Program
+	// Reader reads any part of the data while the watch lasts. It is nil if Err is set.
+	Reader *browse.Reader
 	// Tasks holds the samples of up to maxTasks tasks.
 	Tasks []TaskSample
 	// Err is the reason why there are no tasks, or nil.
@@ -119,11 +122,27 @@ func (f Real) pollModule(ctx context.Context, module string, report func(Sample)
 	}
 }
 
+// Read calls use with one sample of a module, whose Reader works until use returns.
+func (f Real) Read(ctx context.Context, module string, use func(Sample) error) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var result *error
+	err := f.pollModule(ctx, module, func(s Sample) {
+		defer stop()
+		if result = &s.Err; s.Err == nil {
+			s.Reader.Timeouts.Usual = connectTimeout // there is no later read for a slow task
+			s.Err = use(s)
+		}
+	})
+	return *cmp.Or(result, &err)
+}
+
 // Sampler samples one module repeatedly. It does not repeat a request that is still in flight.
 type Sampler struct {
 	c           *engine.Router
 	readState   func(context.Context) (*meta.State, error)
 	readProgram func(module string) (*task.Program, error)
+	timeouts    *browse.Timeouts
 	module      string
 	store       uint64         // identifies the data that tasks holds; see meta.Instance.Store
 	inFlight    sync.WaitGroup // requests in flight
@@ -142,7 +161,10 @@ func NewSampler(c *client.Opened, module string) *Sampler {
 		}
 		return seen.State, nil
 	}
-	return &Sampler{c: c.Router, module: module, readState: readState, readProgram: c.Program}
+	return &Sampler{
+		c: c.Router, module: module, readState: readState, readProgram: c.Program,
+		timeouts: &browse.Timeouts{Usual: responseTimeout},
+	}
 }
 
 // Sample returns a new sample. Its cost does not depend on the amount of stored data.
@@ -171,8 +193,9 @@ func (l *Sampler) Sample(ctx context.Context) (Sample, error) {
 	if err != nil {
 		return s, nil
 	}
+	s.Reader = browse.OfModule(l.c, p, l.timeouts)
 	for i := range l.tasks {
-		l.tasks[i].start(&l.inFlight, func() (TaskSample, error) { return taskReader{l.c, p, i, false}.read(ctx), nil })
+		l.tasks[i].start(&l.inFlight, func() (TaskSample, error) { return taskReader{l.c, p, i}.read(ctx), nil })
 	}
 	waitCtx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()

@@ -12,7 +12,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -26,8 +25,6 @@ type Cluster interface {
 	// WatchModule reports a sample of a module about once a second, until ctx is cancelled. If module is "", it
 	// stays with the one that was deployed last.
 	WatchModule(ctx context.Context, module string, report func(Sample))
-	// ReadTask reads a page of each partition of task n.
-	ReadTask(ctx context.Context, p *task.Program, n int) (TaskSample, error)
 	// Changes returns a channel that signals changes to the cluster, including appends. The channel is closed after ctx
 	// is cancelled.
 	Changes(ctx context.Context) <-chan struct{}

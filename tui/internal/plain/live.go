@@ -158,7 +158,8 @@ func (p *plain) promptWith(failure subject.Failure) error {
 			return nil
 		}
 	}
-	p.say(`Type append, select, Go code, "help" or "exit". An empty line replays the inputs if you have saved the file.`)
+	p.say(`Type append, select, browse, Go code, "help" or "exit". An empty line replays the inputs if you have saved ` +
+		"the file.")
 	defer p.stopClusterCommands()
 	p.say("Code that runs for more than %v is interrupted. Ctrl+C quits the workshop.", plainInputLimit)
 	for {
@@ -193,6 +194,10 @@ func (p *plain) enterLive(text string) (word string) {
 	defer cancel()
 	if !p.followLive(p.live.Reload(ctx)) {
 		return live.Exit
+	}
+	if m := browseInput.FindStringSubmatch(text); m != nil && !p.live.Scope().Declares("browse") {
+		p.browse(m[1])
+		return ""
 	}
 	outcome, err := p.live.Enter(ctx, text)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {

@@ -43,6 +43,7 @@ type plain struct {
 
 	live    *plainRun // nil until the prompt is opened
 	cluster plainCommands
+	browsed browsed
 
 	predict     *stepper.Prediction // nil while nothing is predicted
 	predictOnly bool                // the program ends with it
@@ -118,7 +119,12 @@ func (p *plain) loop(ctx context.Context, hello func()) error {
 				}
 				return p.err
 			}
-			take := func(l string) error { return p.command(strings.Fields(strings.TrimPrefix(l, "\ufeff"))) }
+			take := func(l string) error {
+				if m := browseInput.FindStringSubmatch(l); m != nil { // the spaces in a key matter
+					return p.command([]string{"browse", m[1]})
+				}
+				return p.command(strings.Fields(strings.TrimPrefix(l, "\ufeff")))
+			}
 			if p.predict != nil {
 				take = p.predicted
 			}

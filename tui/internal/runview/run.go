@@ -6,6 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/inspector"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -47,6 +48,10 @@ type Run struct {
 	PStates    stepper.PStatesView
 	Journal    stepper.JournalView
 	Text       stepper.SourceView
+	// While they are open, Records replaces Partitions, and Entries replaces PStates.
+	Records, Entries inspector.View
+
+	inspected int // the position of Travel when Moved was last called
 }
 
 // New returns a run with an empty journal.
@@ -60,7 +65,7 @@ func (r *Run) Load(t *stepper.Travel, s *stepper.SourceFile, output string) {
 		r.Source, r.LineReport = s, nil
 	}
 	r.Again, r.Skipped, r.Repeat, r.Futures = nil, nil, nil, nil
-	r.Journal.OutputScroll = draw.Scroll{}
+	r.Journal.OutputScroll, r.inspected = draw.Scroll{}, 0
 	r.Moved()
 }
 
@@ -91,6 +96,14 @@ func (r *Run) Moved() {
 	}
 	r.PStates.ShowCurrent(r.Travel)
 	r.Partitions.ShowCurrent(r.Travel)
+	for _, v := range []*inspector.View{&r.Records, &r.Entries} {
+		if r.Kind == Cluster {
+			v.Poll()
+		} else {
+			v.Invalidate(r.Travel.Pos < r.inspected && r.Playing == 0)
+		}
+	}
+	r.inspected = r.Travel.Pos
 }
 
 // ShowFile puts the file that contains a position into the source view.

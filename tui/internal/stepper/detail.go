@@ -79,6 +79,20 @@ func (v *PartitionsView) SelectedTask() int {
 	return -1
 }
 
+// SelectedDepot returns the depot with the newest record of the selected task, or else the first one, or "".
+func (v *PartitionsView) SelectedDepot(m *journal.Module) (depot string) {
+	var newest int64
+	for _, name := range depotNames(m) {
+		if records := m.Depots[name].Records[max(0, v.SelectedTask())]; len(records) > 0 &&
+			records[len(records)-1].Entry > newest {
+			depot, newest = name, records[len(records)-1].Entry
+		} else if depot == "" {
+			depot = name
+		}
+	}
+	return depot
+}
+
 // partitionBranches lists a task's records and queued events, as nodes for the tree view. If the module has several
 // depots, the records are grouped by depot.
 func partitionBranches(s Describer, m *journal.Module, task int) []valueview.Branch {

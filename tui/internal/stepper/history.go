@@ -40,22 +40,16 @@ func (t *Travel) HistoryOfEntry(e *journal.Entry) Histories {
 	return t.withGaps(x.Of(e.ID, o))
 }
 
-// HistoryOfRow explains the value in a row of the PState pane, at the current position.
-func (t *Travel) HistoryOfRow(m *journal.Module, pstate string, row PStatePath) Histories {
+// HistoryOfRow explains the value under some keys on a task, at the current position.
+func (t *Travel) HistoryOfRow(m *journal.Module, pstate string, task int, keys []any) Histories {
 	x, o := t.historyIndex(t.Pos)
-	p := history.Place{Module: m.Name, PState: pstate, Task: row.task}
-	for _, k := range row.path {
-		if n, ok := k.(valueview.Index); ok {
-			k = int64(n)
-		}
-		p.Keys = append(p.Keys, k)
-	}
+	p := history.Place{Module: m.Name, PState: pstate, Task: task, Keys: keys}
 	return t.withGaps(Histories{x.OfValue(p, o)})
 }
 
 // HistoryOfKeys is like HistoryOfRow for keys that the user has typed, on any task. The value need not exist.
 func (t *Travel) HistoryOfKeys(m *journal.Module, pstate, keys string) Histories {
-	return t.HistoryOfRow(m, pstate, PStatePath{history.AnyTask, t.parseKeys(keys)})
+	return t.HistoryOfRow(m, pstate, history.AnyTask, t.parseKeys(keys))
 }
 
 // withGaps adds a note if the journal is only a part of the run.

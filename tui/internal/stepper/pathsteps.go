@@ -157,3 +157,6 @@ func stepLines(t *Travel, w, maxLines int) []string {
 	}
 	return out
 }
+
+// StepLines draws the steps of the current entry's path in at most maxLines lines.
+func (t *Travel) StepLines(w, maxLines int) []string { return stepLines(t, w, maxLines) }

@@ -33,6 +33,26 @@ type PStatePath struct {
 	path []any
 }
 
+// Task returns the task of a location, or -1.
+func (p PStatePath) Task() int { return p.task }
+
+// Keys returns the keys and indexes of a location, as values.
+func (p PStatePath) Keys() (keys []any) {
+	for _, k := range p.path {
+		if n, ok := k.(valueview.Index); ok {
+			k = int64(n)
+		}
+		keys = append(keys, k)
+	}
+	return keys
+}
+
+// IsUncommitted reports whether a task has uncommitted writes to a PState of the shown module.
+func (t *Travel) IsUncommitted(pstate string, task int) bool {
+	p := t.Module("").PStates[pstate]
+	return p != nil && p.Uncommitted(task)
+}
+
 // SelectedPath returns the location that the selected row shows.
 func (v *PStatesView) SelectedPath() PStatePath {
 	if v.Selection.Row >= 0 && v.Selection.Row < len(v.ways) {
@@ -47,8 +67,13 @@ func (v *PStatesView) ShowCurrent(t *Travel) {
 	if e == nil || e.Kind != journal.Write && e.Kind != journal.Select && e.Kind != journal.Unchanged {
 		return
 	}
+	v.Show(t, e.Object)
+}
+
+// Show selects a PState, if the module has it.
+func (v *PStatesView) Show(t *Travel, name string) {
 	if m := t.Module(""); m != nil {
-		if i := slices.Index(PStateNames(m), e.Object); i >= 0 {
+		if i := slices.Index(PStateNames(m), name); i >= 0 {
 			v.Object = i
 		}
 	}
@@ -84,8 +109,7 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 	if len(names) > 1 {
 		header += fmt.Sprintf(" · %d of %d", v.Object%len(names)+1, len(names)) + v.Selection.Hint(", o for next")
 	}
-	notes := t.Sampled.pstateNotes(p.Name, w)
-	steps := append(stepLines(t, w, h/3), notes...)
+	steps := stepLines(t, w, h/3)
 	body := max(1, h-1-len(steps))
 	var rows []string
 	at, to := -1, -1
@@ -98,12 +122,11 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 		}
 	}
 	if len(rows) == 0 {
-		steps = append(stepLines(t, w, h-4-len(notes)), notes...)
-		empty := t.Sampled.emptyMessage(p.Name)
-		return append([]string{draw.Muted.Render(draw.Truncate(header, w)), "", empty, ""}, steps...)
+		steps = stepLines(t, w, h-4)
+		return append([]string{draw.Muted.Render(draw.Truncate(header, w)), "", "Empty on all tasks.", ""}, steps...)
 	}
 	if len(rows) < body { // the path gets the rows that the data leaves
-		steps = append(stepLines(t, w, h-1-len(rows)-len(notes)), notes...)
+		steps = stepLines(t, w, h-1-len(rows))
 		body = h - 1 - len(steps)
 	}
 	v.FollowRange(t.Pos, at, to, len(rows), body)
@@ -184,7 +207,7 @@ func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (ro
 				continue
 			}
 		}
-		head := taskHead(p, task, here, here && read) + t.Sampled.label(task)
+		head := taskHead(p, task, here, here && read)
 		if isTestPState(m.Name) {
 			head = aloneHead(here && read)
 		}

@@ -1,7 +1,6 @@
 package stepper
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -14,8 +13,6 @@ type Sampled struct {
 	Tasks []SampledTask
 	// Private lists the PStates that clients cannot read.
 	Private []string
-	// Schemas is indexed by PState.
-	Schemas map[string]string
 }
 
 // SampledTask describes one task of a real cluster.
@@ -74,39 +71,3 @@ func (s *Sampled) privateNote() string {
 	}
 	return draw.Muted.Render("private: " + draw.OneLine(strings.Join(s.Private, " ")))
 }
-
-// pstateNotes returns the lines below a PState's trees: the data that is missing or stale, and the schema.
-func (s *Sampled) pstateNotes(name string, w int) (lines []string) {
-	if s == nil {
-		return nil
-	}
-	add := func(text string, applies func(SampledTask) bool) {
-		var tasks []int
-		for n, t := range s.Tasks {
-			if applies(t) {
-				tasks = append(tasks, n)
-			}
-		}
-		if len(tasks) > 0 {
-			lines = append(lines, draw.Warning.Render(draw.Truncate(listTasks(tasks)+": "+text, w)))
-		}
-	}
-	add("not sampled", func(t SampledTask) bool { return t.Unread })
-	add("silent; the data may be stale", func(t SampledTask) bool { return !t.Unread && t.Silent >= time.Second })
-	add("first entries only", func(t SampledTask) bool { return slices.Contains(t.Truncated, name) })
-	return append(lines, draw.Muted.Render(draw.Truncate(s.Schemas[name], w)))
-}
-
-// emptyMessage explains why a PState shows no entries.
-func (s *Sampled) emptyMessage(name string) string {
-	switch {
-	case s == nil:
-		return "Empty on all tasks."
-	case slices.Contains(s.Private, name):
-		return "Private: only its module can read it."
-	}
-	return "No entries in the sample."
-}
-
-// Task returns the task of a location, or -1.
-func (p PStatePath) Task() int { return p.task }

@@ -1,0 +1,48 @@
+package clustercmd
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
+)
+
+// A Visit is an append or a select that has run, for the panes to follow.
+type Visit struct {
+	IsAppend       bool
+	Module, Object string
+	// Keys has the literal keys with which the path of a select starts, as they were typed.
+	Keys []string
+}
+
+// TakeVisit returns the latest visit since the previous call, or nil.
+func (r *Runner) TakeVisit() *Visit { return r.visit.Swap(nil) }
+
+var (
+	keyNavigator = regexp.MustCompile(`(?s)^(?:Key|Must)\((.*)\)$`)
+	// hasCall matches an expression with a parenthesis outside of its strings.
+	hasCall = regexp.MustCompile(`^(?:[^"(]|"(?:\\.|[^"\\])*")*\(`)
+)
+
+// noteVisit records a command line, if it is an append or a select. It does not evaluate the path, because the user's
+// code runs only in child processes.
+func (r *Runner) noteVisit(args []string) {
+	words, flags := splitFlags(args)
+	if len(words) < 4 || words[0] != "append" && words[0] != "select" || flags["--cluster"]+flags["--dir"] != "" {
+		return
+	}
+	v := &Visit{IsAppend: words[0] == "append", Module: words[1], Object: "$$" + strings.TrimPrefix(words[2], "$$")}
+	defer r.visit.Store(v)
+	for _, navigator := range syntax.SplitValues(words[3]) {
+		m := keyNavigator.FindStringSubmatch(navigator)
+		if m == nil {
+			return
+		}
+		for _, key := range syntax.SplitValues(m[1]) {
+			if hasCall.MatchString(key) {
+				return
+			}
+			v.Keys = append(v.Keys, key)
+		}
+	}
+}
