@@ -1,0 +1,159 @@
+package browse
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// user drives a Browser over a module with two tasks.
+type user struct {
+	Source
+	Browser
+	t    *testing.T
+	m    *journal.Module
+	down map[int]bool
+}
+
+func newUser(t *testing.T, entries int) *user {
+	u := &user{t: t, m: recorded(nil, nil), Browser: Browser{Height: 4}, down: map[int]bool{}}
+	for i := range entries {
+		u.put("$$p", fmt.Sprintf("u%02d", i), value.MapOf("lists", value.NewSet(int64(i)), "name", "x"))
+		u.put("$$q", int64(i), "list")
+	}
+	u.do(Open("$$p", NoTask))
+	return u
+}
+
+// put stores a value on the task that clients ask, or removes it if it is nil.
+func (u *user) put(pstate string, key, v any) {
+	tasks, n := u.m.PStates[pstate].Tasks, value.TaskOf(key, 2)
+	m, _ := tasks[n].(*value.Map)
+	if tasks[n] = m.Set(key, v); v == nil {
+		tasks[n] = m.Delete(key)
+	}
+}
+
+func (u *user) Select(ctx context.Context, name string, n int, p *path.Compiled) ([]any, error) {
+	if u.down[n] {
+		return nil, errors.New("down")
+	}
+	return u.Source.Select(ctx, name, n, p)
+}
+
+func (u *user) do(actions ...Action) *user {
+	r := OfJournal(u.m)
+	u.Source, r.Source = r.Source, u
+	for _, a := range actions {
+		a(u.t.Context(), r, &u.Browser)
+	}
+	return u
+}
+
+// shows checks the selected place, followed by the marked ones.
+func (u *user) shows(want string) {
+	u.t.Helper()
+	row, _ := u.Selected()
+	got := fmt.Sprint(row.Place.Object, row.Place.Keys)
+	for _, row := range u.Rows {
+		if row.Change != Unchanged {
+			got += fmt.Sprintf(" %c%v", " +~-"[row.Change], row.Place.Keys)
+		}
+	}
+	if got != want {
+		u.t.Fatalf("got %s (%s), want %s", got, u.Note, want)
+	}
+}
+
+func find(text string) Action { return Find(Query{Text: text}) }
+
+func TestScrollingMarksNothing(t *testing.T) {
+	for _, step := range []int{1, 3, 4} {
+		u := newUser(t, 25)
+		for i := 0; i < 25; i += step {
+			u.shows(fmt.Sprintf("$$p[u%02d]", i))
+			u.do(Move(step))
+		}
+		for i := 24; i >= 0; i -= step {
+			u.shows(fmt.Sprintf("$$p[u%02d]", i))
+			if u.do(Move(-step)); len(u.Rows) > 2*(u.Height+1) {
+				t.Fatalf("%d rows are kept", len(u.Rows))
+			}
+		}
+	}
+}
+
+func TestFindOpenAndFollow(t *testing.T) {
+	u := newUser(t, 60)
+	u.do(find("u42")).shows("$$p[u42]")
+	u.do(Move(1), Enter).shows("$$p[u42 lists 42]")
+	u.do(Enter).shows("$$q[42]")
+	u.do(Back, find("u07")).shows("$$p[u07]")
+	u.do(Back, Back).shows("$$p[u42 lists]")
+	u.put("$$q", "u42", true)
+	u.do(Next).shows("$$q[u42]")
+	u.do(Open("$$p", NoTask, Exactly("u50"), Exactly("name"))).shows("$$p[u50 name]")
+}
+
+func TestMarksSurviveAnOutage(t *testing.T) {
+	u := newUser(t, 60).do(find("u42"))
+	u.put("$$p", "u42", value.MapOf("lists", value.NewSet(int64(1)), "name", "x"))
+	u.put("$$p", "u43", nil) // the entry that enters the page in its place is not new
+	const marked = "$$p[u42] ~[u42] ~[u42 lists] +[u42 lists 1] -[u42 lists 42] -[u43]"
+	u.do(Refresh, Refresh).shows(marked)
+
+	u.do(Enter).down[value.TaskOf("u42", 2)] = true
+	u.put("$$p", "u42", value.MapOf("lists", value.NewSet(int64(1)), "name", "y"))
+	if u.do(Refresh).shows("$$p[u42 lists]"); len(u.Missing) != 1 {
+		t.Fatal("the rows are not stale")
+	}
+	u.do(Back)
+	clear(u.down)
+	u.do(Refresh).shows("$$p[u42] ~[u42] ~[u42 name]")
+}
+
+func TestFailedSearchIsRepeated(t *testing.T) {
+	u := newUser(t, 30).do(find("zoe"))
+	if !strings.Contains(u.Note, "not found") {
+		t.Fatal(u.Note)
+	}
+	u.put("$$p", "zoe", true)
+	if u.do(Refresh).shows("$$p[zoe]"); u.Note != "" {
+		t.Fatal(u.Note)
+	}
+}
+
+func TestOpenValueMovesWithItsKey(t *testing.T) {
+	u := newUser(t, 1).do(Enter)
+	tasks := u.m.PStates["$$p"].Tasks
+	tasks[0], tasks[1] = tasks[1], tasks[0]
+	if u.do(Refresh).shows("$$p[u00 lists]"); u.Rows[0].Home == u.Rows[0].Task {
+		t.Errorf("the entry is not misplaced: %+v", u.Rows[0])
+	}
+}
+
+func TestDepot(t *testing.T) {
+	u := newUser(t, 5)
+	add := func(offset int64) {
+		d := u.m.Depots["*d"]
+		d.Records[1] = append(d.Records[1], journal.Record{Offset: offset, Value: value.MapOf("user", "u03")})
+	}
+	for i := range int64(50) {
+		add(10 + i)
+	}
+	u.do(Open("*d", 1)).shows("*d[59]")
+	add(60)
+	u.do(Refresh).shows("*d[60] +[60]")
+	u.do(Move(-4), Move(-4), Move(-4)).shows("*d[48]")
+	if u.do(find("9")); !strings.Contains(u.Note, "from 10 to 60") {
+		t.Fatal(u.Note)
+	}
+	u.do(find("#12"), Enter).shows("*d[12 user]")
+	u.do(Enter).shows("$$p[u03]")
+}
