@@ -55,6 +55,8 @@ type Shown struct {
 	Held bool
 	// Unroutable is set for the error of a select that names no partition.
 	Unroutable bool
+	// Subindexed is set for the error of a select that ends at a subindexed collection.
+	Subindexed bool
 }
 
 // sessionChanges tells the parent process which REPL definitions were added and removed. The parent needs this

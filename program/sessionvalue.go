@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -85,6 +86,7 @@ func shownError(err error) Shown {
 		return Shown{
 			Text: short(err.Error()), IsError: true,
 			Held: errors.Is(err, sched.ErrHeld), Unroutable: errors.Is(err, rama.ErrUnroutable),
+			Subindexed: errcode.Of(err).Code == errcode.SubindexedValue,
 		}
 	}
 	shortMistakes(out.Errors)

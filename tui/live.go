@@ -77,6 +77,7 @@ func (d *promptDock) start() tea.Cmd {
 	o := prompt.Options{History: workshop.TypedIn(p.Dir)}
 	o.Open = func(ctx context.Context, o live.Options) (prompt.Console, error) {
 		o.Cluster = l.commands
+		o.BrowseHint = "To browse it, press esc and go to the PStates pane, where / finds a key and enter opens it."
 		return console.Open(ctx, p.File, p.Sample, o)
 	}
 	d.live, l.pane = l, prompt.New(b.ui.jobs.ctx, o)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -11,6 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 )
 
 func newSelect() *cobra.Command {
@@ -45,6 +48,10 @@ func newSelect() *cobra.Command {
 		vs, err := c.Select(ctx, args[0], args[1], p, key)
 		if errors.Is(err, engine.ErrUnroutable) {
 			return nil, fmt.Errorf("%w (on the command line, use --pkey KEY)", err)
+		}
+		hint := os.Getenv(clustercmd.BrowseHintVariable)
+		if hint != "" && errcode.Of(err).Code == errcode.SubindexedValue {
+			return nil, fmt.Errorf("%w\n%s", err, hint)
 		}
 		if errors.As(err, new(*task.Failure)) && schema != nil {
 			return nil, fmt.Errorf("%w\nThe schema of %s is %s", err, args[1], schema)

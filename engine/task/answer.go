@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/diff"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
@@ -167,6 +168,7 @@ func (e *remoteError) Unwrap() []error { return e.wrapped }
 // error encodes or decodes an error: its message, the names of the sentinel errors that it wraps,
 // and its Failure.
 func (w *wire) error(err *error) {
+	subindexed := string(errcode.SubindexedValue) // the only code that clients need; it travels among the names
 	var text string
 	var names []any
 	var f *Failure
@@ -177,6 +179,9 @@ func (w *wire) error(err *error) {
 			if errors.Is(*err, k.err) {
 				names = append(names, k.name)
 			}
+		}
+		if errcode.Of(*err).Code == errcode.SubindexedValue {
+			names = append(names, subindexed)
 		}
 		errors.As(*err, &f)
 		errors.As(*err, &s)
@@ -191,6 +196,9 @@ func (w *wire) error(err *error) {
 	})
 	if !w.reads || w.err != nil {
 		return
+	}
+	if f != nil && slices.Contains(names, any(subindexed)) {
+		f.info.Code = errcode.SubindexedValue
 	}
 	switch {
 	case f != nil && f.Error() == text:

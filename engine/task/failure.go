@@ -22,7 +22,7 @@ type Failure struct {
 	// Schema is set when Cause is CauseSchema.
 	Schema *pstate.SchemaError
 
-	// info does not reach other processes, because the wire format has no field for it.
+	// info does not reach other processes, because the wire format has no field for it. See wire.error for an exception.
 	info errcode.Info
 }
 

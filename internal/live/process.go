@@ -281,6 +281,9 @@ func (p *process) show(v program.Shown) {
 		}
 	case v.IsError:
 		p.showText(Error, v.Text)
+		if v.Subindexed && p.o.BrowseHint != "" {
+			p.emit(Note, "%s", p.o.BrowseHint)
+		}
 		if v.Unroutable && p.word == "select" {
 			p.emit(Note, `In this command, PKey is a flag: add --pkey "a" to read the partition of "a".`)
 		}

@@ -35,6 +35,8 @@ type Options struct {
 	Start func(*Job)
 	// Help returns Markdown about a term or a name, or "".
 	Help func(word string) string
+	// BrowseHint says how the front end shows a subindexed collection, if it can. It follows a failed select of one.
+	BrowseHint string
 	// Echo emits each input before its output.
 	Echo bool
 	// Interactive is set for a prompt that stays open while the files are edited. It starts even if they have errors,

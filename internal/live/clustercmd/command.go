@@ -17,6 +17,9 @@ import (
 
 // A Command is an input that has been checked. It runs on the target that was selected at that time.
 type Command struct {
+	// BrowseHint, if set, is added to the error of a select that ends at a subindexed collection.
+	BrowseHint string
+
 	r        *Runner
 	selected Selection
 	short    *syntax.Command // nil for command lines

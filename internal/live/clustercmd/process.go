@@ -52,7 +52,7 @@ func (c *Command) runLine(ctx context.Context, args []string, out Output) error 
 	if args[0] == "deploy" && !slices.Contains(args, "--dry-run") {
 		before, _ = t.State(ctx) // the command reports an unreachable cluster
 	}
-	if err := c.r.runProcess(ctx, t, args, out.Print); err != nil {
+	if err := c.runProcess(ctx, args, out.Print); err != nil {
 		return err
 	}
 	if args[0] == "cluster" && slices.Contains(args, "down") {
@@ -84,7 +84,11 @@ func (c *Command) use(old, module string) bool {
 	return c.r.Selection().Target == c.selected.Target && c.r.Replace(old, module)
 }
 
-func (r *Runner) runProcess(ctx context.Context, t Target, args []string, write func(string)) error {
+// BrowseHintVariable is the environment variable that passes Command.BrowseHint to the process of a command.
+const BrowseHintVariable = "RAMAWORKSHOP_BROWSE_HINT"
+
+func (c *Command) runProcess(ctx context.Context, args []string, write func(string)) error {
+	r, t := c.r, c.selected.Target
 	self, err := os.Executable()
 	if err != nil {
 		return err
@@ -110,7 +114,8 @@ func (r *Runner) runProcess(ctx context.Context, t Target, args []string, write 
 	if t.Address != "" {
 		t.Address, _, _ = t.Resolve() // the command reports a bad certificate
 	}
-	cmd.Env = append(cmd.Environ(), "RAMAWORKSHOP_CLUSTER="+t.Address, "RAMAWORKSHOP_TLS_DIR="+t.TLSDir)
+	cmd.Env = append(cmd.Environ(), "RAMAWORKSHOP_CLUSTER="+t.Address, "RAMAWORKSHOP_TLS_DIR="+t.TLSDir,
+		BrowseHintVariable+"="+c.BrowseHint)
 	out := &lineWriter{write: write}
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = out, out, exitTimeout
 	interruptOnCancel(cmd)
