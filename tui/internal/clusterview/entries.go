@@ -1,6 +1,7 @@
 package clusterview
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -31,7 +32,7 @@ func (s Sample) travel(changes map[partitionKey]change) *stepper.Travel {
 			if changed {
 				before = c.before
 			}
-			e := journal.Entry{Object: o.name, Task: n, Partition: n}
+			e := journal.Entry{Object: o.name, Task: n, Partition: n, Millis: c.at.UnixMilli()}
 			if o.isDepot {
 				j.addRecords(e, before, now)
 				continue
@@ -45,6 +46,11 @@ func (s Sample) travel(changes map[partitionKey]change) *stepper.Travel {
 			last = append(last, failEntry(n, r))
 		}
 	}
+	// The panes prefer the last entries, so those are the records that were seen most recently.
+	rank := map[journal.Kind]int{journal.Append: 1}
+	slices.SortStableFunc(j.marked, func(a, b journal.Entry) int {
+		return cmp.Or(rank[a.Kind]-rank[b.Kind], cmp.Compare(a.Millis, b.Millis))
+	})
 	var entries []*journal.Entry
 	for i, e := range slices.Concat([]journal.Entry{launch}, j.unmarked, j.marked, last) {
 		e.ID, e.Module, e.Millis = int64(i+1), s.Module, s.At.UnixMilli()

@@ -122,6 +122,9 @@ func (g grid) holdsValues(tallest int, m *journal.Module, t *Travel) bool {
 	lines, width := g.boxHeight-2, g.boxWidth-draw.CardMargin
 	crowded := g.boxHeight < tallest
 	if crowded && lines < 2*len(m.Objects()) { // a value may share its line with the name of its depot or PState
+		if t.Sampled != nil { // and with a count of any length
+			return false
+		}
 		width -= len(slices.MaxFunc(m.Objects(), func(a, b string) int { return len(a) - len(b) }))
 	}
 	return (!crowded || lines >= len(m.Objects())) && t.valuesFit(m.Name, width)

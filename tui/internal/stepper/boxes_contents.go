@@ -22,6 +22,7 @@ const (
 type section struct {
 	name, note string
 	current    bool  // whether the partition has something to mark
+	partial    bool  // whether it has more entries than were sampled
 	changed    int64 // the ID of the entry that changed it last
 	// wanted is the number of lines that the section can use, and granted the number that it gets.
 	wanted, granted int
@@ -78,7 +79,7 @@ func (t *Travel) sections(m *journal.Module, task int, current *journal.Entry, w
 			s = new(section)
 		}
 		if s != nil {
-			s.name = draw.OneLine(name)
+			s.name, s.partial = draw.OneLine(name), t.isPartial(task, name)
 			all = append(all, s)
 		}
 	}
@@ -139,27 +140,31 @@ func (s *section) render(w int) []string {
 		name = draw.Truncate(name, w/2)
 		room := w - draw.Width(name) - 1
 		items, omitted := s.items(1, room)
-		if taken := draw.Width(countOmitted(omitted)) + 2*draw.Width(items[0].mark); taken > 0 {
+		if taken := draw.Width(countOmitted(omitted, s.partial)) + 2*draw.Width(items[0].mark); taken > 0 {
 			items, _ = s.items(1, room-taken)
 		}
 		text := items[0].text
 		if items[0].mark != "" {
 			text = items[0].mark + " " + text
 		}
-		return []string{items[0].highlight(draw.Justify(name+" "+text, countOmitted(omitted), w))}
+		return []string{items[0].highlight(draw.Justify(name+" "+text, countOmitted(omitted, s.partial), w))}
 	}
 	items, omitted := s.items(s.granted-1, w-2)
-	if draw.Width(name+s.note+countOmitted(omitted)) <= w {
+	if draw.Width(name+s.note+countOmitted(omitted, s.partial)) <= w {
 		name += draw.Muted.Render(s.note)
 	}
-	lines := []string{draw.Justify(name, countOmitted(omitted), w)}
+	lines := []string{draw.Justify(name, countOmitted(omitted, s.partial), w)}
 	for _, it := range items {
 		lines = append(lines, it.highlight(draw.Fit(draw.Pad(it.mark, 2)+it.text, w)))
 	}
 	return lines
 }
 
-func countOmitted(n int) string {
+// countOmitted returns a note such as "3 more". If the data is partial, it gives a lower bound, such as "4+ more".
+func countOmitted(n int, partial bool) string {
+	if partial {
+		return draw.Muted.Render(" " + strconv.Itoa(max(0, n)+1) + "+ more")
+	}
 	if n <= 0 {
 		return ""
 	}
@@ -191,6 +196,9 @@ func (t *Travel) depotSection(m *journal.Module, d *journal.Depot, task int, e *
 	}
 	s := &section{current: e != nil || recent > 0, marked: 1, changed: records[len(records)-1].Entry}
 	s.wanted = 1 + len(records)
+	if t.Sampled != nil {
+		s.marked = recent
+	}
 	s.items = func(n, w int) (lines []item, omitted int) {
 		for i := len(records) - 1; i >= 0 && len(lines) < n; i-- {
 			it := item{text: tail(records[i:i+1], nil, t.Keys, w)}

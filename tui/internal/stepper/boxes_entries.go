@@ -196,7 +196,7 @@ func (s spot) render(v any, keys *valueview.KeyColors, n, w int) []item {
 	for i, key := range elements[:min(len(elements), n-len(items))] {
 		more := ""
 		if len(items) == n-1 {
-			more = countOmitted(size - i - 1)
+			more = countOmitted(size-i-1, false)
 		}
 		items = append(items, item{mark, draw.Justify(keys.ElementLine(shown, key, w-draw.Width(more)), more, w)})
 	}

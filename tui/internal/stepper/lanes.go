@@ -38,6 +38,9 @@ type lane struct {
 	whole []wrappedRow
 	// lines is the number of lines for other rows.
 	lines int
+	// others are the candidates for those lines, and omitted counts the rows after them.
+	others  []laneRow
+	omitted int
 }
 
 type wrappedRow struct {
@@ -76,6 +79,9 @@ func (v *PartitionsView) drawLanes(w, h int, current *journal.Entry, m *journal.
 	rows := t.rowsInQuestion(current, j, m)
 	l.hasQuestion = len(rows) > 0
 	l.placeRows(rows, j)
+	if t.Sampled != nil {
+		l.placeNews()
+	}
 	rest := l.placeOthers(w)
 	lines := append(l.draw(current, j), rest...)
 	for _, note := range notes {
@@ -163,13 +169,14 @@ func (l *laneLayout) placeOthers(w int) (rest []string) {
 		}
 		rest = l.drawCells(unplaced(), columns, (w-marginWidth)/columns)
 	case l.free > 0:
+		mayHoldData := func(task int) bool { return holdsData(l.module, task) || l.warning(task) != "" }
 		for _, task := range l.view.lanes {
-			if l.free > 1 && (holdsData(l.module, task) || l.Sampled.note(task) != "") {
+			if l.free > 1 && mayHoldData(task) {
 				l.open(task, 1)
 			}
 		}
 		label := "empty"
-		if slices.ContainsFunc(unplaced(), func(task int) bool { return holdsData(l.module, task) }) {
+		if slices.ContainsFunc(unplaced(), mayHoldData) {
 			label = "not shown"
 		}
 		if tasks := unplaced(); len(tasks) > 0 {
@@ -178,15 +185,13 @@ func (l *laneLayout) placeOthers(w int) (rest []string) {
 	}
 	l.free -= len(rest)
 
-	wanted := map[int]int{}
-	for task := range l.lanes {
-		rows, _ := l.otherRowsOf(task, 1+l.free)
-		wanted[task] = len(rows)
+	for task, ln := range l.lanes {
+		ln.others, ln.omitted = l.otherRowsOf(task, ln.lines+max(0, l.free))
 	}
 	turns := 1 + l.free + maxJourneyRows
 	for turn := 1; turn <= turns && l.free > 0; turn++ {
-		for _, task := range slices.Sorted(maps.Keys(wanted)) {
-			if ln := l.lanes[task]; l.free > 0 && ln.lines+len(ln.whole) < turn && ln.lines < wanted[task] {
+		for _, task := range slices.Sorted(maps.Keys(l.lanes)) {
+			if ln := l.lanes[task]; l.free > 0 && ln.lines+len(ln.whole) < turn && ln.lines < len(ln.others) {
 				ln.lines++
 				l.free--
 			}
@@ -195,14 +200,22 @@ func (l *laneLayout) placeOthers(w int) (rest []string) {
 	return rest
 }
 
+// visibleOthers returns the other rows that have a line, and counts the rest.
+func (ln *lane) visibleOthers() (rows []laneRow, omitted int) {
+	n := min(ln.lines, len(ln.others))
+	return ln.others[:n], ln.omitted + len(ln.others) - n
+}
+
 // otherRowsOf is like otherRows, and omits what the task's rows in question show.
 func (l *laneLayout) otherRowsOf(task, n int) (rows []laneRow, omitted int) {
-	whole := cmp.Or(l.lanes[task], &lane{}).whole
+	var places []string
+	for _, r := range cmp.Or(l.lanes[task], &lane{}).whole {
+		places = append(places, ansi.Strip(r.place))
+	}
 	return l.otherRows(l.module, task, n, func(place string) bool {
-		place = ansi.Strip(place)
-		return slices.ContainsFunc(whole, func(r wrappedRow) bool {
-			rest, within := strings.CutPrefix(ansi.Strip(r.place), place)
-			return within && (rest == "" || rest[0] == '[')
+		return slices.ContainsFunc(places, func(shown string) bool {
+			rest, within := strings.CutPrefix(shown, ansi.Strip(place))
+			return within && (rest == "" || rest[0] == '[' || rest[0] == ' ')
 		})
 	})
 }
@@ -233,7 +246,7 @@ func (l *laneLayout) draw(current *journal.Entry, j journey) (lines []string) {
 	var starts []int // for each line, the task whose lane starts there, or -1
 	tasks := slices.Sorted(maps.Keys(l.lanes))
 	for _, task := range tasks {
-		rows, _ := l.otherRowsOf(task, l.lanes[task].lines)
+		rows, _ := l.lanes[task].visibleOthers()
 		for _, r := range rows {
 			if width := draw.Width(r.place); width <= l.width/2 {
 				l.indent = max(l.indent, width)
@@ -281,12 +294,13 @@ func (l *laneLayout) drawLane(task int) (lines []string) {
 			lines = append(lines, line)
 		}
 	}
-	rows, omitted := l.otherRowsOf(task, ln.lines)
+	rows, omitted := ln.visibleOthers()
 	if l.showsWrong() && len(lines) == 0 && len(rows) == 1 && omitted > 0 {
 		rows, omitted = nil, 0 // beside a verdict, their number says more than one of them
 	}
 	note := columns{waits: maxNoteWidth}.waiting(l.module.Waiting[task], l.Travel, &l.view.Animation)
-	note = cmp.Or(l.Sampled.note(task), draw.TrimRight(note), countOmitted(omitted))
+	partial := l.isPartial(task, l.module.Objects()...)
+	note = cmp.Or(l.warning(task), draw.TrimRight(note), countOmitted(omitted, partial))
 	for i, r := range rows {
 		last := ""
 		if i == len(rows)-1 && note != "" {
@@ -295,18 +309,22 @@ func (l *laneLayout) drawLane(task int) (lines []string) {
 		lines = append(lines, l.drawOther(r, last)...)
 	}
 	if last := len(lines) - 1; len(rows) == 0 && last >= 0 && omitted > 0 {
-		lines[last] = withCount(lines[last], omitted, l.width+2)
+		lines[last] = withCount(lines[last], omitted, partial, l.width+2)
 	}
-	if len(lines) == 0 {
-		lines = []string{"  " + cmp.Or(note, draw.Muted.Render(cmp.Or(countData(l.module, task), "empty")))}
+	if len(lines) == 0 || len(rows) == 0 && l.warning(task) != "" {
+		lines = append(lines, "  "+cmp.Or(note, draw.Muted.Render(cmp.Or(countData(l.module, task), "empty"))))
 	}
 	return lines
 }
 
 // withCount ends a line of w cells with the number of omitted rows, unless that would cut the line.
-func withCount(line string, omitted, w int) string {
+func withCount(line string, omitted int, partial bool, w int) string {
 	used := draw.Width(strings.TrimRight(ansi.Strip(line), " "))
-	for _, count := range []string{"  " + plural.Count(omitted, "more row"), " +" + strconv.Itoa(omitted)} {
+	counts := []string{"  " + plural.Count(omitted, "more row"), " +" + strconv.Itoa(omitted)}
+	if partial {
+		counts = []string{countOmitted(omitted, partial)}
+	}
+	for _, count := range counts {
 		if room := w - draw.Width(count); used <= room {
 			return draw.Pad(draw.Left(line, room), room) + draw.Muted.Render(count)
 		}

@@ -197,56 +197,65 @@ func countData(m *journal.Module, task int) string {
 
 // otherRows returns at most n rows of a task that are not in question, and counts the further
 // ones. Recent changes come first, then the other entries, and then the records, from the newest.
-// shown reports whether the place of a record or entry is in the lane already.
+// shown reports whether a place, or a part of it, is in the lane already.
 func (t *Travel) otherRows(
 	m *journal.Module, task, n int, shown func(place string) bool,
 ) (rows []laneRow, omitted int) {
 	var changes, entries, records []laneRow
-	for _, name := range m.Objects() {
-		if d := m.Depots[name]; d != nil {
-			omitted += d.Count(task)
-			all := d.Records[task]
-			for _, record := range slices.Backward(all[max(0, len(all)-n-maxBoxRecords):]) {
-				r := recordRow(task, name, record)
-				r.entry = record.Entry
-				records = append(records, r)
-			}
-			continue
+	add := func(list *[]laneRow, r laneRow) {
+		if shown(r.place) {
+			omitted--
+		} else {
+			*list = append(*list, r)
 		}
+	}
+	// Formatting rows takes most of a frame's time, so an object offers only as many as can still get a line. If the
+	// lane shows some of its rows already, it offers enough to find those, which must not count as omitted.
+	offered := func(name string) int {
+		if shown(draw.OneLine(name)) {
+			return n + maxBoxEntries
+		}
+		return max(0, n-len(entries))
+	}
+	for _, name := range PStateNames(m) {
 		p, styled := m.PStates[name], t.place(name, nil)
 		v := p.Tasks[task]
-		var keys *value.Set
+		var keys []any
 		for _, c := range t.recentChanges(partition{m.Name, name, task}, v) {
 			if len(c.Path) > 0 && !shown(styled+t.subscripts(c.Path...)) {
-				changes, keys = append(changes, t.changeRow(task, p, c)), keys.Add(c.Path[0])
+				changes, keys = append(changes, t.changeRow(task, p, c)), append(keys, c.Path[0])
 			}
 		}
-		if _, isMap := v.(*value.Map); !isMap && v != nil && !brief.IsEmpty(v) && keys.Len() == 0 {
-			entries = append(entries, laneRow{task: task, place: styled, value: v})
+		if _, isMap := v.(*value.Map); !isMap && v != nil && !brief.IsEmpty(v) && len(keys) == 0 {
+			add(&entries, laneRow{task: task, place: styled, value: v})
 			omitted++
 			continue
 		}
 		omitted += brief.Len(v)
-		candidates := valueview.FirstKeys(v, n+maxBoxEntries)
-		if last := p.Wrote[task]; last != nil && len(last.Path) > 0 {
+		candidates := valueview.FirstKeys(v, offered(name))
+		if last := p.Wrote[task]; last != nil && len(last.Path) > 0 && t.Sampled == nil {
 			candidates = slices.Insert(candidates, 0, last.Path[0])
 		}
 		for _, key := range candidates {
-			if entry, ok := brief.At(v, key); ok && !keys.Has(key) {
-				entries = append(entries, laneRow{task: task, place: styled + t.subscripts(key), value: entry})
-				keys = keys.Add(key)
+			listed := slices.ContainsFunc(keys, func(other any) bool { return value.Equal(key, other) })
+			if entry, ok := brief.At(v, key); ok && !listed {
+				add(&entries, laneRow{task: task, place: styled + t.subscripts(key), value: entry})
+				keys = append(keys, key)
 			}
 		}
 	}
-	slices.SortStableFunc(records, func(a, b laneRow) int { return cmp.Compare(b.entry, a.entry) })
-	for _, r := range slices.Concat(entries, records) {
-		if shown(r.place) {
-			omitted--
-		} else {
-			changes = append(changes, r)
+	for _, name := range depotNames(m) {
+		omitted += m.Depots[name].Count(task)
+		all := m.Depots[name].Records[task]
+		for _, record := range all[max(0, len(all)-offered(name)):] {
+			r := recordRow(task, name, record)
+			r.entry = record.Entry
+			add(&records, r)
 		}
 	}
-	rows = changes[:min(n, len(changes))]
+	slices.SortStableFunc(records, func(a, b laneRow) int { return cmp.Compare(b.entry, a.entry) })
+	rows = slices.Concat(changes, entries, records)
+	rows = rows[:min(n, len(rows))]
 	return rows, max(0, omitted-len(rows))
 }
 

@@ -190,7 +190,7 @@ func (t *Travel) valuesFit(module string, width int) bool {
 
 func (t *Travel) widthInBox(e *journal.Entry) int {
 	if e.Kind == journal.Append {
-		return draw.Width("+ #0 " + t.Keys.FormatRecord(e.New) + " ✓")
+		return draw.Width("+ #" + strconv.FormatInt(e.Offset, 10) + " " + t.Keys.FormatRecord(e.New) + " ✓")
 	}
 	c := changeOf(e).Narrowed()
 	text := formatPlace(c.Path, t.Keys, maxBoxWidth)
