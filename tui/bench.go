@@ -65,7 +65,11 @@ func (b *workbench) scope() scope.Set {
 	case b.quiz.prediction != nil:
 		return scope.Predict
 	}
-	return cmp.Or(b.find(b.focus).Keys, scope.OtherPane) | b.subject.Keys() | scope.Stepper | scope.Screen
+	s := cmp.Or(b.find(b.focus).Keys, scope.OtherPane) | b.subject.Keys() | scope.Stepper | scope.Screen
+	if b.Kind == runview.Cluster {
+		s |= scope.RealData
+	}
+	return s
 }
 
 func (b *workbench) typing() func(tea.Msg) tea.Cmd {

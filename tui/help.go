@@ -74,15 +74,24 @@ func (r helpRow) merge(list []*action) []*action {
 	return list
 }
 
+// listed returns the actions for the help and the palette. It usually includes those that cannot be done yet. Most of
+// them never apply to a real cluster, so there it omits them.
+func (k keymap) listed(s scope.Set) keymap {
+	return slices.DeleteFunc(k.in(s), func(a *action) bool { return s&scope.RealData != 0 && a.reason() != "" })
+}
+
 // helpActions returns the rows of the help in order, each with the title of its section.
 func helpActions(k keymap, s scope.Set) []action {
 	var first, own, others []action
-	list := k.in(s)
+	list := k.listed(s)
 	for _, row := range basicKeys {
 		if row.in&s != 0 {
 			row.section = "Start here"
 			first = append(first, row)
 		}
+	}
+	if s&(scope.RealData|scope.File) != 0 {
+		first = slices.DeleteFunc(first, func(row action) bool { return list.find(row.keys[0], s) == nil })
 	}
 	for _, row := range sharedRows {
 		list = row.merge(list)
@@ -119,7 +128,11 @@ func helpLines(k keymap, s scope.Set, w int) []string {
 			out = append(out, draw.Truncate("  "+sg.Style.Render(draw.Fit(sg.Glyph, 12))+sg.Word, w))
 		}
 	}
-	for _, sg := range legend {
+	symbols := runSymbols
+	if s&scope.RealData != 0 {
+		symbols = clusterSymbols
+	}
+	for _, sg := range slices.Concat(symbols, scrollSymbols) {
 		out = append(out, draw.Truncate("  "+sg.style.Render(draw.Fit(sg.glyph, 12))+sg.word, w))
 	}
 	return append(out, "", draw.Muted.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))

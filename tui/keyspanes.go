@@ -100,7 +100,7 @@ func (b *workbench) paneKeys() []*action {
 			})
 		}
 	}
-	return append(out, digitKeys(^scope.Lesson, b.focusDigit)...)
+	return append(out, digitKeys(^scope.Lesson, b.digitReason, b.focusDigit)...)
 }
 
 func tableAction(in scope.Set, do func() tea.Cmd) *action {
@@ -128,7 +128,9 @@ var digits = []struct {
 }
 
 // digitKeys returns the actions of the digits that apply within a scope.
-func digitKeys(within scope.Set, do func(key string, id pane.ID) tea.Cmd) (out []*action) {
+func digitKeys(
+	within scope.Set, why func(key string, id pane.ID) string, do func(key string, id pane.ID) tea.Cmd,
+) (out []*action) {
 	for _, d := range digits {
 		long := "focus pane " + d.key
 		if d.id == pane.Cluster || d.id == pane.Cost {
@@ -137,30 +139,36 @@ func digitKeys(within scope.Set, do func(key string, id pane.ID) tea.Cmd) (out [
 		if d.in&within != 0 {
 			out = append(out, &action{
 				id: "pane." + d.key, keys: []string{d.key}, in: d.in & within, long: long,
-				do: func() tea.Cmd { return do(d.key, d.id) },
+				why: func() string { return why(d.key, d.id) },
+				do:  func() tea.Cmd { return do(d.key, d.id) },
 			})
 		}
 	}
 	return out
 }
 
-// focusDigit focuses the pane with a key. id is the pane that has this key in an exercise.
-func (b *workbench) focusDigit(key string, id pane.ID) tea.Cmd {
-	switch i := slices.IndexFunc(b.panes, func(p pane.Pane) bool { return p.Key == key }); {
-	case i >= 0:
-		b.turnTo(b.panes[i].ID)
-	case id == pane.Cluster && b.conn.local != nil: // it may have been started since
-		return b.conn.findLocal(func() tea.Cmd {
-			b.turnTo(id)
-			if !b.has(id) {
-				b.ui.notice = b.subject.NoPane(id)
-			}
-			return nil
-		})
-	default:
-		b.ui.notice = b.subject.NoPane(id)
+// digitReason explains why no pane has a key, or returns "". id is the pane that has this key in an exercise.
+func (b *workbench) digitReason(key string, id pane.ID) string {
+	mayAppear := id == pane.Cluster && b.conn.local != nil // the cluster may have been started since
+	if mayAppear || slices.ContainsFunc(b.panes, func(p pane.Pane) bool { return p.Key == key }) {
+		return ""
 	}
-	return nil
+	return b.subject.NoPane(id)
+}
+
+// focusDigit focuses the pane with a key, or else looks for the local cluster.
+func (b *workbench) focusDigit(key string, id pane.ID) tea.Cmd {
+	if i := slices.IndexFunc(b.panes, func(p pane.Pane) bool { return p.Key == key }); i >= 0 {
+		b.turnTo(b.panes[i].ID)
+		return nil
+	}
+	return b.conn.findLocal(func() tea.Cmd {
+		b.turnTo(id)
+		if !b.has(id) {
+			b.ui.notice = b.subject.NoPane(id)
+		}
+		return nil
+	})
 }
 
 // editKeys returns the actions that open the subject's file. edited is called when the editor has exited.

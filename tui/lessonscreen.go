@@ -51,7 +51,7 @@ func (s *lessonScreen) reading() bool { return s.bench == nil || s.bench.focus =
 
 func (s *lessonScreen) keys() keymap {
 	k := slices.Concat(under("Lesson", s.lessonKeys()...), under("Samples", s.sampleKeys()...),
-		under("Panes", digitKeys(scope.Lesson, s.focusDigit)...),
+		under("Panes", digitKeys(scope.Lesson, func(string, pane.ID) string { return "" }, s.focusDigit)...),
 		under("Prompt", s.ui.promptAction(scope.Lesson, s.openPrompt)))
 	if s.bench != nil {
 		return append(k, s.bench.keys()...)

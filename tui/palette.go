@@ -20,7 +20,7 @@ type palette struct {
 func (p *palette) actions(k keymap) []*action {
 	var out []*action
 	want := strings.ToLower(p.input.String())
-	for _, a := range k.in(p.from) {
+	for _, a := range k.listed(p.from) {
 		if a.id == "palette" || strings.HasPrefix(a.id, "move.") {
 			continue
 		}

@@ -6,11 +6,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// legend explains the glyphs that the panes draw without a label. It appears on the help screen.
-var legend = []struct {
+// A symbol explains a glyph that the panes draw without a label. It appears on the help screen.
+type symbol struct {
 	glyph, word string
 	style       lipgloss.Style
-}{
+}
+
+var runSymbols = []symbol{
 	{draw.HereGlyph, "the selected row, or where the current journal entry happened", draw.Current},
 	{draw.EntryGlyph, "where the current entry happened, if a different row is selected", draw.Current},
 	{"▲ ▼ └▶", "a message to this task", draw.Arrow},
@@ -28,6 +30,17 @@ var legend = []struct {
 	{"✗", "a failed record (✗3: failed three times)", draw.Failure},
 	{draw.SkipGlyph, "a failed record that was skipped", draw.Muted},
 	{draw.DifferGlyph, "the expected and actual values differ", draw.Changed},
+}
+
+var clusterSymbols = []symbol{
+	{draw.HereGlyph, "the selected row", draw.Current},
+	{"+ ~ -", "a new record, or an added, changed or removed entry", draw.Added},
+	{draw.ChangeGlyph, "old value → new value", draw.Changed},
+	{"50+ more", "at least 50 more records or entries are stored", draw.Muted},
+	{"✗", "a failing record, or a task or node that is unavailable", draw.Failure},
+}
+
+var scrollSymbols = []symbol{
 	{draw.MoreGlyph, "the line continues to the right", draw.Muted},
 	{draw.BelowGlyph, "more below (j or page down)", draw.Key},
 	{draw.AboveGlyph, "more above (k or page up)", draw.Key},

@@ -13,6 +13,7 @@ const (
 	Marking  // they are typed
 	Exercise // an exercise
 	Stepper
+	RealData // the panes show a real cluster
 	Task
 	Verdict
 	Partitions
