@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -32,7 +33,10 @@ func livePanes(ctx context.Context) (f Figure, err error) {
 	}
 	g := program.NewGrader()
 	defer g.Close()
-	s := startLiveScreen(ctx, folder, g)
+	s := startLiveScreen(ctx, func(ctx context.Context, o tui.Options) error {
+		o.Folder, o.Grader = folder, g
+		return tui.Run(ctx, o)
+	})
 	defer func() { err = s.close() }()
 	within := func(what string, took []float64, limit float64) {
 		f.note("%s %.0f ms", what, median(took))

@@ -6,21 +6,46 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
 
-// liveCluster returns a benchmark of one refresh of a cluster's panes. It compares modules with two numbers of rows.
+// inspectedSource stores each word both as a key and in one nested set.
+const inspectedSource = `package words
+
+import (
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*words", HashBy("text"))
+	s := topologies.Stream("count")
+	s.DeclarePState("$$counts", MapSchema(String, Long))
+	s.DeclarePState("$$sets", MapSchema(String, SetSchema(String).Subindexed()))
+	s.Source("*words", Keys("*text"),
+		LocalTransform("$$counts", Key("*text"), NilToVal(0), Term(ops.Inc)),
+		HashPartition("all"),
+		LocalTransform("$$sets", Key("all"), NoneElem, TermVal("*text")),
+	)
+})
+`
+
+// liveCluster returns a benchmark of the screen of inspect. It compares modules with two numbers of rows. Its times end
+// when the UI has composed a frame.
 func liveCluster(large, small int) func(context.Context) (Figure, error) {
 	return func(ctx context.Context) (f Figure, err error) {
 		f = Figure{
-			Name: "live-cluster", Unit: "ms", RatioAtMost: 1.5,
-			What: fmt.Sprintf("time to sample 8 tasks and draw the panes, with %d records and PState entries", large),
+			Name: "live-cluster", Unit: "ms", AtMost: 100, RatioAtMost: 1.5,
+			What: fmt.Sprintf("time from enter to a found key in inspect, with %d entries on 8 tasks", large),
 			Peer: fmt.Sprintf("the same with %d", small),
 		}
 		dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
@@ -35,22 +60,128 @@ func liveCluster(large, small int) func(context.Context) (Figure, error) {
 		if err := errors.Join(c.launchWithRows(ctx, "Large", large), c.launchWithRows(ctx, "Small", small)); err != nil {
 			return f, err
 		}
-		timed := func(module string) func() (float64, error) {
-			refresh := tui.ClusterRefresher(c.admin, module)
-			return func() (float64, error) {
-				start := time.Now()
-				err := refresh(ctx)
-				return time.Since(start).Seconds() * 1000, err
+		ours, peer := c.inspect(ctx, "Large", large), c.inspect(ctx, "Small", small)
+		defer func() { err = errors.Join(err, ours.close()) }()
+		compare := func(what string, measure func(*inspected) (float64, error)) (g Figure) {
+			_ = g.alternateRounds(3, 41, // close reports the errors
+				func() (float64, error) { return measure(ours) }, func() (float64, error) { return measure(peer) })
+			if f.note("%s %.1f ms (%.2f times)", what, g.Value, g.Ratio); g.Value > f.AtMost || g.Ratio > f.RatioAtMost {
+				f.miss("%s is too slow", what)
 			}
+			return g
 		}
-		err = f.alternateRounds(3, 41, timed("Large"), timed("Small"))
+		key := compare("a key", (*inspected).find)
+		f.Value, f.PeerValue, f.Ratio = key.Value, key.PeerValue, key.Ratio
+		compare("the next page", (*inspected).findAndPage)
+		ours.press("o\r", `$$sets["all"]`)
+		peer.press("o\r", `$$sets["all"]`)
+		compare("an element of the nested set", (*inspected).find)
+		compare("its next page", (*inspected).findAndPage)
+		ours.press("o", "$$counts ·")
+		err = errors.Join(peer.close(), ours.measureUpkeep(c, &f))
 		return f, err
 	}
 }
 
-// launchWithRows launches the Words module under another name, and appends n distinct words.
+// inspected is the PStates pane of a module with n words.
+type inspected struct {
+	*liveScreen
+	module      string
+	n, selected int
+}
+
+func (c *nodeCluster) inspect(ctx context.Context, module string, n int) *inspected {
+	s := startLiveScreen(ctx, func(ctx context.Context, o tui.Options) error {
+		return tui.Inspect(ctx, tui.InspectOptions{Target: clustercmd.At(c.nodes[0].Address(), ""), Module: module, Screen: o})
+	})
+	s.press("2", selectedWord(0))
+	return &inspected{liveScreen: s, module: module, n: n}
+}
+
+func nthWord(n int) string      { return fmt.Sprintf("word-%07d", n) }
+func selectedWord(n int) string { return `▸  "` + nthWord(n) }
+
+// find goes to a word that is far from the previous ones.
+func (s *inspected) find() (float64, error) {
+	s.selected = (s.selected + 104_729) % (s.n - 100)
+	s.press("/"+nthWord(s.selected), "key: "+nthWord(s.selected))
+	return s.press("\r", selectedWord(s.selected)), s.ctx.Err()
+}
+
+func (s *inspected) findAndPage() (float64, error) {
+	_, _ = s.find()
+	return s.page(), s.ctx.Err()
+}
+
+func (s *inspected) page() float64 {
+	s.selected += strings.Count(*s.frame.Load(), `│    "word-`) + 1
+	return s.press("\x1b[6~", selectedWord(s.selected))
+}
+
+// measureUpkeep measures what an open inspector costs, and how soon it shows a write.
+func (s *inspected) measureUpkeep(c *nodeCluster, f *Figure) error {
+	within := func(what string, got, limit float64, unit string) {
+		if f.note("%s %.1f %s", what, got, unit); got > limit {
+			f.miss("%s exceeds %g %s", what, limit, unit)
+		}
+	}
+	s.selected = 0
+	heapAfter := func(pages int) float64 {
+		for range pages {
+			s.page()
+		}
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.GC() // the first cycle keeps the contents of pools
+		runtime.ReadMemStats(&stats)
+		return float64(stats.HeapAlloc) / (1 << 20)
+	}
+	before := heapAfter(s.n / 1000)
+	within(fmt.Sprintf("heap growth after %d pages", s.n/100), heapAfter(s.n/100)-before, 1, "MB")
+
+	var marks []float64 // each write follows a read, and so waits as long as possible for the next
+	for count := 1; count <= 7; count++ {
+		if _, err := c.client.Depot(s.module, "*words").Append(s.ctx, word{nthWord(s.selected)}); err != nil {
+			return err
+		}
+		marks = append(marks, s.press("", fmt.Sprintf("(was %d)", count)))
+	}
+	within("from an ack to its mark", median(marks), 1200, "ms")
+
+	workers, err := c.workers(s.ctx, s.module)
+	if err != nil {
+		return err
+	}
+	shares, err := cpuShares(s.ctx, workers, 10*time.Second)
+	if errors.Is(err, errors.ErrUnsupported) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	within("the busiest worker", slices.Max(shares), 3, "% of a core")
+	within("CPU for a typed key", s.typingCPU(), 5, "ms")
+	return nil
+}
+
+// typingCPU returns the milliseconds of this process for a key at the prompt, beyond those of an idle screen.
+func (s *inspected) typingCPU() float64 {
+	const keys, pause = 100, 60 * time.Millisecond // the terminal is redrawn after each key
+	s.press("8append \"", `append "`)
+	used := func(key string) time.Duration {
+		before, _ := cpuTime(os.Getpid())
+		for i := range keys {
+			s.press(key, strings.Repeat(key, i+1))
+			time.Sleep(pause)
+		}
+		after, _ := cpuTime(os.Getpid())
+		return after - before
+	}
+	return (used("x") - used("")).Seconds() * 1000 / keys
+}
+
+// launchWithRows launches inspectedSource under a name, and appends n distinct words.
 func (c *nodeCluster) launchWithRows(ctx context.Context, module string, n int) error {
-	source := strings.ReplaceAll(wordsSource, "Words", module)
+	source := strings.ReplaceAll(inspectedSource, "Words", module)
 	if err := c.launch(ctx, source, module, deploy.Launched{Tasks: 8, Threads: 4, Workers: 2}); err != nil {
 		return err
 	}
@@ -59,7 +190,7 @@ func (c *nodeCluster) launchWithRows(ctx context.Context, module string, n int) 
 	for first := range errs {
 		wg.Go(func() {
 			for i := first; i < n && errs[first] == nil; i += len(errs) {
-				_, errs[first] = depot.Append(ctx, word{fmt.Sprintf("word-%07d", i)})
+				_, errs[first] = depot.Append(ctx, word{nthWord(i)})
 			}
 		})
 	}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // liveScreen operates the terminal UI through a pipe. After the first error, its methods do nothing.
@@ -29,13 +28,13 @@ type liveScreen struct {
 
 const escapeKey = "\x1b[27u"
 
-func startLiveScreen(ctx context.Context, folder *workshop.Folder, g exercises.Grader) *liveScreen {
+func startLiveScreen(ctx context.Context, run func(context.Context, tui.Options) error) *liveScreen {
 	in, keys := io.Pipe()
 	s := &liveScreen{keys: keys, done: make(chan struct{}), framed: make(chan struct{}, 1)}
 	s.ctx, s.fail = context.WithCancelCause(ctx)
 	s.frame.Store(new(""))
 	o := tui.Options{
-		Folder: folder, Grader: g, In: in, Out: io.Discard, Env: []string{"TERM=xterm-256color"},
+		In: in, Out: io.Discard, Env: []string{"TERM=xterm-256color"},
 		Width: 120, Height: 36, Profile: colorprofile.ANSI256,
 		Console: tui.ConsoleOptions{
 			Read: func(file string) ([]exercises.File, error) {
@@ -55,7 +54,7 @@ func startLiveScreen(ctx context.Context, folder *workshop.Folder, g exercises.G
 	go func() {
 		defer close(s.done)
 		defer in.Close()
-		s.fail(tui.Run(s.ctx, o))
+		s.fail(run(s.ctx, o))
 	}()
 	return s
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
@@ -105,6 +105,11 @@ func (f *fakeCluster) sample(module string) clusterview.Sample {
 			Depot: "*words", Partition: 2, Offset: 6, Attempts: 3, Why: &task.Failure{At: "words.go:7:3", Text: "no number"},
 		}}
 	}
+	// The sample stands in for all the data.
+	data := clusterview.NewData()
+	data.Update(s)
+	s.Reader = browse.OfJournal(data.Travel.Module(""))
+	s.Reader.Objects[2].Private = true
 	return s
 }
 
@@ -113,10 +118,6 @@ func wordSample(word string, count int64, more bool) clusterview.TaskSample {
 		"*words":   {Records: []depot.Record{{Offset: count - 1, Value: word}}, Older: count - 1},
 		"$$counts": {Entries: []pstate.Entry{{Path: []any{word}, Value: count}}, More: more},
 	}}
-}
-
-func (f *fakeCluster) ReadTask(_ context.Context, _ *task.Program, n int) (clusterview.TaskSample, error) {
-	return wordSample("page of task "+strconv.Itoa(n), 1, false), nil
 }
 
 func (f *fakeCluster) Changes(ctx context.Context) <-chan struct{} {
@@ -251,12 +252,14 @@ func TestClusterData(t *testing.T) {
 	f.set(5, func(*clusterview.Snapshot, *meta.Module) { f.visits++ })
 	d.sees("Words · sampled at 09:00:05", `+ #1 "hello"`, `~ "hello"`).golden("cluster-data")
 	d.press("left").sees("A real cluster has no journal")
-	d.press("enter").sees("Newest records of task 0", "page of task 0").press("q").misses("Newest records")
+	d.press("enter").sees("*words · 1 record", `#1  "hello"`).press("/", "7", "enter").sees("offset from 1 to 1")
+	d.press("esc").misses("*words · 1 record")
 	f.set(9, worker(1, meta.Lost, 1, ""))
 	d.sees("silent for 12s", "failed 3 times", "words.go:7:3: no number")
-	d.press("4").sees("task 1: silent", "task 2: first entries only").golden("cluster-data-pstates")
-	d.press("enter").sees("$$counts on task 0", "page of task 0").press("q").misses("$$counts on task")
-	d.press("o").sees("Private: only its module")
+	d.press("4").press("/", "hel", "enter").sees(`▸  "hello"`, "task 0 · node1 · live")
+	f.set(10, func(*clusterview.Snapshot, *meta.Module) { f.visits++ })
+	d.sees("3  (was 2)").golden("cluster-data-pstates")
+	d.press("o").sees("is private: only its module")
 	d.press("m").sees("Other · sampled")
 	d.press("5").misses("sampled at")
 }

@@ -82,6 +82,8 @@ func (b *workbench) rank(a *action) int {
 	switch in := b.ui.scope(); {
 	case (a.id == "leave" && b.inspectorReturns() || a.id == "whole") && b.inspecting(b.focus) != nil:
 		return 2
+	case a.id == "find.offset" && b.inspecting(b.focus) != nil:
+		return 2
 	case a.id == "clojure" && b.ui.over == nil, a.id == "table" && in&scope.Partitions != 0:
 		return 4
 	case a.id == "history" && in&scope.PStates != 0, a.id == "repl" && in&runPanes != 0:

@@ -104,7 +104,7 @@ func (b *workbench) moveInInspector(id pane.ID, d int) bool {
 	case d == far:
 		v.Do(browse.Jump(browse.End))
 	default:
-		v.Do(browse.Move(d))
+		v.Move(d)
 	}
 	return v != nil
 }

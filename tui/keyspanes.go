@@ -48,6 +48,7 @@ func (b *workbench) paneKeys() []*action {
 			do:   func() tea.Cmd { b.otherObject(); return nil },
 		},
 		tableAction(scope.Stepper, func() tea.Cmd {
+			b.Records.Close()
 			b.Partitions.ToggleTable()
 			b.turnTo(pane.Partitions)
 			return nil

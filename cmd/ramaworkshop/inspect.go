@@ -15,14 +15,18 @@ func newInspect(f *flags) *cobra.Command {
 	r, readOnly := &targetFlags{}, false
 	cmd := &cobra.Command{
 		Use: "inspect [MODULE]", Short: "Watch a cluster's tasks, data and nodes", Args: cobra.MaximumNArgs(1),
-		Long: "Show each task of a module with its node, its newest records and its first\nPState entries, and mark " +
-			"changes. The default is the module that was deployed\nlast. The view only reads from the " +
-			"cluster, and continues through another node\nif the first one fails.\n\nPress 8 for a " +
-			"prompt that runs append, select, deploy and the other cluster\ncommands. With --plain, there is only the prompt.",
+		Long: `Show each task of a module with its node and its newest records, and mark
+changes. In the PStates pane, press / to find a key, and enter to open a value.
+The default is the module that was deployed last. The view only reads from the
+cluster, and continues through another node if the first one fails.
+
+Press 8 for a prompt that runs append, select, deploy and the other cluster
+commands. With --plain, there is only the prompt, where browse finds a key.`,
 		Example:           "  ramaworkshop inspect\n  ramaworkshop inspect Words --cluster 10.0.0.1:1973 --tls-dir tls",
 		ValidArgsFunction: completeModuleArgs(r),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := tui.InspectOptions{Module: cmp.Or(args...), Console: f.consoles(), Plain: f.plain, ReadOnly: readOnly}
+			o := tui.InspectOptions{Module: cmp.Or(args...), ReadOnly: readOnly}
+			o.Screen = tui.Options{Console: f.consoles(), Plain: f.plain}
 			c, err := r.open(cmd.Context())
 			if err != nil {
 				return err

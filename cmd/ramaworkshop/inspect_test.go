@@ -4,12 +4,15 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
@@ -91,6 +94,51 @@ func TestLoseANodeInOneTerminal(t *testing.T) {
 	if err != nil || strings.Count(out, "milk") != 1 {
 		t.Errorf("want only the records of the run that was entered, got %v:\n%s\n%s", err, out, w.text())
 	}
+}
+
+// TestInspectorStaysLive follows a list of one of many users through a failover, an update and a scaling.
+func TestInspectorStaysLive(t *testing.T) {
+	suite.OnlyLong(t)
+	d, _ := newDeployer(t, "deploy")
+	d.startCluster(3)
+	run := func(args ...string) {
+		t.Helper()
+		if out, err := d.run(append(args, "--dir", d.dir)...); err != nil {
+			t.Fatalf("%v: %v\n%s", args, err, out)
+		}
+	}
+	const module, list = "TodoAppModule", "01941f29-7c00-7000-8000-000000007115"
+	var users []byte
+	for i := range 2000 {
+		users = fmt.Appendf(users, `{"#__record": ["main.CreateUser", "registrationID", "username", "name"], `+
+			`"registrationID": "#__U%s", "username": "user%d", "name": "N"}`+"\n", uuid.UUID{1}, i)
+	}
+	file, source := filepath.Join(t.TempDir(), "users.jsonl"), filepath.Join(t.TempDir(), "main.go")
+	code := exercises.All().Find("remove-list").Solution
+	if err := errors.Join(os.WriteFile(file, users, 0o600), os.WriteFile(source, code, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	run("deploy", "--action=launch", "--source", source, "--tasks=4", "--threads=2", "--replication-factor=3")
+	run("append", module, "*userDepot", "--file", file)
+	run("append", module, "*listDepot", "CreateList{"+list+`, "user942", "Home"}`)
+
+	w := openWindow(t, "ramaworkshop", "inspect", "--read-only", "--dir", d.dir)
+	w.expect("2", `"user0"`)
+	w.expect("/user942\rjjj", "id7115", "enter: $$lists on task")
+	w.expect("\r", `"Home"`, "live")
+	node := regexp.MustCompile(`node\d`).FindString(w.text())
+	for i, args := range [][]string{
+		{"cluster", "kill", node}, {"cluster", "start", node}, {"deploy", "--action=update", "--source", source},
+		{"scale", "--module", module, "--threads=4", "--workers=2"},
+	} {
+		run(args...)
+		run("append", module, "*listDepot", fmt.Sprintf(`AddTodo{%s, NewUUID(), "item%d"}`, list, i))
+		w.expect("", fmt.Sprintf("+     %d  TodoItem", i), "live")
+		if i == 0 {
+			w.expect("", "!"+node)
+		}
+	}
+	w.expect("8"+`select $$profiles Key("user77", "name")`+"\r", `$$profiles["user77"]`, `▸  "name"`)
 }
 
 func TestInspectWithTLS(t *testing.T) {

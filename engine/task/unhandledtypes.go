@@ -9,19 +9,9 @@ import (
 // Unhandled checks for a record whose type is not accepted by any topology that reads the depot. For such a record, it
 // returns the names of the accepted types. Otherwise it returns nil.
 func (p *Program) Unhandled(depot string, record any) []string {
-	var sources []Source
-	for _, s := range p.Streams {
-		sources = append(sources, s.Sources...)
-	}
-	for _, m := range p.Microbatches {
-		sources = append(sources, m.Sources...)
-	}
 	r, isRecord := record.(*value.Record)
 	var names []string
-	for _, s := range sources {
-		if p.Depots[s.Depot].Name != depot {
-			continue
-		}
+	for _, s := range p.sourcesOf(depot) {
 		if len(s.Types) == 0 || isRecord && slices.Contains(s.Types, value.TypeOf(r).Name) {
 			return nil
 		}
@@ -38,4 +28,25 @@ func (p *Program) Unhandled(depot string, record any) []string {
 		}
 	}
 	return names
+}
+
+// Handled returns the short names of the record types that have their own handler in a topology that reads the depot.
+func (p *Program) Handled(depot string) (names []string) {
+	for _, s := range p.sourcesOf(depot) {
+		for _, t := range s.Types {
+			names = append(names, (&value.RecordType{Name: t}).Short())
+		}
+	}
+	return names
+}
+
+func (p *Program) sourcesOf(depot string) []Source {
+	var sources []Source
+	for _, s := range p.Streams {
+		sources = append(sources, s.Sources...)
+	}
+	for _, m := range p.Microbatches {
+		sources = append(sources, m.Sources...)
+	}
+	return slices.DeleteFunc(sources, func(s Source) bool { return p.Depots[s.Depot].Name != depot })
 }

@@ -87,6 +87,11 @@ func (b *Browser) read(ctx context.Context, r *Reader) {
 		b.before = page
 	} else if slices.ContainsFunc(compare(b.Page, page), func(r Row) bool { return r.Change != Unchanged }) {
 		b.before = b.Page
+		if i, _ := page.search(Position{Edge: AtKey, Key: b.at.Key}); b.at.Edge == AtKey && i < len(page.Elements) {
+			if _, stays := page.search(b.at); !stays && value.Equal(page.Elements[i].Key, b.at.Key) {
+				b.at.Task = page.Elements[i].Task // the selected entry has moved
+			}
+		}
 	}
 	b.Page, b.isRead = page, err == nil
 	b.layOut()

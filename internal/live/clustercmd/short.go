@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -103,9 +104,10 @@ func shortArgs(module string, c syntax.Command) []string {
 func onlyName(p *task.Program, c syntax.Command) (string, error) {
 	names := program.NamesOf(p).For(c.Word)
 	recordType, _, _ := strings.Cut(c.Args, "{")
-	handling := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return !slices.Contains(p.Unhandled(name, nil), recordType)
-	})
+	handling := lists.Filter(names, func(name string) bool { return slices.Contains(p.Unhandled(name, nil), recordType) })
+	if len(handling) == 0 { // another topology may accept every record of the depot
+		handling = lists.Filter(names, func(name string) bool { return slices.Contains(p.Handled(name), recordType) })
+	}
 	switch {
 	case len(handling) == 1:
 		return handling[0], nil

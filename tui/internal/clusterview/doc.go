@@ -2,8 +2,8 @@
 //
 // Watching and drawing are separate. A [Cluster], normally [Real], does the network I/O. It reports either a [Snapshot]
 // of the nodes and modules, which a [View] draws, or a [Sample] of one module, which [Data] converts to a run for the
-// Partitions and PStates panes. Neither does any I/O. The caller runs each watch in a goroutine and passes on the
-// reports.
+// Partitions pane. Neither does any I/O. The caller runs each watch in a goroutine and passes on the reports. A sample
+// also has the reader with which the inspectors reach all of the data.
 //
 // The overview has three parts: a picture of the nodes with their workers and replicas, a list of the modules, and the
 // history. The picture and the list each have several levels of detail, and use the highest level that fits.

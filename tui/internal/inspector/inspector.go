@@ -21,6 +21,7 @@ type View struct {
 	// These ask for reads while the queue is empty. An action of the user cancels such a read.
 	outdated, seeksLinks bool
 	cancelIdle           context.CancelFunc
+	drawn                int // the number of rows that had room in the last frame
 	running              bool
 	// The data was last read at readAt, which took readTime.
 	readAt   time.Time
@@ -49,8 +50,18 @@ func (v *View) Do(actions ...browse.Action) {
 	}
 }
 
+// Move queues a move of the selection by d rows, but skips none that were not visible.
+func (v *View) Move(d int) {
+	limit := max(1, v.drawn)
+	v.Do(browse.Move(max(-limit, min(d, limit))))
+}
+
 // Close queues the return to the usual content of the pane.
-func (v *View) Close() { v.Do(Detach, browse.Back) }
+func (v *View) Close() {
+	if v.IsOpen() {
+		v.Do(Detach, browse.Back)
+	}
+}
 
 // Detach makes the next browse.Back close the view.
 func Detach(_ context.Context, _ *browse.Reader, b *browse.Browser) { b.Parent = nil }

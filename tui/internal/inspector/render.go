@@ -69,6 +69,7 @@ func (v *View) Render(w, h int, s Setting) []string {
 	notes := draw.TruncateLines(d.notes(), max(1, h/3), w)
 	height := max(1, h-1-len(notes))
 	top := v.Top(height)
+	v.drawn = height
 	rows := v.Rows[top:min(top+height, len(v.Rows))]
 	v.Scroll.Above, v.Scroll.Below = top > 0 || v.Page.MoreBefore, top+height < len(v.Rows) || v.Page.MoreAfter
 	var body []string
