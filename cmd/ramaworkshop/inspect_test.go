@@ -12,7 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"uuid"
+
+	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
