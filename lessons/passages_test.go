@@ -60,7 +60,7 @@ func TestRoutesReferToNothingThatTheyOmit(t *testing.T) {
 		all = append(all, c.Lessons...)
 	}
 	for _, r := range Routes() {
-		names := omittedNames(r)
+		names, order, usualOrder := omittedNames(r), r.Order(All()), Routes()[0].Order(All())
 		omitsChapter := func(i int) bool { return i >= 0 && i < len(All()) && !r.HasChapter(All()[i].ID) }
 		omitsLesson := func(i int) bool { return i >= 0 && i < len(all) && !r.HasLesson(all[i].Chapter, all[i].ID) }
 		omitsExercise := func(i int) bool { return i >= 0 && len(all[i].On(r).Exercises) < len(all[i].Exercises) }
@@ -86,14 +86,20 @@ func TestRoutesReferToNothingThatTheyOmit(t *testing.T) {
 				if omitsLesson(i) {
 					continue
 				}
+				// moved reports whether the route takes another lesson than the course before (-1) or after (1) this one.
+				at := slices.Index(order, l)
+				moved := func(d int) bool {
+					usual := slices.Index(usualOrder, all[i]) + d
+					return min(at+d, usual) >= 0 && max(at+d, usual) < len(all) && order[at+d] != usualOrder[usual]
+				}
 				l = l.On(r)
 				exercises += len(l.Exercises)
 				check(l.ID, l.Text, map[string]bool{
 					`(the|this|first|next|lesson's) exercise`:            omitsExercise(i) && len(l.Exercises) == 0,
 					`(second|last|two|both) exercise|empty file`:         omitsExercise(i),
-					`previous (lesson's )?exercise|in the last exercise`: omitsLesson(i-1) || omitsExercise(i-1),
-					`previous lesson`:                 omitsLesson(i - 1),
-					`next lesson`:                     omitsLesson(i + 1),
+					`previous (lesson's )?exercise|in the last exercise`: omitsLesson(i-1) || omitsExercise(i-1) || moved(-1),
+					`previous lesson`:                 omitsLesson(i-1) || moved(-1),
+					`next lesson`:                     omitsLesson(i+1) || moved(1),
 					`previous chapter`:                omitsChapter(n - 1),
 					`next (two )?chapter`:             omitsChapter(n + 1),
 					`next two chapters|chapter after`: omitsChapter(n + 2),

@@ -6,7 +6,7 @@ import (
 )
 
 // Route is a subset of the built-in lessons and exercises, for a class with limited time. It keeps the order of the
-// course. A nil *Route includes everything.
+// chapters. A nil *Route includes everything.
 type Route struct {
 	ID, Title string
 	Blocks    []Block
@@ -22,11 +22,15 @@ type Block struct {
 	// with learners.
 	Minutes int
 	// Lessons and Exercises select parts of the chapter by ID. If Lessons is empty, the whole chapter is selected.
+	// The lessons are taken in this order. One of another chapter is postponed to this block, with its exercises.
 	Lessons, Exercises []string
 }
 
 // FullRoute is the ID of the route that includes the whole course.
 const FullRoute = "full"
+
+// CoreRoute is the ID of the route that follows Rama's own workshop. The tour recommends it.
+const CoreRoute = "core"
 
 // Routes returns the routes through the built-in course. docs/teaching.md describes them.
 func Routes() []*Route { return routes }
@@ -145,6 +149,54 @@ var routes = []*Route{
 			Exercises: []string{"election", "replicate", "kill-the-leader"},
 		},
 	}},
+	{ID: CoreRoute, Title: "Build and deploy the to-do app", Tour: true, Blocks: []Block{
+		{
+			Chapter: "overview", Minutes: 25,
+			Lessons:   []string{"first-module", "one-platform", "tasks", "running-a-module", "the-goal"},
+			Exercises: []string{"first-module"},
+		},
+		{
+			Chapter: "depots", Minutes: 25,
+			Lessons:   []string{"logs", "partitioners"},
+			Exercises: []string{"find-the-partition", "hash-and-global"},
+		},
+		{
+			Chapter: "streams", Minutes: 55,
+			Lessons:   []string{"stream-topologies", "hops", "routing", "depot-partitioning"},
+			Exercises: []string{"find-the-counts", "mend-the-counts", "route-selects", "partition-in-depot"},
+		},
+		{
+			Chapter: "pstates", Minutes: 40,
+			Lessons:   []string{"shapes", "selects", "transforms", "subindexing"},
+			Exercises: []string{"build-the-value", "four-queries", "four-edits"},
+		},
+		{
+			Chapter: "dataflow", Minutes: 20,
+			Lessons:   []string{"emitting", "functions", "taking-apart", "branches", "who-goes-on"},
+			Exercises: []string{"arithmetic"},
+		},
+		{
+			Chapter: "todo-app", Minutes: 125,
+			Lessons: []string{
+				"the-data", "two-places", "ask-first", "items", "order", "the-last-owner",
+				"once-and-last", "recursion", "loops",
+			},
+			Exercises: []string{
+				"create-user", "edit-profile-field", "create-list", "share-list", "add-todo", "edit-todo",
+				"move-todo", "delete-todo", "remove-list", "fib", "explode-map",
+			},
+		},
+		{
+			Chapter: "microbatches", Minutes: 20,
+			Lessons:   []string{"at-least-once", "once-and-for-each", "aggregators", "beside-the-app"},
+			Exercises: []string{"analytics"},
+		},
+		{
+			Chapter: "deploy", Minutes: 40,
+			Lessons:   []string{"nodes", "launch", "from-a-shell", "watch", "update"},
+			Exercises: []string{"three-nodes", "launch-the-app", "sign-up", "first-update"},
+		},
+	}},
 }
 
 // HasLesson reports whether a lesson of a chapter is on the route.
@@ -159,12 +211,12 @@ func (r *Route) HasExercise(chapter, id string) bool {
 
 // HasChapter reports whether any part of a chapter is on the route.
 func (r *Route) HasChapter(chapter string) bool {
-	return r.has(chapter, func(Block) bool { return true })
+	return r.has(chapter, func(b Block) bool { return b.Chapter == chapter })
 }
 
 func (r *Route) has(chapter string, match func(b Block) bool) bool {
 	return r == nil || slices.ContainsFunc(r.Blocks, func(b Block) bool {
-		return b.Chapter == chapter && (b.Lessons == nil || match(b))
+		return b.Chapter == chapter && b.Lessons == nil || match(b)
 	})
 }
 

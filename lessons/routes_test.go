@@ -27,7 +27,7 @@ func TestRoutesNameWhatExists(t *testing.T) {
 			var exercises []string
 			for _, id := range b.Lessons {
 				l := lessons.Find(lessons.All(), id)
-				if l == nil || l.Chapter != b.Chapter {
+				if l == nil || chapterNumber(l.Chapter) > chapterNumber(b.Chapter) {
 					t.Fatalf("%s: chapter %s has no lesson %s", r.ID, b.Chapter, id)
 				}
 				exercises = append(exercises, l.Exercises...)
@@ -75,5 +75,26 @@ func TestManualShowsTheRoutes(t *testing.T) {
 	page := strings.ReplaceAll(string(b), "\r\n", "\n")
 	if table := routeTable(); !strings.Contains(page, "\n\n"+table+"\n") {
 		t.Errorf("docs/teaching.md must have this table:\n%s", table)
+	}
+}
+
+func TestManualMapsTheCoreRoute(t *testing.T) {
+	b, err := os.ReadFile("../docs/teaching.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, table, _ := strings.Cut(string(b), "| Topic |")
+	table, _, _ = strings.Cut(table, "\nNo exercise")
+	var ids []string
+	for _, b := range lessons.Routes()[3].Blocks {
+		ids = slices.Concat(ids, b.Lessons, b.Exercises)
+	}
+	for _, id := range ids {
+		if !strings.Contains(table, "`"+id+"`") {
+			t.Errorf("the table of topics lacks %s", id)
+		}
+	}
+	if n := strings.Count(table, "`") / 2; n != len(ids) {
+		t.Errorf("the table has %d IDs, and the route has %d", n, len(ids))
 	}
 }

@@ -45,7 +45,8 @@ func (v *homeView) rows(c *course.Course) []homeRow {
 	for n, ch := range c.Chapters {
 		all := v.matches(ch.Title)
 		var items []homeRow
-		for i, it := range c.Items {
+		for _, i := range c.Order {
+			it := c.Items[i]
 			_, inText := v.hits[i]
 			if it.Chapter == n && (v.filter != "" || c.OnRoute(i)) && (all || inText || v.matches(it.Title()+" "+it.ID())) {
 				items = append(items, homeRow{n, i})

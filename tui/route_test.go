@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -8,6 +9,8 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -15,14 +18,27 @@ import (
 // visit exactly the route's lessons and exercises, in order.
 func TestRouteDecidesWhatComesNext(t *testing.T) {
 	h := newHarness(t, 80, 24)
-	for _, id := range []string{"half-day", "two-day"} {
+	for _, id := range []string{"half-day", "two-day", "core"} {
 		h.press("r").has("ramaworkshop · " + id)
 		c, p := h.workshop.Course, h.workshop.Progress
 		var got, want []int
-		for n := range c.Items {
-			if c.OnRoute(n) {
-				want = append(want, n)
+		var listed []int
+		for n, chapter := range c.Chapters {
+			h.workshop.home.open[n] = true
+			for _, l := range c.Route.LessonsOf(chapter) {
+				want = append(want, c.Find("lesson:"+l.ID))
+				for _, e := range l.On(c.Route).Exercises {
+					want = append(want, c.Find("exercise:"+e))
+				}
 			}
+		}
+		for _, row := range h.workshop.home.rows(c) {
+			if row.item >= 0 {
+				listed = append(listed, row.item)
+			}
+		}
+		if clear(h.workshop.home.open); !slices.Equal(listed, want) {
+			t.Errorf("%s: listed %v, want %v", id, listed, want)
 		}
 		for n := c.Next(p); n >= 0 && len(got) <= len(want); n = c.After(n, p) {
 			if got = append(got, n); c.Items[n].Exercise != nil {
@@ -37,6 +53,25 @@ func TestRouteDecidesWhatComesNext(t *testing.T) {
 		}
 	}
 	h.press("r").has("On your own", "Route full")
+}
+
+func TestTourOffersCore(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 24).press("T")
+	toEnd := slices.Repeat([]string{"enter"}, len(tour.Steps)-1)
+	h.press(toEnd...).has("Recommended: the route core", "Press r").press("r").has("ramaworkshop · core")
+	h.press("T").press(toEnd...).has("Press enter to finish.")
+}
+
+// TestPlainFollowsCore changes the route while an exercise is open.
+func TestPlainFollowsCore(t *testing.T) {
+	suite.OnlyMedium(t)
+	h := newHarness(t, 80, 24)
+	out := transcript(t, h.workshop.Folder, h.set.env, "tour", "q", "open remove-list", "route core", "skip", "next", "list")
+	want := `(?s)type "route core".*from the reference solution.*The rules for functions.*Chapter 6.*remove-list.*fib.*Chapter 7`
+	if !regexp.MustCompile(want).MatchString(out) {
+		t.Errorf("plain mode printed:\n%s", out)
+	}
 }
 
 func TestHeldSolution(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
+	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
 // TestTaskNamesTheFolder checks that the shell commands in an exercise's instructions use the actual path of the
@@ -23,7 +24,7 @@ func TestTaskNamesTheFolder(t *testing.T) {
 		"/srv/course":            "cd /srv/course",
 		"/home/ann/my course":    "cd '/home/ann/my course'",
 	} {
-		w := subject.Workshop{Folder: &workshop.Folder{Dir: dir}, Env: env}
+		w := subject.Workshop{Folder: &workshop.Folder{Dir: dir}, Env: env, Progress: &grading.Progress{}}
 		if got := w.TaskText(&exercises.Exercise{Task: "cd ~/ramaworkshop"}); got != want {
 			t.Errorf("in %s: %s, want %s", dir, got, want)
 		}

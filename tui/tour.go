@@ -9,12 +9,14 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/plain"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // Tour runs the five-minute tour. It uses only the options that describe the terminal, and needs no workshop folder.
@@ -46,6 +48,8 @@ type tourScreen struct {
 	md   markdown.Renderer
 	// leave ends the tour. err is nil unless a run has failed.
 	leave func(err error) tea.Cmd
+	// workshop is nil if the tour runs without a workshop folder.
+	workshop *workshopUI
 }
 
 func newTourScreen(u *window, leave func(error) tea.Cmd) *tourScreen {
@@ -156,6 +160,11 @@ func (s *tourScreen) showStep(index int) tea.Cmd {
 	return nil
 }
 
+// offersCore reports whether the screen recommends the route core.
+func (s *tourScreen) offersCore() bool {
+	return s.tour.Index == len(tour.Steps)-1 && s.workshop != nil && s.workshop.LacksRoute()
+}
+
 func (s *tourScreen) tourKeys() []*action {
 	step := func(id, short, long string, d int, key string) *action {
 		return &action{
@@ -183,6 +192,19 @@ func (s *tourScreen) tourKeys() []*action {
 		{
 			id: "tour.append", keys: []string{"enter"}, in: scope.TourName, short: "append", rank: 1,
 			long: "append the name that you have typed, or the suggested one", do: s.appendName,
+		},
+		{
+			id: "tour.core", keys: []string{"r"}, in: scope.Tour, long: "finish the tour and take the route core",
+			why: func() string {
+				if !s.offersCore() {
+					return "To choose a route, press r in the chapter list."
+				}
+				return ""
+			},
+			do: func() tea.Cmd {
+				return s.workshop.change(func(f *workshop.Folder) error { return f.SetRoute(lessons.CoreRoute) },
+					func() tea.Cmd { return s.leave(nil) })
+			},
 		},
 		step("tour.back", "back", "step backward through the run", -1, "left"),
 		step("tour.on", "step", "step forward through the run", 1, "right"),

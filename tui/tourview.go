@@ -35,6 +35,9 @@ func (s *tourScreen) render() picture {
 		prompt = "Type your name, and press enter to " + step.Next + "."
 		entry = draw.Key.Render("> ") + tour.Input(`"`+s.name.Render("", s.ui.w/2)+`"`)
 	}
+	if s.offersCore() {
+		entry, prompt = tour.Recommendation, "Press r to take it, or enter to finish and see the whole course."
+	}
 	bottom := []string{bar, " " + entry, " " + draw.Notice.Render(prompt), ""}
 	h := s.ui.h - len(top) - len(bottom)
 	return picture{lines: slices.Concat(top, draw.Box(s.tourPanes(h), s.ui.w, h), bottom)}

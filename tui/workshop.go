@@ -43,6 +43,7 @@ func newWorkshopUI(u *window, ws *subject.Workshop, cluster clusterview.Cluster)
 		}
 		return nil
 	})
+	w.tour.workshop = w
 	u.linkTo = func(l *lessons.Lesson) func() tea.Cmd {
 		if i := w.Course.Find(course.Item{Lesson: l}.ID()); i >= 0 {
 			return func() tea.Cmd { return w.openItem(i) }

@@ -109,7 +109,7 @@ func (r *Record) Finding() *Finding {
 func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Position {
 	var passed, current *exercises.Exercise
 	var passedAt time.Time
-	for _, e := range c.Exercises {
+	for _, e := range StudyOrder(c, route) {
 		if t := p.Record(e.ID).PassedAt; t != nil && !t.Before(passedAt) {
 			passed, passedAt = e, *t
 		}

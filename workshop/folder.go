@@ -298,7 +298,7 @@ func (f *Folder) inherit(e *exercises.Exercise) error {
 	if err != nil {
 		return nil // it is not kept any more
 	}
-	_, err = store(f.state("starts"), e.ID, own)
+	_, err = store(f.state(carriedStarts), e.ID, own)
 	return err
 }
 
@@ -330,15 +330,17 @@ func (f *Folder) Beside(e *exercises.Exercise) ([]exercises.File, error) {
 }
 
 // Start returns what a learner begins an exercise with: its start file, or, where it continues
-// another one, the learner's own file as it passed there.
+// another one, the learner's own file as it passed there. For the to-do app, see assembleApps.
 func (f *Folder) Start(e *exercises.Exercise) []byte { return f.start(e).main }
 
 func (f *Folder) start(e *exercises.Exercise) program {
-	if e.Continues != "" {
-		if p, err := stored(f.ownStart(e)); err == nil {
+	if hasApp(e) {
+		if p, ok := f.storedStart(assembledStarts, e.ID); ok {
 			return p
 		}
-		if p, err := stored(f.ownStart(e) + ".go"); err == nil {
+	}
+	if e.Continues != "" {
+		if p, ok := f.storedStart(carriedStarts, e.ID); ok {
 			return p
 		}
 	}
@@ -355,32 +357,7 @@ func (f *Folder) Given(e *exercises.Exercise) *exercises.Exercise {
 }
 
 // ownStart is where the start of an exercise is that was carried over: a folder, or, with .go behind it, a file.
-func (f *Folder) ownStart(e *exercises.Exercise) string { return f.state("starts/" + e.ID) }
-
-// carry makes the files that passed the start of the exercises that continue their own. Those that
-// the learner has not changed yet begin with it at once; the others when they are reset.
-func (f *Folder) carry(e *exercises.Exercise, p program) error {
-	for _, next := range f.Catalog.Exercises {
-		if next.Continues != e.ID || f.start(next).equal(p) {
-			continue
-		}
-		own, err := f.replaceable(next)
-		changed := err != nil || isDangling(f.File(next)) || own.main != nil && !own.equal(f.start(next))
-		if err := os.RemoveAll(f.ownStart(next)); err != nil {
-			return err
-		}
-		if _, err := store(f.state("starts"), next.ID, p); err != nil {
-			return err
-		}
-		if changed {
-			continue
-		}
-		if err := f.put(next, p); err != nil {
-			return err
-		}
-	}
-	return nil
-}
+func (f *Folder) ownStart(e *exercises.Exercise) string { return f.state(carriedStarts + "/" + e.ID) }
 
 // Changed reports whether a learner's files differ from those that the exercise began with.
 func (f *Folder) Changed(e *exercises.Exercise) bool {

@@ -18,22 +18,21 @@ func (f *Folder) NextAfter(p *Progress, after *exercises.Exercise) *exercises.Ex
 	return p.nextAfter(f.Catalog, f.Route(), after)
 }
 
-// studyOrder returns the exercises in the order in which a learner takes their chapters.
-func studyOrder(c *exercises.Catalog) []*exercises.Exercise {
-	if c != exercises.All() { // only the built-in course postpones a chapter
+// StudyOrder returns all exercises in the order in which a learner on a route meets them.
+func StudyOrder(c *exercises.Catalog, r *lessons.Route) (order []*exercises.Exercise) {
+	if c != exercises.All() { // only the built-in course postpones anything
 		return c.Exercises
 	}
-	rank := map[string]int{}
-	for i, chapter := range lessons.StudyOrder(lessons.All()) {
-		rank[chapter.ID] = i
+	for _, l := range r.Order(lessons.All()) {
+		for _, id := range l.Exercises {
+			order = append(order, c.Find(id))
+		}
 	}
-	return slices.SortedStableFunc(slices.Values(c.Exercises), func(a, b *exercises.Exercise) int {
-		return rank[a.Chapter] - rank[b.Chapter]
-	})
+	return order
 }
 
 func (p *Progress) nextAfter(c *exercises.Catalog, r *lessons.Route, after *exercises.Exercise) *exercises.Exercise {
-	order := studyOrder(c)
+	order := StudyOrder(c, r)
 	from := slices.Index(order, after) + 1
 	for _, e := range slices.Concat(order[from:], order[:from]) {
 		if p.Record(e.ID).isUnfinished() && r.HasExercise(e.Chapter, e.ID) {
@@ -80,8 +79,8 @@ func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	started := f.Status(p, next) != NotStarted || place == "exercise:"+next.ID
 	var unread *lessons.Lesson
 	for _, c := range lessons.StudyOrder(f.Chapters) {
-		for _, l := range c.Lessons {
-			if route.HasLesson(c.ID, l.ID) && (unread == nil || started || place == "lesson:"+l.ID) {
+		for _, l := range route.LessonsOf(c) {
+			if unread == nil || started || place == "lesson:"+l.ID {
 				unread = l
 			}
 			for _, id := range l.Exercises {

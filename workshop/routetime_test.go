@@ -10,38 +10,51 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// TestHalfDayFitsFourHours applies the method that docs/teaching.md states.
-func TestHalfDayFitsFourHours(t *testing.T) {
-	const wordsPerMinute, perExercise, perLine, tour, breaks = 150, 5, 0.5, 5, 20
-	route := lessons.Routes()[1]
-	total, allWords := 0.0, 0
-	for i, b := range route.Blocks {
-		minutes, words := 0.0, 0
-		if i == 0 {
-			minutes = tour
-		}
+// estimate applies the method that docs/teaching.md states, and checks the minutes of each block. It returns the time of
+// the route, and the time at which each exercise starts.
+func estimate(t *testing.T, route *lessons.Route) (total float64, starts map[string]float64) {
+	const wordsPerMinute, perExercise, perLine, tour = 150, 5, 0.5, 5
+	reading := func(text string) float64 { return float64(len(strings.Fields(text))) / wordsPerMinute }
+	total, starts = tour, map[string]float64{}
+	before := 0.0
+	for _, b := range route.Blocks {
 		for _, id := range b.Lessons {
-			words += len(strings.Fields(lessons.Find(lessons.All(), id).On(route).Text))
-		}
-		for _, id := range b.Exercises {
-			e := exercises.All().Find(id)
-			words += len(strings.Fields(e.Task))
-			minutes += perExercise
-			for _, edit := range linediff.Diff(strings.Split(string(e.Start), "\n"), strings.Split(string(e.Solution), "\n")) {
-				if edit.Op == '+' {
-					minutes += perLine
+			l := lessons.Find(lessons.All(), id).On(route)
+			total += reading(l.Text)
+			for _, id := range l.Exercises {
+				e := exercises.All().Find(id)
+				starts[id] = total
+				total += reading(e.Task) + perExercise
+				for _, edit := range linediff.Diff(strings.Split(string(e.Start), "\n"), strings.Split(string(e.Solution), "\n")) {
+					if edit.Op == '+' {
+						total += perLine
+					}
 				}
 			}
 		}
-		minutes += float64(words) / wordsPerMinute
-		t.Logf("%s: %d words, %.1f minutes", b.Chapter, words, minutes)
-		if math.Abs(minutes-float64(b.Minutes)) > 5 {
+		t.Logf("%s: %.1f minutes", b.Chapter, total-before)
+		if math.Abs(total-before-float64(b.Minutes)) > 5 {
 			t.Errorf("the route allows %d minutes for %s", b.Minutes, b.Chapter)
 		}
-		total, allWords = total+minutes, allWords+words
+		before = total
 	}
-	if t.Logf("total: %d words, %.0f minutes", allWords, total); total+breaks > 240 || route.Minutes()+breaks > 240 {
-		t.Error("the route does not fit four hours")
+	return total, starts
+}
+
+func TestCoreReachesTheAppInThreeHours(t *testing.T) {
+	total, starts := estimate(t, coreRoute())
+	first := starts["create-user"]
+	t.Logf("the first handler starts after %.0f of %.0f minutes", first, total)
+	if first == 0 || first > 180 {
+		t.Error("the first handler does not come within three hours")
+	}
+}
+
+func TestHalfDayFitsFourHours(t *testing.T) {
+	const breaks = 20
+	route := lessons.Routes()[1]
+	if total, _ := estimate(t, route); total+breaks > 240 || route.Minutes()+breaks > 240 {
+		t.Errorf("the route takes %.0f minutes, and does not fit four hours", total)
 	}
 	if !route.Tour || !route.HasLesson("next-steps", "moving-to-rama") {
 		t.Error("the route must include the tour and the closing lesson")

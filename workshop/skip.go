@@ -23,6 +23,11 @@ func (f *Folder) setSkipped(skip, reopen []*exercises.Exercise) error {
 		for _, e := range reopen {
 			p.Record(e.ID).Skipped = false
 		}
+		if slices.ContainsFunc(skip, hasApp) { // earlier releases carried a pass only to the next exercise
+			if err := f.skipUnwritable("Your handlers were not copied to later exercises", f.carryApp()); err != nil {
+				return err
+			}
+		}
 		return f.save(p)
 	})
 }
@@ -31,10 +36,10 @@ func (f *Folder) setSkipped(skip, reopen []*exercises.Exercise) error {
 // that mark on all other exercises. It returns the chapter's first lesson on the learner's route, or nil.
 func (f *Folder) SkipTo(chapter *lessons.Chapter) (*lessons.Lesson, error) {
 	order := lessons.StudyOrder(f.Chapters)
-	earlier := order[:slices.Index(order, chapter)]
+	earlier, route := order[:slices.Index(order, chapter)], f.Route()
 	var skip, reopen []*exercises.Exercise
 	for _, e := range f.Catalog.Exercises {
-		if slices.ContainsFunc(earlier, func(c *lessons.Chapter) bool { return c.ID == e.Chapter }) {
+		if slices.ContainsFunc(earlier, func(c *lessons.Chapter) bool { return c.ID == route.ChapterOf(e.Chapter, e.ID) }) {
 			skip = append(skip, e)
 		} else {
 			reopen = append(reopen, e)
@@ -43,11 +48,8 @@ func (f *Folder) SkipTo(chapter *lessons.Chapter) (*lessons.Lesson, error) {
 	if err := f.setSkipped(skip, reopen); err != nil {
 		return nil, err
 	}
-	route := f.Route()
-	for _, l := range chapter.Lessons {
-		if route.HasLesson(chapter.ID, l.ID) {
-			return l, f.SetPlace("lesson:" + l.ID)
-		}
+	if taken := route.LessonsOf(chapter); len(taken) > 0 {
+		return taken[0], f.SetPlace("lesson:" + taken[0].ID)
 	}
 	return nil, nil
 }

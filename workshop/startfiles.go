@@ -88,6 +88,9 @@ func (f *Folder) refreshLocked() error {
 			`the new start file, run "ramaworkshop reset %s". You can reverse the reset with the "undo" `+
 			"command.", strings.Join(edited, ", "), edited[0]))
 	}
+	if err := f.carryApp(); err != nil {
+		return err
+	}
 	b, _ := json.Marshal(known) // plain fields cannot fail to encode
 	return f.Keep(startDigestsFile, b)
 }

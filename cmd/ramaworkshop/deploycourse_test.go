@@ -149,6 +149,35 @@ func TestExercisesOnCluster(t *testing.T) {
 	d.checkWatcher()
 }
 
+// TestCoreDeploysTheLearnersApp passes two handlers out of order, and then only the cluster exercises of the route core.
+func TestCoreDeploysTheLearnersApp(t *testing.T) {
+	suite.OnlyLong(t)
+	d, all := newDeployer(t, "deploy")
+	d.expect("core", "route", "core")
+	own := strings.NewReplacer("*left", "*myCount", "newTodo", "makeItem")
+	for _, id := range []string{"remove-list", "create-user"} {
+		e := d.folder.Catalog.Find(id)
+		d.runCommands(e, []byte(own.Replace(string(e.Solution))), "")
+		d.expect("passed", "check", id)
+		own = strings.NewReplacer("*since", "*myTime")
+	}
+	for _, e := range all {
+		if !d.folder.Route().HasExercise(e.Chapter, e.ID) {
+			continue
+		}
+		text, commands := string(e.Solution), e.Commands
+		if e.ID == "first-update" {
+			const name = `Path(Key("name"), TermVal("*name")),`
+			text = strings.Replace(string(d.folder.Start(e)), name, name+`Path(Key("location"), TermVal("somewhere")),`, 1)
+			if !strings.Contains(text, "*myCount") || !strings.Contains(text, "*myTime") {
+				t.Fatalf("the app lacks a handler of the learner:\n%s", text)
+			}
+			commands = "ramaworkshop deploy --action launch --system-module monitoring && " + commands
+		}
+		d.wantFinding("", e, "on the route", []byte(text), d.runCommands(e, []byte(text), commands))
+	}
+}
+
 // TestProductionExercisesOnCluster checks that the Production chapter can be completed starting from an empty folder.
 // It also checks that a correct answer file does not pass until the exercise's commands have been run.
 func TestProductionExercisesOnCluster(t *testing.T) {

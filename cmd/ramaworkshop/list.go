@@ -95,10 +95,7 @@ func list(folder *workshop.Folder, route *lessons.Route) (listing, error) {
 			continue
 		}
 		lc := listingChapter{ID: c.ID, Title: c.Title}
-		for _, le := range c.Lessons {
-			if !route.HasLesson(c.ID, le.ID) {
-				continue
-			}
+		for _, le := range route.LessonsOf(c) {
 			ll := listingLesson{ID: le.ID, Title: le.Title, Exercises: []listingExercise{}}
 			for _, e := range exercisesOf(folder, route, le) {
 				ll.Exercises = append(ll.Exercises, listingExercise{e.ID, e.Title, folder.Status(p, e), folder.File(e)})

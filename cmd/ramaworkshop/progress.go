@@ -147,7 +147,7 @@ func newProgressReport(folder *workshop.Folder, p *workshop.Progress) *progressR
 			continue
 		}
 		ch := chapterProgress{number: i + 1, ID: c.ID, Title: c.Title, Statuses: []grade.Status{}, Words: []string{}}
-		for _, le := range c.Lessons {
+		for _, le := range route.LessonsOf(c) {
 			es := exercisesOf(folder, route, le)
 			done := 0
 			for _, e := range es {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -96,8 +97,9 @@ func selected(folder *workshop.Folder, args []string) ([]*exercises.Exercise, er
 		}
 		named = append(named, es...)
 	}
+	route := folder.Route()
 	return slices.DeleteFunc(slices.Clone(folder.Catalog.Exercises), func(e *exercises.Exercise) bool {
-		return !slices.Contains(named, e) && !slices.Contains(chapters, e.Chapter)
+		return !slices.Contains(named, e) && !slices.Contains(chapters, route.ChapterOf(e.Chapter, e.ID))
 	}), nil
 }
 
@@ -124,8 +126,11 @@ func skip(w io.Writer, folder *workshop.Folder, es []*exercises.Exercise) error 
 	}
 	for _, later := range folder.Catalog.Exercises {
 		if slices.Contains(skipped, folder.Given(later)) && !slices.Contains(skipped, later) {
-			fmt.Fprintf(w, "Exercise %s builds on the one that you skipped. Its starting code will be the reference "+
-				"solution of the skipped exercise.\n", later.ID)
+			start := "will be the reference solution of the skipped exercise"
+			if !bytes.Equal(folder.Start(later), later.Start) {
+				start = fmt.Sprintf(`is based on your earlier answers; see "ramaworkshop task %s"`, later.ID)
+			}
+			fmt.Fprintf(w, "Exercise %s builds on the one that you skipped. Its starting code %s.\n", later.ID, start)
 		}
 	}
 	if next := folder.NextAfter(p, skipped[len(skipped)-1]); next != nil {

@@ -17,7 +17,8 @@ func newTask(f *flags) *cobra.Command {
 README.md in the exercise's directory.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			out := cmd.OutOrStdout()
-			if err := tui.PrintMarkdown(out, e.TaskIn(cliargs.Quote(folder.Dir)), f.plain); err != nil {
+			task := workshop.WithOrigin(e.TaskIn(cliargs.Quote(folder.Dir)), folder.Origins()[e.ID])
+			if err := tui.PrintMarkdown(out, task, f.plain); err != nil {
 				return err
 			}
 			_, err := fmt.Fprintf(out, "\nFile: %s\nTo grade it, run \"ramaworkshop check %s\".\n", folder.Shown(e), e.ID)

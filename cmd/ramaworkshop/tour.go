@@ -20,7 +20,8 @@ workshop folder, and does not change your progress.`,
 			if err := tui.Tour(cmd.Context(), tui.Options{Plain: f.plain, NoMotion: noMotion}); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "To open the course, run: ramaworkshop%s\n", f.dirFlag())
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "To take the recommended route, which builds a to-do app, run: "+
+				"ramaworkshop%s route core\nTo open the course, run: ramaworkshop%[1]s\n", f.dirFlag())
 			return err
 		},
 	}

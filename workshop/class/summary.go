@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -81,9 +82,24 @@ func (c *Summary) HideNames() {
 	}
 }
 
+// Order returns the exercises in the order of the route that most learners take, or else in that of the catalog.
+func (c *Summary) Order(catalog *exercises.Catalog) []*exercises.Exercise {
+	learners := map[string]int{}
+	for _, l := range c.Learners {
+		learners[l.Route]++
+	}
+	for _, r := range lessons.Routes() {
+		if 2*learners[r.ID] > len(c.Learners) {
+			return workshop.StudyOrder(catalog, r)
+		}
+	}
+	return catalog.Exercises
+}
+
 // summarize fills in c.Learners and c.Findings from the learners' exported progress.
 func (c *Summary) summarize(all []*Learner, catalog *exercises.Catalog) {
 	c.keepLatest(all)
+	sequence := c.Order(catalog)
 	order := func(l *Learner) int {
 		switch {
 		case l.Stuck:
@@ -91,7 +107,7 @@ func (c *Summary) summarize(all []*Learner, catalog *exercises.Catalog) {
 		case l.Current == nil:
 			return len(catalog.Exercises)
 		}
-		return slices.Index(catalog.Exercises, catalog.Find(l.Current.Exercise)) + 1
+		return slices.Index(sequence, catalog.Find(l.Current.Exercise)) + 1
 	}
 	slices.SortStableFunc(c.Learners, func(a, b *Learner) int {
 		return cmp.Or(cmp.Compare(order(a), order(b)),

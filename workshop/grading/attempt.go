@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // attempt is the session's record of one exercise. Session.mu guards it.
@@ -132,7 +133,7 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 	defer s.mu.Unlock()
 	passed, same := r.Status() == grade.Passed, r.sameVerdict(a.Result)
 	for _, next := range s.Folder.Catalog.Exercises {
-		if passed && next.Continues == a.exercise.ID && !s.Folder.Changed(next) {
+		if passed && workshop.Seeds(a.exercise, next) && !s.Folder.Changed(next) {
 			seeded := s.attempt(next)
 			seeded.answered, seeded.accessed = false, time.Now() // the watcher may have seen only a part of the copy
 		}

@@ -17,6 +17,7 @@ type Progress struct {
 	Undo   map[string]bool
 	Redo   map[string]bool
 	Start  map[string][]byte // what the exercises begin with that continue another
+	Origin map[string]string // see workshop.Folder.Origins
 	Route  *lessons.Route    // nil for the whole course
 	Held   []string          // the exercises whose solutions are held back
 	Notes  []string
@@ -54,6 +55,7 @@ func (s *Session) readLocked() (*Progress, error) {
 			p.Start[e.ID] = s.Folder.Start(e)
 		}
 	}
+	p.Origin = s.Folder.Origins()
 	p.Route, p.Held = s.Folder.Route(), s.Folder.Held(stored)
 	p.Notes, s.Folder.Notes = s.Folder.Notes, nil
 	p.ShareWarning, p.Sharing = s.Folder.ShareWarning(), s.Folder.Sharing()

@@ -189,14 +189,15 @@ type classGroup struct {
 	stuck    int
 }
 
-// groups returns one group of learners per exercise, in course order. It omits exercises that nobody is working on.
+// groups returns one group of learners per exercise, in study order. It omits exercises that nobody is working on.
 func (m *Model) groups() (out []classGroup) {
-	all := make([]classGroup, len(m.Catalog.Exercises)+2)
+	order := m.class.Order(m.Catalog)
+	all := make([]classGroup, len(order)+2)
 	for _, l := range m.class.Learners {
 		i, label := len(all)-1, "(finished)"
 		if l.Current != nil {
 			label = l.Current.Exercise
-			if i = slices.Index(m.Catalog.Exercises, m.Catalog.Find(label)); i < 0 {
+			if i = slices.Index(order, m.Catalog.Find(label)); i < 0 {
 				i, label = len(all)-2, "(unknown exercise)"
 			}
 		}

@@ -14,7 +14,8 @@ import (
 
 // Item is a place in the course: a lesson, or an exercise.
 type Item struct {
-	Chapter  int
+	Chapter  int // the chapter in which the route takes the item
+	home     int // the chapter that contains it
 	Lesson   *lessons.Lesson
 	Exercise *exercises.Exercise
 }
@@ -39,6 +40,8 @@ func (i Item) Title() string {
 type Course struct {
 	Chapters []*lessons.Chapter
 	Items    []Item
+	// Order has the indexes of all items, in the order of the route. An item keeps its index when the route changes.
+	Order []int
 	// Route selects the items that are listed and that come next. The others can still be found and opened.
 	Route *lessons.Route
 	texts []string // of the items, as they are read; nil until something is looked for
@@ -70,19 +73,20 @@ func New(chapters []*lessons.Chapter, catalog *exercises.Catalog) *Course {
 	for _, ch := range lessons.StudyOrder(chapters) {
 		n := slices.Index(chapters, ch)
 		for _, l := range ch.Lessons {
-			c.Items = append(c.Items, Item{Chapter: n, Lesson: l})
+			c.Items = append(c.Items, Item{home: n, Lesson: l})
 			for _, id := range l.Exercises {
 				if e := catalog.Find(id); e != nil {
-					c.Items = append(c.Items, Item{Chapter: n, Exercise: e})
+					c.Items = append(c.Items, Item{home: n, Exercise: e})
 				}
 			}
 		}
 		for _, e := range catalog.Exercises {
 			if e.Chapter == ch.ID && !named[e.ID] {
-				c.Items = append(c.Items, Item{Chapter: n, Exercise: e})
+				c.Items = append(c.Items, Item{home: n, Exercise: e})
 			}
 		}
 	}
+	c.arrange()
 	return c
 }
 
@@ -97,8 +101,8 @@ func (c *Course) OnRoute(n int) bool {
 
 // Neighbour returns the nearest item of the route after (d = 1) or before (d = -1) an item, or -1.
 func (c *Course) Neighbour(at, d int) int {
-	for n := at + d; n >= 0 && n < len(c.Items); n += d {
-		if c.OnRoute(n) {
+	for i := c.Rank(at) + d; i >= 0 && i < len(c.Order); i += d {
+		if n := c.Order[i]; c.OnRoute(n) {
 			return n
 		}
 	}
@@ -144,18 +148,13 @@ func (c *Course) Next(p *grading.Progress) int {
 // OnWay reports whether an item is reached with nothing passed over that is open. Others are only looked at until they
 // are worked on: who opens one does not lose the place.
 func (c *Course) OnWay(n int, p *grading.Progress) bool {
-	next := c.Next(p)
-	for i := next; i < n; i++ {
-		if c.open(i, p) {
-			return false
-		}
-	}
-	return n >= next
+	from, to := c.Rank(c.Next(p)), c.Rank(n)
+	return from <= to && !slices.ContainsFunc(c.Order[from:to], func(i int) bool { return c.open(i, p) })
 }
 
 // resumes reports whether an item is not done with: an exercise that is open, or a lesson that leads to one.
 func (c *Course) resumes(at int, p *grading.Progress) bool {
-	for ; at < len(c.Items); at++ {
+	for ; at >= 0; at = c.Neighbour(at, 1) {
 		if c.Items[at].Exercise != nil && c.OnRoute(at) {
 			return c.open(at, p)
 		}
@@ -175,9 +174,9 @@ func (c *Course) open(n int, p *grading.Progress) bool {
 func (c *Course) After(at int, p *grading.Progress) int {
 	lesson := at >= 0 && c.Items[at].Exercise == nil
 	behind := func(n int) bool { return c.open(n, p) || lesson && c.Items[n].Exercise == nil && c.OnRoute(n) }
-	for n := at + 1; n < len(c.Items); n++ {
+	for _, n := range c.Order[c.Rank(at)+1:] {
 		if behind(n) {
-			if at >= 0 && c.AllLessons(at+1, n) {
+			if at >= 0 && c.AllLessons(at, n) {
 				return c.Neighbour(at, 1)
 			}
 			return c.lead(n, at < 0)
@@ -188,10 +187,10 @@ func (c *Course) After(at int, p *grading.Progress) int {
 	for at >= 0 && rest >= 0 && c.Items[rest].Chapter < c.Items[at].Chapter {
 		rest = c.Neighbour(rest, 1)
 	}
-	if rest >= 0 && c.AllLessons(rest, len(c.Items)) {
+	if rest >= 0 && c.Items[rest].Exercise == nil && c.AllLessons(rest, len(c.Items)) {
 		return rest
 	}
-	for n := range at {
+	for _, n := range c.Order[:max(0, c.Rank(at))] {
 		if c.open(n, p) {
 			return c.lead(n, false)
 		}
@@ -211,9 +210,9 @@ func (c *Course) lead(n int, all bool) int {
 	return first
 }
 
-// AllLessons reports whether the route has only lessons from one item up to another.
+// AllLessons reports whether the route has only lessons between two items.
 func (c *Course) AllLessons(from, to int) bool {
-	for n := from; n < to; n++ {
+	for _, n := range c.Order[c.Rank(from)+1 : c.Rank(to)] {
 		if c.Items[n].Exercise != nil && c.OnRoute(n) {
 			return false
 		}
@@ -273,5 +272,6 @@ func (c *Course) SetRoute(r *lessons.Route) bool {
 		return false
 	}
 	c.Route, c.texts = r, nil
+	c.arrange()
 	return true
 }

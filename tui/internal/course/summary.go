@@ -16,7 +16,8 @@ const closingLesson = "moving-to-rama"
 func (c *Course) Summary(p *grading.Progress) string {
 	skipped := make([]int, len(c.Chapters))
 	var firstSkipped string
-	for n, it := range c.Items {
+	for _, n := range c.Order {
+		it := c.Items[n]
 		if it.Exercise != nil && c.OnRoute(n) && p.Status[it.Exercise.ID] == workshop.Skipped {
 			if skipped[it.Chapter]++; firstSkipped == "" {
 				firstSkipped = it.Exercise.ID

@@ -104,7 +104,8 @@ func (p *workshopMode) list([]string) error {
 		}
 		passed, all := p.Course.Tally(p.Progress, n)
 		p.say("Chapter %d, %s: %d of %s passed.", n+1, ch.Title, passed, plural.Count(all, "exercise"))
-		for i, it := range p.Course.Items {
+		for _, i := range p.Course.Order {
+			it := p.Course.Items[i]
 			switch {
 			case it.Chapter != n || !p.Course.OnRoute(i):
 			case it.Exercise != nil:

@@ -120,9 +120,12 @@ func (p *plain) awaitTourStep(s tour.Step) (name string, continues bool) {
 }
 
 // tourCommand runs the tour from the course's prompt.
-func (p *plain) tourCommand([]string) error {
+func (p *workshopMode) tourCommand([]string) error {
 	if err := p.tour(subject.NewTour()); err != nil {
 		p.say("The tour stopped: %v", err)
+	}
+	if p.LacksRoute() {
+		p.say(`%s To take it, type "route core".`, tour.Recommendation)
 	}
 	p.say(`Type "next" to continue with the course.`)
 	return nil

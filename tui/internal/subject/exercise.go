@@ -130,11 +130,11 @@ func (x *Exercise) Status() string {
 func (x *Exercise) Continuation() string {
 	c := x.workshop.Course
 	switch n := c.After(x.Item, x.workshop.Progress); {
-	case n < 0 && c.AllLessons(x.Item+1, len(c.Items)):
+	case n < 0 && c.AllLessons(x.Item, len(c.Items)):
 		return "This was the last exercise. Press esc to return to the chapters."
 	case n < 0:
 		return "No exercises remain. Press esc to return to the chapters."
-	case n < x.Item:
+	case c.Rank(n) < c.Rank(x.Item):
 		return "Press n to return to an unfinished part of the course: " + c.Items[n].Title() + "."
 	}
 	return "Press n to continue."

@@ -57,13 +57,16 @@ func (w *Workshop) Update(p *grading.Progress) bool {
 	return true
 }
 
+// LacksRoute reports whether the learner is on the whole course, although it has shorter routes.
+func (w *Workshop) LacksRoute() bool { return w.Course.Route == nil && len(w.Folder.Routes()) > 0 }
+
 // TaskText returns the task of an exercise, with the learner's folder in its commands, as one types it in a shell.
 func (w *Workshop) TaskText(e *exercises.Exercise) string {
 	short := w.Env.Tilde(w.Folder.Dir)
 	if rest := strings.TrimPrefix(short, "~"); rest == "" || cliargs.Quote(rest) != rest {
 		short = cliargs.Quote(w.Folder.Dir)
 	}
-	return e.TaskIn(short)
+	return workshop.WithOrigin(e.TaskIn(short), w.Progress.Origin[e.ID])
 }
 
 // ResetSays is what to say about a reset that is to be done; undo is how it is taken back.
