@@ -59,7 +59,7 @@ func TestTourOffersCore(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).press("T")
 	toEnd := slices.Repeat([]string{"enter"}, len(tour.Steps)-1)
-	h.press(toEnd...).has("Recommended: the route core", "Press r").press("r").has("ramaworkshop · core")
+	h.press(toEnd...).has("r for core, the recommended route").press("r").has("ramaworkshop · core")
 	h.press("T").press(toEnd...).has("Press enter to finish.")
 }
 

@@ -36,7 +36,7 @@ func (s *tourScreen) render() picture {
 		entry = draw.Key.Render("> ") + tour.Input(`"`+s.name.Render("", s.ui.w/2)+`"`)
 	}
 	if s.offersCore() {
-		entry, prompt = tour.Recommendation, "Press r to take it, or enter to finish and see the whole course."
+		prompt = "Press enter to finish, or r for core, the recommended route to a to-do app."
 	}
 	bottom := []string{bar, " " + entry, " " + draw.Notice.Render(prompt), ""}
 	h := s.ui.h - len(top) - len(bottom)

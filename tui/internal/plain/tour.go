@@ -125,7 +125,7 @@ func (p *workshopMode) tourCommand([]string) error {
 		p.say("The tour stopped: %v", err)
 	}
 	if p.LacksRoute() {
-		p.say(`%s To take it, type "route core".`, tour.Recommendation)
+		p.say(`For the recommended route, on which you build a to-do app, type "route core".`)
 	}
 	p.say(`Type "next" to continue with the course.`)
 	return nil

@@ -99,9 +99,6 @@ var Steps = []Step{
 	},
 }
 
-// Recommendation introduces the route core at the end of the tour.
-const Recommendation = "Recommended: the route core, on which you build and deploy a to-do app."
-
 // ownTask is the placeholder in a step's text for the task of the learner's name.
 const ownTask = "{task}"
 
