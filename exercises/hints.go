@@ -85,16 +85,23 @@ func (e *Exercise) readText(text string) error {
 	return err
 }
 
+// anyVerdict is the target of a hint that comes first, whichever checks fail.
+const anyVerdict = "*"
+
 // NextHint returns the index of the next hint to show, or -1 if none is left. The seen argument lists the hints already
 // shown, and the checks argument holds the results of the latest grading.
 //
-// Hints for the failing checks come first, in the order of the checks. For each check, the hints for its finding
-// precede those for its name. Hints for a passing check come last. Otherwise, hints keep their order in exercise.md.
+// A hint for "*" comes first. Hints for the failing checks follow, in the order of the checks. For each check, the
+// hints for its finding precede those for its name. Hints for a passing check come last. Otherwise, hints keep their
+// order in exercise.md.
 func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	rank := func(hint int) int {
 		rank := 2 * len(checks)
 		if hint >= len(e.hintTargets) {
 			return rank
+		}
+		if slices.Contains(e.hintTargets[hint], anyVerdict) {
+			return -1
 		}
 		for i, c := range checks {
 			switch targets := e.hintTargets[hint]; {
@@ -146,7 +153,7 @@ func (e *Exercise) CheckHints(solutionChecks []grade.Check) error {
 	}
 	for i, targets := range e.hintTargets {
 		for _, target := range targets {
-			if slices.ContainsFunc(known, func(c grade.Check) bool { return matchesCheck(target, c) }) {
+			if target == anyVerdict || slices.ContainsFunc(known, func(c grade.Check) bool { return matchesCheck(target, c) }) {
 				continue
 			}
 			var all []string

@@ -122,3 +122,23 @@ func TestHintsFollowTheFirstFailure(t *testing.T) {
 		t.Errorf("got hint %d, want the one for the finding", got)
 	}
 }
+
+func TestFirstHintIsAQuestion(t *testing.T) {
+	for _, e := range exercises.All().Exercises {
+		if hint := e.Hints[0]; !strings.Contains(hint, "?") || strings.Contains(hint, "```") {
+			t.Errorf("the first hint of %s must ask a question, without a block of code:\n%s", e.ID, hint)
+		}
+		for _, w := range e.Wrong() {
+			if first := e.NextHint(nil, []grade.Check{{Status: grade.NotYet, Code: w.Finding}}); first != 0 {
+				t.Errorf("%s starts with hint %d after %s; mark the first with <!-- for: * -->", e.ID, first+1, w.Finding)
+			}
+		}
+	}
+}
+
+func TestHintForAnyVerdictPrecedesThatOfTheFailure(t *testing.T) {
+	e, checks := exerciseWithHints(t, "*"), []grade.Check{{Name: "step 2", Status: grade.NotYet}}
+	if first, second := e.NextHint(nil, checks), e.NextHint([]int{3}, checks); first != 3 || second != 2 {
+		t.Errorf("got the hints %d and %d, want 3 and 2", first, second)
+	}
+}
