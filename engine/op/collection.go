@@ -68,13 +68,13 @@ func init() {
 			}
 			return c, nil
 		}), conj),
-		fn1("ToList", func(a any) (any, error) {
+		looking(fn1("ToList", func(a any) (any, error) {
 			if l, ok := a.(*value.List); ok {
 				return l, nil
 			}
 			es, err := Elems("ToList", a)
 			return value.NewList(es...), err
-		}),
+		})),
 		fn1("ToMap", toMap),
 		fn2("ZipMap", zipMap),
 		fn1("Frequencies", frequencies),

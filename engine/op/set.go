@@ -14,13 +14,13 @@ func init() {
 			}
 			return c, nil
 		}), disj),
-		fn1("ToSet", func(a any) (any, error) {
+		looking(fn1("ToSet", func(a any) (any, error) {
 			if s, ok := a.(*value.Set); ok {
 				return s, nil
 			}
 			es, err := Elems("ToSet", a)
 			return value.SetOf(es...), err
-		}),
+		})),
 		setFold("Union", func(a, b *value.Set) *value.Set {
 			if a.Len() < b.Len() {
 				a, b = b, a

@@ -118,6 +118,8 @@ func mustChain(a at, key arg, next *chain) *chain {
 
 const keyed = "a Map, a List (with an index), a record or nil"
 
+const keyedNotSet = keyed + " (for a Set, use SetElem, or NoneElem to add an element)"
+
 // asked is child for a select: of a record, it tells of a key that its type cannot have.
 func asked(a at, e *Env, v, k any) (any, error) {
 	if value.OnLookup.Load() != nil {
@@ -130,8 +132,28 @@ func asked(a at, e *Env, v, k any) (any, error) {
 			return value.Asked(r, e.At, f), nil
 		}
 	}
-	c, _, err := child(a, v, k)
+	c, _, err := selectedChild(a, v, k)
 	return c, err
+}
+
+// selectedChild is like child, but also finds an element in a set, as Clojure's get does.
+func selectedChild(a at, v, k any) (any, bool, error) {
+	switch c := v.(type) {
+	case *value.Set:
+		if elem := value.Match(c, k); c.Has(elem) {
+			return elem, true, nil
+		}
+		return nil, false, nil
+	case Struct:
+		if c.Shape() != ShapeSet {
+			break
+		}
+		if ok, err := c.Has(k); err != nil || !ok {
+			return nil, false, a.wrap(err)
+		}
+		return k, true, nil
+	}
+	return child(a, v, k)
 }
 
 // child returns what is at k in v, and whether it is there.
@@ -162,6 +184,9 @@ func child(a at, v, k any) (any, bool, error) {
 		if there, err := c.Present(); err != nil || !there {
 			return nil, false, a.wrap(err)
 		}
+		return nil, false, a.misfit(v, keyedNotSet)
+	case *value.Set:
+		return nil, false, a.misfit(v, keyedNotSet)
 	}
 	return nil, false, a.misfit(v, keyed)
 }
@@ -210,7 +235,7 @@ func putIn(a at, s Struct, k, nc any) error {
 		if there, err := s.Present(); err != nil || !there && nc == none {
 			return a.wrap(err)
 		}
-		return a.misfit(s, keyed)
+		return a.misfit(s, keyedNotSet)
 	}
 	if nc == none {
 		return a.wrap(s.Delete(k))

@@ -249,7 +249,7 @@ func (r *navigation) originOf(a at, n *Nav, from origin, v any) origin {
 	case "Key", "Must", "Nth":
 		inner, found := r.input, false
 		for _, key := range n.Args {
-			if inner, found, _ = child(a, inner, key); !found {
+			if inner, found, _ = selectedChild(a, inner, key); !found {
 				return origin{kind: assembled}
 			}
 			from = from.child(key)

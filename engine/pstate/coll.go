@@ -92,9 +92,13 @@ func (p *Partition) unreadable(pl *place, at []any) error {
 	if pl.s.Subindexed {
 		what = "subindexed " + kindName(pl.s.Kind)
 	}
+	navigators := "Key, All, MapVals, Submap"
+	if pl.s.Kind == SetSchema {
+		navigators = "SetElem, All, Subselect(All)"
+	}
 	return errcode.SubindexedValue.Errorf(
-		"a %s cannot be read as one value (%s in %s): navigate into it with Key, All, MapVals, Submap or a range",
-		what, keysString(at), p.name)
+		"a %s cannot be read as one value (%s in %s): navigate into it with %s or a range",
+		what, keysString(at), p.name, navigators)
 }
 
 func keysString(at []any) string {

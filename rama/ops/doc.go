@@ -17,7 +17,8 @@
 //
 // Count, IsEmpty, Contains, Get, Nth, First, Last, Not, IsA and the tests of a kind (IsNil, IsMap ...)
 // look at a subindexed structure where it is stored: View(ops.Count) reads its size and nothing else.
-// The others take it as a value, which it is not; go on to its elements in the path.
+// ToList and ToSet read all of its elements. The others take it as a value, which it is not; go on to its elements
+// in the path.
 //
 // A line such as
 //

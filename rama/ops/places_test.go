@@ -104,6 +104,12 @@ func TestStored(t *testing.T) {
 	f("false", in("log", ops.IsA, Map)...)
 	f(`"alice"`, Path(Key("a"), MapVals, Pred(ops.IsA, String))...)
 
+	f(`["x" "y" "z"]`, in("log", ops.ToList)...)
+	f(`#{"x" "y" "z"}`, in("log", ops.ToSet)...)
+	f(`[["a" nil] ["b" 2]]`, in("marks", ops.ToList)...)
+	f("a subindexed map cannot be read as one value", in("rooms", ops.ToList)...)
+	f("a subindexed map cannot be read as one value", in("rooms", ops.ToSet)...)
+
 	f("a subindexed list cannot be read as one value", in("log", ops.Reverse)...)
 	f("a subindexed set cannot be read as one value", in("tags", ops.Second)...)
 }
@@ -113,6 +119,7 @@ func TestWhatLooks(t *testing.T) {
 	want := []string{
 		"Contains", "Count", "First", "Get", "IsA", "IsBool", "IsBytes", "IsDouble", "IsEmpty", "IsList", "IsLong",
 		"IsMap", "IsNil", "IsNumber", "IsRecord", "IsSet", "IsString", "IsUUID", "Last", "Not", "NotNil", "Nth",
+		"ToList", "ToSet",
 	}
 	var got []string
 	for _, n := range op.Names() {
