@@ -39,7 +39,7 @@ func TestDSLReference(t *testing.T) {
 			section = e.Section
 			fmt.Fprintf(&entries, "\n## %s\n", section)
 		}
-		text := e.Markdown()
+		text := entryText(e)
 		if e.ExampleOf != e.Name {
 			link := fmt.Sprintf("See the example of [%s](#%s).", e.ExampleOf, anchors[lessons.EntryOf(e.ExampleOf)])
 			text = strings.Replace(text, "```go\n"+e.Example+"\n```", link, 1)

@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // newHelp returns the "help" command, which explains commands, course terms and DSL names.
@@ -18,8 +19,8 @@ func newHelp(f *flags) *cobra.Command {
 	return &cobra.Command{
 		Use: "help [COMMAND or TERM]", Short: "Show help for a command, or define a term",
 		Long: "Show help for a command. If you give a term from the course, this command shows\nthe term's definition. If " +
-			"you give a name from the DSL, it shows the name's\ndefinition, an example for \"ramaworkshop repl\", and the " +
-			"Clojure and Java\nequivalents. Without an argument, it lists all commands.",
+			"you give a name from the DSL, it shows the name's\nsignature and definition, an example for " +
+			"\"ramaworkshop repl\", and the Clojure\nand Java equivalents. Without an argument, it lists all commands.",
 		Example: "  ramaworkshop help deploy\n  ramaworkshop help depot\n  ramaworkshop help HashPartition\n" +
 			"  ramaworkshop help ops.Inc",
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
@@ -82,7 +83,7 @@ func formatEntries(word string, entries []*lessons.Entry) string {
 			others = append(others, "`"+e.Name+"`")
 			continue
 		}
-		text := "## " + e.Name + "\n\n" + e.Markdown()
+		text := "## " + e.Name + "\n\n" + entryText(e)
 		if in := lessonsWith(typeQualifier.ReplaceAllString(e.Name, "")); len(in) > 0 {
 			text += "\n- Lessons: " + strings.Join(in[:min(3, len(in))], ", ")
 		}
@@ -92,6 +93,14 @@ func formatEntries(word string, entries []*lessons.Entry) string {
 		parts = append(parts, "See also "+strings.Join(others, ", ")+".")
 	}
 	return strings.Join(parts, "\n\n")
+}
+
+// entryText returns the Markdown of an entry, starting with its signature.
+func entryText(e *lessons.Entry) string {
+	if signature := workshop.Signature(e.Name); signature != "" {
+		return "```go\n" + signature + "\n```\n\n" + e.Markdown()
+	}
+	return e.Markdown()
 }
 
 // describedNames returns shell completions for the DSL's identifiers and their Clojure and Java equivalents. Only the

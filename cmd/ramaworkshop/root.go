@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -106,6 +107,10 @@ func newRoot() *cobra.Command {
 		if errors.As(err, &bad) {
 			err = misfit(bad)
 		}
+		var unknown *pflag.NotExistError
+		if errors.As(err, &unknown) {
+			err = withLocalFlag(cmd, unknown)
+		}
 		return fmt.Errorf(`%w; run "%s --help" for usage`, err, cmd.CommandPath())
 	})
 	return root
@@ -184,7 +189,7 @@ func plainArgs(c *cobra.Command) {
 			return fmt.Errorf("%q requires %s\nExample: %s", cmd.CommandPath(), want, strings.TrimSpace(example))
 		}
 		if !cmd.HasParent() {
-			if err := mistyped(cmd, args[0]); err != nil {
+			if err := cmp.Or(ramaCommandError(args[0]), mistyped(cmd, args[0])); err != nil {
 				return err
 			}
 		}

@@ -216,6 +216,7 @@ func (r *Run) Scope() syntax.Scope {
 // route runs an input, or returns the command that it stands for. An error means that the run has ended.
 func (r *Run) route(ctx context.Context, p *paste, text string) (c *clustercmd.Command, ok bool, err error) {
 	s := r.cluster.Selection()
+	text = r.expandSampled(text)
 	short, _ := syntax.Parse(text)
 	switch kind := r.Scope().Classify(text); {
 	case kind == syntax.Word:
@@ -233,7 +234,6 @@ func (r *Run) route(ctx context.Context, p *paste, text string) (c *clustercmd.C
 		const advice = "%s works only in a simulation, and this prompt is connected to a real cluster; enter disconnect first"
 		return nil, r.problem(fmt.Errorf(advice, short.Word)), nil
 	case s.Connected && !s.Opened:
-		short.Args, short.PKey = r.sampled.Expand(short.Args), r.sampled.Expand(short.PKey)
 		c, err := r.cluster.Short(short)
 		return c, r.problem(err), nil
 	case short.Word+" "+short.Args == loadFailure && r.o.Simulated:

@@ -36,6 +36,25 @@ func (c code) initialNames() *idnames.Table {
 // AcceptNames lets the short commands of a real cluster use the names that the panes show for its IDs.
 func (r *Run) AcceptNames(names *idnames.Table) { r.sampled = names }
 
+// expandSampled replaces the names of AcceptNames in a short command, and returns other inputs unchanged. It must
+// precede the classification, because "query count id7115" has the form of the command line "query MODULE NAME".
+func (r *Run) expandSampled(text string) string {
+	if !r.connected() {
+		return text
+	}
+	scope := r.Scope()
+	expanded := r.sampled.Replace(text, func(name string, id uuid.UUID) string {
+		if !scope.Connected && scope.Declares(name) { // the command expands to Go, so it can use that variable
+			return name
+		}
+		return id.String()
+	})
+	if scope.Classify(expanded) != syntax.Short {
+		return text
+	}
+	return expanded
+}
+
 // trackNames names the new IDs in an answer. The user's declarations take precedence over all other names.
 func (p *process) trackNames(a *program.Answer) {
 	if !p.o.Simulated {

@@ -78,11 +78,18 @@ func (s Scope) Classify(text string) Kind {
 		return Line
 	case isShort:
 		return Short
-	case rest == "" && slices.Contains([]string{"exit", "quit", "step"}, word),
+	case rest == "" && slices.Contains([]string{"exit", "quit", "step"}, word), isHelpForName(text),
 		word == "help" && !strings.ContainsAny(rest, "=(+/;\n"):
 		return Word
 	}
 	return Go
+}
+
+// isHelpForName reports whether an input is help and one word. A name such as local-select>, +compound or = looks like
+// part of a Go expression.
+func isHelpForName(text string) bool {
+	word, name := FirstWord(text)
+	return word == "help" && len(strings.Fields(name)) == 1 && !strings.Contains(name, ":=")
 }
 
 // selector matches the start of an input that is meant to select a target, and captures its command. The second
@@ -140,6 +147,8 @@ var (
 		"select": regexp.MustCompile(`^(\$[^\s,]*),?\s*`),
 		"query":  regexp.MustCompile(`^([\pL_][\pL\d_?!-]*)(?:\s+|$)`),
 	}
+	// startsWithUUID matches a value that could otherwise be the name of a query.
+	startsWithUUID = regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f-]{27}`)
 	// quotedName matches a name in quotes, and call a name with arguments in parentheses.
 	quotedName = regexp.MustCompile(`^['"]([^\s'"]+)['"],?\s*`)
 	call       = regexp.MustCompile(`(?s)^([\pL_][\pL\d_?!-]*)\s*\((.*)\)$`)
@@ -180,7 +189,7 @@ func Parse(text string) (c Command, ok bool) {
 	if c.Word == "select" && strings.HasPrefix(c.Args, "{") || c.Word != "select" && continuesGo.MatchString(c.Args) {
 		return Command{}, false
 	}
-	if name := objectName[c.Word]; name != nil {
+	if name := objectName[c.Word]; name != nil && !startsWithUUID.MatchString(c.Args) {
 		c.cutName(name.FindStringSubmatch(c.Args))
 	}
 	return c, true

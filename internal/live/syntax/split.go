@@ -46,6 +46,8 @@ func Next(scope Scope, readLine func(continued bool) (line string, ok bool)) (in
 	s := lineState{shell: isCommandLine(line), short: isShort}
 	if scope.Declares != nil && scope.Classify(line) == Go {
 		s = lineState{}
+	} else if isHelpForName(line) {
+		return strings.TrimSpace(line), true
 	}
 	for ok {
 		kept, complete := s.scan(line)
