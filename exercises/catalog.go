@@ -36,6 +36,8 @@ type Exercise struct {
 	// Commands are what one types to solve an exercise that is done on the cluster of the learner's folder, and graded
 	// by looking at that; "" for all others.
 	Commands string
+	// module is the module that exercise.md names, or "".
+	module string
 	// ThirdParty is set for the exercises of Load and Draft. Their code may open real data while it is graded.
 	ThirdParty bool
 

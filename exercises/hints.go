@@ -46,6 +46,7 @@ func (e *Exercise) readText(text string) error {
 	if ids := d.Directive("continues"); len(ids) > 0 {
 		e.Continues = ids[0]
 	}
+	e.module = cmp.Or(d.Directive("module")...)
 	headings := func(s string) [][]int {
 		comments := lessons.Comments(s)
 		if found := findHintHeadings(blankRanges(s, comments)); lessons.OutsideCode(s, found) {

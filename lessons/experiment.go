@@ -11,7 +11,8 @@ type Experiment struct {
 	Text string
 	// Quote is the first code in Text that occurs in the sample, or "". It is the text to change.
 	Quote string
-	// Offset is the position in the sample's code at which the change starts.
+	// Offset is the position in the sample's code at which the change starts. Unless the sample has a cursor
+	// part, it is guessed from Quote.
 	Offset int
 }
 
@@ -24,6 +25,9 @@ func (l *Lesson) Experiment(i int) Experiment {
 	}
 	e := Experiment{Text: paragraph}
 	e.Quote, e.Offset = findQuote(paragraph, l.Samples[i].Code)
+	if stated := l.Samples[i].cursor; stated != nil {
+		e.Offset = *stated
+	}
 	return e
 }
 

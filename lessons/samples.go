@@ -28,6 +28,8 @@ type Sample struct {
 	Inputs string
 	// Want is the output of the last input, or of the code if there are no inputs. It is nil if it is not specified.
 	Want *string
+	// cursor is the offset in Code at which the experiment starts, or nil if it is not specified.
+	cursor *int
 }
 
 type sampleMarker struct {
@@ -43,7 +45,7 @@ type samplePart struct {
 }
 
 var (
-	partHeader    = regexp.MustCompile(`^-- (\S+)/(setup|inputs|want) --$`)
+	partHeader    = regexp.MustCompile(`^-- (\S+)/(setup|inputs|want|cursor) --$`)
 	sampleInclude = regexp.MustCompile(`^\s*SAMPLE(?: +(\S+))?\s*$`)
 )
 
@@ -130,6 +132,12 @@ func addParts(fsys fs.FS, file string, samples map[string]*Sample) (errs []error
 			s.Inputs = text
 		case p.kind == "want":
 			s.Want = &text
+		case p.kind == "cursor":
+			before, after, marked := strings.Cut(text, "CURSOR")
+			if !marked || strings.Count(s.Code, before+after) != 1 {
+				fail(p.line, "%s must quote code that occurs once in the sample, with CURSOR at the position", header)
+			}
+			s.cursor = new(strings.Index(s.Code, before+after) + len(before))
 		default:
 			s.addSetup(p, samples, fail)
 		}
@@ -148,7 +156,7 @@ func splitParts(text string, fail func(int, string, ...any)) (parts []*samplePar
 		case header != nil:
 			parts = append(parts, &samplePart{sample: header[1], kind: header[2], line: i + 1})
 		case stray, strings.HasPrefix(line, "--") && strings.Contains(line, "/"):
-			fail(i+1, `expected a header: "-- NAME/setup --", "-- NAME/inputs --" or "-- NAME/want --"`)
+			fail(i+1, `expected a header: "-- NAME/setup --", "-- NAME/inputs --", "-- NAME/want --" or "-- NAME/cursor --"`)
 			return nil
 		case len(parts) > 0:
 			parts[len(parts)-1].text += line + "\n"

@@ -40,6 +40,9 @@ func TestMalformedSamples(t *testing.T) {
 	for _, c := range []struct{ more, hidden, want string }{
 		{"", "code\n", "1-l.samples:1: expected a header"},
 		{"", "-- a/setup --\n\n-- a/input --\n", "1-l.samples:3: expected a header"},
+		{"", "-- a/cursor --\nA\n", "1-l.samples:1: a/cursor must quote"},
+		{"", "-- a/cursor --\nCURSOR\n", "1-l.samples:1: a/cursor must quote"},
+		{"", "-- a/cursor --\nZCURSOR\n", "1-l.samples:1: a/cursor must quote"},
 		{"", "\n-- c/want --\n", "1-l.samples:2: there is no sample named c"},
 		{"", "-- a/want --\n-- a/want --\n", "1-l.samples:2: a/want appears twice"},
 		{"", "-- a/setup --\nSAMPLE\nSAMPLE\n", "1-l.samples:3: SAMPLE appears twice"},

@@ -125,3 +125,12 @@ func TestDeployScreens(t *testing.T) {
 		})
 	}
 }
+
+func TestClusterExerciseOpensOnItsModule(t *testing.T) {
+	h := newHarness(t, 80, 24)
+	for id, want := range map[string]string{"more-workers": "TodoAppModule", "busy-task": "Reads", "own-module": ""} {
+		if got := h.open(id).exercise().Prompt().Commands.Module(); got != want {
+			t.Errorf("%s opens on %q, want %q", id, got, want)
+		}
+	}
+}

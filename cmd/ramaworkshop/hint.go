@@ -13,9 +13,9 @@ import (
 
 func newHint(f *flags) *cobra.Command {
 	return onExercise(f, "hint", "Show the next hint for an exercise",
-		`Show the next hint for an exercise. Hints for the checks that failed when the
-exercise was last graded come first. After you have seen all hints, the last one
-is repeated.`,
+		`Show the next hint for an exercise. After the opening question, hints for the
+checks that failed when the exercise was last graded come first. After you have
+seen all hints, the last one is repeated.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			hint, n, err := folder.NextHint(e)
 			if err != nil {

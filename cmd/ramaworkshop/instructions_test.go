@@ -60,16 +60,17 @@ var instructions = map[string]string{
 		also W => Names in Rama
 		also esc => lesson ·
 		also t => Glossary`,
-	"lesson:stream-topologies": `
-		open exercise:mend-the-counts
-		8 => simulated
-		run crash
-		also append Item{"a", "b"}
-		also enter => crashed`,
 	"lesson:two-places": `
-		open exercise:create-list
-		8 => simulated`,
+		open lesson:two-places
+		8 => ▸8 Prompt`,
 	"lesson:hops": `
+		open lesson:hops
+		8 => ▸8 Prompt
+		run crash => fault pending
+		also esc => ? keys
+		also esc
+		also esc => exercises passed
+		also esc
 		solve mend-the-counts
 		open exercise:mend-the-counts => ✓ passed
 		also 6 => ▸6 Source
@@ -101,6 +102,7 @@ var instructions = map[string]string{
 	"lesson:at-least-once": `
 		open exercise:exactly-once
 		also 8 => simulated
+		run reset
 		run crash 3
 		run append Play{"Waterloo", "bob"}
 		run wait
@@ -241,7 +243,7 @@ func TestInstructions(t *testing.T) {
 			continue
 		}
 		t.Run(id, func(t *testing.T) {
-			if id != "quickstart" && id != "lesson:stream-topologies" {
+			if id != "quickstart" && id != "lesson:at-least-once" {
 				suite.OnlyLong(t)
 			}
 			t.Parallel()

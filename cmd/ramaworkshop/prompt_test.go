@@ -128,7 +128,7 @@ func TestPromptOnCall(t *testing.T) {
 	w.expect(paste(lines...), "\n "+log+log[:len(log)-1]+" ")
 	w.expect(paste(`append "a"`, `append Missing{}`, `append "b"`), "Line 1 ran. Line 2 failed. Line 3 did not")
 	w.expect(paste("destroy Log", `append "c"`), "deletes the module Log")
-	w.expect("yes\r", "Log no longer exists; launch it again, or enter use Other", "Log · REAL CLUSTER")
+	w.expect("yes\r", "Log does not exist; launch it, or enter use Other", "Log · REAL CLUSTER")
 	w.expect("use Other\r", "Other · REAL CLUSTER")
 }
 

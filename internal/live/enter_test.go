@@ -58,7 +58,7 @@ func TestModuleChanges(t *testing.T) {
 	u.enter("c.Update(ctx, Visits)", `append "zoe"`).counts(-1)
 	other := strings.ReplaceAll(module, "Visits", "Other")
 	u.enter("var "+other, "c.Launch(ctx, Other, Launch{Tasks: 1})", "use Visits", `c.Destroy(ctx, "Visits")`)
-	u.enter(`append "zoe"`).sees("Visits no longer exists", "use Other").enter("use Other").counts("nil")
+	u.enter(`append "zoe"`).sees("Visits does not exist", "use Other").enter("use Other").counts("nil")
 }
 
 func TestReplayNamesWhatIsNotRepeatable(t *testing.T) {

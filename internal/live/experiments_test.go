@@ -1,6 +1,7 @@
 package live_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,94 +10,98 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
+// experiments has the edits that the lessons suggest, with their results.
+var experiments = []struct{ lesson, sample, old, new, want string }{
+	{"first-module", "guestbook", "Val(0)", "Val(10)", "12"},
+	{"one-platform", "moves", "Rome", "Oslo",
+		"depot:  [[\"ada\" \"Oslo\"] [\"ada\" \"Oslo\"]]\nPState: [[\"ada\" \"Oslo\"]]"},
+	{"tasks", "launch", "4", "8", "*clicks has 8 partitions"},
+	{"tasks", "launch", "4", "6",
+		"launch Clicks: invalid number of tasks, threads or workers: the number of tasks must be a power of two from 1 to 4096, but got 6"},
+	{"tasks", "launch", "4", "1",
+		"launch Clicks: invalid number of tasks, threads or workers: 2 threads for 1 tasks; the number of threads must be from 1 to the number of tasks"},
+	{"running-a-module", "main", `ctx, "alice"`, `ctx, "bob"`, "alice has been here <nil> times"},
+	{"the-goal", "share", "TermVal(true)", "NilToVal(0), Term(ops.Inc)", `{"bob": 2}`},
+	{"logs", "read", "0, 1)", "0, 10)",
+		"DepotInfo{module: \"Numbers\", name: \"*numbers\", partitions: 4}\nPartitionInfo{start: 0, end: 5}\nread *numbers from 0 to 10: offset out of range: valid offsets are from 0 (inclusive) to 5 (exclusive)"},
+	{"partitioners", "hash", `"id"`, `"ID"`,
+		"partition 0 [{\"id\": \"alice\"} {\"id\": \"bob\"} {\"id\": \"alice\"}]\npartition 1 []\npartition 2 []\npartition 3 []"},
+	{"stream-topologies", "count", "LocalSelect", `LocalTransform("$$counts", Key("*k2"), NilToVal(0), Term(ops.Inc)),LocalSelect`,
+		`{"core": 2}`},
+	{"hops", "hop", `HashPartition("*k1"),`, "", "nil"},
+	{"routing", "pkey", `"a"`, `"z"`, `[["e" 1]]`},
+	{"depot-partitioning", "all-after", "Retry: AllAfter", "", "true"},
+	{"shapes", "test-pstate", `, "likes"), TermVal(7)`, `), TermVal(M{"likes": 7})`, `[{"alice": {"likes": 7}}]`},
+	{"refusals", "rejected", `"31"`, "31.0",
+		"path Key(\"alice\", \"age\"): the schema expects Long at \"alice\" \"age\", but got a Double: 31.0\n[{}]"},
+	{"refusals", "rejected", `"31"`, "31", `[{"alice": {"age": 31}}]`},
+	{"refusals", "rejected", `"31"`, "nil", `[{"alice": {"age": nil}}]`},
+	{"selects", "leaves", "MapVals, All", `Key("b1")`,
+		"[{\"a1\": [9 3 6], \"b1\": [0 8]} {\"c1\": [\"x\" \"y\"]}]\n[[9 3 6] [0 8] [\"x\" \"y\"]]\n[[0 8] nil]"},
+	{"selects", "leaves", "MapVals, All", `Must("b1")`,
+		"[{\"a1\": [9 3 6], \"b1\": [0 8]} {\"c1\": [\"x\" \"y\"]}]\n[[9 3 6] [0 8] [\"x\" \"y\"]]\n[[0 8]]"},
+	{"transforms", "terminal", "Term(ops.Inc)", "None", `{"a": [3]}`},
+	{"transforms", "terminal", "Term(ops.Inc)", "TermVal(nil)", `{"a": [nil 3 nil]}`},
+	{"subindexing", "followers", "SetSchema(String)", "SetSchema(String).Subindexed()",
+		`select from $$users: a subindexed set cannot be read as one value (at ["ada" "followers"] in $$users): navigate into it with SetElem, All, Subselect(All) or a range`},
+	{"range-queries", "page", "Max: 2", "IncludeEnd: true, Max: 2", "[40 50]"},
+	{"emitting", "knock", "Emit(\"a knock\"),\n\tops.Println(\"waiting for\", \"*who\"),\n\tEmit(\"another knock\"),", `ops.Println("waiting for", "*who"),`,
+		"waiting for Bob"},
+	{"functions", "celsius", `Times("*above"`, `Times("above"`,
+		`ops.Times takes numbers, but got a String: "above"`},
+	{"once-and-last", "sign", ").Else(\n\t\tEmit(\"not negative\"),\n", "",
+		"sign finished without emitting, but a RamaFn must emit exactly once: check that every branch ends with Emit"},
+	{"taking-apart", "keys", `"b"`, `"c"`, `1 nil {"a": 1, "c": 2}`},
+	{"branches", "conditionals", `Default(ops.Println("*n", "is large")),`, "", "1 is small\n1 is done\n2 is even"},
+	{"who-goes-on", "truthiness", `Filter("*v")`, `Assert("*v", "no value")`, "0 is true\nno value"},
+	{"recursion", "leaves", `Emit("*leaf")`, `Emit(ops.Times("*leaf", 10))`, "10\n200\n3000\n40"},
+	{"loops", "countdown", `Continue(ops.Dec("*i")),`, "", "count 2"},
+	{"closures", "local-fn", "ops.Println", `Let(20).Out("*n"), ops.Println`, "15"},
+	{"macros", "clamp", `GenVar("*limit")`, `"*limit"`, "10 10"},
+	{"what-and-where", "notices", "GlobalP", "AllP",
+		"delivered on task 0\ncounted on task 0\ncounted on task 1\ncounted on task 2\ncounted on task 3"},
+	{"the-data", "register", "TermVal", "Pred(ops.IsNil), TermVal", `"Alice"`},
+	{"two-places", "retry", "Pred(ops.IsNil),", "", "[]"},
+	{"ask-first", "guard", "SetElem(", "View(ops.Contains, ", "alice continues\nbob continues"},
+	{"items", "edit", "Selected", "NotSelected", `["tea" "eggs" "tea"]`},
+	{"order", "bounds", "Filter(", `Filter(ops.Ge("*index", 0)), Filter(`, "index 2 passes"},
+	{"the-last-owner", "delete", `"*listID"), None`, `"*listID"), TermVal(nil)`, `"trip"`},
+	{"at-least-once", "microbatch", "Inc)),", "Inc)), Call(sendEmail),", "Waterloo: 1  emails: 2"},
+	{"at-least-once", "microbatch", "HashP", "Call(sendEmail), HashP", "Waterloo: 1  emails: 2"},
+	{"once-and-for-each", "words", "Invoke(", `Invoke("%words").Out("*word"), Invoke(`,
+		"microbatch 1\nno on task 1\nyes on task 2\nno on task 1\nyes on task 2"},
+	{"aggregators", "totals-template", "Sum", "Min", `{"cents": 300, "orders": 2}`},
+	{"beside-the-app", "buckets", "60_000", "3_600_000", `{"AddTodo": 2}`},
+	{"next-to-the-data", "things", "aggs.Count()", `aggs.SetAgg("*thing")`, `#{"bread" "soup"}`},
+	{"best-of-all", "plays", "AllPartition()", `HashPartition("Help")`, "2"},
+	{"one-page", "towns", "Must", "Key", `{"bob": "Oslo", "carol": "Rome", "zoe": nil}`},
+	{"ticks", "expire", "AllPartition(),", "", "1735689600000"},
+	{"ticks", "clock", "time.Hour", "61 * time.Minute", "[]"},
+	{"invariants", "assume", `like.User != ""`, "true",
+		`The invariant "all likes are stored" fails: ["p1"][""] is false instead of true.`},
+	{"hot-keys", "combine", "Random", "Random, Global",
+		"slow request: 99\n0 hops; work per task: [102 0 0 0]"},
+	{"hot-keys", "combine", "98", "0",
+		"slow request: 4\nslow request: 1\nslow request: 2\nslow request: 5\n3 hops; work per task: [27 23 28 30]"},
+	{"precompute", "levels", ".Subindexed()", "",
+		"scan: 99; rows read: 1, bytes: 497\nlevels: 99; rows read: 2, bytes: 502"},
+	{"long-events", "yield", "YieldIfOvertime(),", "", "802"},
+	{"graphs", "dice", "SetAgg", "VecAgg",
+		"continuing from 1\ncontinuing from 6\ncontinuing from 36\ncontinuing from 216\n"},
+	{"seeks", "decide", `TermVal("busy")`, "None", `{"core": "ok"}`},
+	{"seeks", "release", `Filter(ops.Eq("*claim", "*id")),`, "Filter(true),", "{}"},
+	{"seeks", "release", `Filter(ops.Eq("*claim", "*id")),`, `Filter(ops.Eq("*holder", "*user")),`, "{}"},
+	{"choosing-topologies", "race", `"*orders"`, `"*filled"`, "500"},
+	{"choosing-topologies", "deduplicate", `Filter(ops.IsNil("*seen")),`, "", "1000"},
+	{"choosing-topologies", "cursor", "true", "false", `{2: "jam", 3: "oil"}`},
+	{"backfills", "backfill", "StartFrom: Beginning", "", "1"},
+}
+
 // TestLessonExperiments makes the edits that the lessons suggest, and checks their results.
 func TestLessonExperiments(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
-	for _, c := range []struct{ lesson, sample, old, new, want string }{
-		{"first-module", "guestbook", "Val(0)", "Val(10)", "12"},
-		{"one-platform", "moves", "Rome", "Oslo",
-			"depot:  [[\"ada\" \"Oslo\"] [\"ada\" \"Oslo\"]]\nPState: [[\"ada\" \"Oslo\"]]"},
-		{"tasks", "launch", "4", "8", "*clicks has 8 partitions"},
-		{"tasks", "launch", "4", "6",
-			"launch Clicks: invalid number of tasks, threads or workers: the number of tasks must be a power of two from 1 to 4096, but got 6"},
-		{"tasks", "launch", "4", "1",
-			"launch Clicks: invalid number of tasks, threads or workers: 2 threads for 1 tasks; the number of threads must be from 1 to the number of tasks"},
-		{"running-a-module", "main", `ctx, "alice"`, `ctx, "bob"`, "alice has been here <nil> times"},
-		{"the-goal", "share", "TermVal(true)", "NilToVal(0), Term(ops.Inc)", `{"bob": 2}`},
-		{"logs", "read", "0, 1)", "0, 10)",
-			"DepotInfo{module: \"Numbers\", name: \"*numbers\", partitions: 4}\nPartitionInfo{start: 0, end: 5}\nread *numbers from 0 to 10: offset out of range: valid offsets are from 0 (inclusive) to 5 (exclusive)"},
-		{"partitioners", "hash", `"id"`, `"ID"`,
-			"partition 0 [{\"id\": \"alice\"} {\"id\": \"bob\"} {\"id\": \"alice\"}]\npartition 1 []\npartition 2 []\npartition 3 []"},
-		{"stream-topologies", "count", "LocalSelect", `LocalTransform("$$counts", Key("*k2"), NilToVal(0), Term(ops.Inc)),LocalSelect`,
-			`{"core": 2}`},
-		{"hops", "hop", `HashPartition("*k1"),`, "", "nil"},
-		{"routing", "pkey", `"a"`, `"z"`, `[["e" 1]]`},
-		{"depot-partitioning", "all-after", "Retry: AllAfter", "", "true"},
-		{"shapes", "test-pstate", `, "likes"), TermVal(7)`, `), TermVal(M{"likes": 7})`, `[{"alice": {"likes": 7}}]`},
-		{"refusals", "rejected", `"31"`, "31.0",
-			"path Key(\"alice\", \"age\"): the schema expects Long at \"alice\" \"age\", but got a Double: 31.0\n[{}]"},
-		{"refusals", "rejected", `"31"`, "31", `[{"alice": {"age": 31}}]`},
-		{"refusals", "rejected", `"31"`, "nil", `[{"alice": {"age": nil}}]`},
-		{"selects", "leaves", "MapVals, All", `Key("b1")`,
-			"[{\"a1\": [9 3 6], \"b1\": [0 8]} {\"c1\": [\"x\" \"y\"]}]\n[[9 3 6] [0 8] [\"x\" \"y\"]]\n[[0 8] nil]"},
-		{"selects", "leaves", "MapVals, All", `Must("b1")`,
-			"[{\"a1\": [9 3 6], \"b1\": [0 8]} {\"c1\": [\"x\" \"y\"]}]\n[[9 3 6] [0 8] [\"x\" \"y\"]]\n[[0 8]]"},
-		{"transforms", "terminal", "Term(ops.Inc)", "None", `{"a": [3]}`},
-		{"transforms", "terminal", "Term(ops.Inc)", "TermVal(nil)", `{"a": [nil 3 nil]}`},
-		{"subindexing", "followers", "SetSchema(String)", "SetSchema(String).Subindexed()",
-			`select from $$users: a subindexed set cannot be read as one value (at ["ada" "followers"] in $$users): navigate into it with Key, All, MapVals, Submap or a range`},
-		{"range-queries", "page", "Max: 2", "Max: 2, IncludeEnd: true", "[40 50]"},
-		{"emitting", "knock", "\tEmit(\"a knock\"),\n\tops.Println(\"waiting for\", \"*who\"),\n\tEmit(\"another knock\"),", `ops.Println("waiting for", "*who"),`,
-			"waiting for Bob"},
-		{"functions", "celsius", `Times("*above"`, `Times("above"`,
-			`ops.Times takes numbers, but got a String: "above"`},
-		{"once-and-last", "sign", "\t).Else(\n\t\tEmit(\"not negative\"),\n", "",
-			"sign finished without emitting, but a RamaFn must emit exactly once: check that every branch ends with Emit"},
-		{"branches", "conditionals", `Default(ops.Println("*n", "is large")),`, "", "1 is small\n1 is done\n2 is even"},
-		{"who-goes-on", "truthiness", `Filter("*v")`, `Assert("*v", "no value")`, "0 is true\nno value"},
-		{"recursion", "leaves", `Emit("*leaf")`, `Emit(ops.Times("*leaf", 10))`, "10\n200\n3000\n40"},
-		{"loops", "countdown", `Continue(ops.Dec("*i")),`, "", "count 2"},
-		{"closures", "local-fn", "ops.Println", `Let(20).Out("*n"), ops.Println`, "15"},
-		{"macros", "clamp", `GenVar("*limit")`, `"*limit"`, "10 10"},
-		{"what-and-where", "notices", "GlobalP", "AllP",
-			"delivered on task 0\ncounted on task 0\ncounted on task 1\ncounted on task 2\ncounted on task 3"},
-		{"the-data", "register", "TermVal", "Pred(ops.IsNil), TermVal", `"Alice"`},
-		{"two-places", "retry", "Pred(ops.IsNil),", "", "[]"},
-		{"ask-first", "guard", "SetElem(", "View(ops.Contains, ", "alice continues\nbob continues"},
-		{"items", "edit", "Selected", "NotSelected", `["tea" "eggs" "tea"]`},
-		{"order", "bounds", "Filter(", `Filter(ops.Ge("*index", 0)), Filter(`, "index 2 passes"},
-		{"the-last-owner", "delete", `"*listID"), None`, `"*listID"), TermVal(nil)`, `"trip"`},
-		{"at-least-once", "microbatch", "Inc)),", "Inc)), Call(sendEmail),", "Waterloo: 1  emails: 2"},
-		{"at-least-once", "microbatch", "HashP", "Call(sendEmail), HashP", "Waterloo: 1  emails: 2"},
-		{"once-and-for-each", "words", "Invoke(", `Invoke("%words").Out("*word"), Invoke(`,
-			"microbatch 1\nno on task 1\nyes on task 2\nno on task 1\nyes on task 2"},
-		{"aggregators", "totals-template", "Sum", "Min", `{"cents": 300, "orders": 2}`},
-		{"beside-the-app", "buckets", "60_000", "3_600_000", `{"AddTodo": 2}`},
-		{"next-to-the-data", "things", "aggs.Count()", `aggs.SetAgg("*thing")`, `#{"bread" "soup"}`},
-		{"best-of-all", "plays", "AllPartition()", `HashPartition("Help")`, "2"},
-		{"one-page", "towns", "Must", "Key", `{"bob": "Oslo", "carol": "Rome", "zoe": nil}`},
-		{"ticks", "expire", "AllPartition(),", "", "1735689600000"},
-		{"ticks", "clock", "time.Hour", "61 * time.Minute", "[]"},
-		{"invariants", "assume", `like.User != ""`, "true",
-			`The invariant "all likes are stored" fails: ["p1"][""] is false instead of true.`},
-		{"hot-keys", "combine", "Random", "Random, Global",
-			"slow request: 99\n0 hops; work per task: [102 0 0 0]"},
-		{"hot-keys", "combine", "98", "0",
-			"slow request: 4\nslow request: 1\nslow request: 2\nslow request: 5\n3 hops; work per task: [27 23 28 30]"},
-		{"precompute", "levels", ".Subindexed()", "",
-			"scan: 99; rows read: 1, bytes: 497\nlevels: 99; rows read: 2, bytes: 502"},
-		{"long-events", "yield", "YieldIfOvertime(),", "", "802"},
-		{"graphs", "dice", "SetAgg", "VecAgg",
-			"continuing from 1\ncontinuing from 6\ncontinuing from 36\ncontinuing from 216\n"},
-		{"seeks", "decide", `TermVal("busy")`, "None", `{"core": "ok"}`},
-		{"seeks", "release", `Filter(ops.Eq("*claim", "*id")),`, "Filter(true),", "{}"},
-		{"seeks", "release", `Filter(ops.Eq("*claim", "*id")),`, `Filter(ops.Eq("*holder", "*user")),`, "{}"},
-		{"choosing-topologies", "race", `"*orders"`, `"*filled"`, "500"},
-		{"choosing-topologies", "deduplicate", `Filter(ops.IsNil("*seen")),`, "", "1000"},
-		{"choosing-topologies", "cursor", "true", "false", `{2: "jam", 3: "oil"}`},
-		{"backfills", "backfill", "StartFrom: Beginning", "", "1"},
-	} {
+	for _, c := range experiments {
 		t.Run(c.lesson+"/"+c.sample, func(t *testing.T) {
 			t.Parallel()
 			for _, s := range lessons.Find(lessons.All(), c.lesson).Samples {
@@ -111,5 +116,41 @@ func TestLessonExperiments(t *testing.T) {
 			}
 			t.Error("the lesson has no such sample")
 		})
+	}
+}
+
+// TestExperimentCursors checks that the cursor of each experiment is in the word at which its first edit starts.
+func TestExperimentCursors(t *testing.T) {
+	edits := map[string][2]string{}
+	for _, e := range slices.Backward(experiments) {
+		edits[e.lesson+"/"+e.sample] = [2]string{e.old, e.new}
+	}
+	// Moving a line starts with its removal.
+	edits["stream-topologies/count"] = [2]string{`LocalTransform("$$counts", Key("*k2")`, ""}
+	// These experiments insert code before the text that they quote.
+	edits["order/bounds"] = [2]string{"Filter(", ""}
+	edits["once-and-for-each/words"] = [2]string{"Invoke(", ""}
+	for _, ch := range lessons.All() {
+		for _, l := range ch.Lessons {
+			for i, s := range l.Samples {
+				e := l.Experiment(i)
+				if e.Text == "" {
+					continue
+				}
+				edit, ok := edits[l.ID+"/"+s.Name]
+				if !ok {
+					t.Errorf("%s: add the experiment's edit to experiments", s.At)
+					continue
+				}
+				edited, start := strings.Replace(s.Code, edit[0], edit[1], 1), 0
+				for start < min(len(s.Code), len(edited)) && s.Code[start] == edited[start] {
+					start++
+				}
+				if e.Offset > start || strings.ContainsAny(s.Code[e.Offset:start], "(, \n") {
+					t.Errorf("%s: the cursor is at %.20q, but the edit starts at %.20q; add a cursor part",
+						s.At, s.Code[e.Offset:], s.Code[start:])
+				}
+			}
+		}
 	}
 }

@@ -46,12 +46,13 @@ func (c *Command) expand(ctx context.Context, short syntax.Command) ([]string, e
 	return shortArgs(module, short), nil
 }
 
-// ModuleGone returns the error for a selected module that no longer exists. others are the remaining modules.
+// ModuleGone returns the error for a selected module that was destroyed or has not been launched yet. others are the
+// cluster's modules.
 func ModuleGone(module string, others []string) error {
 	if len(others) == 0 {
-		return fmt.Errorf("the selected module %s no longer exists, and there is no other; launch it again", module)
+		return fmt.Errorf("the selected module %s does not exist, and there is no other; launch it with deploy", module)
 	}
-	return fmt.Errorf("the selected module %s no longer exists; launch it again, or enter use %s", module,
+	return fmt.Errorf("the selected module %s does not exist; launch it, or enter use %s", module,
 		strings.Join(others, " or use "))
 }
 

@@ -45,6 +45,7 @@ func NewExercise(w *Workshop, item int, d *Display) *Exercise {
 	commands := clusterCommands(file)
 	if grading.OnCluster(e) {
 		commands.Connect(commands.Home)
+		commands.Use(e.Module(file))
 	}
 	x := &Exercise{
 		base:     newBase(e.Title, Prompt{Source{file, e.Prompt}, w.Folder.Dir, commands}),
