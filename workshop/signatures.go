@@ -24,20 +24,32 @@ func Signature(name string) string {
 var signatures = sync.OnceValue(func() map[string]string {
 	all := map[string]string{}
 	for _, stub := range [][]byte{ramaStub, opsStub, aggsStub, helpersStub, invariantStub, ramatestStub} {
-		// Ignore the errors of parsing and formatting, because a test compiles the stubs.
+		// Ignore the error, because a test compiles the stubs.
 		f, _ := parser.ParseFile(token.NewFileSet(), "", stub, parser.SkipObjectResolution)
 		ast.FileExports(f)
 		for _, d := range f.Decls {
-			if fn, ok := d.(*ast.FuncDecl); ok {
-				fn.Body = nil
-			}
-			var text strings.Builder
-			_ = format.Node(&text, token.NewFileSet(), d) // without positions, comments leave no empty lines
-			all[strings.TrimPrefix(f.Name.Name+"."+declaredName(d), "rama.")] = text.String()
+			all[strings.TrimPrefix(f.Name.Name+"."+declaredName(d), "rama.")] = formatDeclaration(d)
 		}
 	}
 	return all
 })
+
+// formatDeclaration prints a declaration without a function's body, and without the printer's note on hidden fields.
+func formatDeclaration(d ast.Decl) string {
+	for n := range ast.Preorder(d) {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			n.Body = nil
+		case *ast.StructType:
+			n.Incomplete = false
+		case *ast.InterfaceType:
+			n.Incomplete = false
+		}
+	}
+	var text strings.Builder
+	_ = format.Node(&text, token.NewFileSet(), d) // without positions, comments leave no empty lines
+	return strings.TrimSuffix(text.String(), "{}")
+}
 
 func declaredName(d ast.Decl) string {
 	if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv != nil {

@@ -115,12 +115,12 @@ var clusterRecipes = []recipe{
 	{"exercise:launch-the-app", `status => node\d`},
 	{"lesson:from-a-shell", `
 		append
-		select => "Bob"
+		select => ^Bob$
 		append => User already exists`},
 	{"exercise:sign-up", `
 		CreateUser
 		EditProfileField
-		select $$profiles => "Oslo"`},
+		select $$profiles => ^Oslo$`},
 	{"lesson:update", `deploy => TodoAppModule`},
 	{"lesson:watch", `deploy => (?i)monitoring`},
 	{"exercise:busy-task", `
