@@ -1,6 +1,7 @@
 package clusterview
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -32,7 +33,7 @@ func (s Sample) travel(changes map[partitionKey]change) *stepper.Travel {
 			if changed {
 				before = c.before
 			}
-			e := journal.Entry{Object: o.Name, Task: n, Partition: n}
+			e := journal.Entry{Object: o.Name, Task: n, Partition: n, Millis: c.at.UnixMilli()}
 			if o.IsDepot {
 				j.addRecords(e, before, now)
 				continue
@@ -46,6 +47,11 @@ func (s Sample) travel(changes map[partitionKey]change) *stepper.Travel {
 			last = append(last, failEntry(n, r))
 		}
 	}
+	// The panes prefer the last entries, so those are the records that were seen most recently.
+	rank := map[journal.Kind]int{journal.Append: 1}
+	slices.SortStableFunc(j.marked, func(a, b journal.Entry) int {
+		return cmp.Or(rank[a.Kind]-rank[b.Kind], cmp.Compare(a.Millis, b.Millis))
+	})
 	var entries []*journal.Entry
 	for i, e := range slices.Concat([]journal.Entry{launch}, j.unmarked, j.marked, last) {
 		e.ID, e.Module, e.Millis = int64(i+1), s.Module, s.At.UnixMilli()
