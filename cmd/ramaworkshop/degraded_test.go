@@ -96,7 +96,7 @@ func TestSIGTERMDrainsAppends(t *testing.T) {
 }
 
 // TestPStatePageCountsOmitted checks that the PState page shows how many entries it has omitted. The result of a key
-// search must show this number too.
+// search must show the size of the collection.
 func TestPStatePageCountsOmitted(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -124,6 +124,6 @@ var Ids = Module("Ids", func(setup *Setup, topologies *Topologies) {
 	}
 	l.expect("stored and processed", "append", "Ids", "*ids", "["+strings.Join(ids, ",")+"]")
 	const id = `&#34;r1a2ae70696d-10-\d{3}&#34; `
-	l.awaitPage("/modules/Ids/pstates/$$ids", `#\{(`+id+`){24}… 176 more\}<`)
-	l.awaitPage("/modules/Ids/pstates/$$ids?key=k", `#\{(`+id+`){51}… 149 more\}<`)
+	l.awaitPage("/modules/Ids/pstates/$$ids", `#\{(`+id+`){10}… 190 more\}<`)
+	l.awaitPage("/modules/Ids/pstates/$$ids?key=k", `(?s)200 elements.*-10-149&#34;.*>Next</a>`)
 }

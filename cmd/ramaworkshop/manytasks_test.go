@@ -75,7 +75,7 @@ func TestManyTasks(t *testing.T) {
 		"/topologies/all":          "A stream topology",
 		"/depots/*texts":           "Showing 64 of the ",
 		"/depots/*texts?task=4095": "Task 4095",
-		"/pstates/$$all":           "Showing the non-empty tasks from 0 to 63. The module has 4\u2009096 tasks.",
+		"/pstates/$$all":           ">Next</a>",
 		"/pstates/$$one":           "&#34;alone&#34;",
 		"/workers/0":               "and 2032 more",
 	} {

@@ -18,6 +18,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const webVisitsSource = `package visits
@@ -137,9 +138,9 @@ func TestPages(t *testing.T) {
 		t.Errorf("the lines with nothing are %s", body)
 	}
 	for _, f := range []struct{ pstate, key, want string }{
-		{"$$counts", untrustedText, "<dd><code>1</code></dd>"},
-		{"$$counts", "none", "Key <code>none</code> was not found on any task"},
-		{"$$total", fmt.Sprint(utf8.RuneCountInString(untrustedText)), "<dd><code>1</code></dd>"},
+		{"$$counts", untrustedText, "<pre>1</pre>"},
+		{"$$counts", "none", "not found on any task: none"},
+		{"$$total", fmt.Sprint(utf8.RuneCountInString(untrustedText)), "<pre>1</pre>"},
 		{"$$total", "none", "the key must be a Long, but got none"},
 	} {
 		at := "/modules/" + url.PathEscape("Visits <b>") + "/pstates/" + f.pstate + "?" + url.Values{"key": {f.key}}.Encode()
@@ -147,6 +148,7 @@ func TestPages(t *testing.T) {
 			t.Errorf("%s at %s is %s", f.pstate, f.key, body)
 		}
 	}
+	checkDepotPaging(t, l)
 	for path, code := range map[string]int{
 		"/modules/" + url.PathEscape("Visits <b>") + "/workers/1": 404, "/nodes/node1/profile/all": 400,
 		"/nodes/node1/profile/cpu?seconds=999": 400, "/nodes/none/profile/heap": 404,
@@ -177,6 +179,37 @@ func TestPages(t *testing.T) {
 		t.Errorf("a form of another site gets %v, %v", answer, err)
 	} else {
 		answer.Body.Close()
+	}
+}
+
+// checkDepotPaging fills a partition, and follows the links of its page to both ends.
+func checkDepotPaging(t *testing.T, l *learner) {
+	c, err := rama.OpenCluster(t.Context(), l.nodes()[0].Address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	for range 24 {
+		if _, err := c.Depot("Visits <b>", "*visits").Append(t.Context(), untrustedText); err != nil {
+			t.Fatal(err)
+		}
+	}
+	depot := "/modules/" + url.PathEscape("Visits <b>") + "/depots/*visits"
+	page := l.get(depot+"?from=25", "X-Again", "1")
+	if !strings.Contains(page, "has no offset 25") {
+		t.Errorf("an offset after the end shows %s", page)
+	}
+	for _, step := range [][2]string{
+		{"Older", "14-5"}, {"Older", "9-0"}, {"Newer", "19-10"}, {"Newer", "24-20"}, {"Older", "19-10"}, {"Latest", "24-15"},
+	} {
+		link := regexp.MustCompile(`href="([^"#]+)#records">` + step[0]).FindStringSubmatch(page)
+		if link == nil {
+			t.Fatalf("no link for %v in %s", step, page)
+		}
+		page = l.get(depot+html.UnescapeString(link[1]), "X-Again", "1")
+		if got := regexp.MustCompile(`(?s)^.*?>#(\d+)<.*>#(\d+)<.*`).ReplaceAllString(page, "$1-$2"); got != step[1] {
+			t.Fatalf("%v shows %s", step, got)
+		}
 	}
 }
 

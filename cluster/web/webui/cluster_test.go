@@ -123,7 +123,7 @@ func TestShowWholeEntries(t *testing.T) {
 	for i := range 100 {
 		ids = append(ids, fmt.Sprint("r1a2ae70696d-10-", 100+i))
 	}
-	left := maxElementBytes
+	left := 500
 	sent := value.Beginning(value.NewSet(ids...), &left)
 	whole := regexp.MustCompile(`^#\{("r1a2ae70696d-10-\d{3}" )+… \d+ more\}$`)
 	for maxBytes := 60; maxBytes < 800; maxBytes += 7 {

@@ -85,6 +85,7 @@ func (a *pageRequest) records(c *client.Opened, module, depot string, q partitio
 		from = max(q.Offsets.Start, q.Offsets.End-maxRecords)
 	}
 	to := min(from+maxRecords, q.Offsets.End)
+	q.Older, q.Newer, q.HasOlder = max(q.Offsets.Start, from-maxRecords), to, from > q.Offsets.Start
 	key := fmt.Sprint(module, "/", a.snapshot.State.Modules[module].Now().Number, "/", depot, "/", q.Task)
 	w := a.depots
 	w.mu.Lock()

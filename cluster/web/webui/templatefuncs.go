@@ -15,7 +15,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
-	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/bytesize"
@@ -39,7 +38,7 @@ var funcs = template.FuncMap{
 	"count":    func(n any) string { return groupDigits(toInt64(n)) },
 	"ago":      ago,
 	"show":     formatValue,
-	"element":  formatElement,
+	"keyParam": keyParam,
 	"begin":    truncateHTML,
 	// Show a negative duration as 0. A duration can be negative if its start and end were measured by different clocks.
 	"took": func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() },
@@ -154,8 +153,8 @@ func ago(t time.Time) string {
 	return countNoun(int64(d.Hours()/24), "day") + " ago"
 }
 
-// maxShownBytes limits the length of one value's text on a page.
-const maxShownBytes = 2 << 10
+// maxShownBytes limits the length of one value's text on a page, and maxPageBytes that of all values.
+const maxShownBytes, maxPageBytes = 2 << 10, 80_000
 
 // formatValue formats v, omitting entries until the text fits in about maxBytes. Truncating the text instead could
 // split an entry or cut off a marker such as "… 5 more".
@@ -172,15 +171,6 @@ func formatValue(maxBytes int, v any) string {
 			return truncateHTML(maxBytes, s)
 		}
 	}
-}
-
-// formatElement formats the value of a PState element. It appends "…" to a value that was truncated without a marker,
-// as happens in earlier releases.
-func formatElement(maxBytes int, e pstate.PreviewElem) string {
-	if e.Unmarked() {
-		return formatValue(maxBytes, e.Value) + "…"
-	}
-	return formatValue(maxBytes, e.Value)
 }
 
 // truncateHTML truncates s so that it takes at most maxBytes after HTML escaping. It appends an ellipsis if it has

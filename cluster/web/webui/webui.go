@@ -174,14 +174,18 @@ func withCaching(next http.Handler) http.Handler {
 // isRefresh reports whether a request is an automatic refresh, sent by the page's JavaScript.
 func isRefresh(r *http.Request) bool { return r.Header.Get("X-Again") != "" }
 
+// workerTimeout returns how long a request for a page waits for a worker.
+func workerTimeout(r *http.Request) time.Duration {
+	if isRefresh(r) {
+		return refreshTimeout
+	}
+	return firstRenderTimeout
+}
+
 func (c Cluster) show(
 	w http.ResponseWriter, r *http.Request, name string, body func(a *pageRequest) (string, any, error),
 ) {
-	timeout := firstRenderTimeout
-	if isRefresh(r) {
-		timeout = refreshTimeout
-	}
-	ctx, cancel := context.WithTimeout(r.Context(), timeout)
+	ctx, cancel := context.WithTimeout(r.Context(), workerTimeout(r))
 	defer cancel()
 	a := &pageRequest{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
