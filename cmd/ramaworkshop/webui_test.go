@@ -121,7 +121,9 @@ func TestPages(t *testing.T) {
 			if strings.HasSuffix(to, "/profile/cpu") {
 				to += "?seconds=1"
 			}
-			if !seen[to] {
+			// The data of the monitoring module keeps growing, and each element has a page.
+			isMonitoringData := strings.HasPrefix(to, "/modules/Monitoring/") && strings.Contains(to, "?task=")
+			if !seen[to] && !isMonitoringData {
 				seen[to] = true
 				next = append(next, to)
 			}
