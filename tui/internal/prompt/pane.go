@@ -75,7 +75,7 @@ func (p *Pane) Update(msg tea.Msg) tea.Cmd {
 	if p.Text() == "" {
 		p.hint = live.Hint{}
 	}
-	p.requestHint(p.Text())
+	p.requestHint(p.Text(), p.hint)
 	return cmd
 }
 

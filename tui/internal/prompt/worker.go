@@ -58,6 +58,8 @@ type worker struct {
 	// hintText is the text being typed. needsHint is set until its hint is computed, so that fast typing skips texts.
 	hintText  string
 	needsHint bool
+	// hasHint is set if the pane may be showing a hint. Otherwise an empty hint is no news, and causes no frame.
+	hasHint bool
 	lastInput string
 }
 
@@ -331,10 +333,11 @@ func (w *worker) activity() (lines []string) {
 	return lines
 }
 
-func (w *worker) requestHint(text string) {
+func (w *worker) requestHint(text string, shown live.Hint) {
 	w.locked(func() {
 		if text != w.hintText {
 			w.hintText, w.needsHint, w.news.hint = text, text != "", nil
+			w.hasHint = shown != live.Hint{}
 		}
 	})
 	signal(w.wake)
@@ -344,11 +347,11 @@ func (w *worker) hintJob(text string) job {
 	return job{do: func(ctx context.Context, c Console) error {
 		hint := c.Hint(ctx, text)
 		w.locked(func() {
-			if text == w.hintText {
-				w.news.hint = &hint
+			if text == w.hintText && (w.hasHint || hint != live.Hint{}) {
+				w.news.hint, w.hasHint = &hint, true
+				signal(w.finished)
 			}
 		})
-		signal(w.finished)
 		return nil
 	}}
 }
