@@ -92,7 +92,8 @@ type inspected struct {
 
 func (c *nodeCluster) inspect(ctx context.Context, module string, n int) *inspected {
 	s := startLiveScreen(ctx, func(ctx context.Context, o tui.Options) error {
-		return tui.Inspect(ctx, tui.InspectOptions{Target: clustercmd.At(c.nodes[0].Address(), ""), Module: module, Screen: o})
+		target := clustercmd.At(c.nodes[0].Address(), "")
+		return tui.Inspect(ctx, tui.InspectOptions{Target: target, Module: module, Screen: o})
 	})
 	s.press("2", selectedWord(0))
 	return &inspected{liveScreen: s, module: module, n: n}

@@ -32,10 +32,11 @@ type workbench struct {
 	recorded *runview.Run // the subject's own run
 	job      *job         // nil unless a program is running for the panes
 
-	prompt  promptDock
-	conn    *connection
-	quiz    quiz
-	clojure *translation // of the source
+	prompt     promptDock
+	conn       *connection
+	quiz       quiz
+	inspectors inspectors
+	clojure    *translation // of the source
 }
 
 func newWorkbench(u *window, s subject.Subject, t func(a arrangement, w, h int) tiling) *workbench {
@@ -43,7 +44,7 @@ func newWorkbench(u *window, s subject.Subject, t func(a arrangement, w, h int) 
 	b.ctx, b.cancel = context.WithCancel(u.jobs.ctx)
 	panes := slices.DeleteFunc(s.Panes(), func(p pane.Pane) bool { return p.ID == pane.Cluster })
 	b.arrangement = arrangement{panes: panes, focus: panes[0].ID, shown: map[pane.ID]int{}, tiling: t}
-	b.prompt.bench, b.quiz.bench, b.conn = b, b, newConnection(b)
+	b.prompt.bench, b.quiz.bench, b.inspectors.bench, b.conn = b, b, b, newConnection(b)
 	return b
 }
 
@@ -92,7 +93,7 @@ func (b *workbench) update(msg tea.Msg) tea.Cmd {
 		return b.click(msg)
 	case wheelMsg:
 		if p, ok := b.paneAt(msg.x, msg.y); ok {
-			if !b.moveInInspector(p.id, msg.lines) {
+			if !b.inspectors.move(p.id, msg.lines) {
 				b.scrollOf(p.id).By(msg.lines)
 			}
 		} else if b.prompt.live != nil {
@@ -140,7 +141,7 @@ func (b *workbench) arrangePanes(msg tea.Msg) tea.Cmd {
 	if b.Playing != 0 {
 		frames = min(frames, int(b.ui.pace().interval/frameTime))
 	}
-	return tea.Batch(watch, b.arrangeInspectors(), b.ui.fly(b.Run, msg, frames), b.translateSource())
+	return tea.Batch(watch, b.inspectors.arrange(), b.ui.fly(b.Run, msg, frames), b.translateSource())
 }
 
 // interrupt stops the prompt's code. An open prompt offers ctrl+c for that even if it does not have the focus.
@@ -226,8 +227,8 @@ func (b *workbench) leave() {
 		b.ui.notice = "Stopping Main. The run so far will appear shortly."
 	case b.stopJob():
 		b.ui.notice = "Main was stopped."
-	case b.inspectorReturns():
-		b.inspectorOf(b.focus).Do(browse.Back)
+	case b.inspectors.returns():
+		b.inspectors.of(b.focus).Do(browse.Back)
 	case b.Journal.Filter != "":
 		b.Journal.Filter = ""
 	case b.zoom:

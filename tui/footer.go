@@ -80,9 +80,9 @@ func (b *workbench) rank(a *action) int {
 		runPanes = scope.Partitions | scope.PStates | scope.Journal | scope.Source
 	)
 	switch in := b.ui.scope(); {
-	case (a.id == "leave" && b.inspectorReturns() || a.id == "whole") && b.inspecting(b.focus) != nil:
+	case (a.id == "leave" && b.inspectors.returns() || a.id == "whole") && b.inspectors.shown(b.focus) != nil:
 		return 2
-	case a.id == "find.offset" && b.inspecting(b.focus) != nil:
+	case a.id == "find.offset" && b.inspectors.shown(b.focus) != nil:
 		return 2
 	case a.id == "clojure" && b.ui.over == nil, a.id == "table" && in&scope.Partitions != 0:
 		return 4

@@ -14,23 +14,25 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// This file connects the inspectors of the Partitions and PStates panes to the shown run. On a cluster, the PStates
+// inspectors connects the inspectors of the Partitions and PStates panes to the shown run. On a cluster, the PStates
 // pane is always an inspector.
+type inspectors struct{ bench *workbench }
 
-// inspectorOf returns the inspector of a pane, or nil if the pane has none.
-func (b *workbench) inspectorOf(id pane.ID) *inspector.View {
+// of returns the inspector of a pane, or nil if the pane has none.
+func (in inspectors) of(id pane.ID) *inspector.View {
 	switch id {
 	case pane.Partitions:
-		return &b.Records
+		return &in.bench.Records
 	case pane.PStates:
-		return &b.Entries
+		return &in.bench.Entries
 	}
 	return nil
 }
 
-// inspecting returns the inspector that a pane shows, or nil. The preview of a path takes its place.
-func (b *workbench) inspecting(id pane.ID) *inspector.View {
-	v := b.inspectorOf(id)
+// shown returns the inspector that a pane shows, or nil. The preview of a path takes its place.
+func (in inspectors) shown(id pane.ID) *inspector.View {
+	b := in.bench
+	v := in.of(id)
 	if v == nil || !v.IsOpen() || b.Travel.Matches != nil || b.Kind != runview.Cluster && b.Travel.Module("") == nil {
 		return nil
 	}
@@ -38,7 +40,8 @@ func (b *workbench) inspecting(id pane.ID) *inspector.View {
 }
 
 // reader returns the reader of the shown module, or nil if there is none.
-func (b *workbench) reader() *browse.Reader {
+func (in inspectors) reader() *browse.Reader {
+	b := in.bench
 	if b.Kind == runview.Cluster {
 		return b.conn.data.Sample.Reader
 	}
@@ -48,8 +51,9 @@ func (b *workbench) reader() *browse.Reader {
 	return nil
 }
 
-// shownObject returns the PState that a pane shows, or the depot with records on the selected task. It may return "".
-func (b *workbench) shownObject(id pane.ID) string {
+// object returns the PState that a pane shows, or the depot with records on the selected task. It may return "".
+func (in inspectors) object(id pane.ID) string {
+	b := in.bench
 	m := b.Travel.Module("")
 	if m == nil {
 		return ""
@@ -63,35 +67,34 @@ func (b *workbench) shownObject(id pane.ID) string {
 	return ""
 }
 
-// openInspector returns the inspector of a pane, which it opens if necessary.
-func (b *workbench) openInspector(id pane.ID) *inspector.View {
-	v := b.inspectorOf(id)
+// open returns the inspector of a pane, which it opens if necessary.
+func (in inspectors) open(id pane.ID) *inspector.View {
+	v := in.of(id)
 	if !v.IsOpen() {
-		v.Do(browse.Open(b.shownObject(id), max(0, b.Partitions.SelectedTask())))
+		v.Do(browse.Open(in.object(id), max(0, in.bench.Partitions.SelectedTask())))
 	}
 	return v
 }
 
-// arrangeInspectors starts the reads of the visible inspectors. A journal is read at once, but not during a playback,
+// arrange starts the reads of the visible inspectors. A journal is read at once, but not during a playback,
 // so that all changes of an input are marked together.
-func (b *workbench) arrangeInspectors() (cmd tea.Cmd) {
+func (in inspectors) arrange() (cmd tea.Cmd) {
+	b := in.bench
 	onCluster := b.Kind == runview.Cluster
-	if onCluster && b.shownObject(pane.PStates) != "" {
-		b.openInspector(pane.PStates)
+	if onCluster && in.object(pane.PStates) != "" {
+		in.open(pane.PStates)
 	}
 	if b.ui.tooSmall() || !b.Entries.IsOpen() && !b.Records.IsOpen() {
 		return nil
 	}
 	for _, p := range b.layout().panes {
-		v := b.inspecting(p.id)
-		if v == nil || b.reader() == nil {
+		v := in.shown(p.id)
+		if v == nil || in.reader() == nil || b.prompt.isPlaying() {
 			continue
 		}
-		if !onCluster && !b.prompt.isPlaying() {
-			v.Settle(b.ctx, b.reader(), p.inner().h)
-		} else if !onCluster {
-			continue
-		} else if work := v.Next(b.ctx, b.reader(), p.inner().h); work != nil {
+		if !onCluster {
+			v.Settle(b.ctx, in.reader(), p.inner().h)
+		} else if work := v.Next(b.ctx, in.reader(), p.inner().h); work != nil {
 			cmd = tea.Batch(cmd, b.ui.background(func(context.Context) applyMsg {
 				finish := work()
 				return func() tea.Cmd { finish(); return nil }
@@ -104,12 +107,13 @@ func (b *workbench) arrangeInspectors() (cmd tea.Cmd) {
 	return cmd
 }
 
-// inspectorLines draws the inspector of a pane. On a simulation, the steps of a typed select follow its key.
-func (b *workbench) inspectorLines(v *inspector.View, id pane.ID, w, h int) []string {
+// render draws the inspector of a pane. On a simulation, the steps of a typed select follow its key.
+func (in inspectors) render(v *inspector.View, id pane.ID, w, h int) []string {
+	b := in.bench
 	s := b.conn.data.Setting()
 	var steps []string
 	if b.Kind != runview.Cluster {
-		s = inspector.Setting{Objects: b.reader().Objects, Printer: b.Travel.Keys.Printer()}
+		s = inspector.Setting{Objects: in.reader().Objects, Printer: b.Travel.Keys.Printer()}
 		if b.Travel.AtEnd() {
 			s.Warning = b.Travel.Truncated
 		}
@@ -125,7 +129,8 @@ func (b *workbench) inspectorLines(v *inspector.View, id pane.ID, w, h int) []st
 }
 
 // followInput turns the PStates pane of a simulation to what the entries of an input have read or written.
-func (b *workbench) followInput(entries []*journal.Entry) {
+func (in inspectors) followInput(entries []*journal.Entry) {
+	b := in.bench
 	if b.Entries.Automatic {
 		b.Entries = inspector.View{}
 	}
@@ -157,7 +162,7 @@ func (c *connection) followCommand() {
 	if visit == nil || b.Kind != runview.Cluster || visit.Module != c.data.Sample.Module {
 		return
 	}
-	turns := b.prompt.isFocused() && b.inspectorOf(b.focus) != nil
+	turns := b.prompt.isFocused() && b.inspectors.of(b.focus) != nil
 	if visit.IsAppend {
 		if turns && (b.focus == pane.Partitions || b.Entries.Parent == nil) {
 			b.Records.Close()

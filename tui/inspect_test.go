@@ -31,7 +31,7 @@ func TestInspectorOnASimulation(t *testing.T) {
 	d := startLive(t, 80, 24).open(countsID).save(countsID, misplacedList).press("8").sees("App · simulated")
 	d.press(`for i := range 200 { c.Depot("App", "*in").Append(ctx, `+
 		`M{"user": fmt.Sprint("u", i), "list": fmt.Sprint("l", i), "name": "old"}) }`, "enter")
-	d.press("ctrl+o").sees("$$lists · 2 of 2")
+	d.press("\x0f").sees("$$lists · 2 of 2")
 	d.press(`select $$users Key("u150"), All`, "enter").sees(`▸  "u150"  1 element`)
 	d.press("esc").sees("/ find").press("/", "u77", "enter", "down").sees("enter: $$lists on task")
 	d.press("enter").sees(`▸  "l77"`, "but clients ask task").golden("inspector-misplaced")
@@ -48,8 +48,8 @@ func TestPlainBrowse(t *testing.T) {
 		o := Options{Folder: f, Grader: &fakeGrader{}, Env: env, Plain: true, In: in, Out: out, Console: realConsoles()}
 		withSampleLesson(t, `HashPartition("*name"),`)(&o)
 		return Run(t.Context(), o)
-	}, "lesson hop", "sample 1", "prompt", strings.Repeat("append \"a,  b\"\n", 45), "browse", "browse $$visits nobody",
-		"exit", `browse $$visits "a,  b"`, "browse *visits", "browse *visits 2", "browse previous", "browse next",
+	}, "lesson hop", "sample 1", "prompt", strings.Repeat("append \"a,  b\"\n", 12), "browse", "browse $$visits nobody",
+		"exit", `browse $$visits "a,  b"`, "browse *visits", "browse *visits 0", "browse previous", "browse next",
 		"browse next", "quit")
 	_, got, _ = strings.Cut(got, `Type "browse $$`)
 	compareGolden(t, "plain-browse", got)

@@ -45,9 +45,9 @@ func (b *workbench) showHistory() {
 		}})
 		return
 	}
-	mod, pstate, row := b.Travel.Module(""), b.shownObject(pane.PStates), b.PStates.SelectedPath()
+	mod, pstate, row := b.Travel.Module(""), b.inspectors.object(pane.PStates), b.PStates.SelectedPath()
 	task, keys := row.Task(), row.Keys()
-	if row, ok := b.Entries.Selected(); ok && b.inspecting(pane.PStates) != nil {
+	if row, ok := b.Entries.Selected(); ok && b.inspectors.shown(pane.PStates) != nil {
 		pstate, task, keys = row.Place.Object, row.Task, row.Place.Keys
 	}
 	var selected stepper.Histories

@@ -20,16 +20,16 @@ func (b *workbench) wholeAction() *action {
 	return &action{
 		id: "whole", keys: []string{"enter"}, in: scope.Partitions | scope.PStates | scope.Journal | scope.Cluster,
 		short: "open", rank: 4,
-		long: "open the selection, or follow a value that is a key of a PState",
+		long: "open the selection, or follow a key to its PState",
 		why: func() string {
-			if _, build := b.selectionOutline(); build == nil && b.inspectSelection() == nil {
+			if _, build := b.selectionOutline(); build == nil && b.inspectors.opener() == nil {
 				return "Nothing to open here."
 			}
 			return ""
 		},
 		do: func() tea.Cmd {
 			b.Playing = 0
-			if inspect := b.inspectSelection(); inspect != nil {
+			if inspect := b.inspectors.opener(); inspect != nil {
 				inspect()
 				return nil
 			}
@@ -133,7 +133,7 @@ func (b *workbench) selectionOutline() (title string, build func() *valueview.Ou
 			return stepper.EntryOutline(b.Travel.Describer(), entry, b.Source)
 		}
 	case b.focus == pane.Journal || b.focus == pane.Cluster || mod == nil, b.Kind == runview.Cluster,
-		b.inspecting(b.focus) != nil:
+		b.inspectors.shown(b.focus) != nil:
 		return "", nil
 	case b.focus == pane.Partitions:
 		return "Partitions of " + mod.Name, func() *valueview.Outline {

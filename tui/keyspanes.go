@@ -30,10 +30,10 @@ func (b *workbench) paneKeys() []*action {
 		},
 		{
 			id: "leave", keys: []string{"esc", "b"}, in: scope.Stepper, short: "back", rank: 12,
-			long: "go back: close a value, clear the filter, turn off zoom, or leave this screen",
+			long: "go back from a value, a filter, zoom or this screen",
 			why: func() string {
 				outermost := b.back == nil && b.prompt.mode != promptStepping
-				if outermost && !b.zoom && b.job == nil && b.Journal.Filter == "" && !b.inspectorReturns() {
+				if outermost && !b.zoom && b.job == nil && b.Journal.Filter == "" && !b.inspectors.returns() {
 					return "Nothing to go back to. Press q to quit."
 				}
 				return ""
@@ -43,7 +43,7 @@ func (b *workbench) paneKeys() []*action {
 		{
 			id: "object", keys: []string{"o"}, in: scope.Partitions | scope.PStates | scope.Journal | scope.Cluster,
 			short: "switch", rank: 14,
-			long: "show the next depot or PState; in the Journal, toggle the program output",
+			long: "show the next depot or PState, or the Journal's output",
 			why:  func() string { return b.otherReason() },
 			do:   func() tea.Cmd { b.otherObject(); return nil },
 		},
@@ -65,7 +65,7 @@ func (b *workbench) paneKeys() []*action {
 		{
 			id: "unfold", keys: []string{"f"}, in: scope.PStates, long: "expand or collapse long collections",
 			why: func() string {
-				if b.inspecting(pane.PStates) != nil {
+				if b.inspectors.shown(pane.PStates) != nil {
 					return "Press enter to open a collection."
 				}
 				return ""
@@ -107,7 +107,7 @@ func (b *workbench) paneKeys() []*action {
 			})
 		}
 	}
-	return slices.Concat(out, b.findActions(), digitKeys(^scope.Lesson, b.digitReason, b.focusDigit))
+	return slices.Concat(out, b.inspectors.keys(), digitKeys(^scope.Lesson, b.digitReason, b.focusDigit))
 }
 
 func tableAction(in scope.Set, do func() tea.Cmd) *action {

@@ -207,7 +207,7 @@ func (d *promptDock) stepInput() {
 		b.turnTo(d.live.bestPane())
 	}
 	d.mode, b.Playing = promptStepping, 0
-	b.followInput(nil)
+	b.inspectors.followInput(nil)
 	b.GoTo(d.live.state.From + 1)
 	b.ui.notice = "Press → and ← to step, or esc to return to the prompt."
 }
@@ -231,7 +231,7 @@ func (d *promptDock) showInput(old live.State, oldPane pane.ID) tea.Cmd {
 	// The replay of a file only shows its outcome. Without a file, running the sample is the point.
 	continues := old.Steps != nil && old.Version == l.state.Version
 	if continues {
-		b.followInput(l.state.Entries[min(l.state.From, len(l.state.Entries)):])
+		b.inspectors.followInput(l.state.Entries[min(l.state.From, len(l.state.Entries)):])
 	}
 	if !continues && l.File != "" || b.ui.set.noMotion {
 		return nil

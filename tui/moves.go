@@ -13,7 +13,7 @@ import (
 
 // move moves in the focused pane.
 func (b *workbench) move(d int) {
-	if b.moveInInspector(b.focus, d) {
+	if b.inspectors.move(b.focus, d) {
 		return
 	}
 	switch id := b.focus; id {
@@ -39,7 +39,7 @@ func (b *workbench) move(d int) {
 
 // scrollOf is how far a pane is scrolled.
 func (b *workbench) scrollOf(id pane.ID) *draw.Scroll {
-	if v := b.inspecting(id); v != nil {
+	if v := b.inspectors.shown(id); v != nil {
 		return &v.Scroll
 	}
 	switch id {
@@ -65,7 +65,7 @@ func (b *workbench) sideways(d int) {
 
 // otherObject shows another depot or PState, or the other list of the journal pane.
 func (b *workbench) otherObject() {
-	if v := b.inspecting(b.focus); v != nil {
+	if v := b.inspectors.shown(b.focus); v != nil {
 		v.Do(browse.Next)
 		return
 	}
@@ -88,7 +88,7 @@ func (b *workbench) otherReason() string {
 	case b.focus == pane.Journal, b.focus == pane.Cluster:
 	case mod == nil:
 		return "No module is running at this entry."
-	case b.focus == pane.Partitions && b.inspecting(b.focus) != nil && len(mod.Depots) > 1:
+	case b.focus == pane.Partitions && b.inspectors.shown(b.focus) != nil && len(mod.Depots) > 1:
 	case b.focus == pane.Partitions && len(b.Partitions.VisibleDepots(mod, b.focused().w-2)) == len(mod.Depots):
 		return "All depots are already shown."
 	case b.focus == pane.PStates && len(stepper.PStateNames(mod)) < 2:
@@ -113,7 +113,7 @@ func (b *workbench) copied() (what, text string) {
 	if own := b.find(b.focus).Copy; own != nil {
 		return own()
 	}
-	if v := b.inspecting(b.focus); v != nil {
+	if v := b.inspectors.shown(b.focus); v != nil {
 		if row, ok := v.Selected(); ok {
 			return "the value", valueview.Format(row.Value)
 		}

@@ -37,8 +37,8 @@ func (b *workbench) paneLines(id pane.ID, w, h int) []string {
 	switch {
 	case b.prompt.launchProblem() != "":
 		return prompt.ErrorLines(b.prompt.launchProblem(), w)
-	case b.inspecting(id) != nil && (nothing == "" || b.inspecting(id).Place.Object != ""):
-		return b.inspectorLines(b.inspecting(id), id, w, h)
+	case b.inspectors.shown(id) != nil && (nothing == "" || b.inspectors.shown(id).Place.Object != ""):
+		return b.inspectors.render(b.inspectors.shown(id), id, w, h)
 	case nothing != "":
 		return draw.Wrap(nothing, w)
 	case id == pane.Partitions:

@@ -238,7 +238,7 @@ func Find(q Query) Action {
 			return
 		}
 		if m.IsPrefix && note == "" {
-			note = "no key equals " + q.String() + "; this one starts with it"
+			note = "this key only starts with " + q.String()
 		}
 		b.push(ctx, r, p, m.Position)
 		b.Note = note

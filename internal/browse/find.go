@@ -104,7 +104,9 @@ func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 			return Match{Position: at}, nil
 		}
 	}
-	if prefix != "" && allows(class, value.KindString) && len(s.missing) == 0 {
+	// A longer key must not stand in for an equal one whose task is unavailable.
+	homeAnswered := len(s.missing) == 0 || p.Task == NoTask && s.missing[r.home(ctx, o, prefix, 0)] == nil
+	if prefix != "" && allows(class, value.KindString) && homeAnswered {
 		for _, e := range s.keys(ctx, p, window{at: Position{Edge: AtKey, Key: prefix}, after: 1}) {
 			if key, ok := e.Key.(string); ok && strings.HasPrefix(key, prefix) {
 				return Match{e.Position(), key != prefix}, nil
@@ -204,6 +206,9 @@ func wrongType(q Query, class string, examples []any) error {
 // Links returns the entries that have a value as their key, one for each PState, starting with the PState after that of
 // from. It omits the entry that contains from.
 func (r *Reader) Links(ctx context.Context, from Place, v any) (links []Place) {
+	if value.Size(v) > maxKeyText {
+		return nil
+	}
 	own := slices.IndexFunc(r.Objects, func(o Object) bool { return o.Name == from.Object })
 	for _, o := range slices.Concat(r.Objects[own+1:], r.Objects[:own+1]) {
 		top := Place{Object: o.Name, Task: NoTask}

@@ -67,7 +67,7 @@ func (r *Reader) home(ctx context.Context, o Object, key any, otherwise int) int
 	return otherwise
 }
 
-// read merges the windows of the place's tasks.
+// read reads a window of the value at a place.
 func (r *Reader) read(ctx context.Context, o Object, p Place, w window) (Page, error) {
 	tasks := []int{p.Task}
 	switch {
@@ -79,13 +79,29 @@ func (r *Reader) read(ctx context.Context, o Object, p Place, w window) (Page, e
 	case p.Task < 0 || p.Task >= o.Partitions:
 		return Page{}, fmt.Errorf("%s has no partition %d: its partitions are 0 to %d", o.Name, p.Task, o.Partitions-1)
 	}
+	if len(tasks) <= w.before+w.after || max(w.before, w.after) <= 1 || !o.Keyed {
+		return r.merge(ctx, o, p, tasks, w, w), nil
+	}
+	// Of many tasks, only those whose nearest keys are in the window can have others in it.
+	nearest := r.merge(ctx, o, p, tasks, window{at: w.at, keysOnly: true}, w)
+	tasks = slices.DeleteFunc(tasks, func(task int) bool {
+		return !slices.ContainsFunc(nearest.Elements, func(e Element) bool { return e.Task == task })
+	})
+	page := r.merge(ctx, o, p, tasks, w, w)
+	maps.Copy(page.Missing, nearest.Missing)
+	page.Exists, page.Kind = nearest.Exists, nearest.Kind
+	page.MoreBefore, page.MoreAfter = page.MoreBefore || nearest.MoreBefore, page.MoreAfter || nearest.MoreAfter
+	return page, nil
+}
+
+// merge reads the window asked from each task, and returns the window w of their elements.
+func (r *Reader) merge(ctx context.Context, o Object, p Place, tasks []int, asked, w window) Page {
 	// A further element on each side shows whether there are more. The position's own key may sort before it.
-	wider := w
-	wider.before, wider.after = w.before+1, w.after+2
+	asked.before, asked.after = asked.before+1, asked.after+2
 	readTask := func(ctx context.Context, task int) (Page, error) {
 		switch {
 		case o.IsDepot && len(p.Keys) == 0:
-			return r.readDepot(ctx, o, task, wider)
+			return r.readDepot(ctx, o, task, asked)
 		case p.Task == NoTask && !o.Keyed:
 			e, _, err := r.excerpt(ctx, o, Place{Task: task}, summaryPath(o.Schema, summaryWidths))
 			if err != nil || e.value == nil {
@@ -93,7 +109,7 @@ func (r *Reader) read(ctx context.Context, o Object, p Place, w window) (Page, e
 			}
 			return Page{Elements: []Element{{Value: e.summary(), Task: task, IsPartition: true}}}, nil
 		}
-		return r.readValue(ctx, o, Place{o.Name, task, p.Keys}, wider)
+		return r.readValue(ctx, o, Place{o.Name, task, p.Keys}, asked)
 	}
 	page, missing := Page{Size: value.Uncounted}, Missing{}
 	for _, a := range askAll(ctx, r.Timeouts, tasks, readTask) {
@@ -108,7 +124,7 @@ func (r *Reader) read(ctx context.Context, o Object, p Place, w window) (Page, e
 	}
 	page.Missing = missing
 	page.trim(w)
-	return page, nil
+	return page
 }
 
 // addValues reads the values of a page of top-level keys.

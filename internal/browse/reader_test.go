@@ -251,7 +251,7 @@ func checkPlace(t *rapid.T, r *Reader, p Place, want []Element) {
 func TestPagesAgainstModel(t *testing.T) {
 	suite.OnlyMedium(t)
 	rapid.Check(t, func(t *rapid.T) {
-		s, partitions := genSchema(t, 0), make([]any, rapid.IntRange(1, 3).Draw(t, "tasks"))
+		s, partitions := genSchema(t, 0), make([]any, rapid.IntRange(1, 5).Draw(t, "tasks"))
 		for i := range partitions {
 			partitions[i] = genValue(t, s, new(40))
 		}
@@ -345,7 +345,7 @@ func (s *slowSource) Select(ctx context.Context, name string, n int, p *path.Com
 
 func TestSlowTask(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := OfJournal(recorded(value.MapOf("a", true, "bb", true), value.MapOf("b", true)))
+		r := OfJournal(recorded(value.MapOf("a", true), value.MapOf("b", true)))
 		slow := &slowSource{Source: r.Source}
 		r.Source, r.Timeouts = slow, &Timeouts{Usual: time.Second}
 		slow.delay.Store(int64(3 * time.Second))
