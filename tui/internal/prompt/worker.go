@@ -59,7 +59,7 @@ type worker struct {
 	hintText  string
 	needsHint bool
 	// hasHint is set if the pane may be showing a hint. Otherwise an empty hint is no news, and causes no frame.
-	hasHint bool
+	hasHint   bool
 	lastInput string
 }
 

@@ -122,7 +122,7 @@ func (g grid) holdsValues(tallest int, m *journal.Module, t *Travel) bool {
 	lines, width := g.boxHeight-2, g.boxWidth-draw.CardMargin
 	crowded := g.boxHeight < tallest
 	if crowded && lines < 2*len(m.Objects()) { // a value may share its line with the name of its depot or PState
-		if t.Sampled != nil { // and with a count of any length
+		if s := t.Sampled; s != nil && lines < 2*(len(m.Objects())-len(s.Private)) { // and with a long count
 			return false
 		}
 		width -= len(slices.MaxFunc(m.Objects(), func(a, b string) int { return len(a) - len(b) }))
