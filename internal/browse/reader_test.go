@@ -345,12 +345,16 @@ func (s *slowSource) Select(ctx context.Context, name string, n int, p *path.Com
 
 func TestSlowTask(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := OfJournal(recorded(value.MapOf("a", true), value.MapOf("b", true)))
+		key := "b"
+		for value.TaskOf(key, 2) != 1 {
+			key += "b"
+		}
+		r := OfJournal(recorded(value.MapOf("a", true, key+"x", true), value.MapOf(key, true)))
 		slow := &slowSource{Source: r.Source}
 		r.Source, r.Timeouts = slow, &Timeouts{Usual: time.Second}
 		slow.delay.Store(int64(3 * time.Second))
 		began := time.Now()
-		for _, text := range []string{"b", "c"} {
+		for _, text := range []string{key, "c"} {
 			_, err := r.Find(t.Context(), top, Query{Text: text})
 			if err == nil || strings.Contains(err.Error(), "not found") || !strings.Contains(err.Error(), "task 1: no answer") {
 				t.Errorf("%s: %v", text, err)
@@ -364,6 +368,6 @@ func TestSlowTask(t *testing.T) {
 			t.Errorf("the task got %d requests, and delayed the reads by %v", slow.requests.Load(), took)
 		}
 		time.Sleep(maxWait) // the late answer shows that the task is only slow
-		must(r.Find(t.Context(), top, Query{Text: "b"}))
+		must(r.Find(t.Context(), top, Query{Text: key}))
 	})
 }

@@ -108,13 +108,11 @@ func TestSampler(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for detail, want := range map[bool]string{false: "3 57+5 50 true 5 6", true: "3 0+62 62 false 5 6"} {
-		all := taskReader{c.Router, l.program.last, 0, detail}.read(t.Context()).Partitions
-		in, squares, large := all["*in"], all["$$squares"], all["*large"]
-		got := fmt.Sprintf("%d %d+%d %d %v %d %d", len(all), in.Older, len(in.Records), len(squares.Entries), squares.More,
-			large.newestOffset(), int(large.Older)+len(large.Records))
-		if got != want {
-			t.Errorf("detail = %v: got %s, want %s", detail, got, want)
-		}
+	all := taskReader{c.Router, l.program.last, 0}.read(t.Context()).Partitions
+	in, squares, large := all["*in"], all["$$squares"], all["*large"]
+	got := fmt.Sprintf("%d %d+%d %d %v %d %d", len(all), in.Older, len(in.Records), len(squares.Entries), squares.More,
+		large.newestOffset(), int(large.Older)+len(large.Records))
+	if want := "3 57+5 50 true 5 6"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
