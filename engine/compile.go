@@ -206,9 +206,11 @@ func (c *compiler) source(out *compiled, owner int, src Source) {
 	if err != nil {
 		c.errs = append(c.errs, err)
 	}
+	written, known := handlers(src.In.Var, src.Body)
 	out.sources = append(out.sources, task.Source{
 		Depot: depot, Object: c.num.object(object), At: src.At, Program: p,
 		ID: src.ID, Start: src.Start, Retry: src.Retry, AckAgg: src.AckAgg, Types: c.handledTypes(src, depot),
+		Handlers: written, HandlersKnown: known && depot >= 0 && c.prog.Depots[depot].Migration == nil,
 	})
 }
 

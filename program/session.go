@@ -118,10 +118,11 @@ type Answer struct {
 	StateAt int64
 	// Exited is set if the child process has exited. The session must then be closed.
 	Exited bool
-	// Waited, Matches, Keys, Literals and Main are the results of requests.
+	// Waited, Matches, Keys, Peeked, Literals and Main are the results of requests.
 	Waited   time.Duration
 	Matches  []byte
 	Keys     []string
+	Peeked   *Peeked
 	Literals []string
 	Main     *MainCalls
 }

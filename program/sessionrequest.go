@@ -35,6 +35,8 @@ type Request struct {
 	// Preview asks for Answer.Matches, and Keys for Answer.Keys.
 	Preview *Preview
 	Keys    *KeysRequest
+	// Peek asks for Answer.Peeked.
+	Peek *Peek
 	// Literals asks for the Go syntax of encoded values, with the types of the session.
 	Literals [][]byte
 	// ObserveMain is for the function ObserveMain.
@@ -114,6 +116,8 @@ func (s *sessionChild) do(ctx context.Context, r Request) error {
 		}
 	case s.sim.currentFaults() == nil:
 		err = errors.New("the variable c is not a simulated cluster; enter reset to get one")
+	case r.Peek != nil:
+		out.Peeked, err = s.peek(*r.Peek)
 	case r.Crash != nil && *r.Crash == sched.AnyTask:
 		s.sim.currentFaults().crashLastWriter()
 	case r.Crash != nil:

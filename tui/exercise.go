@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -22,6 +23,7 @@ type exerciseScreen struct {
 	*workbench
 	workshop *workshopUI
 	exercise *subject.Exercise
+	app      appDock
 
 	askedSolution bool // s was pressed while hints were left
 	solution      solutionView
@@ -32,6 +34,7 @@ func (w *workshopUI) openExercise(item int) tea.Cmd {
 	x, onCluster := subject.NewExercise(w.Workshop, item, &w.ui.display), grading.OnCluster(w.Course.Items[item].Exercise)
 	s := &exerciseScreen{workbench: newWorkbench(w.ui, x, exerciseTiling), workshop: w, exercise: x}
 	s.conn.local, s.back = w.cluster, func() { w.goHome(item, "") }
+	s.app = appDock{bench: s.workbench, view: x.App}
 	if onCluster {
 		s.tiling = clusterExerciseTiling
 	}
@@ -53,7 +56,16 @@ func (s *exerciseScreen) close() {
 }
 
 func (s *exerciseScreen) arrange(msg tea.Msg) tea.Cmd {
-	return tea.Batch(s.workbench.arrange(msg), s.followSolution())
+	return tea.Batch(s.app.open(), s.workbench.arrange(msg), s.app.follow(), s.followSolution())
+}
+
+func (s *exerciseScreen) scope() scope.Set { return cmp.Or(s.app.scope(), s.workbench.scope()) }
+
+func (s *exerciseScreen) typing() func(tea.Msg) tea.Cmd {
+	if s.app.scope() == scope.AppText {
+		return s.ui.typeInto(s.app.view.Text, func() {})
+	}
+	return s.workbench.typing()
 }
 
 func (s *exerciseScreen) render() picture {
@@ -64,6 +76,8 @@ func (s *exerciseScreen) render() picture {
 func (s *exerciseScreen) likely() string {
 	switch {
 	case s.quiz.prediction != nil:
+	case s.focus == pane.App:
+		return "app.act"
 	case s.exercise.Attempt.Status() == grade.Passed:
 		return "next"
 	case s.focus == pane.Task:
@@ -118,6 +132,7 @@ func (s *exerciseScreen) handle(ev grading.Event) tea.Cmd {
 // before the save; otherwise the learner keeps looking at what they look at.
 func (s *exerciseScreen) revealVerdict() {
 	switch {
+	case s.usesApp():
 	case s.Kind == runview.Live && s.prompt.mode == promptClosed:
 		s.turnTo(pane.Verdict)
 	case s.Kind == runview.Live:

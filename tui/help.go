@@ -31,7 +31,10 @@ var basicKeys = []action{
 	{keys: []string{"e"}, in: courseScopes | scope.Project, long: "edit the sample or your file; every save is checked"},
 	{keys: []string{"x"}, in: courseScopes | scope.Stepper, long: "run the sample, or your file's Main"},
 	{keys: []string{"8"}, in: courseScopes | scope.Stepper, long: "open the prompt: append a record, and watch it move"},
-	{keys: []string{"left", "right"}, in: courseScopes | scope.Stepper, long: "step back or forward through a run"},
+	{
+		keys: []string{"left", "right"}, in: courseScopes | scope.Stepper, except: scope.App,
+		long: "step back or forward through a run",
+	},
 	{keys: []string{"tab"}, in: courseScopes | scope.Stepper, long: "focus the next pane"},
 	{keys: []string{"h"}, in: courseScopes, long: "show a hint for an exercise"},
 }
@@ -79,7 +82,7 @@ func helpActions(k keymap, s scope.Set) []action {
 	var first, own, others []action
 	list := k.in(s)
 	for _, row := range basicKeys {
-		if row.in&s != 0 {
+		if row.appliesIn(s) {
 			row.section = "Start here"
 			first = append(first, row)
 		}

@@ -16,6 +16,7 @@ type action struct {
 	section section // of the help
 	keys    []string
 	in      scope.Set
+	except  scope.Set // where the keys mean something else, although in applies
 	// short is its word in the footer, "" for one that is not in it; rank orders the footer.
 	short string
 	rank  int
@@ -37,8 +38,8 @@ type section string
 // sections has the order of the help.
 var sections = []section{
 	"Tour", "Chapters", "Lesson", "Samples", "Exercise", "Your own file", "Panes", stepperSection, "Predicting output",
-	"Prompt", "Fault injection", "Comparing runs", "Navigation", "Popups", "Detail view", "Command palette and filters",
-	"Global",
+	"Prompt", "App", "Fault injection", "Comparing runs", "Navigation", "Popups", "Detail view",
+	"Command palette and filters", "Global",
 }
 
 const stepperSection section = "Stepper"
@@ -63,7 +64,7 @@ func newKeymap(parts ...keymap) keymap {
 // find returns the action of a key in a scope, nil when it has none.
 func (k keymap) find(key string, in scope.Set) *action {
 	for _, a := range k {
-		if a.in&in == 0 {
+		if !a.appliesIn(in) {
 			continue
 		}
 		for _, own := range a.keys {
@@ -79,12 +80,14 @@ func (k keymap) find(key string, in scope.Set) *action {
 func (k keymap) in(s scope.Set) []*action {
 	var out []*action
 	for _, a := range k {
-		if a.in&s != 0 {
+		if a.appliesIn(s) {
 			out = append(out, a)
 		}
 	}
 	return out
 }
+
+func (a *action) appliesIn(s scope.Set) bool { return a.in&s != 0 && a.except&s == 0 }
 
 // reason says why an action cannot be done now, "" when it can.
 func (a *action) reason() string {

@@ -3,6 +3,7 @@ package tui
 import (
 	"context"
 	"slices"
+	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -96,6 +97,7 @@ func (b *workbench) paneKeys() []*action {
 		if p.Beside != "" && p.Key != "" {
 			out = append(out, &action{
 				id: "pane." + p.Key, keys: []string{p.Key}, in: scope.Stepper, long: "focus the " + string(p.ID) + " pane",
+				short: strings.ToLower(string(p.ID)), rank: 5, offer: func() bool { return b.focus != p.ID },
 				do: func() tea.Cmd { b.turnTo(p.ID); return nil },
 			})
 		}

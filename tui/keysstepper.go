@@ -14,6 +14,7 @@ func (b *workbench) stepperKeys() []*action {
 	step := func(id, short, long string, rank int, f func() string, keys ...string) *action {
 		return &action{
 			id: "step." + id, keys: keys, in: scope.Stepper, short: short, rank: rank, long: long, why: b.noJournal,
+			except: scope.App,
 			do: func() tea.Cmd {
 				b.Playing = 0
 				b.ui.notice = f()

@@ -34,6 +34,9 @@ const (
 	verdictWidth  = 82
 )
 
+// minAppLanes is the least useful height of the lanes that a narrow window shows below the App pane.
+const minAppLanes = 4
+
 // rect is a part of the screen.
 type rect struct{ x, y, w, h int }
 
@@ -132,6 +135,11 @@ func layout(w, h int, a arrangement) frame {
 		top++
 	}
 	f.panes = []placed{{id: a.focus, group: a.paneIDs(), rect: rect{0, top, w, bottom - top}}}
+	if lanes := (bottom - top) / 3; a.focus == pane.App && !a.zoom && lanes >= minAppLanes {
+		f.panes[0].h -= lanes + 1
+		f.rules = append(f.rules, rect{0, bottom - lanes - 1, w, 1})
+		f.panes = append(f.panes, placed{id: pane.Partitions, rect: rect{0, bottom - lanes, w, lanes}})
+	}
 	return f
 }
 

@@ -154,7 +154,8 @@ func (d *promptDock) focus() {
 		b.conn.focusPrompt()
 		return
 	}
-	if b.Run != d.live.run && b.focus != pane.PStates || !b.stepping() && !b.pinned {
+	hidesRun := b.Run != d.live.run && b.focus != pane.PStates || !b.stepping() && !b.pinned
+	if hidesRun && !b.usesApp() {
 		b.turnTo(d.live.bestPane())
 	}
 	b.show(d.live.run)

@@ -47,7 +47,8 @@ const noClusterJournal = "A real cluster has no journal to step through."
 func (c *connection) focusPrompt() {
 	b := c.bench
 	b.prompt.mode = promptFocused
-	if b.focus != pane.Cluster && b.focus != pane.PStates && c.data.Placeholder() == "" {
+	keepsPane := b.focus == pane.Cluster || b.focus == pane.PStates || b.usesApp()
+	if !keepsPane && c.data.Placeholder() == "" {
 		c.showData()
 	}
 }

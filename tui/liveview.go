@@ -19,6 +19,9 @@ import (
 
 const promptTitle = "8 Prompt"
 
+// minAppPromptRows fits the title, and the append of an action with its result.
+const minAppPromptRows = 4
+
 // arrange derives the layout and the preview from the state of the prompt. It is called after every update.
 func (d *promptDock) arrange() {
 	b := d.bench
@@ -34,6 +37,8 @@ func (d *promptDock) arrange() {
 	switch {
 	case b.ui.promptReason() != "" || b.quiz.prediction != nil:
 		b.promptRows = 0
+	case b.usesApp() && !d.isFocused():
+		b.promptRows = max(minAppPromptRows, b.ui.h/6)
 	case d.mode == promptClosed && !b.pinned:
 		b.promptRows = 1
 	default:

@@ -79,6 +79,10 @@ func (c *fakeConsole) Enter(ctx context.Context, text string) (live.Outcome, err
 	return live.Outcome{}, nil
 }
 
+func (*fakeConsole) Peek(context.Context, program.Peek) (*program.Peeked, error) {
+	return nil, errors.ErrUnsupported
+}
+
 func (*fakeConsole) AcceptNames(*idnames.Table) {}
 
 func (*fakeConsole) Scope() syntax.Scope { return syntax.Scope{} }

@@ -82,6 +82,14 @@ type PState struct {
 	undo  map[int]any // by task: the value before this batch's first write
 }
 
+// Committed returns a task's partition without its uncommitted writes.
+func (p *PState) Committed(task int) any {
+	if before, ok := p.undo[task]; ok {
+		return before
+	}
+	return p.Tasks[task]
+}
+
 // NewFold returns the state before the first entry.
 func NewFold() *Fold { return &Fold{Modules: map[string]*Module{}} }
 

@@ -20,7 +20,8 @@ import (
 //   - Version 6 has no new fields. It signals that the worker's depots have epochs (Program.Epochs).
 //   - Version 7 has no new fields. It signals that the worker accepts FindAppend (Program.FindsAppends).
 //   - Version 8 has no new fields. It signals that both sides understand Located (Program.Redirects).
-const CatalogVersion = 8
+//   - Version 9 added Source.Handlers.
+const CatalogVersion = 9
 
 // redirectsVersion is the first CatalogVersion whose clients and workers understand Located.
 const redirectsVersion = 8
@@ -173,6 +174,10 @@ func (w *wire) sources(ss *[]Source, version int) {
 		in.text(&s.ID)
 		if version > 2 {
 			each(in, &s.Types, (*wire).text)
+		}
+		if version > 8 {
+			each(in, &s.Handlers, (*wire).text)
+			in.flag(&s.HandlersKnown)
 		}
 	})
 }

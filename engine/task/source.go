@@ -21,6 +21,9 @@ type Source struct {
 	AckAgg func(vs []any) (any, error)
 	// Types are the full names of the only record types that the source handles. It is empty if any record may be.
 	Types []string
+	// If HandlersKnown is set, the source acts only on the types in Handlers. Unlike Types, they exclude empty branches.
+	Handlers      []string
+	HandlersKnown bool
 }
 
 // Retry says what happens after a failure.

@@ -39,3 +39,21 @@ func (p *Program) Unhandled(depot string, record any) []string {
 	}
 	return names
 }
+
+// Ignores reports whether stream topologies read a depot, and all are known to have no statements for the records whose
+// type has the given short name.
+func (p *Program) Ignores(depot, typeName string) (ignored bool) {
+	matches := func(name string) bool { return (&value.RecordType{Name: name}).Short() == typeName }
+	for _, stream := range p.Streams {
+		for _, s := range stream.Sources {
+			if p.Depots[s.Depot].Name != depot {
+				continue
+			}
+			if !s.HandlersKnown || slices.ContainsFunc(s.Handlers, matches) {
+				return false
+			}
+			ignored = true
+		}
+	}
+	return ignored
+}

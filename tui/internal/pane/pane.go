@@ -27,6 +27,9 @@ const (
 	Cost       ID = "Cost"
 )
 
+// App is the pane in which the learner uses the to-do app.
+const App ID = "App"
+
 // OfRun lists the panes that show a position in a run.
 var OfRun = []ID{Partitions, PStates, Journal, Source}
 
@@ -39,7 +42,7 @@ type Pane struct {
 	Key string
 	// Keys is the scope of the key bindings that apply while the pane has the focus, if it has any of its own.
 	Keys scope.Set
-	// Beside is the pane whose box this one shares in a large window. A pane that is not one of the constants needs it.
+	// Beside is the pane whose box this one shares in a large window. A pane without a place of its own needs it.
 	Beside ID
 
 	// Render returns at most h lines of w cells. shown is the run that the workbench shows.

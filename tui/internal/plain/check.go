@@ -146,6 +146,9 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 	switch a.Result.Verdict.Status {
 	case grade.Passed:
 		p.say(`Exercise complete: %s. Type "next" to continue.`, a.Holding())
+		if p.opened != nil && p.opened.App != nil {
+			p.say(`Type "app" to see your app as its users do.`)
+		}
 		return
 	case grade.CouldNotJudge:
 		p.say("Your file could not be graded. This is not your fault and does not count against you. %s",

@@ -76,6 +76,7 @@ func (p *workshopMode) courseWords() []word {
 		{name: "why", does: "list the records behind the verdict's wrong value", do: p.why},
 		{name: "try", does: "repeat the failed check at the prompt", do: p.tryCheck},
 		{name: "cost", args: "[NOTE]", does: "show the cost report, or a note's event", do: p.cost},
+		{name: "app", does: "show the to-do app as its two users see it", do: p.app},
 		{name: "run", does: "run the file's Main and show its output", do: p.runMain},
 		{name: "watch", does: "grade the file on every save, until you press enter", do: p.watch},
 		{name: "hint", does: "show the next hint", do: p.hint},

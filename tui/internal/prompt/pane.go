@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -26,6 +27,7 @@ type Console interface {
 	SetSample(ctx context.Context, s *lessons.Sample) error
 	Complete(ctx context.Context, text string, cursor int) (from int, list []live.Completion)
 	Hint(ctx context.Context, text string) live.Hint
+	Peek(ctx context.Context, request program.Peek) (*program.Peeked, error)
 	Scope() syntax.Scope
 	State() (live.State, error)
 	Close()
@@ -38,7 +40,7 @@ type Options struct {
 	History workshop.Typed
 }
 
-// Pane is a prompt. Except for Serve and Await, its methods must be called from the goroutine of the user interface.
+// Pane is a prompt. Except for Serve, Await and Use, its methods must be called from the user interface's goroutine.
 type Pane struct {
 	*worker
 	editor   *Editor
@@ -99,6 +101,12 @@ func (p *Pane) Submit() (notice string) {
 	p.suggestion = ""
 	p.Enter(text)
 	return ""
+}
+
+// EnterFor enters an input on the user's behalf. It can be recalled, and the unsubmitted input stays.
+func (p *Pane) EnterFor(text string) {
+	p.editor.o.Typed, p.scrollUp = append(p.editor.o.Typed, text), 0
+	p.addInput(func(ctx context.Context, c Console) (live.Outcome, error) { return c.Enter(ctx, text) })
 }
 
 // Interrupt stops the running code, or else clears the line, cancels a question or stops the newest command. It reports

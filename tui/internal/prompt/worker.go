@@ -368,3 +368,19 @@ func (w *worker) complete(text string, cursor int) (int, []live.Completion) {
 		return cursor, nil
 	}
 }
+
+// Use calls read between two inputs, and waits for it. It returns false if the prompt ends first.
+func (w *worker) Use(read func(context.Context, Console)) bool {
+	done := make(chan struct{})
+	w.add(job{do: func(ctx context.Context, c Console) error {
+		read(ctx, c)
+		close(done)
+		return nil
+	}})
+	select {
+	case <-done:
+		return true
+	case <-w.ctx.Done():
+		return false
+	}
+}

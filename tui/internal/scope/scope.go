@@ -44,10 +44,13 @@ const (
 	TourName  // the learner types a name
 	Sample    // a sample of a lesson is edited
 	SampleRun // a pane beside a lesson
+	App
+	AppMenu // an action of the App pane is chosen
+	AppText // its text is typed
 )
 
 // Text is what lies over a screen and is read, and not gone through row by row.
 const Text = Help | Hints | Solution | Notes | Names
 
 // Panes has the scope of every pane.
-const Panes = Task | Verdict | Review | Partitions | PStates | Journal | Source | Cluster | Cost | OtherPane
+const Panes = Task | Verdict | Review | Partitions | PStates | Journal | Source | Cluster | Cost | App | OtherPane

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/costview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
@@ -25,7 +26,8 @@ type Exercise struct {
 	Exercise *exercises.Exercise
 	Item     int // its index in the course
 	Attempt  *verdictview.Attempt
-	Asked    bool // the learner has asked for a verdict
+	Asked    bool      // the learner has asked for a verdict
+	App      *app.View // nil unless the exercise runs the to-do app
 
 	workshop *Workshop
 	display  *Display
@@ -50,6 +52,9 @@ func NewExercise(w *Workshop, item int, d *Display) *Exercise {
 		base:     newBase(e.Title, Prompt{Source{file, e.Prompt}, w.Folder.Dir, commands}),
 		Exercise: e, Item: item, Attempt: w.Attempt(e), workshop: w, display: d,
 	}
+	if app.RunsIn(e) {
+		x.App = &app.View{}
+	}
 	x.FollowFiles()
 	if x.Attempt.Status() != "" {
 		x.StoreVerdict()
@@ -62,6 +67,18 @@ func (x *Exercise) Keys() scope.Set { return scope.Exercise }
 
 // Panes implements Subject.
 func (x *Exercise) Panes() []pane.Pane {
+	if x.App == nil {
+		return x.numberedPanes()
+	}
+	return append(x.numberedPanes(), pane.Pane{
+		ID: pane.App, Key: "A", Keys: scope.App, Beside: pane.Task, Scroll: &x.App.Scroll, Move: x.App.Move,
+		Render: func(w, h int, shown *runview.Run) []string {
+			return x.App.Render(w, h, shown, x.display.Focus == pane.App)
+		},
+	})
+}
+
+func (x *Exercise) numberedPanes() []pane.Pane {
 	a := x.Attempt
 	task := pane.Pane{
 		Scroll: &x.task.Scroll,
@@ -136,6 +153,8 @@ func (x *Exercise) Continuation() string {
 		return "No exercises remain. Press esc to return to the chapters."
 	case n < x.Item:
 		return "Press n to return to an unfinished part of the course: " + c.Items[n].Title() + "."
+	case x.App != nil && x.display.Focus != pane.App:
+		return "Press n to continue, or A to use your app."
 	}
 	return "Press n to continue."
 }

@@ -1,0 +1,167 @@
+package tui
+
+import (
+	"context"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+)
+
+// appDock connects the App pane to the prompt's target.
+type appDock struct {
+	bench *workbench
+	view  *app.View // nil if the exercise has no app
+	turn  int       // the turn in which the pane last opened the prompt
+	// read identifies the state of the simulation that was last read. watch is nil unless a cluster is being read.
+	read    *program.Steps
+	reading bool
+	watch   *clusterWatch
+}
+
+// appInterval is the pause between two reads of a real cluster.
+const appInterval = 300 * time.Millisecond
+
+// usesApp reports whether the App pane has the focus, or gets it back when the prompt is closed.
+func (b *workbench) usesApp() bool { return b.focus == pane.App && b.prompt.live != nil }
+
+// open starts the prompt and shows its tasks, if the pane has just received the focus.
+func (d *appDock) open() (cmd tea.Cmd) {
+	b := d.bench
+	if b.focus != pane.App || d.turn == b.shown[pane.App] || b.ui.promptReason() != "" {
+		return nil
+	}
+	d.turn = b.shown[pane.App]
+	if !b.prompt.isFocused() {
+		cmd = b.prompt.open()
+		b.prompt.close()
+	}
+	b.raise(pane.Partitions)
+	return cmd
+}
+
+// follow keeps a visible pane up to date.
+func (d *appDock) follow() tea.Cmd {
+	b := d.bench
+	l, visible := b.prompt.live, d.view != nil && b.sees(pane.App)
+	var key watchKey
+	if visible && b.conn.connected {
+		key, d.read = watchKey{active: true, target: b.conn.target}, nil
+	}
+	watch := b.conn.replaceWatch(&d.watch, key, d.watchCluster)
+	simulated := visible && !b.conn.connected && l != nil
+	if !simulated || d.reading || d.read == l.state.Steps {
+		return watch
+	}
+	d.read, d.reading = l.state.Steps, true
+	return b.ui.background(func(context.Context) applyMsg {
+		var s *app.Snapshot
+		ran := l.pane.Use(func(ctx context.Context, c prompt.Console) { s = app.Read(ctx, app.Simulation(c.Peek), nil) })
+		return func() tea.Cmd {
+			d.reading = false
+			if ran && !b.conn.connected {
+				d.view.Update(s, d.names(), l.state.Stale)
+			}
+			return nil
+		}
+	})
+}
+
+func (d *appDock) watchCluster(w *clusterWatch) {
+	c := &app.Cluster{Target: w.target}
+	defer c.Close()
+	for previous := new(app.Snapshot); w.ctx.Err() == nil; {
+		s := app.Read(w.ctx, c, previous)
+		w.send(func() { d.view.Update(s, d.names(), false) })
+		previous = s
+		select {
+		case <-w.ctx.Done():
+		case <-time.After(appInterval):
+		}
+	}
+}
+
+// names returns the names that the IDs have in the lanes.
+func (d *appDock) names() *idnames.Table {
+	if c := d.bench.conn; c.connected {
+		return c.data.Travel.Keys.Names()
+	}
+	return d.bench.prompt.live.state.Names
+}
+
+// enter takes the next step of an action, the last of which enters its append at the prompt.
+func (d *appDock) enter() tea.Cmd {
+	input := d.view.Enter()
+	if input == "" {
+		return nil
+	}
+	b := d.bench
+	p, names := b.prompt.live.pane, d.names()
+	if b.conn.connected {
+		p.AcceptNames(names)
+		if b.conn.commands.Module() != app.Module {
+			input = "use " + app.Module + "\n" + input
+		}
+	}
+	p.EnterFor(names.Apply(input))
+	return nil
+}
+
+// scope returns the scope of the open menu or text field, or 0.
+func (d *appDock) scope() scope.Set {
+	switch {
+	case d.bench.focus != pane.App || d.bench.prompt.isFocused():
+	case d.view.Text != nil:
+		return scope.AppText
+	case d.view.Choosing():
+		return scope.AppMenu
+	}
+	return 0
+}
+
+func (d *appDock) keys() []*action {
+	if d.view == nil {
+		return nil
+	}
+	return []*action{
+		{
+			id: "app.act", keys: []string{"enter"}, in: scope.App, short: "actions", rank: 1,
+			long: "in the App pane: act on the selected row", do: d.enter,
+			why: func() string {
+				if l := d.bench.prompt.live; l == nil || l.pane.Exited() {
+					return "The app needs the prompt, which is not running. Press 8 to start it."
+				}
+				if !d.view.HasActions() {
+					return "There is nothing to act on here."
+				}
+				return ""
+			},
+		},
+		{
+			id: "app.user", keys: []string{"right", "left"}, in: scope.App, short: "other user", rank: 2,
+			long: "in the App pane: switch to the other user", do: func() tea.Cmd { d.view.SwitchUser(); return nil },
+		},
+		{
+			id: "app.confirm", keys: []string{"enter"}, in: scope.AppMenu | scope.AppText, short: "confirm", rank: 1,
+			long: "confirm the selected action, or the typed text", do: d.enter,
+		},
+		{
+			id: "app.previous", keys: []string{"left", "up"}, in: scope.AppMenu, short: "previous", rank: 2,
+			long: "select the previous action", do: func() tea.Cmd { d.view.Move(-1); return nil },
+		},
+		{
+			id: "app.next", keys: []string{"right", "down", "tab"}, in: scope.AppMenu, short: "next", rank: 2,
+			long: "select the next action", do: func() tea.Cmd { d.view.Move(1); return nil },
+		},
+		{
+			id: "app.cancel", keys: []string{"esc", "ctrl+c"}, in: scope.AppMenu | scope.AppText, short: "cancel", rank: 3,
+			long: "cancel the action", do: func() tea.Cmd { d.view.Cancel(); return nil },
+		},
+	}
+}

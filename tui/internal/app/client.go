@@ -1,0 +1,128 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/program"
+)
+
+// Client reads from the module. It is a [Simulation] or a [Cluster].
+type Client interface {
+	describe(ctx context.Context) (p *task.Program, nowMillis int64, err error)
+	// run stores the outcome of each read in it. An error applies to all of them.
+	run(ctx context.Context, reads []*read) error
+}
+
+// Simulation reads through the method Peek of a live.Run.
+type Simulation func(context.Context, program.Peek) (*program.Peeked, error)
+
+func (peek Simulation) describe(ctx context.Context) (*task.Program, int64, error) {
+	got, err := peek(ctx, program.Peek{Module: Module})
+	if err != nil {
+		return nil, 0, err
+	}
+	p, err := task.DecodeCatalog(got.Catalog)
+	return p, got.NowMillis, err
+}
+
+func (peek Simulation) run(ctx context.Context, reads []*read) error {
+	request := program.Peek{Module: Module}
+	for _, r := range reads {
+		encoded, err := path.Encode(nil, r.path.Nav(), func(f *path.Func) (string, error) { return f.Name, nil })
+		if err != nil {
+			return err
+		}
+		request.Reads = append(request.Reads, program.PeekRead{PState: r.pstate, Path: encoded})
+	}
+	got, err := peek(ctx, request)
+	if err != nil {
+		return err
+	}
+	for i, r := range reads {
+		values, err := value.Decode(got.Values[i])
+		if err != nil {
+			return err
+		}
+		r.values = elements(values)
+		if got.Errors[i] != "" {
+			r.err = errors.New(got.Errors[i])
+		}
+	}
+	return nil
+}
+
+// Cluster reads from a real cluster. It connects when necessary, and must be closed.
+type Cluster struct {
+	Target clustercmd.Target
+	opened *client.Opened
+}
+
+// answerTimeout bounds the time for which an unavailable task delays the data of the others.
+const answerTimeout = 2 * time.Second
+
+var errNoAnswer = fmt.Errorf("no answer within %v", answerTimeout)
+
+// Close closes the connection.
+func (c *Cluster) Close() {
+	if c.opened != nil {
+		_ = c.opened.Close() // the client has only read
+		c.opened = nil
+	}
+}
+
+// use calls f with a connection and a time limit. After a failure, the next call connects again, to any node.
+func (c *Cluster) use(ctx context.Context, f func(context.Context) error) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	defer cancel()
+	if c.opened == nil {
+		if c.opened, err = c.Target.Open(ctx); err != nil {
+			return orTimeout(ctx, err)
+		}
+	}
+	opened := c.opened
+	stop := context.AfterFunc(ctx, func() { _ = opened.Close() }) // nothing else interrupts the wait for a worker
+	err = f(ctx)
+	if !stop() || err != nil {
+		c.Close()
+	}
+	return orTimeout(ctx, err)
+}
+
+// orTimeout replaces the error of a call that has run out of time.
+func orTimeout(ctx context.Context, err error) error {
+	if err != nil && ctx.Err() != nil {
+		return errNoAnswer
+	}
+	return err
+}
+
+func (c *Cluster) describe(ctx context.Context) (p *task.Program, nowMillis int64, err error) {
+	err = c.use(ctx, func(context.Context) (err error) {
+		p, err = c.opened.Program(Module)
+		return err
+	})
+	return p, time.Now().UnixMilli(), err
+}
+
+func (c *Cluster) run(ctx context.Context, reads []*read) error {
+	return c.use(ctx, func(ctx context.Context) error {
+		var wg sync.WaitGroup
+		for _, r := range reads {
+			wg.Go(func() {
+				values, err := c.opened.Select(ctx, Module, r.pstate, r.path, nil)
+				r.values, r.err = values, orTimeout(ctx, err)
+			})
+		}
+		wg.Wait()
+		return nil
+	})
+}

@@ -1,0 +1,188 @@
+package app
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// row is a line of one user's side.
+type row struct {
+	// id lets the selection follow the row when the data changes.
+	id      string
+	depth   int
+	text    string
+	remark  string // follows the text in plain mode, where the user types the IDs
+	actions []action
+	wraps   bool // the row is whole even if it is not selected
+}
+
+// maxText is the number of cells above which a stored value is shortened.
+const maxText = 400
+
+// show makes a stored value safe to print. A string appears without quotes.
+func show(v any) string {
+	if s, ok := v.(string); ok && s != "" {
+		return brief.Text(value.Escape(s), maxText)
+	}
+	return brief.Value(v, maxText)
+}
+
+// edit asks for text. It starts with the old value if a one-line field can hold that unchanged.
+func edit(label string, old any) typed {
+	if s, ok := old.(string); ok && s == draw.Sanitize(value.Escape(s)) {
+		return typed{label, s}
+	}
+	return typed{label: label}
+}
+
+func problem(depth int, text string, actions ...action) row {
+	return row{id: text, depth: depth, text: draw.Warning.Render("! " + value.Escape(text)), actions: actions, wraps: true}
+}
+
+func button(id string, depth int, a action) row {
+	return row{id: id + a.label, depth: depth, text: draw.Muted.Render("+ " + a.label), actions: []action{a}}
+}
+
+func omitted(id string, depth, n int, noun string) []row {
+	if n <= 0 {
+		return nil
+	}
+	return []row{{id: id + noun, depth: depth, text: draw.Muted.Render("… " + plural.Count(n, noun) + " not shown")}}
+}
+
+// failure returns a row for the error of a read, if it has one.
+func (r *read) failure(depth int, names *idnames.Table) []row {
+	if r.err == nil {
+		return nil
+	}
+	text := names.Apply(fmt.Sprintf("%s[%s]: %v.", r.pstate, value.String(r.key), r.err))
+	if len(r.values) > 0 {
+		text += " " + showingEarlier
+	}
+	return []row{problem(depth, text)}
+}
+
+const showingEarlier = "Showing the last answer."
+
+// rows returns the side of users[side].
+func (s *Snapshot) rows(side int, names *idnames.Table) []row {
+	user := users[side]
+	r := s.reads[entry{profiles, user}]
+	if r == nil {
+		return nil
+	}
+	name, location := r.field(nameField), r.field(locationField)
+	signUp := createUser.action("sign up", freshID{}, user, typed{"name", draw.Capitalize(user)})
+	profile := button("", 0, signUp)
+	if name != nil {
+		signUp.label = "sign up again"
+		profile.text, profile.actions = show(name), []action{
+			editProfile.action("edit location", user, "location", edit("location", location)),
+			editProfile.action("edit name", user, "name", edit("name", name)), signUp,
+		}
+	}
+	if location != nil {
+		profile.text += draw.Muted.Render(" · ") + show(location)
+	}
+	ids := elements(r.field(listsField))
+	rows := append([]row{profile}, r.failure(0, names)...)
+	rows = append(rows, omitted("", 0, r.count(listCountField)-len(ids), "list")...)
+	for _, v := range ids {
+		if id, ok := v.(uuid.UUID); ok {
+			rows = append(rows, s.listRows(side, id, names)...)
+		} else {
+			rows = append(rows, problem(0, "The list ID "+brief.Value(v, maxText)+" is not a UUID."))
+		}
+	}
+	return append(rows, button("", 0, createList.action("list", freshID{}, user, typed{label: "new list"})))
+}
+
+func (s *Snapshot) listRows(side int, id uuid.UUID, names *idnames.Table) []row {
+	r, user, other, key := s.reads[entry{lists, id}], users[side], users[1-side], id.String()
+	actions := []action{shareList.action("share with "+other, user, id, other), removeList.action("remove", id, user)}
+	switch {
+	case len(r.values) > 0:
+	case r.err != nil:
+		return r.failure(0, names)
+	default:
+		return []row{problem(0, names.Apply(key)+" is in the profile, but a client does not find it in $$lists.", actions...)}
+	}
+	var owners []string
+	for _, owner := range elements(r.field(ownersField)) {
+		owners = append(owners, show(owner))
+	}
+	if more := r.count(ownerCountField) - len(owners); more > 0 {
+		owners = append(owners, fmt.Sprint(more, " more"))
+	}
+	title := draw.Title.Render(show(r.field(nameField))) + "  " + draw.Muted.Render(strings.Join(owners, ", "))
+	rows := []row{{id: key, text: title, remark: " (" + names.Apply(key) + ")", actions: actions}}
+	rows = append(rows, r.failure(1, names)...)
+	items, total := elements(r.field(itemsField)), r.count(itemCountField)
+	for i, item := range items {
+		rows = append(rows, itemRow(id, item, i, total, names))
+	}
+	rows = append(rows, omitted(key, 1, total-len(items), "item")...)
+	return append(rows, button(key, 1, addTodo.action("item", id, freshID{}, typed{label: "new item"})))
+}
+
+func itemRow(list uuid.UUID, item any, index, total int, names *idnames.Table) row {
+	todoID, _ := brief.At(item, "todoID")
+	completed, _ := brief.At(item, "completed")
+	content, hasContent := brief.At(item, "content")
+	id, hasID := todoID.(uuid.UUID)
+	done, hasState := completed.(bool)
+	if !hasID || !hasContent || !hasState {
+		return problem(1, brief.Value(item, maxText)+" is not an item with todoID, content and completed.")
+	}
+	box, toggle := "[ ] ", "complete"
+	if done {
+		box, toggle = draw.Success.Render("[x] "), "reopen"
+	}
+	actions := []action{
+		editTodo.action(toggle, list, id, "completed", !done),
+		editTodo.action("edit", list, id, "content", edit("item", content)),
+	}
+	if index > 0 {
+		actions = append(actions, moveTodo.action("move up", list, id, index-1))
+	}
+	if index < total-1 {
+		actions = append(actions, moveTodo.action("move down", list, id, index+1))
+	}
+	actions = append(actions, deleteTodo.action("delete", list, id))
+	return row{
+		id: list.String() + id.String(), depth: 1, text: box + show(content), actions: actions,
+		remark: " (" + names.Apply(id.String()) + ")",
+	}
+}
+
+// activity describes the recent counts of the analytics topology. It returns "" if the module has none.
+func (s *Snapshot) activity() string {
+	if s.minutes == nil {
+		return ""
+	}
+	var counts []string
+	for i, c := range commands {
+		n := 0
+		for _, r := range s.minutes {
+			if r.err != nil {
+				return problem(0, fmt.Sprintf("%s: %v.", telemetry, r.err)).text
+			}
+			n += r.count(i)
+		}
+		if n > 0 {
+			counts = append(counts, fmt.Sprint(c.name, " ", n))
+		}
+	}
+	if counts == nil {
+		counts = []string{"nothing counted"}
+	}
+	return draw.Muted.Render(fmt.Sprintf("Activity, last %d minutes: ", activityMinutes)) + strings.Join(counts, ", ")
+}

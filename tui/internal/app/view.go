@@ -1,0 +1,214 @@
+package app
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
+)
+
+// View is the App pane. The zero value waits for its first snapshot.
+type View struct {
+	// Scroll belongs to the selected side.
+	Scroll draw.Scroll
+	// Text is the field that takes the text of the chosen action, or nil.
+	Text *draw.Input
+
+	snapshot *Snapshot
+	stale    bool
+	sides    [2]side
+	side     int
+	menu     []action // nil unless an action is being chosen or typed
+	choice   int
+	last     command // of the latest action
+}
+
+type side struct {
+	rows   []row
+	cursor int
+}
+
+// Update shows a snapshot. names may be nil. stale is set if the module runs older code than was last saved.
+func (v *View) Update(s *Snapshot, names *idnames.Table, stale bool) {
+	v.snapshot, v.stale = s, stale
+	for i, old := range v.sides {
+		rows := s.rows(i, names)
+		cursor := max(0, min(old.cursor, len(rows)-1))
+		isSelected := func(r row) bool { return len(old.rows) > 0 && r.id == old.rows[old.cursor].id }
+		// A wrong handler can store an ID twice, so the old position takes precedence.
+		if moved := slices.IndexFunc(rows, isSelected); moved >= 0 && !isSelected(rows[cursor]) {
+			cursor = moved
+		}
+		v.sides[i] = side{rows, cursor}
+	}
+	if s.program == nil {
+		v.Cancel()
+	}
+}
+
+// Move moves the selection by d rows, or by d actions in an open menu.
+func (v *View) Move(d int) {
+	if v.Choosing() {
+		v.choice = (v.choice + d%len(v.menu) + len(v.menu)) % len(v.menu)
+		return
+	}
+	s := &v.sides[v.side]
+	s.cursor = max(0, min(s.cursor+d, len(s.rows)-1))
+}
+
+// SwitchUser selects the other side.
+func (v *View) SwitchUser() { v.side, v.Scroll = 1-v.side, draw.Scroll{} }
+
+// Choosing reports whether the menu of a row is open.
+func (v *View) Choosing() bool { return v.menu != nil && v.Text == nil }
+
+// Cancel closes the menu or the text field.
+func (v *View) Cancel() { v.menu, v.Text = nil, nil }
+
+// HasActions reports whether the selected row has any.
+func (v *View) HasActions() bool {
+	s := v.sides[v.side]
+	return len(s.rows) > 0 && s.rows[s.cursor].actions != nil
+}
+
+// Enter advances from a row that has actions to its menu, to the text field, and to the append, and skips the steps
+// that are not needed. It returns the input for the prompt, or "" before the last step.
+func (v *View) Enter() (input string) {
+	if v.menu == nil {
+		s := v.sides[v.side]
+		v.menu, v.choice = s.rows[s.cursor].actions, 0
+		if len(v.menu) > 1 {
+			return ""
+		}
+	}
+	a, text := v.menu[v.choice], ""
+	if field, ok := a.args[len(a.args)-1].(typed); ok {
+		if v.Text == nil {
+			v.Text = draw.NewInput(field.initial)
+			return ""
+		}
+		text = v.Text.String()
+	}
+	v.Cancel()
+	v.last = a.command
+	return a.input(text, v.snapshot.program.Tasks)
+}
+
+// Render draws the pane in w by h cells. shown is the run in the other panes.
+func (v *View) Render(w, h int, shown *runview.Run, focused bool) []string {
+	if v.snapshot == nil {
+		return []string{draw.BusyGlyph + " Starting the app…"}
+	}
+	current := v.last
+	if v.menu != nil {
+		current = v.menu[v.choice].command
+	}
+	var below []string
+	for _, note := range v.notes(shown, current) {
+		below = append(below, draw.Wrap(note, w)...)
+	}
+	if v.snapshot.program == nil {
+		return v.Scroll.Visible(below, w, h)
+	}
+	below = draw.TruncateLines(below, max(1, h/2), w)
+	if focused && v.menu != nil {
+		below = append(below, v.dialog(w)...)
+	}
+	h = max(2, h-len(below))
+	return append(draw.Beside(v.column(0, w/2, h, focused), v.column(1, w-w/2, h, focused)), below...)
+}
+
+// column draws a side in exactly w by h cells.
+func (v *View) column(n, w, h int, focused bool) []string {
+	var lines []string
+	s, first, last := v.sides[n], 0, 0
+	for i, r := range s.rows {
+		margin, selected := draw.Spaces(2+2*r.depth), focused && n == v.side && i == s.cursor
+		room := w - len(margin) - 1
+		text := []string{draw.Truncate(r.text, room)}
+		if selected || r.wraps {
+			text = draw.Wrap(r.text, room)
+		}
+		if selected {
+			margin = draw.Current.Render(draw.HereGlyph) + margin[1:]
+		}
+		if i == s.cursor {
+			first, last = len(lines), len(lines)+len(text)-1
+		}
+		lines = append(lines, draw.Indent(text, margin)...)
+	}
+	scroll := &draw.Scroll{}
+	if n == v.side {
+		scroll = &v.Scroll
+	}
+	scroll.Reveal(last, h-1)
+	scroll.Reveal(first, h-1)
+	lines = scroll.AddIndicators(draw.Box(scroll.Visible(lines, w, h-1), w, h-1))
+	scroll.Above, scroll.Below = false, false // each side has its own indicators
+	head := draw.Title.Render(users[n]) + " " + draw.Border.Render(draw.Rule(w-len(users[n])-2))
+	return append([]string{draw.Fit(head, w)}, lines...)
+}
+
+// dialog draws the menu or the text field.
+func (v *View) dialog(w int) []string {
+	if v.Text != nil {
+		args := v.menu[v.choice].args
+		return []string{v.Text.Render(args[len(args)-1].(typed).label+": ", w)}
+	}
+	line := ""
+	for i, a := range v.menu {
+		if i == v.choice {
+			line += draw.Current.Render(draw.HereGlyph+a.label) + "  "
+		} else {
+			line += " " + a.label + "  "
+		}
+	}
+	return draw.Wrap(strings.TrimRight(line, " "), w)
+}
+
+// notes returns the messages about the whole module, and about the handlers of some commands.
+func (v *View) notes(shown *runview.Run, about ...command) (notes []string) {
+	warn := func(text string) {
+		for line := range strings.Lines(value.EscapeLines(text)) {
+			notes = append(notes, draw.Warning.Render(strings.TrimSuffix(line, "\n")))
+		}
+	}
+	s := v.snapshot
+	switch {
+	case s.program == nil:
+		warn("The app cannot read " + Module + ":\n" + s.err.Error())
+	case s.err != nil:
+		warn(Module + ": " + s.err.Error() + ". " + showingEarlier)
+	case v.stale:
+		warn("The saved file could not be run, so the app still runs your previous code.")
+	}
+	for _, c := range about {
+		warn(c.emptyNote(s.program))
+	}
+	isAppsRun := shown.Kind == runview.Live || shown.Kind == runview.Cluster
+	if m := shown.Travel.Module(Module); isAppsRun && m != nil && m.Name == Module {
+		for _, f := range m.Failing[:min(1, len(m.Failing))] {
+			warn("A record has failed: " + shown.Travel.Keys.Abbreviate(strings.TrimPrefix(f.At+": "+f.Text, ": ")))
+		}
+	}
+	if text := s.activity(); text != "" {
+		notes = append(notes, text)
+	}
+	return notes
+}
+
+// Lines returns the view for plain mode: one side after the other, and then the messages.
+func (v *View) Lines(shown *runview.Run) (lines []string) {
+	for i, s := range v.sides {
+		if len(s.rows) > 0 {
+			lines = append(lines, users[i]+" sees:")
+		}
+		for _, r := range s.rows {
+			lines = append(lines, draw.Spaces(2+2*r.depth)+r.text+r.remark)
+		}
+	}
+	return append(lines, v.notes(shown, commands...)...)
+}

@@ -1,0 +1,40 @@
+package plain
+
+import (
+	"fmt"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
+)
+
+// app prints what the App pane shows.
+func (p *workshopMode) app([]string) error {
+	if p.opened == nil || p.opened.App == nil {
+		p.say(`Only the exercises of the to-do app have this view. Type "open create-user" for the first.`)
+		return nil
+	}
+	from := p.opened.Prompt()
+	running := p.live != nil && p.live.File == from.File || p.startLive(from.Source, from.Commands)
+	if !running || !p.followLive(p.live.Reload(p.ctx)) {
+		return nil
+	}
+	state, err := p.live.State()
+	if err != nil {
+		return err
+	}
+	view, run := p.opened.App, p.live.run
+	if target, connected := from.Commands.Target(); connected {
+		c := &app.Cluster{Target: target}
+		defer c.Close()
+		view.Update(app.Read(p.ctx, c, nil), nil, false)
+		run = p.opened.Recorded() // the failures of the simulation do not apply
+	} else {
+		view.Update(app.Read(p.ctx, app.Simulation(p.live.Peek), nil), state.Names, state.Stale)
+	}
+	for _, line := range view.Lines(run) {
+		fmt.Fprintln(p.out, ansi.Strip(line)) // say would rewrite the users' text
+	}
+	p.say(`To act, type "prompt" and then, for example: append CreateList{NewUUID(), "alice", "At home"}`)
+	return nil
+}
