@@ -53,6 +53,7 @@ func livePanes(ctx context.Context) (f Figure, err error) {
 	inputs = append(inputs, s.appendUsers(101, 1005)...)
 	f.PeerValue, f.Value = median(inputs[4:15]), median(inputs[994:])
 	within("preview with 10,000 entries", s.previews(), 50)
+	within("an action in both views of the app", s.appActions(), 100)
 	within("opening a failed check", saves.openFailure(), 500)
 	s.press(escapeKey+escapeKey, "exercises passed")
 	within("first frame of a sample", s.samples(), 300)
@@ -83,6 +84,23 @@ func (s *liveScreen) previews() (took []float64) {
 		took = append(took, max(lookup, s.press("1", `→ "More", "More"`)))
 		s.press("\x03", "")
 	}
+	return took
+}
+
+// appActions shares a list in the App pane, and returns the times from enter until both users see a new item.
+func (s *liveScreen) appActions() (took []float64) {
+	const up, down = "\x1b[A", "\x1b[B"
+	s.press(escapeKey+"A", "+ sign up")
+	s.press(down+"\rHome\r", "+ item")
+	s.press(up+up+"\r\r", "Home  alice, bob")
+	s.press(down, "▸   + item")
+	for n := range 11 {
+		item := fmt.Sprintf("item%02d", n)
+		s.press("\r"+item, "new item: "+item)
+		const columnWidth = 28
+		took = append(took, s.press("\r", fmt.Sprintf("%-*s[ ] %s", columnWidth, "[ ] "+item, item)))
+	}
+	s.press("8", "▸8 Prompt")
 	return took
 }
 

@@ -16,9 +16,10 @@ import (
 
 // appDock connects the App pane to the prompt's target.
 type appDock struct {
-	bench *workbench
-	view  *app.View // nil if the exercise has no app
-	turn  int       // the turn in which the pane last opened the prompt
+	bench  *workbench
+	view   *app.View // nil if the exercise has no app
+	turn   int       // the turn in which the pane last opened the prompt
+	source watchKey  // the target of the view; it is not active for the simulation
 	// read identifies the state of the simulation that was last read. watch is nil unless a cluster is being read.
 	read    *program.Steps
 	reading bool
@@ -49,12 +50,18 @@ func (d *appDock) open() (cmd tea.Cmd) {
 // follow keeps a visible pane up to date.
 func (d *appDock) follow() tea.Cmd {
 	b := d.bench
-	l, visible := b.prompt.live, d.view != nil && b.sees(pane.App)
+	if d.view == nil {
+		return nil
+	}
+	if source := (watchKey{active: b.conn.connected, target: b.conn.target}); source != d.source {
+		*d.view, d.source, d.read = app.View{}, source, nil // the rows of one target must not act on another
+	}
+	l, visible, previous := b.prompt.live, b.sees(pane.App), d.view.Snapshot()
 	var key watchKey
 	if visible && b.conn.connected {
-		key, d.read = watchKey{active: true, target: b.conn.target}, nil
+		key = d.source
 	}
-	watch := b.conn.replaceWatch(&d.watch, key, d.watchCluster)
+	watch := b.conn.replaceWatch(&d.watch, key, func(w *clusterWatch) { d.watchCluster(w, previous) })
 	simulated := visible && !b.conn.connected && l != nil
 	if !simulated || d.reading || d.read == l.state.Steps {
 		return watch
@@ -73,10 +80,10 @@ func (d *appDock) follow() tea.Cmd {
 	})
 }
 
-func (d *appDock) watchCluster(w *clusterWatch) {
+func (d *appDock) watchCluster(w *clusterWatch, previous *app.Snapshot) {
 	c := &app.Cluster{Target: w.target}
 	defer c.Close()
-	for previous := new(app.Snapshot); w.ctx.Err() == nil; {
+	for w.ctx.Err() == nil {
 		s := app.Read(w.ctx, c, previous)
 		w.send(func() { d.view.Update(s, d.names(), false) })
 		previous = s

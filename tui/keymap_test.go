@@ -55,8 +55,9 @@ func places(t *testing.T) map[string]place {
 	addPanes("sample")
 	out["lesson with a run"] = out["sample Exercise"]
 	delete(out, "sample Exercise")
-	h.open(countsID)
+	h.open("share-list")
 	add(map[string]scope.Set{
+		"app menu": scope.AppMenu, "app text": scope.AppText,
 		"predict": scope.Predict, "prompt": scope.Repl, "hints": scope.Overlay | scope.Hints,
 		"solution": scope.Overlay | scope.Solution, "faults": scope.Overlay | scope.Faults,
 		"futures": scope.Overlay | scope.Futures,

@@ -146,6 +146,10 @@ var instructions = map[string]string{
 		solve shopping
 		open exercise:shopping => not yet
 		x => ✓ passed`,
+	"lesson:the-last-owner": `
+		open exercise:remove-list
+		also 9
+		tab => + sign up`,
 	"exercise:lose-a-node": `
 		open exercise:lose-a-node
 		7 => TodoAppModule is running
@@ -269,7 +273,8 @@ func TestInstructionsOnCluster(t *testing.T) {
 // follow runs a script of instructions. dir is the workshop folder.
 func (w *window) follow(script, dir string) {
 	w.t.Helper()
-	keys := strings.NewReplacer("enter", "\r", "esc", "\x1b[27u", "←", "\x1b[D", "→", "\x1b[C", "ctrl+c", "\x03")
+	keys := strings.NewReplacer("enter", "\r", "esc", "\x1b[27u", "←", "\x1b[D", "→", "\x1b[C", "ctrl+c", "\x03",
+		"tab", "\t")
 	for line := range strings.Lines(strings.TrimSpace(script)) {
 		verb, arg, want := parseInstruction(line)
 		switch verb {

@@ -84,6 +84,7 @@ func generate() (err error) {
 	}
 	r.recordDemo()
 	r.recordTodo()
+	r.recordApp()
 	r.recordCost()
 	r.recordCluster()
 	if err := context.Cause(r.ctx); err != nil {

@@ -75,6 +75,23 @@ func (r *recorder) recordTodo() {
 	r.pictures["todo.svg"] = t.svg("A verdict traces a record that was written on the wrong task")
 }
 
+// recordApp takes a screenshot of the App pane after Alice has shared a list.
+func (r *recorder) recordApp() {
+	const enter, up, down, right = "\r", "\x1b[A", "\x1b[B", "\x1b[C"
+	e := exercises.All().Find("remove-list")
+	t := r.open(e.ID, 100, 28)
+	defer t.close()
+	r.save(e.ID, e.Solution)
+	t.await("✓ passed").press("A").await("sign up")
+	t.press(right, enter, enter, down, enter, "At work", enter).await("At work  bob")
+	t.press(up, enter, "book a room", enter).await(`\] book a room`)
+	t.press(right, enter, enter, down, enter, "At home", enter).await("At home  alice")
+	t.press(up, enter, "milk", enter, enter, "eggs", enter).await(`\] eggs`)
+	t.press(up, up, enter, enter).await(`\[x\] milk`)
+	t.press(up, enter, enter).await(`ack +\*userDepot`).capture(0, "")
+	r.pictures["app.svg"] = t.svg("Alice shares a list with Bob, and the lanes show the record's route")
+}
+
 // recordCost takes a screenshot of the cost report for the answer of the quick start.
 func (r *recorder) recordCost() {
 	t := r.open(quickStart, 104, 30)

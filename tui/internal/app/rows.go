@@ -65,12 +65,10 @@ func (r *read) failure(depth int, names *idnames.Table) []row {
 	}
 	text := names.Apply(fmt.Sprintf("%s[%s]: %v.", r.pstate, value.String(r.key), r.err))
 	if len(r.values) > 0 {
-		text += " " + showingEarlier
+		text = "no answer; may be outdated"
 	}
 	return []row{problem(depth, text)}
 }
-
-const showingEarlier = "Showing the last answer."
 
 // rows returns the side of users[side].
 func (s *Snapshot) rows(side int, names *idnames.Table) []row {

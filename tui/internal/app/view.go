@@ -49,6 +49,9 @@ func (v *View) Update(s *Snapshot, names *idnames.Table, stale bool) {
 	}
 }
 
+// Snapshot returns what is shown, or nil.
+func (v *View) Snapshot() *Snapshot { return v.snapshot }
+
 // Move moves the selection by d rows, or by d actions in an open menu.
 func (v *View) Move(d int) {
 	if v.Choosing() {
@@ -100,7 +103,7 @@ func (v *View) Enter() (input string) {
 // Render draws the pane in w by h cells. shown is the run in the other panes.
 func (v *View) Render(w, h int, shown *runview.Run, focused bool) []string {
 	if v.snapshot == nil {
-		return []string{draw.BusyGlyph + " Starting the app…"}
+		return []string{"Waiting for " + Module + "…"}
 	}
 	current := v.last
 	if v.menu != nil {
@@ -144,8 +147,7 @@ func (v *View) column(n, w, h int, focused bool) []string {
 	if n == v.side {
 		scroll = &v.Scroll
 	}
-	scroll.Reveal(last, h-1)
-	scroll.Reveal(first, h-1)
+	scroll.FollowRange(first, first, last, len(lines), h-1)
 	lines = scroll.AddIndicators(draw.Box(scroll.Visible(lines, w, h-1), w, h-1))
 	scroll.Above, scroll.Below = false, false // each side has its own indicators
 	head := draw.Title.Render(users[n]) + " " + draw.Border.Render(draw.Rule(w-len(users[n])-2))
@@ -181,7 +183,7 @@ func (v *View) notes(shown *runview.Run, about ...command) (notes []string) {
 	case s.program == nil:
 		warn("The app cannot read " + Module + ":\n" + s.err.Error())
 	case s.err != nil:
-		warn(Module + ": " + s.err.Error() + ". " + showingEarlier)
+		warn(Module + ": " + s.err.Error() + ". The data may be outdated.")
 	case v.stale:
 		warn("The saved file could not be run, so the app still runs your previous code.")
 	}

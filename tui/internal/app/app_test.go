@@ -1,0 +1,245 @@
+package app
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
+)
+
+func TestMain(m *testing.M) {
+	program.ServeIfChild()
+	os.Exit(m.Run())
+}
+
+// solution returns the solution of an exercise without its Main, after replacing pairs of texts.
+func solution(t *testing.T, id string, oldNew ...string) string {
+	t.Helper()
+	text, _, _ := strings.Cut(string(exercises.All().Find(id).Solution), "// Main sends")
+	for pair := range slices.Chunk(oldNew, 2) {
+		if !strings.Contains(text, pair[0]) {
+			t.Fatalf("%s does not contain %s", id, pair[0])
+		}
+		text = strings.ReplaceAll(text, pair[0], pair[1])
+	}
+	return text + "var _, _ = fmt.Sprint, context.TODO\n"
+}
+
+// learner uses a View on a simulation.
+type learner struct {
+	View
+	t     *testing.T
+	file  string
+	run   *live.Run
+	state live.State
+	out   strings.Builder
+}
+
+func open(t *testing.T, file string) *learner {
+	t.Helper()
+	l := &learner{t: t, file: file}
+	o := live.Options{
+		Simulated: true, Interactive: true, ReplayLimit: time.Hour, Emit: func(o live.Output) { fmt.Fprintln(&l.out, o) },
+		Read: func() ([]exercises.File, error) {
+			return []exercises.File{{Name: "main.go", Text: []byte(l.file)}}, nil
+		},
+	}
+	o.Files, _ = o.Read()
+	var err error
+	if l.run, err = live.Open(t.Context(), o); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(l.run.Close)
+	return l
+}
+
+func (l *learner) enter(text string) *learner {
+	l.t.Helper()
+	if _, err := l.run.Enter(l.t.Context(), text); err != nil {
+		l.t.Fatal(err)
+	}
+	return l
+}
+
+func (l *learner) save(file string) *learner {
+	l.file = file
+	return l.enter("")
+}
+
+// screen reads the module, and returns the pane with single spaces.
+func (l *learner) screen() string {
+	l.t.Helper()
+	snapshot := Read(l.t.Context(), Simulation(l.run.Peek), nil)
+	var err error
+	if l.state, err = l.run.State(); err != nil {
+		l.t.Fatal(err)
+	}
+	l.Update(snapshot, l.state.Names, l.state.Stale)
+	shown := runview.New(runview.Live)
+	shown.Load(runview.LiveTravel(l.state), nil, "")
+	return strings.Join(strings.Fields(ansi.Strip(strings.Join(l.Render(300, 100, shown, false), "\n"))), " ")
+}
+
+func (l *learner) sees(texts ...string) *learner {
+	l.t.Helper()
+	screen := l.screen()
+	for _, text := range texts {
+		if !strings.Contains(screen, text) {
+			l.t.Fatalf("%q is not in the pane:\n%s\n%s", text, screen, &l.out)
+		}
+	}
+	return l
+}
+
+const alice, bob = 0, 1
+
+// act chooses an action of the first row that contains a text.
+func (l *learner) act(user int, rowText, label, text string) *learner {
+	l.t.Helper()
+	l.sees(rowText)
+	l.side = user
+	l.sides[user].cursor = slices.IndexFunc(l.sides[user].rows, func(r row) bool { return strings.Contains(r.text, rowText) })
+	input := l.Enter()
+	if l.Choosing() {
+		l.choice = slices.IndexFunc(l.menu, func(a action) bool { return a.label == label })
+		input = l.Enter()
+	}
+	if l.Text != nil {
+		l.Text = draw.NewInput(text)
+		input = l.Enter()
+	}
+	return l.enter(l.state.Names.Apply(input))
+}
+
+func TestEveryAction(t *testing.T) {
+	l := open(t, solution(t, "analytics", "Username, Name string", "Name, Username string")).sees("nothing counted")
+	l.act(alice, "+ sign up", "", "Al").act(bob, "+ sign up", "", "Bob").act(bob, "Bob", "sign up again", "Eve")
+	l.act(alice, "Al", "edit name", "Alice").act(alice, "Alice", "edit location", "Oslo").sees("Alice · Oslo Bob")
+	l.act(alice, "+ list", "", "Home").act(alice, "Home", "share with bob", "").sees("Home alice, bob Home alice, bob")
+	l.act(alice, "+ item", "", "milk").act(bob, "+ item", "", "egg").act(bob, "milk", "complete", "")
+	l.act(alice, "egg", "edit", "eggs").act(alice, "eggs", "move up", "").sees("[ ] eggs [ ] eggs [x] milk [x] milk")
+	if s := l.sides[alice]; !strings.Contains(s.rows[s.cursor].text, "eggs") {
+		t.Error("the selection has not followed the moved item")
+	}
+	l.act(bob, "eggs", "move down", "").act(bob, "milk", "reopen", "").sees("[ ] milk [ ] eggs")
+	l.act(bob, "milk", "delete", "").act(alice, "Home", "remove", "").sees("+ list Home bob [ ] eggs + item")
+	l.sees("CreateList 1, AddTodo 2, EditTodo 3, MoveTodo 2, DeleteTodo 1, RemoveList 1")
+}
+
+func TestTextStaysText(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := open(t, solution(t, "remove-list")).act(alice, "+ list", "", "Home").sees("Home")
+	name := l.state.Names.Names()[0]
+	id, _ := l.state.Names.Lookup(name)
+	for _, text := range []string{
+		`"}); panic("x`, `a\`, `\" ` + id.String(), "two\nlines", "\x1b]0;title\a", "*content", "$$lists", "%f", name,
+		id.String(), "`", "it's", "NewUUID()", "a --pkey b", "x &", "// {", "日本語", "(local-select> x)",
+	} {
+		l.act(alice, "+ item", "", text).sees("[ ] " + value.Escape(text) + " + item")
+	}
+}
+
+func TestMistakesInTheModule(t *testing.T) {
+	suite.OnlyMedium(t)
+	with := func(oldNew ...string) string { return solution(t, "remove-list", oldNew...) }
+	l := open(t, with()+"}").sees("cannot read", "main.go:").save(solution(t, "create-list"))
+	l.act(alice, "+ list", "", "Home").act(alice, "+ item", "", "milk").act(alice, "Home", "share with bob", "")
+	l.sees("ShareList handler is still empty", "exercise share-list")
+	l.save(with(`HashPartition("*toUsername"),`, "")).sees("Home alice, bob + list")
+	l.save(with()).sees("[ ] milk [ ] milk").enter("undo").sees("Home alice + list")
+	l.save(with()+"}").sees("previous code", "milk")
+	l.save(with(`TermVal("*item")`, `TermVal("*content")`)).sees("A record has failed: main.go:")
+	l.save(with(`TermVal("*item")`, `TermVal("*content")`, "ClassOf(TodoItem{})", "String")).sees(`"milk" is not an item`)
+	l.save(with(`HashBy("listID")`, `Random, Global`)).sees("does not find it in $$lists")
+	l.save(with(`"lists"`, `"listIDs"`)).sees(`$$profiles have no field "lists"`)
+	l.save(with("$$lists", "$$all")).sees("no PState $$lists")
+	l.save(with(`"TodoAppModule"`, `"Mine"`)).sees("cannot read TodoAppModule")
+}
+
+func TestEmptyHandlers(t *testing.T) {
+	suite.OnlyMedium(t)
+	const (
+		branch = `On(ShareList{}, Keys("*username", "*listID", "*toUsername")`
+		source = `s.Source("*userDepot", "*command", `
+		next   = "// Commands that start on the list's task."
+		work   = `HashPartition("x")`
+	)
+	for _, c := range []struct {
+		old, now string
+		empty    bool
+	}{
+		{branch + "),", "", true},
+		{branch, branch + ", Do(Do())", true},
+		{source, source + `ops.Println("*command"), `, true},
+		{branch, branch + ", Filter(false)", false},
+		{branch, "Default(" + work, false},
+		{source, source + `If(ops.Eq(ops.TypeName("*command"), "ShareList"), ` + work + "), ", false},
+		{next, `topologies.Stream("other").Source("*userDepot", "*c", SubSource("*c", ` + branch + ", " + work + ")))", false},
+	} {
+		l := open(t, solution(t, "create-list", c.old, c.now)).sees("+ list")
+		if note := shareList.emptyNote(l.snapshot.program); (note != "") != c.empty {
+			t.Errorf("with %s, the note is %q", c.now, note)
+		}
+	}
+}
+
+func TestReadsAreBounded(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := open(t, solution(t, "remove-list")).enter(`d := c.Depot("TodoAppModule", "*listDepot")
+		for range 300 { d.Append(ctx, CreateList{NewUUID(), "alice", "old"}) }
+		big := NewUUID()
+		d.Append(ctx, CreateList{big, "bob", "big"})
+		for i := range 200 { d.Append(ctx, AddTodo{big, NewUUID(), fmt.Sprint("item", i)}) }
+		for i := range 9 { c.Depot("TodoAppModule", "*userDepot").Append(ctx, ShareList{"bob", big, fmt.Sprint("u", i)}) }`)
+	l.act(alice, "+ list", "", "newest").sees("291 lists not shown", "newest", "item49 … 150 items not shown", "u2, 6 more")
+	l.act(bob, "item0", "delete", "").sees("item50 … 149 items")
+}
+
+func TestReadsLeaveTheSimulationAlone(t *testing.T) {
+	suite.OnlyMedium(t)
+	record := func(reads bool) string {
+		l := open(t, solution(t, "analytics"))
+		for _, input := range []string{
+			"id := NewUUID()", "crash", `append CreateList{id, "alice", "Home"}`, "wait", "lose",
+			`append ShareList{"alice", id, "bob"}`, "wait", `append AddTodo{id, NewUUID(), "milk"}`,
+		} {
+			if reads {
+				l.screen()
+			}
+			l.enter(input)
+		}
+		l.sees("[ ] milk [ ] milk")
+		for _, e := range l.state.Entries {
+			l.out.Write(journal.Encode(nil, e))
+		}
+		return l.out.String()
+	}
+	if record(true) != record(false) {
+		t.Error("the reads have changed the transcript or the journal")
+	}
+}
+
+func TestExercisesExist(t *testing.T) {
+	found := 0
+	for _, e := range exercises.All().Exercises {
+		if RunsIn(e) {
+			found++
+		}
+	}
+	if want := len(commands) + len(laterExercises); found != want {
+		t.Errorf("the course has %d of the app's %d exercises", found, want)
+	}
+}
