@@ -111,7 +111,7 @@ func (d *appDock) enter() tea.Cmd {
 	b := d.bench
 	p, names := b.prompt.live.pane, d.names()
 	if b.conn.connected {
-		p.AcceptNames(names)
+		p.AcceptNames(names.Clone())
 		if b.conn.commands.Module() != app.Module {
 			input = "use " + app.Module + "\n" + input
 		}

@@ -110,7 +110,8 @@ func (s *Snapshot) load(ctx context.Context, c Client, previous *Snapshot) error
 
 // plan adds a read that selects one value for each field, or nothing if the entry does not exist.
 func (s *Snapshot) plan(e entry, fields ...[]rama.Nav) *read {
-	p, err := ramabridge.Path(rama.Path(rama.Key(e.key), rama.NotSelected(rama.Pred(ops.IsNil)), rama.MultiPath(fields...)))
+	exists := rama.NotSelected(rama.Pred(ops.IsNil))
+	p, err := ramabridge.Path(rama.Path(rama.Key(e.key), exists, rama.MultiPath(fields...)))
 	if err != nil {
 		panic(err) // the paths are constant but for a key
 	}
@@ -136,7 +137,8 @@ func profileFields() [][]rama.Nav {
 
 func listFields() [][]rama.Nav {
 	count := rama.View(ops.Count)
-	first := rama.IfPath(rama.Path(count, rama.PredGt(maxItems)), rama.Path(rama.SRange(0, maxItems)), rama.Path(rama.Stay))
+	isLong := rama.Path(count, rama.PredGt(maxItems))
+	first := rama.IfPath(isLong, rama.Path(rama.SRange(0, maxItems)), rama.Path(rama.Stay))
 	return [][]rama.Nav{
 		{rama.Key("name")},
 		{rama.Key("owners"), count},
