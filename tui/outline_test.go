@@ -94,10 +94,10 @@ func TestRowSelection(t *testing.T) {
 	if got := h.bench().Partitions.SelectedTask(); got != e.Task {
 		t.Errorf("after a step task %d is selected, and the entry is on %d", got, e.Task)
 	}
-	h.press("4", "$", "{", "enter").has("Contents of $$counts", "▸ ")
+	h.press("4", "$", "{", "enter").has("$$counts", "▸ ", "esc back")
 	w := h.bench().Travel.Current()
-	if got := h.over.outline.Selected(); !value.Equal(got.Key, w.Path[0]) {
-		t.Errorf("opened at %q, and written was %v", got.Name(), w.Path)
+	if got, _ := h.bench().Entries.Selected(); !value.Equal(got.Place.Keys[0], w.Path[0]) {
+		t.Errorf("opened at %v, and written was %v", got.Place, w.Path)
 	}
 }
 

@@ -73,7 +73,7 @@ func PartitionsOutline(s Describer, m *journal.Module, selected int) *valueview.
 
 // SelectedTask returns the task of the selected row, or -1 if that row represents several tasks.
 func (v *PartitionsView) SelectedTask() int {
-	if v.Selection.Row < len(v.lanes) {
+	if 0 <= v.Selection.Row && v.Selection.Row < len(v.lanes) {
 		return max(-1, v.lanes[v.Selection.Row])
 	}
 	return -1
