@@ -29,8 +29,8 @@ type appDock struct {
 // appInterval is the pause between two reads of a real cluster.
 const appInterval = 300 * time.Millisecond
 
-// usesApp reports whether the App pane has the focus, or gets it back when the prompt is closed.
-func (b *workbench) usesApp() bool { return b.focus == pane.App && b.prompt.live != nil }
+// servesApp reports whether the App pane has the focus, or gets it back when the prompt is closed.
+func (d *promptDock) servesApp() bool { return d.bench.focus == pane.App && d.live != nil }
 
 // open starts the prompt and shows its tasks, if the pane has just received the focus.
 func (d *appDock) open() (cmd tea.Cmd) {

@@ -65,7 +65,7 @@ func TestMainAndTheCluster(t *testing.T) {
 		t.Errorf("nothing was saved, but the verdict says: %s", text)
 	}
 	h.press("5").graded(mendedVerdict(), grading.ByCluster)
-	h.has("output of Main", "run 1", "✓ passed. Press n to continue.")
+	h.has("output of Main", "run 1", "✓ passed. Press n to continue, or A to use your app.")
 }
 
 // TestCommandsAreNotTruncated checks that the commands of a cluster exercise are not truncated at any window size.

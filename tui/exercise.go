@@ -132,7 +132,7 @@ func (s *exerciseScreen) handle(ev grading.Event) tea.Cmd {
 // before the save; otherwise the learner keeps looking at what they look at.
 func (s *exerciseScreen) revealVerdict() {
 	switch {
-	case s.usesApp():
+	case s.prompt.servesApp():
 	case s.Kind == runview.Live && s.prompt.mode == promptClosed:
 		s.turnTo(pane.Verdict)
 	case s.Kind == runview.Live:

@@ -67,7 +67,7 @@ func (u *window) screenKeys() []*action {
 		{
 			id: "suspend", keys: []string{"ctrl+z"},
 			in: scope.Screen | scope.Overlay | scope.Palette | scope.Filter | scope.Predict |
-				scope.Repl | scope.Sample | scope.Small | scope.Tour | scope.TourName,
+				scope.Repl | scope.Sample | scope.Small | scope.Tour | scope.TourName | scope.AppMenu | scope.AppText,
 			long: "suspend ramaworkshop and return to the shell (run fg to resume)",
 			do:   func() tea.Cmd { return u.pause() },
 		},

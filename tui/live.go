@@ -156,7 +156,7 @@ func (d *promptDock) focus() {
 		return
 	}
 	hidesRun := b.Run != d.live.run && b.focus != pane.PStates || !b.stepping() && !b.pinned
-	if hidesRun && !b.usesApp() {
+	if hidesRun && !d.servesApp() {
 		b.turnTo(d.live.bestPane())
 	}
 	b.show(d.live.run)

@@ -42,7 +42,7 @@ const noClusterJournal = "A real cluster has no journal to step through."
 func (c *connection) focusPrompt() {
 	b := c.bench
 	b.prompt.mode = promptFocused
-	keepsPane := b.focus == pane.Cluster || b.focus == pane.PStates || b.usesApp()
+	keepsPane := b.focus == pane.Cluster || b.focus == pane.PStates || b.prompt.servesApp()
 	if !keepsPane && c.data.Placeholder() == "" {
 		c.showData()
 	}

@@ -37,7 +37,7 @@ func (d *promptDock) arrange() {
 	switch {
 	case b.ui.promptReason() != "" || b.quiz.prediction != nil:
 		b.promptRows = 0
-	case b.usesApp() && !d.isFocused():
+	case d.servesApp() && !d.isFocused():
 		b.promptRows = max(minAppPromptRows, b.ui.h/6)
 	case d.mode == promptClosed && !b.pinned:
 		b.promptRows = 1
