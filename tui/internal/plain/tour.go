@@ -120,9 +120,12 @@ func (p *plain) awaitTourStep(s tour.Step) (name string, continues bool) {
 }
 
 // tourCommand runs the tour from the course's prompt.
-func (p *plain) tourCommand([]string) error {
+func (p *workshopMode) tourCommand([]string) error {
 	if err := p.tour(subject.NewTour()); err != nil {
 		p.say("The tour stopped: %v", err)
+	}
+	if p.LacksRoute() {
+		p.say(`For the recommended route, on which you build a to-do app, type "route core".`)
 	}
 	p.say(`Type "next" to continue with the course.`)
 	return nil

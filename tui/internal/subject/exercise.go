@@ -47,6 +47,7 @@ func NewExercise(w *Workshop, item int, d *Display) *Exercise {
 	commands := clusterCommands(file)
 	if grading.OnCluster(e) {
 		commands.Connect(commands.Home)
+		commands.Use(e.Module(file))
 	}
 	x := &Exercise{
 		base:     newBase(e.Title, Prompt{Source{file, e.Prompt}, w.Folder.Dir, commands}),
@@ -147,11 +148,11 @@ func (x *Exercise) Status() string {
 func (x *Exercise) Continuation() string {
 	c := x.workshop.Course
 	switch n := c.After(x.Item, x.workshop.Progress); {
-	case n < 0 && c.AllLessons(x.Item+1, len(c.Items)):
+	case n < 0 && c.AllLessons(x.Item, len(c.Items)):
 		return "This was the last exercise. Press esc to return to the chapters."
 	case n < 0:
 		return "No exercises remain. Press esc to return to the chapters."
-	case n < x.Item:
+	case c.Rank(n) < c.Rank(x.Item):
 		return "Press n to return to an unfinished part of the course: " + c.Items[n].Title() + "."
 	case x.App != nil && x.display.Focus != pane.App:
 		return "Press n to continue, or A to use your app."
