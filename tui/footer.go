@@ -82,7 +82,7 @@ func (b *workbench) rank(a *action) int {
 	switch in := b.ui.scope(); {
 	case (a.id == "leave" && b.inspectors.returns() || a.id == "whole") && b.inspectors.shown(b.focus) != nil:
 		return 2
-	case a.id == "find.offset" && b.inspectors.shown(b.focus) != nil:
+	case (a.id == "find.offset" || a.id == "find.key") && b.inspectors.shown(b.focus) != nil:
 		return 2
 	case a.id == "clojure" && b.ui.over == nil, a.id == "table" && in&scope.Partitions != 0:
 		return 4

@@ -39,16 +39,16 @@ func (in inspectors) shown(id pane.ID) *inspector.View {
 	return v
 }
 
-// reader returns the reader of the shown module, or nil if there is none.
-func (in inspectors) reader() *browse.Reader {
+// reader returns the reader for an inspector that is shown.
+func (in inspectors) reader(v *inspector.View) *browse.Reader {
 	b := in.bench
 	if b.Kind == runview.Cluster {
-		return b.conn.data.Sample.Reader
+		return b.conn.data.Reader()
 	}
-	if m := b.Travel.Module(""); m != nil {
-		return browse.OfJournal(m)
+	if v.Place.Object == "" && !v.Automatic {
+		v.Module = b.Travel.Module("").Name
 	}
-	return nil
+	return browse.OfJournal(b.Travel.Module(v.Module))
 }
 
 // object returns the PState that a pane shows, or the depot with records on the selected task. It may return "".
@@ -89,12 +89,12 @@ func (in inspectors) arrange() (cmd tea.Cmd) {
 	}
 	for _, p := range b.layout().panes {
 		v := in.shown(p.id)
-		if v == nil || in.reader() == nil || b.prompt.isPlaying() {
+		if v == nil || b.prompt.isPlaying() {
 			continue
 		}
 		if !onCluster {
-			v.Settle(b.ctx, in.reader(), p.inner().h)
-		} else if work := v.Next(b.ctx, in.reader(), p.inner().h); work != nil {
+			v.Settle(b.ctx, in.reader(v), p.inner().h)
+		} else if work := v.Next(b.ctx, in.reader(v), p.inner().h); work != nil {
 			cmd = tea.Batch(cmd, b.ui.background(func(context.Context) applyMsg {
 				finish := work()
 				return func() tea.Cmd { finish(); return nil }
@@ -113,11 +113,11 @@ func (in inspectors) render(v *inspector.View, id pane.ID, w, h int) []string {
 	s := b.conn.data.Setting()
 	var steps []string
 	if b.Kind != runview.Cluster {
-		s = inspector.Setting{Objects: in.reader().Objects, Printer: b.Travel.Keys.Printer()}
+		s = inspector.Setting{Objects: in.reader(v).Objects, Printer: b.Travel.Keys.Printer()}
 		if b.Travel.AtEnd() {
 			s.Warning = b.Travel.Truncated
 		}
-		if row, ok := v.Selected(); ok && b.Travel.IsUncommitted(row.Place.Object, row.Task) {
+		if row, ok := v.Selected(); ok && b.Travel.IsUncommitted(v.Module, row.Place.Object, row.Task) {
 			s.Warning = "this task has uncommitted writes, which clients do not see yet"
 		}
 		if v.Automatic {
@@ -142,7 +142,7 @@ func (in inspectors) followInput(entries []*journal.Entry) {
 		// A lesson's few entries fit in the tree, which also shows the task that was read.
 		case e.Kind == journal.Select && stepper.HasTask(e) && len(e.Path) > 0 && !b.pinned:
 			b.Entries.Do(browse.Open(e.Object, e.Task, exactly(e.Path)...))
-			b.Entries.Automatic = true
+			b.Entries.Automatic, b.Entries.Module = true, e.Module
 			return
 		}
 	}
@@ -174,7 +174,7 @@ func (c *connection) followCommand() {
 	for _, text := range visit.Keys {
 		keys = append(keys, browse.Query{Text: text, Exact: true})
 	}
-	b.Entries.Do(browse.Open(visit.Object, browse.NoTask, keys...))
+	b.Entries.Do(browse.OpenRouted(visit.Object, browse.Query{Text: visit.PKey, Exact: true}, keys...))
 	if turns {
 		b.turnTo(pane.PStates)
 	}

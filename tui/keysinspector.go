@@ -34,7 +34,7 @@ func (in inspectors) keys() []*action {
 	}
 	return []*action{
 		find(pane.PStates, "find key: ", "There is no PState to search.", action{
-			id: "find.key", in: scope.PStates, short: "find", rank: 2,
+			id: "find.key", in: scope.PStates, short: "find", rank: 3,
 			long: "go to a key, a string's prefix or an ID's name",
 		}),
 		find(pane.Partitions, "go to offset: ", "There is no depot to search.", action{
@@ -72,7 +72,7 @@ func (in inspectors) opener() func() {
 	v, selected := in.of(b.focus), b.PStates.SelectedPath()
 	switch {
 	case in.shown(b.focus) != nil:
-		if v.Busy() || v.CanOpen() || len(v.Links) > 0 || v.SeeksLinks() {
+		if v.Busy() || v.CanOpen() || len(v.Links)+len(v.Unasked) > 0 || v.SeeksLinks() {
 			return func() { v.Do(browse.Enter) }
 		}
 	case v == nil || in.object(b.focus) == "":

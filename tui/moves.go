@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
@@ -115,7 +117,11 @@ func (b *workbench) copied() (what, text string) {
 	}
 	if v := b.inspectors.shown(b.focus); v != nil {
 		if row, ok := v.Selected(); ok {
-			return "the value", valueview.Format(row.Value)
+			text, isWhole := brief.Printer{}.Whole(row.Value, valueview.MaxFormatted)
+			if isWhole && value.Equal(row.Value, value.Unmarked(row.Value)) {
+				return "the value", text
+			}
+			return "the beginning of the value", valueview.Format(row.Value)
 		}
 	}
 	e := b.Travel.Current()

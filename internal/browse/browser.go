@@ -2,9 +2,12 @@ package browse
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
@@ -21,6 +24,9 @@ type Browser struct {
 	Cursor  int
 	// Links has the entries that the selected row refers to.
 	Links []Place
+	// Unasked has the tasks that could not be searched for links.
+	Unasked Missing
+	ReadAt  time.Time
 	// Err is the reason why the place cannot be read, and Note the outcome of a search, or "".
 	Err  error
 	Note string
@@ -33,6 +39,8 @@ type Browser struct {
 	before Page // the page before the latest change
 	// retry repeats the search that has failed, or is nil.
 	retry Action
+	// wasAbsent is set if every task has answered that search. isResult is set if a search has opened the place.
+	wasAbsent, isResult bool
 }
 
 // An Action changes a Browser.
@@ -49,15 +57,33 @@ func (b *Browser) Selected() (Row, bool) {
 // Refresh reads the open place again, and repeats a search that has failed.
 func Refresh(ctx context.Context, r *Reader, b *Browser) {
 	if b.retry != nil {
-		b.retry(ctx, r, b)
+		next := *b
+		b.retry(ctx, r, &next)
+		if i, found := next.Page.search(next.at); next.retry == nil && found && b.wasAbsent {
+			next.before.Elements = slices.Delete(slices.Clone(next.Page.Elements), i, i+1)
+		}
+		b.Note, b.wasAbsent = next.Note, next.wasAbsent
+		if next.retry == nil {
+			*b = next
+		}
 	}
 	b.read(ctx, r)
 	FindLinks(ctx, r, b)
 }
 
+// fail records that a search has failed.
+func (b *Browser) fail(err error, retry Action) {
+	b.Note, b.retry, b.wasAbsent = err.Error(), retry, !errors.Is(err, errUnsure)
+}
+
+// IsStale reports whether a row remains from an earlier read.
+func (b *Browser) IsStale(row Row) bool {
+	return b.Missing[row.Task] != nil && row.anchor.compare(b.Page.alone) != 0
+}
+
 // Unmark makes the next read of each open place mark no changes.
 func (b *Browser) Unmark() {
-	b.isRead = false
+	b.isRead, b.wasAbsent = false, false
 	if b.Parent != nil {
 		b.Parent = new(*b.Parent)
 		b.Parent.Unmark()
@@ -75,12 +101,12 @@ func (b *Browser) read(ctx context.Context, r *Reader) {
 			page, err = r.Page(ctx, b.Place, b.at, n, n)
 		}
 	}
-	b.Err, b.Missing = err, page.Missing
+	b.Err, b.Missing, b.ReadAt, b.Page.alone = err, page.Missing, time.Now(), page.alone
 	if !page.Exists && len(page.Missing) > 0 {
 		return
 	}
 	page.Elements = slices.Concat(page.Elements, lists.Filter(b.Page.Elements, func(e Element) bool {
-		return page.Missing[e.Task] != nil && page.covers(e)
+		return page.Missing[e.Task] != nil && page.covers(e) && e.Position().compare(page.alone) != 0
 	}))
 	page.sort()
 	if !b.isRead || err != nil {
@@ -131,17 +157,27 @@ func (b *Browser) layOut() {
 
 // FindLinks sets Links. The element's value is tried before its key.
 func FindLinks(ctx context.Context, r *Reader, b *Browser) {
-	b.Links = nil
+	b.Links, b.Unasked = nil, nil
 	row, ok := b.Selected()
 	if !ok || row.Omitted != 0 || row.In == value.KindString || row.In == value.KindBytes {
 		return
 	}
 	if row.Value != nil && !row.Expanded {
-		b.Links = r.Links(ctx, row.Place, row.Value)
+		b.Links, b.Unasked = r.Links(ctx, row.Place, row.Value)
 	}
-	if b.Links == nil && row.In == value.KindMap && !row.CanOpen() && !row.IsPartition {
-		b.Links = r.Links(ctx, row.Place, row.Key)
+	if b.Links == nil && row.In == value.KindMap && !row.CanOpen() && !row.IsPartition && !r.mayBeField(row.Place) {
+		b.Links, _ = r.Links(ctx, row.Place, row.Key)
 	}
+}
+
+// mayBeField reports whether the last key of a place can be the name of a field, which refers to nothing.
+func (r *Reader) mayBeField(p Place) bool {
+	o, _ := r.Object(p.Object)
+	last := len(p.Keys) - 1
+	if _, s := descend(o.Schema, p.Keys[:last]); s != nil && s.Kind != pstate.ClassSchema {
+		return s.Kind == pstate.FixedSchema
+	}
+	return last > 0 && value.KindOf(p.Keys[last]) == value.KindString
 }
 
 // Top returns the index of the first of h visible rows.
@@ -153,7 +189,8 @@ func Move(d int) Action {
 		b.Note, b.retry, b.Links = "", nil, nil
 		lacks := func(from, to int) bool { return from < 0 && b.Page.MoreBefore || to >= len(b.Rows) && b.Page.MoreAfter }
 		d := max(-b.Height, min(d, b.Height))
-		if b.Line = b.Cursor - b.Top(b.Height); d == 1 || d == -1 {
+		b.Line = b.Cursor - b.Top(b.Height)
+		if d == 1 || d == -1 {
 			b.Line = max(0, min(b.Line+d, b.Height-1))
 		}
 		if lacks(b.Cursor+d, b.Cursor+d) {
@@ -170,11 +207,14 @@ func Move(d int) Action {
 	}
 }
 
-// Jump selects the first or the last element, and keeps doing so as elements are added.
+// Jump selects the first or the last element. At the end of a depot, the selection follows new records.
 func Jump(to Edge) Action {
 	return func(ctx context.Context, r *Reader, b *Browser) {
 		b.Note, b.retry, b.Links, b.at = "", nil, nil, Position{Edge: to}
 		b.read(ctx, r)
+		if o, _ := r.Object(b.Place.Object); !o.IsDepot && len(b.Rows) > 0 {
+			b.at = b.Rows[b.Cursor].anchor
+		}
 	}
 }
 
@@ -205,6 +245,8 @@ func Enter(ctx context.Context, r *Reader, b *Browser) {
 		b.push(ctx, r, Place{Object: to.Object, Task: NoTask}, Position{AtKey, to.Keys[0], to.Task})
 	} else if b.CanOpen() {
 		b.push(ctx, r, b.Rows[b.Cursor].Place, Position{})
+	} else if len(b.Unasked) > 0 {
+		b.Note = "cannot tell whether this value is a key of a PState (" + b.Unasked.String() + ")"
 	}
 }
 
@@ -234,14 +276,18 @@ func Find(q Query) Action {
 			}
 		}
 		if err != nil {
-			b.Note, b.retry = err.Error(), Find(q)
+			b.fail(err, Find(q))
 			return
 		}
 		if m.IsPrefix && note == "" {
 			note = "this key only starts with " + q.String()
 		}
+		replaces := b.isResult && p.Task == b.Place.Task
 		b.push(ctx, r, p, m.Position)
-		b.Note = note
+		b.Note, b.isResult = note, true
+		if replaces {
+			b.Parent = b.Parent.Parent
+		}
 	}
 }
 
@@ -252,7 +298,7 @@ func Open(object string, task int, keys ...Query) Action {
 		o, _ := r.Object(object)
 		p, at := Place{Object: object, Task: task}, Position{}
 		if o.IsDepot {
-			at.Edge = End
+			at.Edge, p.Task = End, min(task, o.Partitions-1)
 		} else if o.Keyed || len(keys) == 0 {
 			p.Task = NoTask
 		} else if o.Partitions == 1 {
@@ -274,8 +320,23 @@ func Open(object string, task int, keys ...Query) Action {
 		*b = Browser{Height: b.Height}
 		b.push(ctx, r, p, at)
 		if err != nil && b.Err == nil {
-			b.Note, b.retry = err.Error(), Open(object, task, keys...)
+			b.fail(err, Open(object, task, keys...))
 		}
+	}
+}
+
+// OpenRouted is Open on the task to which a client sends a partitioning key.
+func OpenRouted(object string, pkey Query, keys ...Query) Action {
+	return func(ctx context.Context, r *Reader, b *Browser) {
+		o, err := r.Object(object)
+		if err != nil {
+			return // the select has reported it
+		}
+		task := NoTask
+		if meanings, _ := pkey.meanings(nil); len(meanings) > 0 {
+			task = r.home(ctx, o, meanings[0], NoTask)
+		}
+		Open(object, task, keys...)(ctx, r, b)
 	}
 }
 

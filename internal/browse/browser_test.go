@@ -124,8 +124,26 @@ func TestFailedSearchIsRepeated(t *testing.T) {
 		t.Fatal(u.Note)
 	}
 	u.put("$$p", "zoe", true)
-	if u.do(Refresh).shows("$$p[zoe]"); u.Note != "" {
+	if u.do(Refresh).shows("$$p[zoe] +[zoe]"); u.Note != "" {
 		t.Fatal(u.Note)
+	}
+}
+
+func TestMissingKeyLeavesTheMarks(t *testing.T) {
+	u := newUser(t, 3).do(OpenRouted("$$p", Exactly("u01"), Exactly("u01"), Exactly("city")))
+	u.put("$$p", "u02", nil)
+	u.do(Refresh, Refresh, OpenRouted("$$typo", Query{})).shows("$$p[u01] -[u02]")
+}
+
+func TestLinkIntoAnUnavailableTask(t *testing.T) {
+	u := newUser(t, 9).do(find("u03"), find("u05"), Move(2))
+	u.down[value.TaskOf(int64(5), 2)] = true
+	if u.do(Enter); !strings.Contains(u.Note, "cannot tell") {
+		t.Errorf("got the note %q", u.Note)
+	}
+	Back(t.Context(), Unreachable(OfJournal(u.m).Objects), &u.Browser)
+	if u.shows("$$p[u00]"); !u.IsStale(u.Rows[0]) {
+		t.Error("the rows are not stale")
 	}
 }
 

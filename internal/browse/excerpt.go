@@ -74,7 +74,7 @@ func descend(s *pstate.Schema, keys []any) (p navs, at *pstate.Schema) {
 type window struct {
 	at            Position
 	before, after int
-	// only replaces the other fields with the keys of a map.
+	// only replaces the range of a map with some keys, so that no other entry is read.
 	only []any
 	// keysOnly omits the values, and uncounted the size.
 	keysOnly, uncounted bool
@@ -103,7 +103,7 @@ func (w window) elements(kind value.Kind) navs {
 		for i, to := w.indexes(); i < to; i++ {
 			parts = append(parts, navs{nav("Must", i)})
 		}
-	case w.only != nil:
+	case w.only != nil && kind == value.KindMap:
 		return navs{nav("Submap", w.only...), nav("All")}
 	case w.at.Edge == Start:
 		add("FromStart", w.after)

@@ -18,6 +18,8 @@ import (
 // maxKeyText limits the size of a typed key, in bytes.
 const maxKeyText = 64 << 10
 
+var errUnsure = errors.New("cannot tell")
+
 // A Query is a key as the user has typed it.
 type Query struct {
 	// Text is a value as the screen shows it, JSON, the output of value.Exact, or a string without its quotes.
@@ -162,7 +164,7 @@ func (s *search) exact(ctx context.Context, key any) (at Position, found bool) {
 		places = []Place{{Object: s.o.Name, Task: s.home(ctx, s.o, key, 0)}, s.place}
 	}
 	for _, p := range places {
-		for _, e := range s.keys(ctx, p, window{at: Position{Edge: AtKey, Key: key}, after: 1}) {
+		for _, e := range s.keys(ctx, p, window{at: Position{Edge: AtKey, Key: key}, after: 1, only: []any{key}}) {
 			if value.Compare(e.Key, key) == 0 {
 				return e.Position(), true
 			}
@@ -178,7 +180,7 @@ func (s *search) failure(ctx context.Context, q Query, keys []any) error {
 	case s.err != nil:
 		return s.err
 	case len(s.missing) > 0:
-		return fmt.Errorf("cannot tell whether %s exists (%s); try again later", text, s.missing)
+		return fmt.Errorf("%w whether %s exists (%s)", errUnsure, text, s.missing)
 	case len(ends) < 2:
 		return fmt.Errorf("not found: %s; there are no elements", text)
 	case s.o.IsDepot && len(s.place.Keys) == 0:
@@ -204,10 +206,11 @@ func wrongType(q Query, class string, examples []any) error {
 }
 
 // Links returns the entries that have a value as their key, one for each PState, starting with the PState after that of
-// from. It omits the entry that contains from.
-func (r *Reader) Links(ctx context.Context, from Place, v any) (links []Place) {
+// from. It omits the entry that contains from. missing has the tasks that may have further entries.
+func (r *Reader) Links(ctx context.Context, from Place, v any) (links []Place, missing Missing) {
+	missing = Missing{}
 	if value.Size(v) > maxKeyText {
-		return nil
+		return nil, missing
 	}
 	own := slices.IndexFunc(r.Objects, func(o Object) bool { return o.Name == from.Object })
 	for _, o := range slices.Concat(r.Objects[own+1:], r.Objects[:own+1]) {
@@ -216,10 +219,10 @@ func (r *Reader) Links(ctx context.Context, from Place, v any) (links []Place) {
 		if !o.Keyed || o.Private || isOwnKey || !allows(keyClass(o, top), value.KindOf(v)) {
 			continue
 		}
-		s := search{Reader: r, o: o, place: top, missing: Missing{}}
+		s := search{Reader: r, o: o, place: top, missing: missing}
 		if at, found := s.exact(ctx, v); found {
 			links = append(links, Place{o.Name, at.Task, []any{v}})
 		}
 	}
-	return links
+	return links, missing
 }

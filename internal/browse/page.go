@@ -81,6 +81,9 @@ type Page struct {
 	MoreBefore, MoreAfter bool
 	// Missing has the tasks whose elements the page lacks.
 	Missing Missing
+
+	// alone is the position of an element that was read although its task is in Missing.
+	alone Position
 }
 
 func (p Page) sort() {

@@ -2,6 +2,7 @@ package browse
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -43,6 +44,15 @@ func (r *Reader) Page(ctx context.Context, p Place, at Position, before, after i
 	page, err := r.read(ctx, o, p, window{at: at, before: before, after: after, keysOnly: merges})
 	if err == nil && merges {
 		r.addValues(ctx, o, &page)
+	}
+	// The error may belong to a neighboring entry, as when a migration fails on that.
+	if failed := page.Missing[at.Task]; at.Edge == AtKey && o.Keyed && failed != nil && !errors.Is(failed, ErrSilent) {
+		w := window{at: at, after: min(after, 1), only: []any{at.Key}}
+		if one := r.merge(ctx, o, p, []int{at.Task}, w, w); len(one.Elements) == 1 {
+			page.Exists, page.Kind, page.alone = true, one.Kind, at
+			page.Elements = append(page.Elements, one.Elements...)
+			page.sort()
+		}
 	}
 	for i := range page.Elements {
 		e := &page.Elements[i]

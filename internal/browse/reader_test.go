@@ -43,6 +43,7 @@ type storedSource struct {
 	mu         sync.Mutex
 	partitions []*pstate.Partition
 	scanned    int
+	scanErr    error
 }
 
 func (s *storedSource) Select(_ context.Context, _ string, n int, p *path.Compiled) (all []any, err error) {
@@ -53,7 +54,7 @@ func (s *storedSource) Select(_ context.Context, _ string, n int, p *path.Compil
 	var pager pstate.Pager
 	defer pager.Close()
 	read := s.partitions[n].SelectPaged(&pager, pstate.Committed, must(path.Compile(got)), &path.Env{})
-	read.Scanned = func(_, _ any) error { s.scanned++; return nil }
+	read.Scanned = func(_, _ any) error { s.scanned++; return s.scanErr }
 	for last := false; !last && err == nil; {
 		var page []any
 		page, last, err = read.Page()
@@ -322,6 +323,19 @@ func TestFind(t *testing.T) {
 				t.Errorf("%.40s: got %+v", c.text, e)
 			}
 		}
+	}
+}
+
+// TestKeyBesideAnUnreadableOne simulates a migration that fails on another entry, and so on every scan.
+func TestKeyBesideAnUnreadableOne(t *testing.T) {
+	s := &pstate.Schema{Kind: pstate.MapSchema, Key: class(value.KindString), Elem: class(value.KindBool)}
+	r := stored(t, s, value.MapOf("a", true, "b", true), value.EmptyMap)
+	r.Source.(*storedSource).scanErr = errors.New("the migration failed")
+	b := Browser{Height: 5}
+	Open("$$p", NoTask, Exactly("b"))(t.Context(), r, &b)
+	Refresh(t.Context(), r, &b)
+	if len(b.Rows) != 1 || b.Rows[0].Key != "b" || b.IsStale(b.Rows[0]) || b.Missing[0] == nil {
+		t.Errorf("got %+v", b)
 	}
 }
 

@@ -56,6 +56,9 @@ func OfModule(c *engine.Router, p *task.Program, t *Timeouts) *Reader {
 	return &Reader{Objects: ObjectsOf(p), Source: routerSource{c, p.Name}, Timeouts: t}
 }
 
+// Unreachable returns a Reader none of whose tasks answers.
+func Unreachable(objects []Object) *Reader { return &Reader{Objects: objects, Timeouts: &Timeouts{}} }
+
 type routerSource struct {
 	c      *engine.Router
 	module string

@@ -13,7 +13,9 @@ var ErrSilent = errors.New("no answer")
 
 const (
 	// maxWait is the time after which a request is abandoned.
-	maxWait            = 5 * time.Second
+	maxWait = 5 * time.Second
+	// slowMemory is how long quick answers leave the timeout of a task long, because cheap and costly reads alternate.
+	slowMemory         = 15 * time.Second
 	maxConcurrentReads = 256
 )
 
@@ -21,7 +23,7 @@ const (
 // continues in the background, and its task gets no other until it ends. If it succeeds, the next one gets more time.
 // A nil *Timeouts waits until the context ends.
 type Timeouts struct {
-	// Usual is how long to wait for a task that has not been slow.
+	// Usual is how long to wait for a task that has not been slow. If it is 0, no request is sent.
 	Usual time.Duration
 
 	mu    sync.Mutex
@@ -31,7 +33,8 @@ type Timeouts struct {
 type taskTimes struct {
 	pending int
 	since   time.Time     // from when requests have been pending without an answer
-	latency time.Duration // of the last answer
+	latency time.Duration // of the slowest recent answer, which arrived at slowAt
+	slowAt  time.Time
 }
 
 // begin returns how long to wait for a new request to a task. If that is positive, the caller must call end.
@@ -52,9 +55,14 @@ func (t *Timeouts) begin(task int) (wait time.Duration, end func(error)) {
 	return wait, func(err error) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		times.pending, times.latency = times.pending-1, 0
-		if err == nil {
-			times.since, times.latency = time.Now(), time.Since(began)
+		times.pending--
+		if err != nil {
+			times.latency = 0
+			return
+		}
+		times.since = time.Now()
+		if took := time.Since(began); took > times.latency/2 || time.Since(times.slowAt) > slowMemory {
+			times.latency, times.slowAt = took, times.since
 		}
 	}
 }

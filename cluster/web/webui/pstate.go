@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
@@ -40,6 +41,8 @@ type pstateBody struct {
 	Key, InnerKey string
 	IsPrefix      bool
 	Problem       string
+	// LacksLinks is set if a task could not be searched for links.
+	LacksLinks atomic.Bool
 	// Home is the task that clients ask for the open entry.
 	Home int
 	// IsWhole is set if the value is shown in one piece, and not in rows.
@@ -180,7 +183,7 @@ func (b *pstateBody) describeEntry(ctx context.Context) {
 		schema = pstate.Child(schema, key)
 	}
 	if schema != nil && schema.Kind == pstate.MapSchema { // a field's name or a list's index refers to nothing
-		b.KeyFollows = b.reader.Links(ctx, b.Place, b.Keys[last])
+		b.KeyFollows = b.links(ctx, b.Keys[last])
 	}
 }
 
@@ -188,7 +191,7 @@ func (b *pstateBody) describeEntry(ctx context.Context) {
 func (b *pstateBody) follow(ctx context.Context) {
 	var wg sync.WaitGroup
 	if b.Value != nil {
-		wg.Go(func() { b.Follows = b.reader.Links(ctx, b.Place, b.Value) })
+		wg.Go(func() { b.Follows = b.links(ctx, b.Value) })
 	}
 	left := maxFollowRequests
 	for i, row := range b.Rows {
@@ -201,11 +204,19 @@ func (b *pstateBody) follow(ctx context.Context) {
 			}
 		}
 		if left >= 0 {
-			wg.Go(func() { b.Rows[i].Follows = b.reader.Links(ctx, b.Place, row.Value) })
+			wg.Go(func() { b.Rows[i].Follows = b.links(ctx, row.Value) })
 		}
 	}
 	wg.Wait()
 	b.Unfollowed = left < 0
+}
+
+func (b *pstateBody) links(ctx context.Context, v any) []browse.Place {
+	links, missing := b.reader.Links(ctx, b.Place, v)
+	if len(missing) > 0 {
+		b.LacksLinks.Store(true)
+	}
+	return links
 }
 
 func allowsKey(s *pstate.Schema, key any) bool {

@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 
@@ -13,6 +14,8 @@ type Visit struct {
 	Module, Object string
 	// Keys has the literal keys with which the path of a select starts, as they were typed.
 	Keys []string
+	// PKey is the key that chooses the task, or "".
+	PKey string
 }
 
 // TakeVisit returns the latest visit since the previous call, or nil.
@@ -32,6 +35,7 @@ func (r *Runner) noteVisit(args []string) {
 		return
 	}
 	v := &Visit{IsAppend: words[0] == "append", Module: words[1], Object: "$$" + strings.TrimPrefix(words[2], "$$")}
+	v.PKey = flags["--pkey"]
 	defer r.visit.Store(v)
 	for _, navigator := range syntax.SplitValues(words[3]) {
 		m := keyNavigator.FindStringSubmatch(navigator)
@@ -42,7 +46,7 @@ func (r *Runner) noteVisit(args []string) {
 			if hasCall.MatchString(key) {
 				return
 			}
-			v.Keys = append(v.Keys, key)
+			v.Keys, v.PKey = append(v.Keys, key), cmp.Or(v.PKey, key)
 		}
 	}
 }

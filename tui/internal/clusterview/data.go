@@ -1,6 +1,7 @@
 package clusterview
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -74,7 +75,8 @@ func (d *Data) Update(s Sample) {
 		d.Records.Close()
 		d.Entries.Close()
 	}
-	if d.Sample = s; s.Reader != nil {
+	d.Sample = s
+	if s.Reader != nil {
 		d.objects = s.Reader.Objects
 	}
 	t := s.travel(d.changes)
@@ -147,6 +149,9 @@ func (s Sample) Nodes() (nodes []string) {
 	}
 	return nodes
 }
+
+// Reader returns the reader of the inspectors. They can move and return even if the module is unreachable.
+func (d *Data) Reader() *browse.Reader { return cmp.Or(d.Sample.Reader, browse.Unreachable(d.objects)) }
 
 // Setting returns what the inspectors need to draw the data. It names each ID when that is first drawn.
 func (d *Data) Setting() inspector.Setting {

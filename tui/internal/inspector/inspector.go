@@ -14,6 +14,8 @@ import (
 type View struct {
 	browse.Browser
 	Scroll draw.Scroll
+	// Module is the module of a journal in which the view was opened.
+	Module string
 	// Automatic is set while the view shows what a typed select has read, and the user has not used it.
 	Automatic bool
 
@@ -23,9 +25,7 @@ type View struct {
 	cancelIdle           context.CancelFunc
 	drawn                int // the number of rows that had room in the last frame
 	running              bool
-	// The data was last read at readAt, which took readTime.
-	readAt   time.Time
-	readTime time.Duration
+	readTime             time.Duration // of the last refresh
 }
 
 // maxQueued limits the keys that wait for a slow cluster, as when one is held down.
@@ -77,7 +77,7 @@ func (v *View) Invalidate(steppedBack bool) {
 // Poll is Invalidate for a cluster. To limit the load, it does nothing soon after a slow read.
 func (v *View) Poll() {
 	const backOff, maxPause = 10, 10 * time.Second
-	if len(v.Missing) > 0 || time.Since(v.readAt) > min(backOff*v.readTime, maxPause) {
+	if len(v.Missing) > 0 || time.Since(v.ReadAt) > min(backOff*v.readTime, maxPause) {
 		v.outdated = true
 	}
 }
@@ -119,7 +119,7 @@ func (v *View) Next(ctx context.Context, r *browse.Reader, h int) (work func() (
 				return
 			case refreshes:
 				// One slow read, as during a failover, does not show that reads are expensive.
-				v.readAt, v.readTime = time.Now(), min(took, 2*v.readTime+10*time.Millisecond)
+				v.readTime = min(took, 2*v.readTime+10*time.Millisecond)
 			}
 			v.Browser, v.seeksLinks = b, isQueued
 		}

@@ -93,22 +93,22 @@ func (v *View) Render(w, h int, s Setting) []string {
 // header names the place, and the task and the freshness of the selection.
 func (d drawing) header() string {
 	p, status := d.View.Place, []string{}
-	task := p.Task
+	task, isStale := p.Task, d.Missing[p.Task] != nil
 	if row, ok := d.Selected(); ok {
-		task = row.Task
+		task, isStale = row.Task, d.IsStale(row)
 	}
 	if task != browse.NoTask {
 		status = append(status, d.Task(task))
 	}
 	const maxLiveAge = 3 * time.Second
 	switch {
-	case d.Unreachable || d.Missing[task] != nil:
+	case d.Unreachable || isStale:
 		status = append(status, draw.Failure.Render("stale"))
 	case d.Nodes == nil || d.Err != nil || task == browse.NoTask && len(d.Missing) > 0:
 	case d.Busy():
 		status = append(status, draw.Muted.Render(draw.Pad(draw.BusyGlyph, len("live"))))
-	case !d.readAt.IsZero() && time.Since(d.readAt) > maxLiveAge:
-		status = append(status, draw.Warning.Render("read at "+d.readAt.Format(time.TimeOnly)))
+	case time.Since(d.ReadAt) > maxLiveAge:
+		status = append(status, draw.Warning.Render("read at "+d.ReadAt.Format(time.TimeOnly)))
 	default:
 		status = append(status, draw.Success.Render("live"))
 	}
@@ -215,7 +215,7 @@ func (d drawing) row(row browse.Row, label string, selected bool) string {
 	case selected && d.Focused && len(d.Links) > 0:
 		right = draw.Key.Render("enter") + fmt.Sprintf(": %s on task %d", value.Escape(d.Links[0].Object), d.Links[0].Task)
 	case !isEntry:
-	case d.Missing[row.Task] != nil:
+	case d.IsStale(row):
 		right = draw.Failure.Render("stale · " + task)
 	case row.Home != row.Task:
 		right = draw.Warning.Render(task + ", but read on task " + strconv.Itoa(row.Home))

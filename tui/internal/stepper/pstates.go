@@ -47,9 +47,9 @@ func (p PStatePath) Keys() (keys []any) {
 	return keys
 }
 
-// IsUncommitted reports whether a task has uncommitted writes to a PState of the shown module.
-func (t *Travel) IsUncommitted(pstate string, task int) bool {
-	p := t.Module("").PStates[pstate]
+// IsUncommitted reports whether a task has uncommitted writes to a PState.
+func (t *Travel) IsUncommitted(module, pstate string, task int) bool {
+	p := t.Module(module).PStates[pstate]
 	return p != nil && p.Uncommitted(task)
 }
 
