@@ -80,6 +80,10 @@ func (b *workbench) rank(a *action) int {
 		runPanes = scope.Partitions | scope.PStates | scope.Journal | scope.Source
 	)
 	switch in := b.ui.scope(); {
+	case a.id == "history" && b.inspectors.shown(b.focus) != nil:
+		return 4
+	case a.id == "step.back" && b.inspectors.shown(b.focus) != nil:
+		return 3
 	case (a.id == "leave" && b.inspectors.returns() || a.id == "whole") && b.inspectors.shown(b.focus) != nil:
 		return 2
 	case (a.id == "find.offset" || a.id == "find.key") && b.inspectors.shown(b.focus) != nil:

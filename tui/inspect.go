@@ -101,7 +101,7 @@ func (in inspectors) arrange() (cmd tea.Cmd) {
 			}))
 		}
 	}
-	if onCluster {
+	if onCluster && !b.Entries.Busy() {
 		b.PStates.Show(b.Travel, b.Entries.Place.Object)
 	}
 	return cmd

@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"cmp"
+
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -116,5 +118,5 @@ func (b *workbench) noJournal() string {
 	if why := b.nothingRecorded(); why != "" {
 		return why
 	}
-	return stepper.NoModuleMessage(b.Travel)
+	return cmp.Or(b.Travel.Truncated, stepper.NoModuleMessage(b.Travel))
 }

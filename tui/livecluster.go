@@ -101,7 +101,11 @@ func (c *connection) strip(w int) []string {
 	if c.nextModuleReason() == "" && status != "" {
 		status += draw.Muted.Render(" · m for " + value.Escape(c.data.Sample.NextModule()))
 	}
-	return []string{draw.Fit(" "+status, w), ""}
+	advice := ""
+	if c.bench.focus == pane.Partitions && c.data.Placeholder() == "" && !c.bench.Records.IsOpen() {
+		advice = draw.Muted.Render(" To find a key, press " + c.bench.find(pane.PStates).Key + " and then /.")
+	}
+	return []string{draw.Fit(" "+status, w), draw.Fit(advice, w)}
 }
 
 func (c *connection) nextModuleReason() string {

@@ -3,7 +3,6 @@ package browse
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -155,7 +154,7 @@ func (b *Browser) layOut() {
 	b.Cursor = max(0, len(b.Rows)-1)
 }
 
-// FindLinks sets Links. The element's value is tried before its key.
+// FindLinks sets Links. The element's value is tried before the key of a nested map.
 func FindLinks(ctx context.Context, r *Reader, b *Browser) {
 	b.Links, b.Unasked = nil, nil
 	row, ok := b.Selected()
@@ -165,7 +164,7 @@ func FindLinks(ctx context.Context, r *Reader, b *Browser) {
 	if row.Value != nil && !row.Expanded {
 		b.Links, b.Unasked = r.Links(ctx, row.Place, row.Value)
 	}
-	if b.Links == nil && row.In == value.KindMap && !row.CanOpen() && !row.IsPartition && !r.mayBeField(row.Place) {
+	if b.Links == nil && row.In == value.KindMap && !row.CanOpen() && len(row.Place.Keys) > 1 && !r.mayBeField(row.Place) {
 		b.Links, _ = r.Links(ctx, row.Place, row.Key)
 	}
 }
@@ -177,7 +176,7 @@ func (r *Reader) mayBeField(p Place) bool {
 	if _, s := descend(o.Schema, p.Keys[:last]); s != nil && s.Kind != pstate.ClassSchema {
 		return s.Kind == pstate.FixedSchema
 	}
-	return last > 0 && value.KindOf(p.Keys[last]) == value.KindString
+	return value.KindOf(p.Keys[last]) == value.KindString
 }
 
 // Top returns the index of the first of h visible rows.
@@ -244,7 +243,11 @@ func Enter(ctx context.Context, r *Reader, b *Browser) {
 		to := b.Links[0]
 		b.push(ctx, r, Place{Object: to.Object, Task: NoTask}, Position{AtKey, to.Keys[0], to.Task})
 	} else if b.CanOpen() {
-		b.push(ctx, r, b.Rows[b.Cursor].Place, Position{})
+		row, at := b.Rows[b.Cursor], Position{}
+		if shown, _ := pageOf(row.Value, row.Element); row.Omitted != 0 {
+			at = shown.Elements[len(shown.Elements)-1].Position()
+		}
+		b.push(ctx, r, row.Place, at)
 	} else if len(b.Unasked) > 0 {
 		b.Note = "cannot tell whether this value is a key of a PState (" + b.Unasked.String() + ")"
 	}
@@ -271,22 +274,24 @@ func Find(q Query) Action {
 			top := Place{Object: p.Object, Task: NoTask}
 			if outer, failed := r.Find(ctx, top, q); failed == nil && (err != nil || !outer.IsPrefix) {
 				p, m, err, note = top, outer, nil, "this is a top-level key, outside the value that was open"
-			} else if err != nil {
-				err = fmt.Errorf("in this value: %w. At the top level: %w", err, failed)
+			} else if err != nil && errors.Is(failed, errUnsure) {
+				err = failed
 			}
 		}
-		if err != nil {
-			b.fail(err, Find(q))
-			return
+		if m.Edge == AtKey {
+			replaces := b.isResult && p.Task == b.Place.Task
+			b.push(ctx, r, p, m.Position)
+			b.isResult = true
+			if replaces {
+				b.Parent = b.Parent.Parent
+			}
 		}
 		if m.IsPrefix && note == "" {
 			note = "this key only starts with " + q.String()
 		}
-		replaces := b.isResult && p.Task == b.Place.Task
-		b.push(ctx, r, p, m.Position)
-		b.Note, b.isResult = note, true
-		if replaces {
-			b.Parent = b.Parent.Parent
+		b.Note = note
+		if err != nil {
+			b.fail(err, Find(q))
 		}
 	}
 }
@@ -306,11 +311,12 @@ func Open(object string, task int, keys ...Query) Action {
 		}
 		var err error
 		for i, in := 0, p; i < len(keys) && err == nil; i++ {
-			var m Match
-			if i == 0 && in.Task != task {
-				m, _ = r.Find(ctx, Place{Object: object, Task: task}, keys[i])
+			first := in
+			if i == 0 && task != NoTask {
+				first.Task = task
 			}
-			if m.Edge != AtKey {
+			var m Match
+			if m, err = r.Find(ctx, first, keys[i]); err != nil && first.Task != in.Task {
 				m, err = r.Find(ctx, in, keys[i])
 			}
 			if err == nil {

@@ -98,6 +98,8 @@ func TestFindOpenAndFollow(t *testing.T) {
 	u.do(Back, Back).shows("$$p[u42 lists]")
 	u.put("$$q", "u42", true)
 	u.do(Next).shows("$$q[u42]")
+	u.put("$$q", int64(30), nil)
+	u.do(find("30")).shows("$$q[31]")
 	u.do(Open("$$p", NoTask, Exactly("u50"), Exactly("name"))).shows("$$p[u50 name]")
 }
 

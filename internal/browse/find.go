@@ -18,7 +18,7 @@ import (
 // maxKeyText limits the size of a typed key, in bytes.
 const maxKeyText = 64 << 10
 
-var errUnsure = errors.New("cannot tell")
+var errUnsure, errNotFound = errors.New("cannot tell"), errors.New("not found")
 
 // A Query is a key as the user has typed it.
 type Query struct {
@@ -77,6 +77,7 @@ func (q Query) meanings(examples []any) (keys []any, prefix string) {
 
 // Find returns the key of a collection that equals the query, or else the first string that starts with it. If several
 // tasks store the key, it prefers the one that clients ask. The error says "not found" only if every task has answered.
+// With that error, the match for a number or a list is the position that the key would have.
 func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 	o, err := r.Object(p.Object)
 	switch {
@@ -99,7 +100,11 @@ func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 	keys, prefix := q.meanings(examples)
 	keys = slices.DeleteFunc(keys, func(k any) bool { return !allows(class, value.KindOf(k)) })
 	if len(keys) == 0 && class != nil {
-		return Match{}, wrongType(q, class.String(), s.outermostKeys(ctx, 1))
+		name := class.Class.String()
+		if class.Record != nil {
+			name = class.Record.Short()
+		}
+		return Match{}, wrongType(q, name, s.outermostKeys(ctx, 1))
 	}
 	for _, key := range keys {
 		if at, found := s.exact(ctx, key); found {
@@ -115,7 +120,12 @@ func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 			}
 		}
 	}
-	return Match{}, s.failure(ctx, q, keys)
+	err = s.failure(ctx, q, keys)
+	ranged := []value.Kind{value.KindLong, value.KindDouble, value.KindList}
+	if errors.Is(err, errNotFound) && len(keys) > 0 && slices.Contains(ranged, value.KindOf(keys[0])) {
+		return Match{Position: Position{Edge: AtKey, Key: keys[0]}}, err
+	}
+	return Match{}, err
 }
 
 // keyClass returns the class of the keys at a place, or nil if the schema allows any.
@@ -137,13 +147,14 @@ type search struct {
 	place   Place
 	missing Missing
 	err     error
+	kind    value.Kind // of the collection
 }
 
 func (s *search) keys(ctx context.Context, p Place, w window) []Element {
 	w.keysOnly = true
 	page, err := s.read(ctx, s.o, p, w)
 	maps.Copy(s.missing, page.Missing)
-	s.err = err
+	s.err, s.kind = err, page.Kind
 	return page.Elements
 }
 
@@ -181,6 +192,8 @@ func (s *search) failure(ctx context.Context, q Query, keys []any) error {
 		return s.err
 	case len(s.missing) > 0:
 		return fmt.Errorf("%w whether %s exists (%s)", errUnsure, text, s.missing)
+	case s.kind == value.KindString || s.kind == value.KindBytes:
+		return errors.New("this value has no keys, and its text cannot be searched")
 	case len(ends) < 2:
 		return fmt.Errorf("not found: %s; there are no elements", text)
 	case s.o.IsDepot && len(s.place.Keys) == 0:
@@ -192,13 +205,16 @@ func (s *search) failure(ctx context.Context, q Query, keys []any) error {
 		return wrongType(q, kind.String(), ends)
 	}
 	if s.place.Task == NoTask {
-		return fmt.Errorf("not found on any task: %s", text)
+		return fmt.Errorf("%w on any task: %s", errNotFound, text)
 	}
-	return fmt.Errorf("not found: %s", text)
+	return fmt.Errorf("%w in this value: %s", errNotFound, text)
 }
 
 func wrongType(q Query, class string, examples []any) error {
 	text := fmt.Sprintf("the key must be a %s, but got %s", class, q)
+	if class == value.KindUUID.String() {
+		return errors.New(text + "; type all of it, or a name that this screen has shown")
+	}
 	if len(examples) > 0 {
 		text += "; the first key is " + brief.Value(examples[0], value.Quoted)
 	}

@@ -108,7 +108,12 @@ func expand(rows []Row, row Row) []Row {
 	if row.Change != Unchanged {
 		was, _ = pageOf(row.Was, row.Element)
 	}
-	for _, inner := range compare(was, now) {
+	elements := compare(was, now)
+	if r, ok := row.Value.(*value.Record); ok && now.Kind == value.KindRecord { // in the order in which they are typed
+		index := func(field Row) int { return value.TypeOf(r).Index(value.Text(field.Key)) }
+		slices.SortFunc(elements, func(a, b Row) int { return index(a) - index(b) })
+	}
+	for _, inner := range elements {
 		inner.Place, inner.Depth, inner.anchor = row.Place.Of(inner.Element), row.Depth+1, row.anchor
 		rows = expand(rows, inner)
 	}

@@ -97,7 +97,7 @@ func (c Catalog) after(words []string, full bool) (next []string) {
 		next = slices.Clone(objects)
 	}
 	for _, name := range objects {
-		for _, t := range c.Program.Unhandled(name, nil) { // the record types of a depot
+		for _, t := range c.Program.Handled(name) { // the record types of a depot
 			next = append(next, t+"{")
 		}
 	}

@@ -119,7 +119,7 @@ func onlyName(p *task.Program, c syntax.Command) (string, error) {
 	}
 	var types []string
 	for _, name := range names {
-		types = append(types, p.Unhandled(name, nil)...)
+		types = append(types, p.Handled(name)...)
 	}
 	if like := near.Name(recordType, types); like != "" && len(handling) == 0 {
 		return "", fmt.Errorf("no depot has a handler for %s; did you mean %s?", recordType, like)

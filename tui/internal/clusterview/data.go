@@ -74,6 +74,7 @@ func (d *Data) Update(s Sample) {
 	if s.Module != previous.Module && previous.Module != "" {
 		d.Records.Close()
 		d.Entries.Close()
+		d.PStates.Object = 0
 	}
 	d.Sample = s
 	if s.Reader != nil {

@@ -99,6 +99,7 @@ func (f Real) pollModule(ctx context.Context, module string, report func(Sample)
 	defer c.Close() // also unblocks requests to unavailable workers
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	var previous time.Duration
 	for {
 		began := time.Now()
 		s, err := l.Sample(ctx)
@@ -109,9 +110,9 @@ func (f Real) pollModule(ctx context.Context, module string, report func(Sample)
 			return err
 		}
 		pause := sampleInterval
-		// Back off after a slow sample, to limit the load. Waiting for an unavailable process causes no load.
+		// Back off after two slow samples, to limit the load. Waiting for an unavailable process causes no load.
 		if took := time.Since(began); took < responseTimeout {
-			pause = max(pause, 10*took)
+			pause, previous = max(pause, 10*min(took, previous)), took
 		}
 		report(s)
 		select {

@@ -212,8 +212,6 @@ func (d drawing) row(row browse.Row, label string, selected bool) string {
 	}
 	isEntry := row.Depth == 0 && d.View.Place.Task == browse.NoTask
 	switch task := "task " + strconv.Itoa(row.Task); {
-	case selected && d.Focused && len(d.Links) > 0:
-		right = draw.Key.Render("enter") + fmt.Sprintf(": %s on task %d", value.Escape(d.Links[0].Object), d.Links[0].Task)
 	case !isEntry:
 	case d.IsStale(row):
 		right = draw.Failure.Render("stale · " + task)
@@ -221,6 +219,13 @@ func (d drawing) row(row browse.Row, label string, selected bool) string {
 		right = draw.Warning.Render(task + ", but read on task " + strconv.Itoa(row.Home))
 	default:
 		right = draw.Muted.Render(task)
+	}
+	if selected && d.Focused && len(d.Links) > 0 { // the header and the notes have this row's task and warnings
+		to := d.Links[0]
+		if value.Equal(to.Keys[0], row.Value) {
+			to.Keys = nil
+		}
+		right = draw.Key.Render("enter") + fmt.Sprintf(": %s on task %d", d.Setting.Place(to, d.w/6), to.Task)
 	}
 	lead := cursor + cmp.Or(marks[row.Change], " ") + draw.Spaces(1+2*row.Depth) + label
 	room := d.w - draw.Width(right) - 1
