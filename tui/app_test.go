@@ -21,7 +21,7 @@ func TestAppPane(t *testing.T) {
 		d.press("up", "up", "enter").sees("▸share with bob").press("enter").sees("append *userDepot ShareList", "still empty")
 		d.save(id, string(d.exercise(id).Solution)).sees("▸ Home 8  alice, bob", "   Home 8  alice, bob").misses("still empty")
 		d.press("8", "undo", "enter").misses("alice, bob").press("esc").sees("▸ Home 8  alice")
-		d.press("tab", "tab").sees("A to use your app").press("q").wait()
+		d.press("tab", "tab").sees("▸2 Verdict").misses("Home 8").press("q").wait()
 	}
 }
 

@@ -64,7 +64,7 @@ func (h *harness) visitStates(it course.Item, check func(state string)) {
 	visitPanes := func(state string) {
 		for range h.bench().panes {
 			check(state + ", pane " + string(h.bench().focus))
-			h.press("tab")
+			h.Update(keyPress("tab")) // the commands are dropped, because the App pane would start the prompt
 		}
 	}
 	startPrompt := func(key string) {
