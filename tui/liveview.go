@@ -38,7 +38,7 @@ func (d *promptDock) arrange() {
 	case b.ui.promptReason() != "" || b.quiz.prediction != nil:
 		b.promptRows = 0
 	case d.servesApp() && !d.isFocused():
-		b.promptRows = max(minAppPromptRows, b.ui.h/6)
+		b.promptRows = min(d.height(max(minAppPromptRows, b.ui.h/6)), d.usualRows())
 	case d.mode == promptClosed && !b.pinned:
 		b.promptRows = 1
 	default:
