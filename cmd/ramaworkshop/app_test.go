@@ -29,7 +29,7 @@ func TestAppOnCluster(t *testing.T) {
 		run *"milk" $HOME => [ ] *"milk" $HOME
 		shell ramaworkshop cluster kill node2 => may be outdated
 		enter => new item:
-		run eggs => is waiting for a worker
+		run eggs => restart
 		shell ramaworkshop cluster start node2 => [ ] eggs
 		q`, d.dir)
 }
