@@ -271,7 +271,7 @@ func TestNodeMenu(t *testing.T) {
 	f.snapshot.LocalNodes = []string{"node1", "node2"}
 	d := start(t, 80, 24, func(o *Options) { o.Cluster, o.Console = f, fakeConsoles() }).open("lose-a-node").sees("not yet")
 	d.press("7").sees("worker 1").press("a").sees("heal node2")
-	d.press("down", "enter").sees("> cluster kill node2", "Words · REAL CLUSTER (local)").settle().misses("◌ cluster")
+	d.press("down", "enter").sees("> cluster kill node2", "TodoAppModule · REAL CLUSTER (local)").settle().misses("◌ cluster")
 	d.press("esc", "7", "a").sees("heal node2").press("/", "h", "e", "a", "l").sees("find: heal", "heal node1")
 }
 
