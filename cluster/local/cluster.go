@@ -8,10 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rogpeppe/go-internal/lockedfile"
 
@@ -196,12 +198,8 @@ func (c *Cluster) Address() (string, error) {
 	if len(nodes) == 0 || err != nil {
 		return "", err
 	}
-	for _, partitioned := range []bool{false, true} { // prefer a node that is not partitioned
-		for _, n := range nodes {
-			if n.PID != 0 && !n.Paused && n.Cut == partitioned {
-				return n.RPC, nil
-			}
-		}
+	if n := preferredNode(nodes); n != nil {
+		return n.RPC, nil
 	}
 	for _, n := range nodes {
 		if n.Paused {
@@ -212,6 +210,28 @@ func (c *Cluster) Address() (string, error) {
 	}
 	return "", fmt.Errorf(`the cluster in %s is not running: start it with "ramaworkshop cluster up", or select another `+
 		"cluster with --cluster", c.folder)
+}
+
+// probeTimeout bounds the test of whether a node listens.
+const probeTimeout = 250 * time.Millisecond
+
+// preferredNode returns a running node, or nil. It avoids nodes that are partitioned, and above all those that do not
+// listen, because they are starting or shutting down.
+func preferredNode(nodes []*Node) *Node {
+	var first *Node
+	for _, partitioned := range []bool{false, true} {
+		for _, n := range nodes {
+			if n.PID == 0 || n.Paused || n.Cut != partitioned {
+				continue
+			}
+			if conn, err := net.DialTimeout("tcp", n.RPC, probeTimeout); err == nil {
+				conn.Close()
+				return n
+			}
+			first = cmp.Or(first, n)
+		}
+	}
+	return first
 }
 
 // node reads the cluster file and refreshes the status of its nodes. It returns the file and the named node.

@@ -108,3 +108,25 @@ func TestCreateDirRefusesOtherFiles(t *testing.T) {
 		t.Errorf("got %v, want a refusal", err)
 	}
 }
+
+func TestPreferredNodeListens(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	address := l.Addr().String()
+	ready, cut := &Node{PID: 1, RPC: address}, &Node{PID: 2, RPC: address, Cut: true}
+	paused, stopped := &Node{PID: 3, RPC: address, Paused: true}, &Node{RPC: address}
+	starting := &Node{PID: 4, RPC: "127.0.0.1:0"} // nothing can listen on port 0
+	check := func(want *Node, nodes ...*Node) {
+		t.Helper()
+		if got := preferredNode(nodes); got != want {
+			t.Errorf("got %+v, want %+v", got, want)
+		}
+	}
+	check(ready, starting, paused, stopped, cut, ready)
+	check(cut, starting, cut)
+	check(starting, paused, starting)
+	check(nil, paused, stopped)
+}
