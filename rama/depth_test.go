@@ -45,6 +45,14 @@ func TestValuesWithoutEnd(t *testing.T) {
 	}
 }
 
+// The entries of a map become pairs, so a conversion reaches the limit before the map does.
+func TestConversionsCheckDepth(t *testing.T) {
+	for name, converted := range map[string]any{"ops.ToList": ops.ToList("*v"), "ops.ToSet": ops.ToSet("*v")} {
+		err := Run(Loop(In("*v", M{}), Let(converted).Out("*pairs"), Continue(M{"k": "*v"})))
+		wantShortError(t, name, err, name, "1000 levels")
+	}
+}
+
 type ring struct {
 	Next *ring
 	In   []any

@@ -68,7 +68,7 @@ func init() {
 			}
 			return c, nil
 		}), conj),
-		looking(fn1("ToList", func(a any) (any, error) {
+		converting(fn1("ToList", func(a any) (any, error) {
 			if l, ok := a.(*value.List); ok {
 				return l, nil
 			}

@@ -130,7 +130,7 @@ func fold(name string, one func(a any) (any, error), two func(a, b any) (any, er
 func nesting(ops ...*Op) []*Op {
 	for _, o := range ops {
 		if o.Looks {
-			continue // it makes none
+			continue // it makes none, or has its check from converting
 		}
 		if f := o.Fn1; f != nil {
 			o.Fn1 = func(a any) (any, error) { return o.nested(f(a)) }
@@ -177,3 +177,6 @@ func looking(o *Op) *Op {
 	o.Looks = true
 	return o
 }
+
+// converting marks an operation that builds a collection from the elements of another one, which may be stored.
+func converting(o *Op) *Op { return looking(nesting(o)[0]) }

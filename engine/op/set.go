@@ -14,7 +14,7 @@ func init() {
 			}
 			return c, nil
 		}), disj),
-		looking(fn1("ToSet", func(a any) (any, error) {
+		converting(fn1("ToSet", func(a any) (any, error) {
 			if s, ok := a.(*value.Set); ok {
 				return s, nil
 			}
