@@ -18,8 +18,9 @@ func (f *Folder) Origins() map[string]string {
 	}
 	passed := f.passedApps()
 	describe := func(subject, id string, count int) string {
-		p, _ := f.program(f.Catalog.Find(id)) // grading reports a file that cannot be read or parsed
-		return describeHandlers(subject, handlers.Parse(p.files()...), count, passed)
+		e := f.Catalog.Find(id)
+		p, _ := f.program(e) // grading reports a file that cannot be read or parsed
+		return describeHandlers(subject, handlers.Parse(p.files()...), e, count, passed)
 	}
 	launched := filepath.ToSlash(filepath.Dir(f.Rel(f.Catalog.Find(finishedApp))))
 	origins := map[string]string{
@@ -32,8 +33,11 @@ func (f *Folder) Origins() map[string]string {
 	return origins
 }
 
-// describeHandlers states the origins of the first count handlers of s. It returns "" if it finds none of them.
-func describeHandlers(subject string, s *handlers.Source, count int, passed []*handlers.Source) string {
+// describeHandlers states the origins of the first count handlers of s, the learner's files for e. It returns "" if it
+// finds none of them.
+func describeHandlers(
+	subject string, s *handlers.Source, e *exercises.Exercise, count int, passed []*handlers.Source,
+) string {
 	var origins []string
 	names := map[string][]string{}
 	for i, h := range appHandlers[:count] {
@@ -48,6 +52,8 @@ func describeHandlers(subject string, s *handlers.Source, count int, passed []*h
 			origin = "from the reference solution"
 		case passed[i] != nil && slices.ContainsFunc(passed[i:], has):
 			origin = "from your own answers"
+		case has(parseMain(e.Start)): // the solution of first-update changes a handler
+			origin = "from the reference solution"
 		}
 		if names[origin] == nil {
 			origins = append(origins, origin)

@@ -179,6 +179,14 @@ func TestAppOfAnEarlierRelease(t *testing.T) {
 	says("edit-profile-field", "are edited or of unknown origin.")
 }
 
+func TestNewFolderHasOnlyReferenceHandlers(t *testing.T) {
+	for id, origin := range newAppLearner(t).Origins() {
+		if id != "launch-the-app" && !strings.HasSuffix(origin, "are from the reference solution.") {
+			t.Errorf("%s: %s", id, origin)
+		}
+	}
+}
+
 func TestPassedStartFileIsKept(t *testing.T) {
 	l := newAppLearner(t)
 	ahead := append(slices.Clone(l.exercise(1).Solution), "// mine\n"...)
