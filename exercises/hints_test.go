@@ -125,11 +125,12 @@ func TestHintsFollowTheFirstFailure(t *testing.T) {
 
 func TestFirstHintIsAQuestion(t *testing.T) {
 	for _, e := range exercises.All().Exercises {
-		if hint := e.Hints[0]; !strings.Contains(hint, "?") || strings.Contains(hint, "```") {
+		opening := e.NextHint(nil, nil)
+		if hint := e.Hints[opening]; !strings.Contains(hint, "?") || strings.Contains(hint, "```") {
 			t.Errorf("the first hint of %s must ask a question, without a block of code:\n%s", e.ID, hint)
 		}
 		for _, w := range e.Wrong() {
-			if first := e.NextHint(nil, []grade.Check{{Status: grade.NotYet, Code: w.Finding}}); first != 0 {
+			if first := e.NextHint(nil, []grade.Check{{Status: grade.NotYet, Code: w.Finding}}); first != opening {
 				t.Errorf("%s starts with hint %d after %s; mark the first with <!-- for: * -->", e.ID, first+1, w.Finding)
 			}
 		}

@@ -169,6 +169,16 @@ func TestHints(t *testing.T) {
 	}
 }
 
+// Release 0.8.0 had no opening question in share-list.
+func TestSeenHintsOfAnEarlierRelease(t *testing.T) {
+	e := exercises.All().Find("share-list")
+	for _, r := range []workshop.Record{{Hints: 1}, {Hints: 1, HintOrder: []int{0}}} {
+		if hint := e.Hints[r.SeenHints(e)[0]]; !strings.HasPrefix(hint, "A `LocalSelect` that visits nothing") {
+			t.Errorf("the learner has not seen %q", hint)
+		}
+	}
+}
+
 // A reset can be undone, several of them one by one, and nothing is lost on the way.
 func TestResetAndUndo(t *testing.T) {
 	f := open(t, t.TempDir())
