@@ -115,7 +115,7 @@ func (s *inspected) findAndPage() (float64, error) {
 }
 
 func (s *inspected) page() float64 {
-	s.selected += strings.Count(*s.frame.Load(), `│    "word-`) + 1
+	s.selected += strings.Count(*s.frame.Load(), `  "word-`)
 	return s.press("\x1b[6~", selectedWord(s.selected))
 }
 

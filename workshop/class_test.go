@@ -120,7 +120,7 @@ func TestExportHasThePositionAndTheFinding(t *testing.T) {
 	if at := position(); at.Exercise != e.ID || at.Since == nil || at.Finding.Label() != "total-unanswered" {
 		t.Errorf("after a failure: %+v", at)
 	}
-	for _, want := range []string{"For the total", "`MapKeys`", "`Key` visits", "`Key` visits"} {
+	for _, want := range []string{"For each function", "For the total", "`MapKeys`", "`Key` visits", "`Key` visits"} {
 		if hint, _, err := f.NextHint(e); err != nil || !strings.HasPrefix(hint, want) {
 			t.Errorf("hint %q, %v; want %q", hint, err, want)
 		}
