@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // Peek asks what a client of a simulated module would read. Each path is routed as a client's is, but runs on the
@@ -27,6 +28,7 @@ type PeekRead struct {
 type Peeked struct {
 	Catalog   []byte // see task.DecodeCatalog
 	NowMillis int64
+	LastUUID  [16]byte // see runenv.LastUUID
 	// For each read, Values has an encoded list, and Errors a message or "".
 	Values [][]byte
 	Errors []string
@@ -45,6 +47,7 @@ func (s *sessionChild) peek(p Peek) (*Peeked, error) {
 		Catalog: task.EncodeCatalog(nil, module, task.CatalogVersion), NowMillis: s.sim.currentFaults().sim.NowMillis(),
 		Errors: make([]string, len(p.Reads)),
 	}
+	out.LastUUID = runenv.LastUUID(out.NowMillis)
 	for i, r := range p.Reads {
 		values, err := s.selectCommitted(p.Module, r)
 		if err != nil {

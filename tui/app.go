@@ -54,7 +54,8 @@ func (d *appDock) follow() tea.Cmd {
 		return nil
 	}
 	if source := (watchKey{active: b.conn.connected, target: b.conn.target}); source != d.source {
-		*d.view, d.source, d.read = app.View{}, source, nil // the rows of one target must not act on another
+		d.source, d.read = source, nil
+		*d.view = app.View{Exercise: d.view.Exercise} // the rows of one target must not act on another
 	}
 	l, visible, previous := b.prompt.live, b.sees(pane.App), d.view.Snapshot()
 	var key watchKey
@@ -69,7 +70,9 @@ func (d *appDock) follow() tea.Cmd {
 	d.read, d.reading = l.state.Steps, true
 	return b.ui.background(func(context.Context) applyMsg {
 		var s *app.Snapshot
-		ran := l.pane.Use(func(ctx context.Context, c prompt.Console) { s = app.Read(ctx, app.Simulation(c.Peek), nil) })
+		ran := l.pane.Use(func(ctx context.Context, c prompt.Console) {
+			s = app.Read(ctx, app.Simulation(c.Peek), previous)
+		})
 		return func() tea.Cmd {
 			d.reading = false
 			if ran && !b.conn.connected {
@@ -106,6 +109,7 @@ func (d *appDock) names() *idnames.Table {
 func (d *appDock) enter() tea.Cmd {
 	input := d.view.Enter()
 	if input == "" {
+		d.read = nil // the page may have changed
 		return nil
 	}
 	b := d.bench

@@ -25,6 +25,17 @@ func TestAppPane(t *testing.T) {
 	}
 }
 
+func TestRecipeStaysVisible(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	for id, input := range map[string]string{"hops": `"k2": "b"}`, "two-places": `CreateList{"party", "bob"}`} {
+		d := startLive(t, 80, 24).sees("ramaworkshop").press("/").sees("find:").press("lesson:" + id)
+		d.sees("find: lesson:"+id).press("enter", "enter").sees("lesson ·")
+		d.press("8", "reset", "enter").sees("Removed", "for the prompt", input)
+		d.misses("pgup for more").press("help", "enter").sees("pgup for more").press("esc").sees("Try it")
+	}
+}
+
 func TestPlainApp(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()

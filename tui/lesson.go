@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -24,6 +26,8 @@ type lessonView struct {
 	// textTop. Only the code scrolls, and codeRows of it are visible.
 	alone             bool
 	textTop, codeRows int
+	// recipe replaces the experiment while the prompt has the focus, unless it is "".
+	recipe string
 
 	// paged says that the last page may have empty lines at its end, so that what is new on it
 	// begins at the top.
@@ -84,10 +88,31 @@ func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
 
 // afterSample returns an empty line and the experiment of the ith sample, or nil if it has none.
 func (v *lessonView) afterSample(i, w int) []string {
-	if text := v.lesson.Experiment(i).Text; text != "" {
+	if text := cmp.Or(v.recipe, v.lesson.Experiment(i).Text); text != "" {
 		return append([]string{""}, v.md.Render(text, w)...)
 	}
 	return nil
+}
+
+// recipePattern matches a paragraph that sends the reader to the prompt, and any block of inputs after it.
+var recipePattern = regexp.MustCompile(
+	"\n\n((?:.+\n)*.*`8`\\sfor\\sthe\\sprompt.*(?:\n.+)*)(?:\n\n```text\n([^`]+)```)?")
+
+// findRecipe returns the instructions for the prompt that follow the ith sample, with the inputs joined, or "".
+func findRecipe(l *lessons.Lesson, i int) string {
+	lines := strings.Split(l.Text, "\n")
+	if i+1 < len(l.Samples) {
+		lines = lines[:l.Samples[i+1].From]
+	}
+	m := recipePattern.FindStringSubmatch(strings.Join(lines[l.Samples[i].To-1:], "\n"))
+	if m == nil {
+		return ""
+	}
+	var inputs []string
+	for line := range strings.Lines(m[2]) {
+		inputs = append(inputs, "`"+strings.TrimSpace(line)+"`")
+	}
+	return m[1] + "\n\n" + strings.Join(inputs, " · ")
 }
 
 // sampleRows returns the number of lines of the selected sample with its label, and that of its experiment.

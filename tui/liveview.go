@@ -83,6 +83,9 @@ func (d *promptDock) render(r rect) ([]string, *tea.Cursor) {
 	title, status := draw.Muted.Render(" "+promptTitle+" "), "try your code: append, select, crash"
 	if d.isFocused() {
 		title = draw.Focused.Render(draw.HereGlyph + promptTitle + " ")
+		if l.pane.Text() == "" && l.pane.Overflows(r.w-2, r.h-1) {
+			title += draw.Notice.Render("↑ pgup for more ")
+		}
 	}
 	if l != nil {
 		status = draw.OneLine(l.state.Status)
@@ -92,7 +95,7 @@ func (d *promptDock) render(r rect) ([]string, *tea.Cursor) {
 		status, style = draw.OneLine(b.conn.commands.Status()), draw.Warning
 	}
 	if status != "" {
-		status = style.Render(" " + draw.Truncate(status, r.w-len(promptTitle)-16) + " ")
+		status = style.Render(" " + draw.Truncate(status, r.w-draw.Width(title)-14) + " ")
 	}
 	if l != nil && l.state.Stale && !b.conn.connected {
 		status = draw.Warning.Render(" stale ·") + status

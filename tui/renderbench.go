@@ -77,7 +77,7 @@ type tab struct {
 
 // tabs returns the tabs of a group of panes for a line of w cells, and the gap between them. Each has a cell before it.
 // Panes with nothing to show get none, nor do the last ones if the line is full. The pane on top always gets one, and
-// the keys of the others still work.
+// the keys of the others still work. The App pane and its cluster lose their tabs last.
 func (b *workbench) tabs(group []pane.ID, top pane.ID, w int) (tabs []tab, gap int) {
 	group = slices.DeleteFunc(slices.Clone(group), func(id pane.ID) bool { return id != top && b.isEmpty(id) })
 	fit := func(after string, gap int) bool {
@@ -92,10 +92,15 @@ func (b *workbench) tabs(group []pane.ID, top pane.ID, w int) (tabs []tab, gap i
 	if fit(" ", 1) {
 		return tabs, 1
 	}
+	hasApp := slices.Contains(group, pane.App)
+	stays := func(id pane.ID) bool { return id == top || hasApp && (id == pane.App || id == pane.Cluster) }
 	for !fit(" ", 0) && !fit("", 0) && len(group) > 1 {
 		last := len(group) - 1
-		if group[last] == top {
+		for last > 0 && stays(group[last]) {
 			last--
+		}
+		if group[last] == top {
+			last++
 		}
 		group = slices.Delete(group, last, last+1)
 	}

@@ -89,12 +89,16 @@ func (s *lessonScreen) arrangeSample() {
 		b.zoom = b.zoom && b.focus != pane.Task
 		b.prompt.arrange()
 	}
+	s.recipe = ""
 	if len(s.lesson.Samples) == 0 || !editing && !s.runsSelected() {
 		s.setAlone(false)
 		return
 	}
+	if b != nil && b.prompt.isFocused() {
+		s.recipe = findRecipe(s.lesson, s.samples.Selected)
+	}
 	sample, experiment := s.sampleRows(s.body().w)
-	s.setAlone(narrow && b != nil || sample+experiment > s.body().h)
+	s.setAlone(narrow && b != nil || s.recipe != "" || sample+experiment > s.body().h)
 	if !narrow || b == nil || b.promptRows == 0 {
 		return
 	}

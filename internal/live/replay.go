@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -169,8 +170,9 @@ func (r *Run) edit(ctx context.Context, c syntax.Command) (ok bool, err error) {
 		problem = "there is no input to undo"
 	default:
 		last := len(inputs) - 1
+		text := brief.Text(oneLine(r.p.names.Apply(inputs[last].text)), 2*excerptWidth)
 		if ok, err = r.rerun(ctx, rerun{code: r.p.code, inputs: inputs[:last]}); ok {
-			r.note("Removed %s.", excerpt(inputs[last].text))
+			r.note("Removed %s.", text)
 		}
 	}
 	if problem != "" {

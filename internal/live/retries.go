@@ -6,7 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// retriedEvents returns the IDs of the events that belong to a later attempt of a record or a microbatch.
+// retriedEvents returns the IDs of the events that belong to a later attempt of a record or a microbatch. They are
+// the IDs of an Answer, which exceed those of Steps by its Base.
 func (p *process) retriedEvents() map[int64]bool {
 	if !p.verbose { // no summary is shown
 		return nil
@@ -35,12 +36,12 @@ func (p *process) retriedEvents() map[int64]bool {
 			started[e.Module][r] = true
 		case e.Kind != journal.Event:
 		case hopFrom[e.Cause] != 0:
-			retried[e.ID] = retried[hopFrom[e.Cause]]
+			retried[e.ID+steps.Base] = retried[hopFrom[e.Cause]+steps.Base]
 		case e.Offset < 0: // not the event of a stream's record
-			retried[e.ID] = batchRetried[topology]
+			retried[e.ID+steps.Base] = batchRetried[topology]
 		default:
 			r := record{e.Topology, e.At, e.Partition, e.Offset}
-			retried[e.ID] = started[e.Module][r]
+			retried[e.ID+steps.Base] = started[e.Module][r]
 			started[e.Module][r] = true
 		}
 	}
@@ -60,7 +61,7 @@ func describeRecovery(entries []*journal.Entry, crash *journal.Entry, retried ma
 	case has(func(e *journal.Entry) bool { return isClientAppend(e) && e.Task == crash.Task }):
 		// A stream's progress is stored on the record's first task, in the same batch as a write on that task.
 		return "No retry: the record began on the crashed task, which stored its progress with the write. (Rama may " +
-			"still repeat it.) Enter crash and append again, until a record begins on another task."
+			"still repeat it.) To see a retry, crash another task, to which a record hops."
 	}
-	return "The record was not retried."
+	return "The record was not retried, and no retry is pending. Check whether its source has Retry: NoRetry."
 }

@@ -41,3 +41,12 @@ func SeededUUID() (id [16]byte, ok bool) {
 	}
 	return current.uuids.Next(current.Seed, millis), true
 }
+
+// LastUUID returns the latest result of SeededUUID, with its time advanced to millis. All later results are greater.
+func LastUUID(millis int64) [16]byte {
+	mu.Lock()
+	defer mu.Unlock()
+	rewound := current.uuids
+	rewound.n--
+	return rewound.Next(current.Seed, millis)
+}

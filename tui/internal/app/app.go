@@ -6,9 +6,12 @@
 package app
 
 import (
+	"encoding/binary"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/google/uuid"
 
@@ -54,10 +57,14 @@ func RunsIn(e *exercises.Exercise) bool {
 	return !e.ThirdParty && (isHandler || slices.Contains(laterExercises, e.ID))
 }
 
-// emptyNote returns a message if the command's handler is empty, and otherwise "". p may be nil.
-func (c command) emptyNote(p *task.Program) string {
+// emptyNote returns a message if the command's handler is empty, and otherwise "". p may be nil. exercise is the ID
+// of the open exercise.
+func (c command) emptyNote(p *task.Program, exercise string) string {
 	if p == nil || !p.Ignores(c.depot, c.name) {
 		return ""
+	}
+	if exercise == c.exercise {
+		return "The " + c.name + " handler is still empty. Write it and save the file."
 	}
 	return "The " + c.name + " handler is still empty. Write it in the exercise " + c.exercise + "."
 }
@@ -79,7 +86,7 @@ type (
 func (c command) action(label string, args ...any) action { return action{label, c, args} }
 
 // input returns the action as an input of the prompt. It names the fields, because the learner declares their order.
-func (a action) input(text string, tasks int) string {
+func (a action) input(text string, s *Snapshot) string {
 	fields := strings.Fields(a.fields)
 	for i, arg := range a.args {
 		switch arg := arg.(type) {
@@ -88,7 +95,7 @@ func (a action) input(text string, tasks int) string {
 		case string:
 			fields[i] += fmt.Sprintf(": %q", arg)
 		case freshID:
-			fields[i] += ": " + newID(tasks).String()
+			fields[i] += ": " + s.newID().String()
 		default:
 			fields[i] += fmt.Sprint(": ", arg)
 		}
@@ -96,11 +103,21 @@ func (a action) input(text string, tasks int) string {
 	return "append " + a.depot + " " + a.name + "{" + strings.Join(fields, ", ") + "}"
 }
 
+// idOffset grows with each ID for a simulation. Its steps are tiny beside the gap between two results of NewUUID().
+var idOffset atomic.Uint64
+
+const maxIDStep = 1 << 16
+
 // newID returns an ID that belongs to neither user's task if possible, so that luck does not hide a missing hop. The
 // input has the ID itself, because NewUUID() can return another one in a replay on changed code.
-func newID(tasks int) uuid.UUID {
+func (s *Snapshot) newID() uuid.UUID {
+	tasks := s.program.Tasks
 	for {
 		id := uuid.Must(uuid.NewV7())
+		if s.simulated() { // sort between the previous result of NewUUID() and the next
+			id = s.lastID
+			binary.BigEndian.PutUint64(id[8:], binary.BigEndian.Uint64(id[8:])+idOffset.Add(1+rand.Uint64N(maxIDStep)))
+		}
 		sharesTask := func(user string) bool { return value.TaskOf(user, tasks) == value.TaskOf(id, tasks) }
 		if tasks <= len(users) || !slices.ContainsFunc(users[:], sharesTask) {
 			return id

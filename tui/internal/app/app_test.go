@@ -82,7 +82,7 @@ func (l *learner) save(file string) *learner {
 // screen reads the module, and returns the pane with single spaces.
 func (l *learner) screen() string {
 	l.t.Helper()
-	snapshot := Read(l.t.Context(), Simulation(l.run.Peek), nil)
+	snapshot := Read(l.t.Context(), Simulation(l.run.Peek), l.snapshot)
 	var err error
 	if l.state, err = l.run.State(); err != nil {
 		l.t.Fatal(err)
@@ -190,7 +190,7 @@ func TestEmptyHandlers(t *testing.T) {
 		{next, `topologies.Stream("other").Source("*userDepot", "*c", SubSource("*c", ` + branch + ", " + work + ")))", false},
 	} {
 		l := open(t, solution(t, "create-list", c.old, c.now)).sees("+ list")
-		if note := shareList.emptyNote(l.snapshot.program); (note != "") != c.empty {
+		if note := shareList.emptyNote(l.snapshot.program, ""); (note != "") != c.empty {
 			t.Errorf("with %s, the note is %q", c.now, note)
 		}
 	}
@@ -206,6 +206,82 @@ func TestReadsAreBounded(t *testing.T) {
 		for i := range 9 { c.Depot("TodoAppModule", "*userDepot").Append(ctx, ShareList{"bob", big, fmt.Sprint("u", i)}) }`)
 	l.act(alice, "+ list", "", "newest").sees("291 lists not shown", "newest", "item49 … 150 items not shown", "u2, 6 more")
 	l.act(bob, "item0", "delete", "").sees("item50 … 149 items")
+	l.act(bob, "149 items", "", "").sees("50 earlier items", "item51 ", "item100 … 99 items")
+	l.act(bob, "item52", "move down", "").act(bob, "item100", "move up", "").sees("item100 [ ] item99 …")
+	l.act(bob, "+ item", "", "last").sees("150 earlier items", "item199 [ ] last + item")
+	l.act(bob, "150 earlier", "", "").sees("100 earlier items", "item150 … 50 items")
+}
+
+func TestListsAreInOrderOfCreation(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := open(t, solution(t, "remove-list"))
+	var want []string
+	for i := range 23 {
+		name := fmt.Sprint("list", i)
+		want = append(want, name+" alice + item")
+		if i%7 == 6 {
+			l.enter("wait 1s")
+		}
+		if i%3 == 2 {
+			l.enter(fmt.Sprintf(`append CreateList{NewUUID(), "alice", %q}`, name))
+		} else {
+			l.act(alice, "+ list", "", name)
+		}
+	}
+	for _, page := range [][]string{want[13:], want[3:13], want[:3], want[13:]} {
+		l.sees(strings.Join(page, " ")+" + list").act(alice, "lists not shown", "", "")
+	}
+	l.act(alice, "+ list", "", "newest").sees("newest alice + item + list")
+}
+
+func TestEmptyAppOffersLoad(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := open(t, string(exercises.All().Find("edit-todo").Solution)).act(alice, "+ load", "", "")
+	l.Exercise = "move-todo"
+	l.act(bob, "eggs", "move up", "").sees("Write it and save").enter("undo").enter("undo").sees("+ load")
+}
+
+func TestListNames(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := open(t, solution(t, "create-list")).act(alice, "+ list", "", " ")
+	if l.sees("+ load"); l.Text == nil {
+		t.Error("a blank name has closed the field")
+	}
+	l.Cancel()
+	l.act(alice, "+ list", "", strings.Repeat("x", 200)).sees("x… alice").enter("undo")
+	if !strings.Contains(l.out.String(), "Removed append *listDepot CreateList{ListID: id") {
+		t.Errorf("undo does not name the ID:\n%s", &l.out)
+	}
+}
+
+// The journal of a long run loses its start, and is renumbered.
+func TestRetriesAreReportedInALongRun(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := open(t, solution(t, "create-list"))
+	for l.screen(); l.state.Base == 0; l.screen() {
+		l.enter(`for range 300 { c.Depot("TodoAppModule", "*listDepot").Append(ctx, CreateList{NewUUID(), "x", ""}) }`)
+	}
+	l.enter("lose").act(alice, "+ list", "", "Work").enter("wait")
+	l.enter("crash 2\ncrash 3").act(alice, "+ list", "", "Home")
+	if !strings.Contains(l.out.String(), "wrote again") {
+		t.Errorf("no retry after a crash:\n%s", &l.out)
+	}
+	if !strings.Contains(l.out.String(), "retried: task") {
+		t.Errorf("no retry after a lost hop:\n%s", &l.out)
+	}
+}
+
+func TestResolvedFailureIsNotReported(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := open(t, solution(t, "create-list")).enter("lose").act(alice, "+ list", "", "Home").enter("wait").sees("Home")
+	shown := runview.New(runview.Live)
+	shown.Load(runview.LiveTravel(l.state), nil, "")
+	for pos := range shown.Travel.Limit + 1 {
+		shown.GoTo(pos)
+		if notes := l.notes(shown); notes != nil {
+			t.Errorf("at %d: %q", pos, notes)
+		}
+	}
 }
 
 func TestReadsLeaveTheSimulationAlone(t *testing.T) {

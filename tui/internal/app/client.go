@@ -17,7 +17,8 @@ import (
 
 // Client reads from the module. It is a [Simulation] or a [Cluster].
 type Client interface {
-	describe(ctx context.Context) (p *task.Program, nowMillis int64, err error)
+	// describe stores the program in s, and the lastID of a simulation.
+	describe(ctx context.Context, s *Snapshot) (nowMillis int64, err error)
 	// run stores the outcome of each read in it. An error applies to all of them.
 	run(ctx context.Context, reads []*read) error
 }
@@ -25,13 +26,14 @@ type Client interface {
 // Simulation reads through the method Peek of a live.Run.
 type Simulation func(context.Context, program.Peek) (*program.Peeked, error)
 
-func (peek Simulation) describe(ctx context.Context) (*task.Program, int64, error) {
+func (peek Simulation) describe(ctx context.Context, s *Snapshot) (int64, error) {
 	got, err := peek(ctx, program.Peek{Module: Module})
 	if err != nil {
-		return nil, 0, err
+		return 0, err
 	}
-	p, err := task.DecodeCatalog(got.Catalog)
-	return p, got.NowMillis, err
+	s.lastID = got.LastUUID
+	s.program, err = task.DecodeCatalog(got.Catalog)
+	return got.NowMillis, err
 }
 
 func (peek Simulation) run(ctx context.Context, reads []*read) error {
@@ -105,12 +107,12 @@ func orTimeout(ctx context.Context, err error) error {
 	return err
 }
 
-func (c *Cluster) describe(ctx context.Context) (p *task.Program, nowMillis int64, err error) {
+func (c *Cluster) describe(ctx context.Context, s *Snapshot) (nowMillis int64, err error) {
 	err = c.use(ctx, func(context.Context) (err error) {
-		p, err = c.opened.Program(Module)
+		s.program, err = c.opened.Program(Module)
 		return err
 	})
-	return p, time.Now().UnixMilli(), err
+	return time.Now().UnixMilli(), err
 }
 
 func (c *Cluster) run(ctx context.Context, reads []*read) error {

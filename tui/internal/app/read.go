@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -23,19 +24,25 @@ const profiles, lists, telemetry = "$$profiles", "$$lists", "$$telemetry"
 
 // The bounds of a snapshot.
 const (
-	maxLists        = 10 // of a user; those with the highest IDs, which are the newest
-	maxItems        = 50 // the first of a list
+	maxLists        = 10 // on a page; the first page has the highest IDs, which are the newest
+	maxItems        = 50 // on a page
 	maxOwners       = 4
 	activityMinutes = 5
 )
 
-// Snapshot is what the two users can read. It is not modified after Read returns.
+// Snapshot is what the two users can read. Only its pages are modified after Read returns.
 type Snapshot struct {
 	program *task.Program
 	reads   map[entry]*read
 	minutes []*read
-	err     error // the reason why nothing could be read
+	err     error     // the reason why nothing could be read
+	lastID  uuid.UUID // see program.Peeked.LastUUID
+	// pages maps an entry to the page to read next: the ID that follows a profile's lists, or the index of a list's
+	// first item. Successive snapshots share it.
+	pages *sync.Map
 }
+
+func (s *Snapshot) simulated() bool { return s.lastID != uuid.Nil }
 
 // entry identifies a top-level entry of a PState.
 type entry struct {
@@ -48,30 +55,31 @@ type read struct {
 	entry
 	path   *path.Compiled
 	values []any
+	from   int // the index of the first item in values
 	err    error
 }
 
-// Read takes a snapshot. Where a cluster does not answer, it keeps the data of previous, which may be nil.
+// Read takes a snapshot. It keeps the pages of previous, which may be nil, and its data where a cluster is silent.
 func Read(ctx context.Context, c Client, previous *Snapshot) *Snapshot {
 	if previous == nil {
-		previous = &Snapshot{}
+		previous = &Snapshot{pages: new(sync.Map)}
 	}
-	s := &Snapshot{reads: map[entry]*read{}}
+	s := &Snapshot{reads: map[entry]*read{}, pages: previous.pages}
 	switch err := s.load(ctx, c, previous); {
 	case errors.Is(err, errNoAnswer):
-		return &Snapshot{program: previous.program, reads: previous.reads, err: err}
+		return &Snapshot{program: previous.program, reads: previous.reads, err: err, pages: s.pages}
 	case err != nil:
-		return &Snapshot{err: err}
+		return &Snapshot{err: err, pages: s.pages}
 	}
 	return s
 }
 
 func (s *Snapshot) load(ctx context.Context, c Client, previous *Snapshot) error {
-	p, now, err := c.describe(ctx)
+	now, err := c.describe(ctx, s)
 	if err != nil {
 		return err
 	}
-	s.program = p
+	p := s.program
 	err = errors.Join(checkSchema(p, profiles, "name", "location", "lists"),
 		checkSchema(p, lists, "name", "owners", "items"))
 	if err != nil {
@@ -81,7 +89,7 @@ func (s *Snapshot) load(ctx context.Context, c Client, previous *Snapshot) error
 		err := c.run(ctx, reads)
 		for _, r := range reads {
 			if old := previous.reads[r.entry]; old != nil && errors.Is(r.err, errNoAnswer) {
-				r.values = old.values
+				r.values, r.from = old.values, old.from
 			}
 		}
 		return err
@@ -91,9 +99,10 @@ func (s *Snapshot) load(ctx context.Context, c Client, previous *Snapshot) error
 			s.minutes = append(s.minutes, s.plan(entry{telemetry, now/time.Minute.Milliseconds() - ago}, countFields()...))
 		}
 	}
-	var profileReads, listReads []*read
+	var profileReads, listReads, pageReads []*read
 	for _, user := range users {
-		profileReads = append(profileReads, s.plan(entry{profiles, user}, profileFields()...))
+		before, _ := s.pages.Load(entry{profiles, user})
+		profileReads = append(profileReads, s.plan(entry{profiles, user}, profileFields(before)...))
 	}
 	if err := run(slices.Concat(profileReads, s.minutes)); err != nil {
 		return err
@@ -101,11 +110,25 @@ func (s *Snapshot) load(ctx context.Context, c Client, previous *Snapshot) error
 	for _, r := range profileReads {
 		for _, id := range elements(r.field(listsField)) {
 			if id, ok := id.(uuid.UUID); ok && s.reads[entry{lists, id}] == nil {
-				listReads = append(listReads, s.plan(entry{lists, id}, listFields()...))
+				listReads = append(listReads, s.plan(entry{lists, id}, listFields(0)...))
 			}
 		}
 	}
-	return run(listReads)
+	if err := run(listReads); err != nil {
+		return err
+	}
+	for _, r := range listReads { // the range of a later page depends on the length
+		page, _ := s.pages.Load(r.entry)
+		from, _ := page.(int)
+		if from = min(from, r.count(itemCountField)-maxItems); from > 0 && r.err == nil {
+			r = s.plan(r.entry, listFields(from)...)
+			r.from, pageReads = from, append(pageReads, r)
+		}
+	}
+	if pageReads == nil {
+		return nil
+	}
+	return run(pageReads)
 }
 
 // plan adds a read that selects one value for each field, or nothing if the entry does not exist.
@@ -126,25 +149,31 @@ const (
 	ownerCountField, ownersField, itemCountField, itemsField = 1, 2, 3, 4
 )
 
-func profileFields() [][]rama.Nav {
+// profileFields selects the lists that precede the ID before, or the newest ones if it is nil or none precede it.
+func profileFields(before any) [][]rama.Nav {
+	page := rama.SortedSetRangeToEnd(maxLists)
+	if before != nil {
+		older := rama.SortedSetRangeTo(before, rama.RangeOptions{Max: maxLists})
+		page = rama.IfPath(rama.Path(older, rama.All), rama.Path(older), rama.Path(page))
+	}
 	return [][]rama.Nav{
 		{rama.Key("name")},
 		{rama.Key("location")},
 		{rama.Key("lists"), rama.View(ops.Count)},
-		{rama.Subselect(rama.Key("lists"), rama.SortedSetRangeToEnd(maxLists), rama.All)},
+		{rama.Subselect(rama.Key("lists"), page, rama.All)},
 	}
 }
 
-func listFields() [][]rama.Nav {
+func listFields(from int) [][]rama.Nav {
 	count := rama.View(ops.Count)
 	isLong := rama.Path(count, rama.PredGt(maxItems))
-	first := rama.IfPath(isLong, rama.Path(rama.SRange(0, maxItems)), rama.Path(rama.Stay))
+	page := rama.IfPath(isLong, rama.Path(rama.SRange(from, from+maxItems)), rama.Path(rama.Stay))
 	return [][]rama.Nav{
 		{rama.Key("name")},
 		{rama.Key("owners"), count},
 		{rama.Subselect(rama.Key("owners"), rama.SortedSetRangeFromStart(maxOwners), rama.All)},
 		{rama.Key("items"), count},
-		{rama.Subselect(rama.Key("items"), first, rama.All)},
+		{rama.Subselect(rama.Key("items"), page, rama.All)},
 	}
 }
 

@@ -2,6 +2,7 @@ package app
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -21,7 +22,9 @@ type row struct {
 	text    string
 	remark  string // follows the text in plain mode, where the user types the IDs
 	actions []action
-	wraps   bool // the row is whole even if it is not selected
+	enter   func() (input string) // replaces the actions
+	suffix  string                // follows the text, which is shortened first
+	wraps   bool                  // the row is whole even if it is not selected
 }
 
 // maxText is the number of cells above which a stored value is shortened.
@@ -51,11 +54,15 @@ func button(id string, depth int, a action) row {
 	return row{id: id + a.label, depth: depth, text: draw.Muted.Render("+ " + a.label), actions: []action{a}}
 }
 
-func omitted(id string, depth, n int, noun string) []row {
+// omitted returns a row that counts what is not shown of an entry, and turns to a page of it.
+func (s *Snapshot) omitted(e entry, page any, depth, n int, noun string) []row {
 	if n <= 0 {
 		return nil
 	}
-	return []row{{id: id + noun, depth: depth, text: draw.Muted.Render("… " + plural.Count(n, noun) + " not shown")}}
+	return []row{{
+		id: fmt.Sprint(e, noun), depth: depth, text: draw.Muted.Render("… " + plural.Count(n, noun) + " not shown"),
+		enter: func() string { s.pages.Store(e, page); return "" },
+	}}
 }
 
 // failure returns a row for the error of a read, if it has one.
@@ -92,7 +99,9 @@ func (s *Snapshot) rows(side int, names *idnames.Table) []row {
 	}
 	ids := elements(r.field(listsField))
 	rows := append([]row{profile}, r.failure(0, names)...)
-	rows = append(rows, omitted("", 0, r.count(listCountField)-len(ids), "list")...)
+	if len(ids) > 0 {
+		rows = append(rows, s.omitted(r.entry, ids[0], 0, r.count(listCountField)-len(ids), "list")...)
+	}
 	for _, v := range ids {
 		if id, ok := v.(uuid.UUID); ok {
 			rows = append(rows, s.listRows(side, id, names)...)
@@ -100,7 +109,13 @@ func (s *Snapshot) rows(side int, names *idnames.Table) []row {
 			rows = append(rows, problem(0, "The list ID "+brief.Value(v, maxText)+" is not a UUID."))
 		}
 	}
-	return append(rows, button("", 0, createList.action("list", freshID{}, user, typed{label: "new list"})))
+	rows = append(rows, button("", 0, createList.action("list", freshID{}, user, typed{label: "new list"})))
+	hasData := func(user string) bool { return len(s.reads[entry{profiles, user}].values) > 0 }
+	if s.simulated() && !slices.ContainsFunc(users[:], hasData) && createUser.emptyNote(s.program, "") == "" {
+		text := draw.Muted.Render("+ load the example data of Main")
+		rows = append(rows, row{id: text, text: text, enter: func() string { return "load" }})
+	}
+	return rows
 }
 
 func (s *Snapshot) listRows(side int, id uuid.UUID, names *idnames.Table) []row {
@@ -120,14 +135,15 @@ func (s *Snapshot) listRows(side int, id uuid.UUID, names *idnames.Table) []row 
 	if more := r.count(ownerCountField) - len(owners); more > 0 {
 		owners = append(owners, fmt.Sprint(more, " more"))
 	}
-	title := draw.Title.Render(show(r.field(nameField))) + "  " + draw.Muted.Render(strings.Join(owners, ", "))
-	rows := []row{{id: key, text: title, remark: " (" + names.Apply(key) + ")", actions: actions}}
+	title, suffix := draw.Title.Render(show(r.field(nameField))), "  "+draw.Muted.Render(strings.Join(owners, ", "))
+	rows := []row{{id: key, text: title, suffix: suffix, remark: " (" + names.Apply(key) + ")", actions: actions}}
 	rows = append(rows, r.failure(1, names)...)
 	items, total := elements(r.field(itemsField)), r.count(itemCountField)
+	rows = append(rows, s.omitted(r.entry, r.from-maxItems, 1, r.from, "earlier item")...)
 	for i, item := range items {
-		rows = append(rows, itemRow(id, item, i, total, names))
+		rows = append(rows, itemRow(id, item, r.from+i, total, names))
 	}
-	rows = append(rows, omitted(key, 1, total-len(items), "item")...)
+	rows = append(rows, s.omitted(r.entry, r.from+maxItems, 1, total-r.from-len(items), "item")...)
 	return append(rows, button(key, 1, addTodo.action("item", id, freshID{}, typed{label: "new item"})))
 }
 

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -12,6 +13,8 @@ import (
 
 // View is the App pane. The zero value waits for its first snapshot.
 type View struct {
+	// Exercise is the ID of the open exercise.
+	Exercise string
 	// Scroll belongs to the selected side.
 	Scroll draw.Scroll
 	// Text is the field that takes the text of the chosen action, or nil.
@@ -74,14 +77,18 @@ func (v *View) Cancel() { v.menu, v.Text = nil, nil }
 // HasActions reports whether the selected row has any.
 func (v *View) HasActions() bool {
 	s := v.sides[v.side]
-	return len(s.rows) > 0 && s.rows[s.cursor].actions != nil
+	return len(s.rows) > 0 && (s.rows[s.cursor].actions != nil || s.rows[s.cursor].enter != nil)
 }
 
 // Enter advances from a row that has actions to its menu, to the text field, and to the append, and skips the steps
-// that are not needed. It returns the input for the prompt, or "" before the last step.
+// that are not needed. It returns the input for the prompt, or "" before the last step. It may turn a page, which
+// the next snapshot shows.
 func (v *View) Enter() (input string) {
 	if v.menu == nil {
 		s := v.sides[v.side]
+		if enter := s.rows[s.cursor].enter; enter != nil {
+			return enter()
+		}
 		v.menu, v.choice = s.rows[s.cursor].actions, 0
 		if len(v.menu) > 1 {
 			return ""
@@ -94,10 +101,19 @@ func (v *View) Enter() (input string) {
 			return ""
 		}
 		text = v.Text.String()
+		if strings.TrimSpace(text) == "" && field.label != "location" { // only a location can be cleared
+			return ""
+		}
+	}
+	switch a.command { // turn to the page of the new row
+	case createList:
+		v.snapshot.pages.Delete(entry{profiles, users[v.side]})
+	case addTodo:
+		v.snapshot.pages.Store(entry{lists, a.args[0]}, math.MaxInt)
 	}
 	v.Cancel()
 	v.last = a.command
-	return a.input(text, v.snapshot.program.Tasks)
+	return a.input(text, v.snapshot)
 }
 
 // Render draws the pane in w by h cells. shown is the run in the other panes.
@@ -131,9 +147,10 @@ func (v *View) column(n, w, h int, focused bool) []string {
 	for i, r := range s.rows {
 		margin, selected := draw.Spaces(2+2*r.depth), focused && n == v.side && i == s.cursor
 		room := w - len(margin) - 1
-		text := []string{draw.Truncate(r.text, room)}
+		start := draw.Truncate(r.text, max(room/2, room-draw.Width(r.suffix)))
+		text := []string{draw.Truncate(start+r.suffix, room)}
 		if selected || r.wraps {
-			text = draw.Wrap(r.text, room)
+			text = draw.Wrap(r.text+r.suffix, room)
 		}
 		if selected {
 			margin = draw.Current.Render(draw.HereGlyph) + margin[1:]
@@ -188,10 +205,11 @@ func (v *View) notes(shown *runview.Run, about ...command) (notes []string) {
 		warn("The saved file could not be run, so the app still runs your previous code.")
 	}
 	for _, c := range about {
-		warn(c.emptyNote(s.program))
+		warn(c.emptyNote(s.program, v.Exercise))
 	}
-	isAppsRun := shown.Kind == runview.Live || shown.Kind == runview.Cluster
-	if m := shown.Travel.Module(Module); isAppsRun && m != nil && m.Name == Module {
+	// Before its end, a live run has failures that a retry has since resolved.
+	isCurrent := shown.Kind == runview.Live && shown.Travel.AtEnd() || shown.Kind == runview.Cluster
+	if m := shown.Travel.Module(Module); isCurrent && m != nil && m.Name == Module {
 		for _, f := range m.Failing[:min(1, len(m.Failing))] {
 			warn("A record has failed: " + shown.Travel.Keys.Abbreviate(strings.TrimPrefix(f.At+": "+f.Text, ": ")))
 		}
@@ -209,7 +227,7 @@ func (v *View) Lines(shown *runview.Run) (lines []string) {
 			lines = append(lines, users[i]+" sees:")
 		}
 		for _, r := range s.rows {
-			lines = append(lines, draw.Spaces(2+2*r.depth)+r.text+r.remark)
+			lines = append(lines, draw.Spaces(2+2*r.depth)+r.text+r.suffix+r.remark)
 		}
 	}
 	return append(lines, v.notes(shown, commands...)...)

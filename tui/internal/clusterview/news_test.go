@@ -88,6 +88,18 @@ func TestNewsOfSeveralTasks(t *testing.T) {
 	}
 }
 
+func TestShortPaneShowsSilentTasks(t *testing.T) {
+	d, s := NewData(), partialSample(4, 1).withRecords(0, "a", "b", "c").withRecords(2, "d")
+	s.Tasks[1].Silent, s.Tasks[3].Silent = time.Minute, time.Minute
+	d.Update(partialSample(4, 0))
+	d.Update(s)
+	for _, h := range []int{3, 4, 5} {
+		if pane := strings.Join(d.Partitions.Render(78, h, d.Travel), "\n"); strings.Count(pane, "silent for") != 2 {
+			t.Errorf("in %d lines:\n%s", h, pane)
+		}
+	}
+}
+
 func TestBoxShowsNewRecordsFirst(t *testing.T) {
 	s := partialSample(2, 1).withRecords(1, "a", "b", "c", "d", "e")
 	wantInPane(t, []Sample{partialSample(2, 0), s}, `┌ task 1`, `\+ #100004 "e"`, `\+ #100000 "a"`)

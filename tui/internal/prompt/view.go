@@ -42,6 +42,13 @@ func (p *Pane) Render(w, h int) (rows []string, cursor *tea.Cursor) {
 	return draw.Box(slices.Concat(rows, typing), w, h), cursor
 }
 
+// Overflows reports whether the latest output starts above the rows that Render draws.
+func (p *Pane) Overflows(w, h int) bool {
+	typing, _ := p.typingRows(w)
+	shown := h - len(typing) + p.scrollUp
+	return p.transcript.latestRows(w, shown+1) > shown
+}
+
 // typingRows draws what follows the transcript: the running inputs, the editor, and a hint.
 func (p *Pane) typingRows(w int) (rows []string, cursor *tea.Cursor) {
 	for _, text := range p.activity() {

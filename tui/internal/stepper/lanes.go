@@ -105,10 +105,15 @@ func (l *laneLayout) open(task, reserved int) {
 	}
 }
 
-// placeRows opens the lanes of the rows in question, of the selected task and of the journey's route.
+// placeRows opens the lanes of the rows in question, of the selected and silent tasks, and of the journey's route.
 func (l *laneLayout) placeRows(rows []laneRow, j journey) {
 	if l.view.Selection.Browsing() {
 		l.open(l.view.SelectedTask(), 1)
+	}
+	for _, task := range l.view.lanes {
+		if l.Sampled != nil && l.Sampled.Tasks[task].isSilent() {
+			l.open(task, 1)
+		}
 	}
 	for _, r := range rows {
 		if width := draw.Width(r.place); width <= l.width/2 {
@@ -233,6 +238,9 @@ func (l *laneLayout) drawCells(tasks []int, columns, cellWidth int) (lines []str
 				}
 				text, _ = rows[0].oneLine(l.Keys, 0, cellWidth-l.nameWidth-len("   ")-1-draw.Width(count))
 				text += count
+				if !strings.HasPrefix(ansi.Strip(text), ansi.Strip(rows[0].place)) { // not even the key fits
+					text = draw.Muted.Render(plural.Count(1+omitted, "row"))
+				}
 			}
 			line += draw.Fit(draw.Title.Render(draw.Pad(l.name(task), l.nameWidth))+"   "+text, cellWidth)
 		}

@@ -44,13 +44,15 @@ func (s *Sampled) label(task int) string {
 
 func (t SampledTask) warning() string {
 	switch {
-	case t.Silent >= time.Second:
+	case t.isSilent():
 		return draw.Failure.Render("✗ silent for " + t.Silent.Truncate(time.Second).String())
 	case t.Unread:
 		return draw.Muted.Render("not sampled")
 	}
 	return ""
 }
+
+func (t SampledTask) isSilent() bool { return t.Silent >= time.Second }
 
 // note describes a task whose data is missing or stale, or returns "".
 func (s *Sampled) note(task int) string {

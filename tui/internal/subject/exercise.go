@@ -54,7 +54,7 @@ func NewExercise(w *Workshop, item int, d *Display) *Exercise {
 		Exercise: e, Item: item, Attempt: w.Attempt(e), workshop: w, display: d,
 	}
 	if app.RunsIn(e) {
-		x.App = &app.View{}
+		x.App = &app.View{Exercise: e.ID}
 	}
 	x.FollowFiles()
 	if x.Attempt.Status() != "" {
