@@ -25,6 +25,12 @@ func TestAppPane(t *testing.T) {
 	}
 }
 
+func TestAppTabStaysBesideTheCluster(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	start(t, 70, 24, func(o *Options) { o.Cluster = newFakeCluster() }).open("exercise:sign-up").sees("7 Cluster", "A App")
+}
+
 func TestRecipeStaysVisible(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()

@@ -266,7 +266,7 @@ func TestRetriesAreReportedInALongRun(t *testing.T) {
 	if !strings.Contains(l.out.String(), "wrote again") {
 		t.Errorf("no retry after a crash:\n%s", &l.out)
 	}
-	if !strings.Contains(l.out.String(), "retried: task") {
+	if !strings.Contains(l.out.String(), "retried: task") || strings.Contains(l.screen(), "has failed") {
 		t.Errorf("no retry after a lost hop:\n%s", &l.out)
 	}
 }
