@@ -20,7 +20,8 @@ func (f *Folder) Origins() map[string]string {
 	describe := func(subject, id string, count int) string {
 		e := f.Catalog.Find(id)
 		p, _ := f.program(e) // grading reports a file that cannot be read or parsed
-		return describeHandlers(subject, handlers.Parse(p.files()...), e, count, passed)
+		s := handlers.Parse(p.files()...)
+		return describeHandlers(subject, s, e, count, passed) + f.adviseOnLateHandlers(s, e, passed[:count])
 	}
 	launched := filepath.ToSlash(filepath.Dir(f.Rel(f.Catalog.Find(finishedApp))))
 	origins := map[string]string{
@@ -69,6 +70,30 @@ func describeHandlers(
 		return ""
 	}
 	return fmt.Sprintf("%s are %s.", subject, strings.Join(origins, ", and "))
+}
+
+// adviseOnLateHandlers says how to bring in the passed handlers for which s, the learner's files for e, still has the
+// reference solution's. It returns "" if there are none.
+func (f *Folder) adviseOnLateHandlers(s *handlers.Source, e *exercises.Exercise, passed []*handlers.Source) string {
+	var late []string
+	resetHelps := true
+	for i, answer := range passed {
+		h := appHandlers[i]
+		own, reference := answer.Code(h), referenceApp().Code(h)
+		if own == "" || own == reference || s.Code(h) != reference || appChain[i] == e.ID {
+			continue
+		}
+		late = append(late, fmt.Sprintf("`%s` from the exercise `%s`", h, appChain[i]))
+		resetHelps = resetHelps && handlers.Parse(f.start(e).files()...).Code(h) == own
+	}
+	if late == nil {
+		return ""
+	}
+	advice := " To use your own code, copy " + strings.Join(late, " and ") + "."
+	if resetHelps {
+		advice += " A reset of `" + e.ID + "` does that too, but removes your other changes to its file."
+	}
+	return advice
 }
 
 // WithOrigin inserts a sentence from Origins, which may be empty, below the title of a task.

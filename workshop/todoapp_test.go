@@ -171,12 +171,28 @@ func TestAppOfAnEarlierRelease(t *testing.T) {
 		}
 	}
 	says("edit-profile-field", "are from your own answers.")
-	says("create-list", "are from the reference solution.")
-	says("launch-the-app", "`DeleteTodo`), and still empty (`RemoveList`).")
+	const advice = " To use your own code, copy `CreateUser` from the exercise `create-user`."
+	says("create-list", "are from the reference solution."+advice)
+	says("launch-the-app", "`DeleteTodo`), and still empty (`RemoveList`)."+advice)
 	l.must(l.Folder.Skip(l.exercise(1)))
 	l.verify()
 	l.must(os.RemoveAll(l.state(carriedStarts)))
 	says("edit-profile-field", "are edited or of unknown origin.")
+}
+
+func TestTaskSaysHowToBringInALateHandler(t *testing.T) {
+	l := newAppLearner(t)
+	later := l.exercise(1)
+	l.write(1, string(later.Solution))
+	l.pass(0, rand.New(rand.NewPCG(0, 0)))
+	const want = "copy `CreateUser` from the exercise `create-user`. A reset of `edit-profile-field` does that too"
+	if got := l.Origins()[later.ID]; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	l.must(l.Reset(later))
+	if got := l.Origins()[later.ID]; !strings.HasSuffix(got, "are from your own answers.") {
+		t.Errorf("after a reset: %q", got)
+	}
 }
 
 func TestNewFolderHasOnlyReferenceHandlers(t *testing.T) {

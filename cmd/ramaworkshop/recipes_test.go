@@ -122,6 +122,15 @@ var clusterRecipes = []recipe{
 		EditProfileField
 		select $$profiles => ^Oslo$`},
 	{"lesson:update", `deploy => TodoAppModule`},
+	{"exercise:first-update", `
+		@shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "dave", "Dave"}'
+		select => "name": "Dave"
+		scale
+		kill node2 => Killed node2
+		select => "name": "Dave"
+		@shell ramaworkshop append TodoAppModule '*userDepot' 'EditProfileField{"bob", "location", "Rome"}'
+		@shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "carol", "Carol"}'
+		@shell ramaworkshop cluster up`},
 	{"lesson:watch", `deploy => (?i)monitoring`},
 	{"exercise:busy-task", `
 		launch --source => Reads
