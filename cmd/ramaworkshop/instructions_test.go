@@ -125,6 +125,10 @@ var instructions = map[string]string{
 	"exercise:predict-the-prints":   "open exercise:predict-the-prints\nx => Main finished",
 	"exercise:predict-the-branches": "open exercise:predict-the-branches\nx => Main finished",
 	"exercise:predict-the-places":   "open exercise:predict-the-places\nx => Main finished",
+	"exercise:create-user": `
+		open exercise:create-user
+		also 9
+		tab => + sign up`,
 	"exercise:election": `
 		solve election
 		open exercise:election => ✓ passed
@@ -139,12 +143,16 @@ var instructions = map[string]string{
 		run ramaworkshop cluster --help => for details about a command
 		also esc => ? keys`,
 	"exercise:sign-up": `
-		open exercise:sign-up
-		8 => ▸8 Prompt
-		also esc => ? keys`,
-	"exercise:shopping": `
 		shell ramaworkshop deploy --action launch --source 06-todo-app/remove-list --tasks 4 --threads 3 --workers 3
 		shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "alice", "Alice"}'
+		open exercise:sign-up
+		8 => ▸8 Prompt
+		also esc => ? keys
+		also 4 => $$profiles
+		/
+		type alice
+		also enter => "registrationID"`,
+	"exercise:shopping": `
 		solve shopping
 		open exercise:shopping => not yet
 		x => ✓ passed`,
