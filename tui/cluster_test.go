@@ -74,6 +74,7 @@ func (f *fakeCluster) WatchModule(ctx context.Context, module string, report fun
 		f.mu.Unlock()
 		report(s)
 		select {
+		case <-time.After(time.Second): // as on a real cluster; after a slow read, the inspector skips samples
 		case <-changed:
 		case <-ctx.Done():
 		}

@@ -76,8 +76,9 @@ func (v *View) Invalidate(steppedBack bool) {
 
 // Poll is Invalidate for a cluster. To limit the load, it does nothing soon after a slow read.
 func (v *View) Poll() {
-	const backOff, maxPause = 10, 10 * time.Second
-	if len(v.Missing) > 0 || time.Since(v.ReadAt) > min(backOff*v.readTime, maxPause) {
+	const backOff, minPause, maxPause = 10, time.Second, 10 * time.Second
+	pause := min(backOff*v.readTime, maxPause)
+	if pause < minPause || len(v.Missing) > 0 || time.Since(v.ReadAt) > pause {
 		v.outdated = true
 	}
 }
