@@ -126,6 +126,8 @@ func TestPagesBehindProxy(t *testing.T) {
 				to, err := at.Parse(html.UnescapeString(m[2]))
 				if err != nil || !strings.HasPrefix(to.String(), site+"/") {
 					t.Errorf("%s has %s", at, m[0])
+				} else if strings.Contains(to.Path, "/modules/Monitoring/") && to.Query().Has("task") {
+					continue // this data keeps growing, and each element has a page
 				} else if m[1] != "action" && !seen[to.String()] && !strings.HasSuffix(to.Path, "/cpu") {
 					seen[to.String()], next = true, append(next, to.String())
 				}
