@@ -87,6 +87,8 @@ func (v *PartitionsView) renderTasks(w, h int, m *journal.Module, t *Travel) []s
 	}
 	if v.boxed { // the mouse wheel scrolls, which here means to select another task
 		v.scrollSelection()
+	} else {
+		v.Top = 0 // the table's position is not a turn of the wheel
 	}
 	v.lanes = active
 	v.Selection.Follow(new(draw.Scroll), t.Pos, at, len(active), 1)
