@@ -65,7 +65,8 @@ func liveCluster(large, small int) func(context.Context) (Figure, error) {
 		compare := func(what string, measure func(*inspected) (float64, error)) (g Figure) {
 			_ = g.alternateRounds(3, 41, // close reports the errors
 				func() (float64, error) { return measure(ours) }, func() (float64, error) { return measure(peer) })
-			if f.note("%s %.1f ms (%.2f times)", what, g.Value, g.Ratio); g.Value > f.AtMost || g.Ratio > f.RatioAtMost {
+			f.note("%s %.1f ms (%.2f times)", what, g.Value, g.Ratio)
+			if g.Value > f.AtMost || g.Ratio > f.RatioAtMost {
 				f.miss("%s is too slow", what)
 			}
 			return g
@@ -122,7 +123,8 @@ func (s *inspected) page() float64 {
 // measureUpkeep measures what an open inspector costs, and how soon it shows a write.
 func (s *inspected) measureUpkeep(c *nodeCluster, f *Figure) error {
 	within := func(what string, got, limit float64, unit string) {
-		if f.note("%s %.1f %s", what, got, unit); got > limit {
+		f.note("%s %.1f %s", what, got, unit)
+		if got > limit {
 			f.miss("%s exceeds %g %s", what, limit, unit)
 		}
 	}

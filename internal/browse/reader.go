@@ -56,7 +56,8 @@ func (r *Reader) Page(ctx context.Context, p Place, at Position, before, after i
 	}
 	for i := range page.Elements {
 		e := &page.Elements[i]
-		if e.Home = e.Task; i > 0 && len(p.Keys) > 0 {
+		e.Home = e.Task
+		if i > 0 && len(p.Keys) > 0 {
 			e.Home = page.Elements[0].Home
 		} else if o.Keyed {
 			e.Home = r.home(ctx, o, p.Of(*e).Keys[0], e.Task)

@@ -181,7 +181,8 @@ func (b *depotBody) selectPartitions(all []partition) []partition {
 			out = append(out, q)
 		}
 	}
-	if b.Holding = len(out); b.Holding <= maxPartitions {
+	b.Holding = len(out)
+	if b.Holding <= maxPartitions {
 		return out
 	}
 	largest := slices.MaxFunc(out, func(p, q partition) int { return cmp.Compare(p.Len(), q.Len()) })

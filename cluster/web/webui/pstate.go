@@ -131,7 +131,8 @@ func (b *pstateBody) readRows(ctx context.Context, at browse.Position, backward 
 		return err
 	}
 	hasElements := slices.Contains([]value.Kind{value.KindMap, value.KindSet, value.KindList, value.KindRecord}, b.Kind)
-	if b.IsWhole = b.Exists && !hasElements && b.Size <= pageSize; b.IsWhole {
+	b.IsWhole = b.Exists && !hasElements && b.Size <= pageSize
+	if b.IsWhole {
 		return nil
 	}
 	longest, end := 1, len(b.Elements)
@@ -154,7 +155,8 @@ func (b *pstateBody) readRows(ctx context.Context, at browse.Position, backward 
 		end = max(0, end-1)
 	}
 	start := max(0, end-n)
-	if b.MoreBefore = b.MoreBefore || start > 0; b.MoreBefore && start < end {
+	b.MoreBefore = b.MoreBefore || start > 0
+	if b.MoreBefore && start < end {
 		b.Previous = b.pageLink(b.Place, "before", b.Elements[start])
 	}
 	if end < len(b.Elements) {
