@@ -1,9 +1,11 @@
 package workshop
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/fsnotify/fsnotify"
@@ -16,8 +18,9 @@ import (
 // and looked for now and then, because some file systems do not tell.
 const settle = 15 * time.Millisecond // a save may be several events
 
-// missingAfter is how long a file must be absent to count as deleted, because some editors remove it during a save.
-const missingAfter = time.Second
+// maxSaveTime is how long a file must stay absent or empty before that is reported, because editors remove or truncate
+// it during a save.
+const maxSaveTime = time.Second
 
 var poll = 2 * time.Second // tests look never
 
@@ -37,19 +40,21 @@ type Saved struct {
 // Watch tells of saved files until the context ends, and then closes the channel. Files that
 // were not changed in content are left out; the latest save counts.
 func (f *Folder) Watch(ctx context.Context) (<-chan Saved, error) {
-	w := &watcher{f: f, out: make(chan Saved), last: map[string]save{}}
-	fs, err := fsnotify.NewWatcher()
-	if err == nil {
-		w.fs = fs
-	}
+	fs, _ := fsnotify.NewWatcher() // nil after an error
+	w := f.newWatcher(fs)
+	go w.loop(ctx)
+	return w.out, nil
+}
+
+func (f *Folder) newWatcher(fs *fsnotify.Watcher) *watcher {
+	w := &watcher{f: f, fs: fs, out: make(chan Saved), last: map[string]save{}, emptySince: map[string]time.Time{}}
 	w.watchDirs()
 	for _, e := range f.Catalog.Exercises {
 		if s, err := readSave(f.File(e)); err == nil {
 			w.last[e.ID] = s
 		}
 	}
-	go w.loop(ctx)
-	return w.out, nil
+	return w
 }
 
 type watcher struct {
@@ -57,6 +62,8 @@ type watcher struct {
 	fs   *fsnotify.Watcher // nil where there is none: then it is only polled
 	out  chan Saved
 	last map[string]save // each as it was told last
+	// emptySince has the exercises with a file that has become empty, until that is reported.
+	emptySince map[string]time.Time
 }
 
 // save is what was saved of an exercise; wrong is why it is not whole.
@@ -69,6 +76,13 @@ type save struct {
 }
 
 func (s save) same(t save) bool { return s.wrong == t.wrong && s.equal(t.program) }
+
+// empties reports whether s has an empty file that an earlier save did not have.
+func (s save) empties(earlier save) bool {
+	return s.err == nil && slices.ContainsFunc(s.files(), func(file exercises.File) bool {
+		return len(file.Text) == 0 && (earlier.wrong != "" || !slices.ContainsFunc(earlier.files(), file.Equal))
+	})
+}
 
 // watchDirs watches the folders of the exercises, and those that they lie in. A folder that was removed is watched no
 // more, also when it is made again: so this is done before every look.
@@ -114,6 +128,9 @@ func (w *watcher) loop(ctx context.Context) {
 		case <-tick.C:
 			w.look(ctx)
 		}
+		if quiet == nil && len(w.emptySince) > 0 {
+			quiet = time.After(maxSaveTime)
+		}
 	}
 }
 
@@ -124,14 +141,19 @@ func (w *watcher) look(ctx context.Context) {
 		at := time.Now()
 		now, err := readSave(w.f.File(e))
 		last := w.last[e.ID]
+		emptySince := cmp.Or(w.emptySince[e.ID], at)
+		delete(w.emptySince, e.ID)
 		switch {
 		case err == nil && now.same(last):
+			continue
+		case err == nil && now.empties(last) && at.Sub(emptySince) < maxSaveTime:
+			w.emptySince[e.ID] = emptySince
 			continue
 		case err == nil:
 		case last.wrong != err.Error(): // the file is reported when it returns, even if it is unchanged
 			w.last[e.ID] = save{wrong: err.Error(), missingSince: at}
 			continue
-		case last.missingSince.IsZero() || at.Sub(last.missingSince) < missingAfter:
+		case last.missingSince.IsZero() || at.Sub(last.missingSince) < maxSaveTime:
 			continue
 		default:
 			now = save{wrong: err.Error(), err: err}

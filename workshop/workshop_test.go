@@ -278,7 +278,7 @@ func TestWatch(t *testing.T) {
 		for {
 			select {
 			case s := <-ch:
-				// On a loaded machine the watcher can see a file between its truncation and the write.
+				// On a stalled machine, a truncated file can stay empty long enough to be reported.
 				if len(s.Text) > 0 && !slices.ContainsFunc(s.Beside, func(b exercises.File) bool { return len(b.Text) == 0 }) {
 					return s
 				}
@@ -317,6 +317,15 @@ func TestWatch(t *testing.T) {
 		if s := next(); string(s.Text) != text || len(s.Beside) != 0 {
 			t.Errorf("got %q and %v", s.Text, s.Beside)
 		}
+	}
+	write(t, f, e, "")
+	select {
+	case s := <-ch:
+		if len(s.Text) > 0 || s.Err != nil {
+			t.Errorf("got %q and %v", s.Text, s.Err)
+		}
+	case <-time.After(suite.Patience):
+		t.Fatal("a file that stays empty was not reported")
 	}
 }
 

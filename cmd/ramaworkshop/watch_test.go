@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -97,8 +98,8 @@ func TestWatch(t *testing.T) {
 
 // slow is a grader that ends when it is told to, or called off.
 type slow struct {
-	begun chan []byte
-	end   chan struct{}
+	begun          chan []byte
+	end, cancelled chan struct{}
 }
 
 func (slow) Warm() error { return nil }
@@ -109,6 +110,7 @@ func (s slow) Grade(
 	s.begun <- file
 	select {
 	case <-ctx.Done():
+		s.cancelled <- struct{}{}
 		return nil, ctx.Err()
 	case <-s.end:
 		v := exercises.NewVerdict(e)
@@ -124,20 +126,21 @@ func TestNewestSaveWins(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := folder.Catalog.Find("mend-the-counts")
-	g := slow{make(chan []byte), make(chan struct{})}
+	g := slow{make(chan []byte), make(chan struct{}), make(chan struct{}, 2)}
 	w := newSaid()
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error)
 	go func() { done <- watch(ctx, w, false, folder, g, e) }()
 	w.expect("Save a file")
 	for _, text := range []string{"package main // 1", "package main // 2"} {
-		if err := os.WriteFile(folder.File(e), []byte(text), 0o644); err != nil {
+		if err := durable.WriteFile(folder.File(e), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		if got := <-g.begun; string(got) != text {
 			t.Errorf("graded %q", got)
 		}
 	}
+	<-g.cancelled
 	g.end <- struct{}{} // the first was called off, so it is the second that takes it
 	w.expect("passed")
 	cancel()
