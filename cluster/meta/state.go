@@ -2,6 +2,7 @@ package meta
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -85,6 +86,9 @@ type Instance struct {
 	// State.WithImpairments fills it in on a copy of the state.
 	Impaired Impairments `json:"impaired_nodes,omitempty"`
 }
+
+// UniqueID distinguishes the instance from all others, including one whose number it has reused.
+func (i *Instance) UniqueID() string { return fmt.Sprint(i.StoreID, "/", i.Number) }
 
 // Layout returns the placement of the instance's tasks.
 func (i *Instance) Layout() placement.Layout {

@@ -3,6 +3,7 @@ package browse
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -77,7 +78,7 @@ func (b *Browser) fail(err error, retry Action) {
 
 // IsStale reports whether a row remains from an earlier read.
 func (b *Browser) IsStale(row Row) bool {
-	return b.Missing[row.Task] != nil && row.anchor.compare(b.Page.alone) != 0
+	return b.Missing[row.Task] != nil && row.anchor.Compare(b.Page.alone) != 0
 }
 
 // Unmark makes the next read of each open place mark no changes.
@@ -105,9 +106,15 @@ func (b *Browser) read(ctx context.Context, r *Reader) {
 		return
 	}
 	page.Elements = slices.Concat(page.Elements, lists.Filter(b.Page.Elements, func(e Element) bool {
-		return page.Missing[e.Task] != nil && page.covers(e) && e.Position().compare(page.alone) != 0
+		return page.Missing[e.Task] != nil && page.covers(e) && e.Position().Compare(page.alone) != 0
 	}))
 	page.sort()
+	if len(page.Missing) > 0 && b.isRead {
+		page.lastWhole = b.Page.lastWhole
+		if len(b.Page.Missing) == 0 {
+			page.lastWhole = new(b.Page)
+		}
+	}
 	if !b.isRead || err != nil {
 		b.before = page
 	} else if slices.ContainsFunc(compare(b.Page, page), func(r Row) bool { return r.Change != Unchanged }) {
@@ -141,11 +148,11 @@ func (b *Browser) layOut() {
 	}
 	for _, selects := range []func(Row) bool{
 		func(r Row) bool {
-			return r.anchor.compare(b.at) == 0 && r.Depth == old.Depth &&
+			return r.anchor.Compare(b.at) == 0 && r.Depth == old.Depth &&
 				slices.EqualFunc(r.Place.Keys, old.Place.Keys, value.Equal)
 		},
-		func(r Row) bool { return r.anchor.compare(b.at) == 0 },
-		func(r Row) bool { return r.anchor.compare(Position{Edge: b.at.Edge, Key: b.at.Key}) >= 0 },
+		func(r Row) bool { return r.anchor.Compare(b.at) == 0 },
+		func(r Row) bool { return r.anchor.Compare(Position{Edge: b.at.Edge, Key: b.at.Key}) >= 0 },
 	} {
 		if b.Cursor = slices.IndexFunc(b.Rows, selects); b.Cursor >= 0 {
 			return
@@ -165,7 +172,9 @@ func FindLinks(ctx context.Context, r *Reader, b *Browser) {
 		b.Links, b.Unasked = r.Links(ctx, row.Place, row.Value)
 	}
 	if b.Links == nil && row.In == value.KindMap && !row.CanOpen() && len(row.Place.Keys) > 1 && !r.mayBeField(row.Place) {
-		b.Links, _ = r.Links(ctx, row.Place, row.Key)
+		links, unasked := r.Links(ctx, row.Place, row.Key)
+		maps.Copy(unasked, b.Unasked)
+		b.Links, b.Unasked = links, unasked
 	}
 }
 
@@ -173,7 +182,7 @@ func FindLinks(ctx context.Context, r *Reader, b *Browser) {
 func (r *Reader) mayBeField(p Place) bool {
 	o, _ := r.Object(p.Object)
 	last := len(p.Keys) - 1
-	if _, s := descend(o.Schema, p.Keys[:last]); s != nil && s.Kind != pstate.ClassSchema {
+	if s := o.SchemaAt(p.Keys[:last]); s != nil && s.Kind != pstate.ClassSchema {
 		return s.Kind == pstate.FixedSchema
 	}
 	return value.KindOf(p.Keys[last]) == value.KindString

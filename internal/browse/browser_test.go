@@ -19,6 +19,10 @@ type user struct {
 	t    *testing.T
 	m    *journal.Module
 	down map[int]bool
+
+	previews    Previews
+	version     string
+	transferred int // the number of depot records that were read
 }
 
 func newUser(t *testing.T, entries int) *user {
@@ -47,9 +51,15 @@ func (u *user) Select(ctx context.Context, name string, n int, p *path.Compiled)
 	return u.Source.Select(ctx, name, n, p)
 }
 
+func (u *user) Records(ctx context.Context, name string, n int, from, to int64) ([]Record, error) {
+	u.transferred += int(to - from)
+	return u.Source.Records(ctx, name, n, from, to)
+}
+
 func (u *user) do(actions ...Action) *user {
 	r := OfJournal(u.m)
 	u.Source, r.Source = r.Source, u
+	r.Previews, r.Version = &u.previews, u.version
 	for _, a := range actions {
 		a(u.t.Context(), r, &u.Browser)
 	}
@@ -120,6 +130,20 @@ func TestMarksSurviveAnOutage(t *testing.T) {
 	u.do(Refresh).shows("$$p[u42] ~[u42] ~[u42 name]")
 }
 
+func TestKeyCreatedDuringAnOutage(t *testing.T) {
+	u := newUser(t, 60).do(find("u42"))
+	u.down[value.TaskOf("u42a", 2)] = true
+	u.do(Refresh, Refresh).put("$$p", "u42a", true)
+	clear(u.down)
+	u.do(Refresh).shows("$$p[u42] +[u42a]")
+
+	// The keys that the user has scrolled to during an outage are not new.
+	u.down[1-value.TaskOf("u59", 2)] = true
+	u.do(Refresh, Jump(End))
+	clear(u.down)
+	u.do(Refresh).shows("$$p[u59]")
+}
+
 func TestFailedSearchIsRepeated(t *testing.T) {
 	u := newUser(t, 30).do(find("zoe"))
 	if !strings.Contains(u.Note, "not found") {
@@ -176,4 +200,30 @@ func TestDepot(t *testing.T) {
 	}
 	u.do(find("#12"), Enter).shows("*d[12 user]")
 	u.do(Enter).shows("$$p[u03]")
+}
+
+func TestLargeRecordsAreTransferredOnce(t *testing.T) {
+	u, long := newUser(t, 5), strings.Repeat("x", 2*maxPreviewBytes)
+	d := u.m.Depots["*d"]
+	for i := range int64(50) {
+		d.Records[1] = append(d.Records[1], journal.Record{Offset: i, Value: value.MapOf("text", long, "user", "u03")})
+	}
+	d.Records[1][21].Value = "small"
+	u.do(Open("*d", 1), find("20")).transferred = 0
+	u.do(Refresh, Refresh).shows("*d[20]")
+	if u.transferred != 2 {
+		t.Errorf("two refreshes have read %d records, but only one is small", u.transferred)
+	}
+	row, _ := u.Selected()
+	if _, _, isShortened := value.AsShortened(row.Value); !isShortened {
+		t.Error("the large record is not marked as shortened")
+	}
+	u.do(Enter, Move(1), Enter).shows("$$p[u03]") // the preview lacks this field
+
+	d.Records[1][20].Value, u.version = "migrated", "updated"
+	u.do(Back, Back).shows("*d[20] ~[20]")
+	u.do(Move(4), Move(4), Move(4), Move(4)).shows("*d[36]")
+	if kept := len(u.previews.load(previewKey{u.version, "*d", 1})); kept > 4*u.Height {
+		t.Errorf("%d previews are kept", kept)
+	}
 }

@@ -60,14 +60,13 @@ func allows(s *pstate.Schema, kind value.Kind) bool {
 	return schemaKinds[s.Kind] == kind
 }
 
-// descend returns the path to the value under some keys, and its schema. The path selects nothing if there is none.
-func descend(s *pstate.Schema, keys []any) (p navs, at *pstate.Schema) {
+// descend returns the path to the value under some keys. The path selects nothing if there is none.
+func descend(keys []any) (p navs) {
 	for _, key := range keys {
 		hasKeys := navs{nested("MultiPath", is(value.KindMap), is(value.KindList), is(value.KindRecord))}
 		p = append(p, nested("CondPath", is(value.KindSet), navs{nav("SetElem", key)}, hasKeys, navs{nav("Must", key)}))
-		s = pstate.Child(s, key)
 	}
-	return p, s
+	return p
 }
 
 // A window chooses the elements of a collection around a position.

@@ -130,7 +130,7 @@ func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 
 // keyClass returns the class of the keys at a place, or nil if the schema allows any.
 func keyClass(o Object, p Place) *pstate.Schema {
-	_, s := descend(o.Schema, p.Keys)
+	s := o.SchemaAt(p.Keys)
 	switch {
 	case s != nil && s.Kind == pstate.MapSchema && s.Key.Class != value.KindNone:
 		return s.Key
@@ -232,7 +232,7 @@ func (r *Reader) Links(ctx context.Context, from Place, v any) (links []Place, m
 	for _, o := range slices.Concat(r.Objects[own+1:], r.Objects[:own+1]) {
 		top := Place{Object: o.Name, Task: NoTask}
 		isOwnKey := o.Name == from.Object && len(from.Keys) > 0 && value.Equal(from.Keys[0], v)
-		if !o.Keyed || o.Private || isOwnKey || !allows(keyClass(o, top), value.KindOf(v)) {
+		if isOwnKey || !o.MayHaveKey(v) {
 			continue
 		}
 		s := search{Reader: r, o: o, place: top, missing: missing}

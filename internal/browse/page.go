@@ -48,7 +48,8 @@ type Position struct {
 	Task int
 }
 
-func (p Position) compare(q Position) int {
+// Compare orders two positions in a collection.
+func (p Position) Compare(q Position) int {
 	return cmp.Or(cmp.Compare(p.Edge, q.Edge), value.Compare(p.Key, q.Key), cmp.Compare(p.Task, q.Task))
 }
 
@@ -63,6 +64,9 @@ type Element struct {
 	Home int
 	// Problem explains why a depot record has no value, or is "".
 	Problem string
+
+	// isPreview is set for a large depot record. Even the keys within its Value may be shortened.
+	isPreview bool
 }
 
 // Position returns the position just before the element.
@@ -84,15 +88,17 @@ type Page struct {
 
 	// alone is the position of an element that was read although its task is in Missing.
 	alone Position
+	// lastWhole is a Browser's latest page without missing tasks. It is nil if this page has none.
+	lastWhole *Page
 }
 
 func (p Page) sort() {
-	slices.SortFunc(p.Elements, func(a, b Element) int { return a.Position().compare(b.Position()) })
+	slices.SortFunc(p.Elements, func(a, b Element) int { return a.Position().Compare(b.Position()) })
 }
 
 // search returns the index of the element after a position, and whether it is the one that the position names.
 func (p Page) search(at Position) (int, bool) {
-	return slices.BinarySearchFunc(p.Elements, at, func(e Element, at Position) int { return e.Position().compare(at) })
+	return slices.BinarySearchFunc(p.Elements, at, func(e Element, at Position) int { return e.Position().Compare(at) })
 }
 
 // trim sorts the elements, and keeps those within a window.

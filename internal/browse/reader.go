@@ -18,6 +18,10 @@ type Reader struct {
 	Objects  []Object
 	Source   Source
 	Timeouts *Timeouts
+	// Previews may be shared by readers. Version identifies the module's data and code in it, because an update can
+	// migrate the records.
+	Previews *Previews
+	Version  string
 }
 
 // Object returns a depot or PState that clients may read.
@@ -159,17 +163,12 @@ func (r *Reader) addValues(ctx context.Context, o Object, page *Page) {
 
 // excerpt runs an excerptPath on the value at a place, and reports whether that exists.
 func (r *Reader) excerpt(ctx context.Context, o Object, p Place, rest navs) (e excerpt, exists bool, err error) {
-	start, _ := descend(o.Schema, p.Keys)
-	compiled, err := path.Compile(append(start, rest...))
+	compiled, err := path.Compile(append(descend(p.Keys), rest...))
 	var results []any
 	switch {
 	case err != nil:
 	case o.IsDepot:
-		var page Page
-		page, err = r.readDepot(ctx, o, p.Task, window{at: Position{Edge: AtKey, Key: p.Keys[0]}, after: 1})
-		if len(page.Elements) == 1 && page.Elements[0].Problem == "" {
-			results, err = selectFrom(value.MapOf(page.Elements[0].Key, page.Elements[0].Value), compiled)
-		}
+		results, err = r.selectInRecord(ctx, o, p, compiled)
 	default:
 		results, err = r.Source.Select(ctx, o.Name, p.Task, compiled)
 	}
@@ -181,7 +180,7 @@ func (r *Reader) excerpt(ctx context.Context, o Object, p Place, rest navs) (e e
 
 // readValue reads at least a window of the value at a place on one task.
 func (r *Reader) readValue(ctx context.Context, o Object, p Place, w window) (Page, error) {
-	_, s := descend(o.Schema, p.Keys)
+	s := o.SchemaAt(p.Keys)
 	// The engine would have to scan these collections to count them.
 	w.uncounted = len(p.Keys) == 0 && o.Keyed || s != nil && s.NoSize
 	e, exists, err := r.excerpt(ctx, o, p, excerptPath(s, w, summaryWidths, false))
@@ -212,7 +211,7 @@ func (r *Reader) readListEnd(ctx context.Context, o Object, p Place, w window, e
 	if from, to := w.indexes(); from == 0 && to > 0 {
 		return e, w, nil
 	}
-	_, s := descend(o.Schema, p.Keys)
+	s := o.SchemaAt(p.Keys)
 	e, _, err := r.excerpt(ctx, o, p, excerptPath(s, window{}, nil, false))
 	if err == nil {
 		w.at = Position{Edge: AtKey, Key: int64(e.size)}
@@ -269,14 +268,32 @@ func (r *Reader) readDepot(ctx context.Context, o Object, task int, w window) (P
 		return Page{}, err
 	}
 	from, to := w.within(offsets.Start, offsets.End)
-	records, err := r.Source.Records(ctx, o.Name, task, from, to)
 	page := Page{Exists: true, Kind: value.KindList, Size: int(offsets.End - offsets.Start)}
-	for _, record := range records {
-		if record.Dropped {
-			record.Why = "dropped by a migration"
+	if w.keysOnly {
+		for offset := from; offset < to; offset++ {
+			page.Elements = append(page.Elements, Element{Key: offset, Task: task})
 		}
-		page.Elements = append(page.Elements,
-			Element{Key: record.Offset, Value: record.Value, Task: task, Problem: record.Why})
+		return page, nil
+	}
+	records, err := r.Preview(ctx, o.Name, task, from, to)
+	for _, record := range records {
+		page.Elements = append(page.Elements, Element{
+			Key: record.Offset, Value: record.Value, Task: task, Problem: record.Problem(), isPreview: record.isShortened,
+		})
 	}
 	return page, err
+}
+
+// selectInRecord reads the whole depot record at a place, and runs a path that starts with its offset.
+func (r *Reader) selectInRecord(ctx context.Context, o Object, p Place, in *path.Compiled) ([]any, error) {
+	offset, isOffset := p.Keys[0].(int64)
+	offsets, err := r.Source.Offsets(ctx, o.Name, p.Task)
+	if err != nil || !isOffset || offset < offsets.Start || offset >= offsets.End {
+		return nil, err
+	}
+	records, err := r.Source.Records(ctx, o.Name, p.Task, offset, offset+1)
+	if err != nil || records[0].Problem() != "" {
+		return nil, err
+	}
+	return selectFrom(value.MapOf(offset, records[0].Value), in)
 }

@@ -217,11 +217,11 @@ func allPages(t *rapid.T, r *Reader, p Place, n int, backward bool) (all []Eleme
 
 // checkPlace compares the pages of a place with the model, and then those of one element.
 func checkPlace(t *rapid.T, r *Reader, p Place, want []Element) {
-	slices.SortFunc(want, func(a, b Element) int { return a.Position().compare(b.Position()) })
+	slices.SortFunc(want, func(a, b Element) int { return a.Position().Compare(b.Position()) })
 	n, backward := rapid.IntRange(2, 9).Draw(t, "page"), rapid.Bool().Draw(t, "backward")
 	got := allPages(t, r, p, n, backward)
 	if !slices.EqualFunc(got, want, func(a, b Element) bool {
-		return a.Position().compare(b.Position()) == 0 && summarizes(a.Value, b.Value)
+		return a.Position().Compare(b.Position()) == 0 && summarizes(a.Value, b.Value)
 	}) {
 		t.Fatalf("%v:\n got %v\nwant %v", p, got, want)
 	}

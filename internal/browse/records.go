@@ -18,6 +18,16 @@ type Record struct {
 	// failed on the record, the Why field holds the error.
 	Dropped bool
 	Why     string
+
+	isShortened bool // set by Reader.Preview
+}
+
+// Problem explains why the record has no value, or returns "".
+func (r Record) Problem() string {
+	if r.Dropped {
+		return "dropped by a migration"
+	}
+	return r.Why
 }
 
 // Records reads the offsets [from, to) of a depot partition. Reading applies the depot's migration, if it has one. If

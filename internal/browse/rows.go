@@ -53,7 +53,18 @@ func (p Page) covers(e Element) bool {
 		return !p.MoreBefore && !p.MoreAfter
 	}
 	first, last := p.Elements[0].Position(), p.Elements[len(p.Elements)-1].Position()
-	return (!p.MoreBefore || e.Position().compare(first) >= 0) && (!p.MoreAfter || e.Position().compare(last) <= 0)
+	return (!p.MoreBefore || e.Position().Compare(first) >= 0) && (!p.MoreAfter || e.Position().Compare(last) <= 0)
+}
+
+// lacks reports whether an element is known to have been absent when its task last answered.
+func (p Page) lacks(e Element) bool {
+	if _, found := p.search(e.Position()); found {
+		return false
+	}
+	if p.Missing[e.Task] != nil {
+		return p.lastWhole != nil && p.lastWhole.lacks(e)
+	}
+	return p.covers(e)
 }
 
 // compare returns a row for each element of now, and for each one that has been removed since was. An element that only
@@ -63,17 +74,17 @@ func compare(was, now Page) (rows []Row) {
 		row := Row{Element: e, In: now.Kind}
 		if i, found := was.search(e.Position()); found && !value.Equal(was.Elements[i].Value, e.Value) {
 			row.Change, row.Was = Changed, was.Elements[i].Value
-		} else if !found && was.covers(e) && was.Missing[e.Task] == nil {
+		} else if was.lacks(e) {
 			row.Change = Added
 		}
 		rows = append(rows, row)
 	}
 	for _, e := range was.Elements {
-		if _, found := now.search(e.Position()); !found && now.covers(e) && now.Missing[e.Task] == nil {
+		if now.Missing[e.Task] == nil && now.lacks(e) {
 			rows = append(rows, Row{Element: e, In: was.Kind, Change: Removed})
 		}
 	}
-	slices.SortFunc(rows, func(a, b Row) int { return a.Position().compare(b.Position()) })
+	slices.SortFunc(rows, func(a, b Row) int { return a.Position().Compare(b.Position()) })
 	return rows
 }
 
@@ -100,7 +111,7 @@ func expand(rows []Row, row Row) []Row {
 	now, omitted := pageOf(row.Value, row.Element)
 	isInnerRecord := now.Kind == value.KindRecord && row.Depth > 0
 	row.Expanded = len(now.Elements) > 0 && row.In != value.KindSet && row.Change != Removed && !isInnerRecord &&
-		row.Depth < maxExpandedDepth
+		row.Depth < maxExpandedDepth && !row.isPreview
 	if rows = append(rows, row); !row.Expanded {
 		return rows
 	}

@@ -23,6 +23,20 @@ type Object struct {
 	Keyed, Hashed bool
 }
 
+// SchemaAt returns the schema of the value under some keys, or nil if it is unknown.
+func (o Object) SchemaAt(keys []any) *pstate.Schema {
+	s := o.Schema
+	for _, key := range keys {
+		s = pstate.Child(s, key)
+	}
+	return s
+}
+
+// MayHaveKey reports whether a client could find v among the top-level keys of a PState.
+func (o Object) MayHaveKey(v any) bool {
+	return o.Keyed && !o.Private && allows(keyClass(o, Place{}), value.KindOf(v))
+}
+
 // ObjectsOf returns a module's depots and PStates, except for mirrors and tick depots, which store no data.
 func ObjectsOf(p *task.Program) (all []Object) {
 	for _, d := range p.Depots {

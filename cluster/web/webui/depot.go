@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 )
 
 // Limits on how much of a depot one page reads.
@@ -28,7 +29,7 @@ type partition struct {
 	Task    int
 	Silent  bool // true if the partition's worker has not responded yet
 	Offsets task.Offsets
-	Records []record
+	Records []browse.Record
 	// Older and Newer are the offsets at which the adjacent pages start.
 	Older, Newer int64
 	HasOlder     bool
@@ -36,14 +37,6 @@ type partition struct {
 
 // Len returns the number of records in the partition.
 func (p partition) Len() int64 { return p.Offsets.End - p.Offsets.Start }
-
-type record struct {
-	Offset int64
-	// Value is the record's data. A large value is truncated for display.
-	Value any
-	// Text explains why the record has no Value, for example "dropped by a migration".
-	Text string
-}
 
 type depotBody struct {
 	Module, Name string
@@ -67,13 +60,32 @@ type depotBody struct {
 	Lags           []lag
 }
 
+// records reads one page of a partition's records, starting at the given offset. If the offset is out of range, it
+// reads the latest records.
+func (a *pageRequest) records(r *browse.Reader, depot string, q partition, from int64) (partition, error) {
+	if q.Silent || q.Len() == 0 {
+		return q, nil
+	}
+	if from < q.Offsets.Start || from >= q.Offsets.End {
+		from = max(q.Offsets.Start, q.Offsets.End-maxRecords)
+	}
+	to := min(from+maxRecords, q.Offsets.End)
+	q.Older, q.Newer, q.HasOlder = max(q.Offsets.Start, from-maxRecords), to, from > q.Offsets.Start
+	records, err := r.Preview(a.ctx, depot, q.Task, from, to)
+	slices.Reverse(records) // the latest first
+	q.Records = records
+	return q, err
+}
+
 // readRecords adds the records to b.Partitions. A partition is marked Silent if it does not respond in time.
-func (a *pageRequest) readRecords(c *client.Opened, b *depotBody) error {
+func (a *pageRequest) readRecords(c *client.Opened, p *task.Program, b *depotBody) error {
+	r := browse.OfModule(c.Router, p, nil)
+	r.Previews, r.Version = &a.depots.previews, a.snapshot.State.Modules[p.Name].Now().UniqueID()
 	errs := make([]error, len(b.Partitions))
 	var wg sync.WaitGroup
 	for i, q := range b.Partitions {
 		wg.Go(func() {
-			read, err := status.Within(a.ctx, func() (partition, error) { return a.records(c, b.Module, b.Name, q, b.From) })
+			read, err := status.Within(a.ctx, func() (partition, error) { return a.records(r, b.Name, q, b.From) })
 			if err != nil && a.ctx.Err() != nil {
 				read, err = partition{Task: q.Task, Silent: true}, nil
 			}
@@ -139,7 +151,7 @@ func (a *pageRequest) depot() (string, any, error) {
 		b.Spread = fmt.Sprintf("Task %d has %s of all stored records.", at, percent(share))
 	}
 	b.Partitions = b.selectPartitions(all)
-	err = a.readRecords(c, &b)
+	err = a.readRecords(c, p, &b)
 	wg.Wait()
 	return name, b, err
 }

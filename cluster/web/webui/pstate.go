@@ -1,7 +1,6 @@
 package webui
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -142,8 +141,7 @@ func (b *pstateBody) readRows(ctx context.Context, at browse.Position, backward 
 			row.Link = b.Link(b.Of(e))
 		}
 		b.Rows, longest = append(b.Rows, row), max(longest, len(row.Link))
-		isBefore := at.Edge == browse.End || cmp.Or(value.Compare(e.Key, at.Key), e.Task-at.Task) < 0
-		if backward && !isBefore {
+		if backward && e.Position().Compare(at) >= 0 {
 			end = i
 		}
 	}
@@ -172,7 +170,7 @@ func (b *pstateBody) describeEntry(ctx context.Context) {
 	if last < 0 {
 		return
 	}
-	parent, schema := b.Ancestor(last-1), b.PState.Schema
+	parent := b.Ancestor(last - 1)
 	if last == 0 && b.PState.Keyed {
 		parent.Task = browse.NoTask
 	}
@@ -181,9 +179,7 @@ func (b *pstateBody) describeEntry(ctx context.Context) {
 	if err == nil && len(top.Elements) == 1 && value.Equal(top.Elements[0].Key, b.Keys[0]) {
 		b.Home = top.Elements[0].Home
 	}
-	for _, key := range parent.Keys {
-		schema = pstate.Child(schema, key)
-	}
+	schema := b.PState.SchemaAt(parent.Keys)
 	if schema != nil && schema.Kind == pstate.MapSchema { // a field's name or a list's index refers to nothing
 		b.KeyFollows = b.links(ctx, b.Keys[last])
 	}
@@ -201,7 +197,7 @@ func (b *pstateBody) follow(ctx context.Context) {
 			continue
 		}
 		for _, o := range b.reader.Objects {
-			if o.Keyed && allowsKey(o.Schema, row.Value) {
+			if o.MayHaveKey(row.Value) {
 				left -= 1 + o.Partitions // the task that clients ask, and then all tasks
 			}
 		}
@@ -219,10 +215,6 @@ func (b *pstateBody) links(ctx context.Context, v any) []browse.Place {
 		b.LacksLinks.Store(true)
 	}
 	return links
-}
-
-func allowsKey(s *pstate.Schema, key any) bool {
-	return s.Key == nil || s.Key.Class == value.KindNone || s.Key.Class == value.KindOf(key)
 }
 
 // IsOpen reports whether the page shows a single value, and not the list of the PState's entries.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
@@ -139,14 +140,14 @@ func (s Sample) Catalog() clustercmd.Catalog {
 	return c
 }
 
-// Nodes returns the node of each task.
+// Nodes returns the node of each task, or "" for one without a leader.
 func (s Sample) Nodes() (nodes []string) {
 	if s.Instance == nil {
 		return nil
 	}
 	layout := s.Instance.Layout()
 	for task := range s.Instance.Tasks {
-		nodes = append(nodes, s.Instance.Workers[layout.WorkerOfTask(task)].Node)
+		nodes = append(nodes, status.NodeOf(s.Instance, layout.WorkerOfTask(task)))
 	}
 	return nodes
 }

@@ -137,18 +137,17 @@ func failEntry(n int, r task.FailingRecord) journal.Entry {
 
 func (s Sample) notes() *stepper.Sampled {
 	notes := &stepper.Sampled{Tasks: make([]stepper.SampledTask, s.Instance.Tasks)}
-	objects, layout := browse.ObjectsOf(s.Program), s.Instance.Layout()
+	objects := browse.ObjectsOf(s.Program)
 	for _, o := range objects {
 		if o.Private {
 			notes.Private = append(notes.Private, o.Name)
 		}
 	}
-	for n := range notes.Tasks {
+	for n, node := range s.Nodes() {
 		var t TaskSample
 		if n < len(s.Tasks) {
 			t = s.Tasks[n]
 		}
-		node := s.Instance.Workers[layout.WorkerOfTask(n)].Node
 		notes.Tasks[n] = stepper.SampledTask{Node: value.Escape(node), Silent: t.Silent, Unread: t.Partitions == nil}
 		for _, o := range objects {
 			if t.Partitions[o.Name].More {

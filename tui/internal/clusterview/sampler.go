@@ -144,6 +144,7 @@ type Sampler struct {
 	readState   func(context.Context) (*meta.State, error)
 	readProgram func(module string) (*task.Program, error)
 	timeouts    *browse.Timeouts
+	previews    browse.Previews
 	module      string
 	store       uint64         // identifies the data that tasks holds; see meta.Instance.Store
 	inFlight    sync.WaitGroup // requests in flight
@@ -195,6 +196,7 @@ func (l *Sampler) Sample(ctx context.Context) (Sample, error) {
 		return s, nil
 	}
 	s.Reader = browse.OfModule(l.c, p, l.timeouts)
+	s.Reader.Previews, s.Reader.Version = &l.previews, instance.UniqueID()
 	for i := range l.tasks {
 		l.tasks[i].start(&l.inFlight, func() (TaskSample, error) { return taskReader{l.c, p, i}.read(ctx), nil })
 	}

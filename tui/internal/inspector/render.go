@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
@@ -156,10 +155,7 @@ func (d drawing) notes() (lines []string) {
 	if _, isWhole := d.Printer.Whole(row.Key, d.w/2); selected && row.In == value.KindMap && !isWhole {
 		lines = append(lines, draw.Wrap("key "+d.Printer.Value(row.Key, 3*d.w), d.w)...)
 	}
-	s := d.object.Schema
-	for _, key := range d.View.Place.Keys {
-		s = pstate.Child(s, key)
-	}
+	s := d.object.SchemaAt(d.View.Place.Keys)
 	if len(lines) == 0 && s != nil {
 		return []string{draw.Muted.Render(draw.Truncate(value.Escape(s.String()), d.w))}
 	} else if len(lines) == 0 {
