@@ -75,7 +75,10 @@ func (f *Folder) assembleApps() map[string]program {
 		case app == nil:
 			continue
 		case i < len(appHandlers):
-			app = app.With(appHandlers[i], reference, reference)
+			h := appHandlers[i]
+			if app = app.With(h, reference, reference); app.Code(h) != reference.Code(h) { // app has no place for it
+				app = withOwn(parseMain(f.Catalog.Find(appChain[i+1]).Start), i)
+			}
 		}
 		set(appChain[i+1], app)
 		if appChain[i] == finishedApp {

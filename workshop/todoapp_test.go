@@ -195,6 +195,30 @@ func TestTaskSaysHowToBringInALateHandler(t *testing.T) {
 	}
 }
 
+// A passed answer may have no place for the handlers that the learner then skips.
+func TestSkippedHandlersAreAlwaysSupplied(t *testing.T) {
+	suite.OnlyMedium(t)
+	for _, removed := range []string{"EditProfileField", "MoveTodo", "RemoveList"} {
+		l := newAppLearner(t)
+		solved := strings.ReplaceAll(string(l.exercise(0).Solution), "*since", "*mine")
+		answer := regexp.MustCompile(`\t\tOn\(`+removed+`\{\}.*\n`).ReplaceAllString(solved, "")
+		if answer == solved {
+			t.Fatalf("no match for %s", removed)
+		}
+		mustCompile(t, exercises.File{Name: "main.go", Text: []byte(answer)})
+		l.must(l.Graded(l.exercise(0), []byte(answer), Passed))
+		got := parseMain(l.Start(l.Catalog.Find("first-update")))
+		if !strings.Contains(got.Code(appHandlers[0]), "*mine") {
+			t.Errorf("%s: the learner's handler is lost", removed)
+		}
+		for _, h := range appHandlers[1:] {
+			if got.Code(h) != referenceApp().Code(h) {
+				t.Errorf("%s: %s is %q", removed, h, got.Code(h))
+			}
+		}
+	}
+}
+
 func TestNewFolderHasOnlyReferenceHandlers(t *testing.T) {
 	for id, origin := range newAppLearner(t).Origins() {
 		if id != "launch-the-app" && !strings.HasSuffix(origin, "are from the reference solution.") {
@@ -233,6 +257,12 @@ func BenchmarkOrigins(b *testing.B) {
 	f, err := Open(b.TempDir())
 	if err != nil {
 		b.Fatal(err)
+	}
+	for _, id := range appChain {
+		e := f.Catalog.Find(id)
+		if err := f.Graded(e, e.Solution, Passed); err != nil {
+			b.Fatal(err)
+		}
 	}
 	for b.Loop() {
 		f.Origins()
