@@ -42,6 +42,11 @@ func Seeds(e, other *exercises.Exercise) bool {
 	return other.Continues == e.ID || other != e && hasApp(e) && hasApp(other)
 }
 
+// IsSeeded reports whether a pass of another exercise can change the start files of e.
+func IsSeeded(e *exercises.Exercise) bool {
+	return e.Continues != "" || hasApp(e) && e.ID == analyticsApp
+}
+
 // passedApps returns the stored answer that passed each exercise of appChain but the last, or nil where there is none.
 func (f *Folder) passedApps() []*handlers.Source {
 	passed := make([]*handlers.Source, len(appChain)-1)

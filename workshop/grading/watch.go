@@ -90,7 +90,7 @@ func (s *Session) noticed(save workshop.Saved) {
 	case err != nil:
 		s.unreadable(a, BySave, err)
 	case unsaved && e != s.open: // it is graded when it is opened
-	case unsaved && e.Continues != "" && !a.has(files):
+	case unsaved && workshop.IsSeeded(e) && !a.has(files):
 		s.start(a, files, BySeed)
 	default:
 		s.saved(a, files)
