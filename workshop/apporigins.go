@@ -20,7 +20,7 @@ func (f *Folder) Origins() map[string]string {
 	describe := func(subject, id string, count int) string {
 		e := f.Catalog.Find(id)
 		p, _ := f.program(e) // grading reports a file that cannot be read or parsed
-		s := handlers.Parse(p.files()...)
+		s := f.parsed.Parse(id, p.files()...)
 		return describeHandlers(subject, s, e, count, passed) + f.adviseOnLateHandlers(s, e, passed[:count])
 	}
 	launched := filepath.ToSlash(filepath.Dir(f.Rel(f.Catalog.Find(finishedApp))))
@@ -84,7 +84,7 @@ func (f *Folder) adviseOnLateHandlers(s *handlers.Source, e *exercises.Exercise,
 			continue
 		}
 		late = append(late, fmt.Sprintf("`%s` from the exercise `%s`", h, appChain[i]))
-		resetHelps = resetHelps && handlers.Parse(f.start(e).files()...).Code(h) == own
+		resetHelps = resetHelps && f.parsed.Parse("start of "+e.ID, f.start(e).files()...).Code(h) == own
 	}
 	if late == nil {
 		return ""

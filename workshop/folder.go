@@ -17,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/handlers"
 )
 
 // Folder is a learner's folder.
@@ -32,6 +33,7 @@ type Folder struct {
 	Created bool
 
 	publisher publisher
+	parsed    handlers.Cache
 }
 
 // DefaultDir is where the folder is when nobody says otherwise. It is ~/ramaworkshop, or ~/my-ramaworkshop if a clone
@@ -350,14 +352,12 @@ func (f *Folder) start(e *exercises.Exercise) program {
 // Given returns the exercise whose solution another one begins with, because the learner has passed none there; nil
 // where there is no such thing.
 func (f *Folder) Given(e *exercises.Exercise) *exercises.Exercise {
-	if e.Continues == "" || exists(f.ownStart(e)) || exists(f.ownStart(e)+".go") {
+	carried := f.state(carriedStarts + "/" + e.ID)
+	if e.Continues == "" || exists(carried) || exists(carried+".go") {
 		return nil
 	}
 	return f.Catalog.Find(e.Continues)
 }
-
-// ownStart is where the start of an exercise is that was carried over: a folder, or, with .go behind it, a file.
-func (f *Folder) ownStart(e *exercises.Exercise) string { return f.state(carriedStarts + "/" + e.ID) }
 
 // Changed reports whether a learner's files differ from those that the exercise began with.
 func (f *Folder) Changed(e *exercises.Exercise) bool {

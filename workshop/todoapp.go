@@ -52,7 +52,7 @@ func (f *Folder) passedApps() []*handlers.Source {
 	passed := make([]*handlers.Source, len(appChain)-1)
 	for i, next := range appChain[1:] {
 		if p, ok := f.storedStart(carriedStarts, next); ok {
-			passed[i] = handlers.Parse(p.files()...)
+			passed[i] = f.parsed.Parse("carried to "+next, p.files()...)
 		}
 	}
 	return passed

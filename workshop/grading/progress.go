@@ -16,7 +16,6 @@ type Progress struct {
 	Seen   map[string][]int // which hints those are, in the order in which they were shown
 	Undo   map[string]bool
 	Redo   map[string]bool
-	Start  map[string][]byte // what the exercises begin with that continue another
 	Origin map[string]string // see workshop.Folder.Origins
 	Route  *lessons.Route    // nil for the whole course
 	Held   []string          // the exercises whose solutions are held back
@@ -43,7 +42,7 @@ func (s *Session) readLocked() (*Progress, error) {
 	}
 	p := &Progress{
 		Status: map[string]grade.Status{}, Hints: map[string]int{}, Undo: map[string]bool{},
-		Redo: map[string]bool{}, Start: map[string][]byte{}, Seen: map[string][]int{},
+		Redo: map[string]bool{}, Seen: map[string][]int{},
 	}
 	for _, e := range s.Folder.Catalog.Exercises {
 		p.Status[e.ID] = s.Folder.Status(stored, e)
@@ -51,9 +50,6 @@ func (s *Session) readLocked() (*Progress, error) {
 		p.Seen[e.ID] = r.SeenHints(e)
 		p.Hints[e.ID] = len(p.Seen[e.ID])
 		p.Undo[e.ID], p.Redo[e.ID] = len(r.Undo) > 0, len(r.Redo) > 0
-		if e.Continues != "" {
-			p.Start[e.ID] = s.Folder.Start(e)
-		}
 	}
 	p.Origin = s.Folder.Origins()
 	p.Route, p.Held = s.Folder.Route(), s.Folder.Held(stored)

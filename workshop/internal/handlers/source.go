@@ -6,7 +6,9 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
@@ -17,6 +19,7 @@ type Source struct {
 
 	trees    []*ast.File
 	handlers map[string]piece
+	codes    map[string]string  // see Code
 	decls    map[string][]piece // package-level declarations; a type's methods are listed under its name
 	objects  map[string]bool    // the code of each DeclareDepot and DeclarePState call
 }
@@ -30,7 +33,10 @@ type piece struct {
 
 // Parse returns nil if a file has a syntax error.
 func Parse(files ...exercises.File) *Source {
-	s := &Source{Files: files, handlers: map[string]piece{}, decls: map[string][]piece{}, objects: map[string]bool{}}
+	s := &Source{
+		Files: files, handlers: map[string]piece{}, codes: map[string]string{},
+		decls: map[string][]piece{}, objects: map[string]bool{},
+	}
 	for i, file := range files {
 		tree, err := parser.ParseFile(token.NewFileSet(), "", file.Text, parser.SkipObjectResolution|parser.ParseComments)
 		if err != nil {
@@ -45,6 +51,20 @@ func Parse(files ...exercises.File) *Source {
 				s.addCall(call, i)
 			}
 		}
+	}
+	return s
+}
+
+// Cache keeps the latest Source for each key. The zero value is ready to use.
+type Cache struct{ latest sync.Map }
+
+// Parse is like the function Parse, but reuses the key's Source if the files have not changed.
+func (c *Cache) Parse(key string, files ...exercises.File) *Source {
+	cached, _ := c.latest.Load(key)
+	s, _ := cached.(*Source)
+	if s == nil || !slices.EqualFunc(s.Files, files, exercises.File.Equal) {
+		s = Parse(files...)
+		c.latest.Store(key, s)
 	}
 	return s
 }
@@ -85,7 +105,7 @@ func (s *Source) addCall(call *ast.CallExpr, file int) {
 		s.objects[s.code(p)] = true
 	case "On":
 		if name := nameOf(call.Args[0]); s.handlers[name].Node == nil {
-			s.handlers[name] = p
+			s.handlers[name], s.codes[name] = p, strings.ReplaceAll(s.code(p), renameSuffix(name), "")
 		}
 	}
 }
@@ -108,10 +128,10 @@ func nameOf(x ast.Expr) string {
 // Code returns the text of a handler in a form for comparisons, or "" if s is nil or lacks the handler. A copy has the
 // same code as its original.
 func (s *Source) Code(handler string) string {
-	if s == nil || s.handlers[handler].Node == nil {
+	if s == nil {
 		return ""
 	}
-	return strings.ReplaceAll(s.code(s.handlers[handler]), renameSuffix(handler), "")
+	return s.codes[handler]
 }
 
 // code returns the text of pieces, with single spaces between the words.
