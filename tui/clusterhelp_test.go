@@ -15,6 +15,9 @@ func TestHelpOnACluster(t *testing.T) {
 		t.Helper()
 		b.conn.data.Update(newFakeCluster().sample("Words"))
 		b.conn.showData()
+		if h.keys.find("m", h.scope()).isOffered() {
+			t.Errorf("the footer of %s can offer the next launch", b.title())
+		}
 		text := tuitest.PlainLines(helpLines(h.keys, h.scope(), 200))
 		for _, a := range (&palette{from: h.scope()}).actions(h.keys) {
 			text += "\n" + a.long

@@ -83,6 +83,8 @@ func (b *workbench) stepperKeys() []*action {
 		{
 			id: "module", keys: []string{"m"}, in: scope.Stepper, short: "next launch", rank: 9,
 			long: "go to the next module launch; on a real cluster, show the next module",
+			// On a cluster, the strip names this key with the next module.
+			offer: func() bool { return b.Kind != runview.Cluster && b.Travel.Launches > 1 && b.noJournal() == "" },
 			why: func() string {
 				if b.Kind == runview.Cluster {
 					return b.conn.nextModuleReason()
