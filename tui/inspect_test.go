@@ -2,6 +2,7 @@ package tui
 
 import (
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,7 +29,9 @@ var App = Module("App", func(setup *Setup, topologies *Topologies) {
 func TestInspectorOnASimulation(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	d := startLive(t, 80, 24).open(countsID).save(countsID, misplacedList).press("8").sees("App · simulated")
+	d := startLive(t, 80, 24).open(countsID).save(countsID, misplacedList)
+	// A save turns to the verdict, and 8 offers the inputs of a failed check from there.
+	d.sees("▸2 Verdict", "• not yet · 3 of 8").press("3", "8").sees("App · simulated")
 	d.press(`for i := range 200 { c.Depot("App", "*in").Append(ctx, `+
 		`M{"user": fmt.Sprint("u", i), "list": fmt.Sprint("l", i), "name": "old"}) }`, "enter")
 	d.press("\x0f").sees("$$lists · 2 of 2")
@@ -44,13 +47,15 @@ func TestPlainBrowse(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
 	f, env := newFolder(t)
+	// Each line is a separate argument, because typing waits for one prompt after each.
+	lines := append([]string{"lesson hop", "sample 1", "prompt"}, slices.Repeat([]string{`append "a,  b"`}, 12)...)
+	lines = append(lines, "browse", "browse $$visits nobody", "exit", `browse $$visits "a,  b"`, "browse *visits",
+		"browse *visits 0", "browse previous", "browse next", "browse next", "quit")
 	got := typing(t, func(in io.Reader, out io.Writer) error {
 		o := Options{Folder: f, Grader: &fakeGrader{}, Env: env, Plain: true, In: in, Out: out, Console: realConsoles()}
 		withSampleLesson(t, `HashPartition("*name"),`)(&o)
 		return Run(t.Context(), o)
-	}, "lesson hop", "sample 1", "prompt", strings.Repeat("append \"a,  b\"\n", 12), "browse", "browse $$visits nobody",
-		"exit", `browse $$visits "a,  b"`, "browse *visits", "browse *visits 0", "browse previous", "browse next",
-		"browse next", "quit")
+	}, lines...)
 	_, got, _ = strings.Cut(got, `Type "browse $$`)
 	compareGolden(t, "plain-browse", got)
 }

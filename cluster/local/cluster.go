@@ -198,7 +198,7 @@ func (c *Cluster) Address() (string, error) {
 	if len(nodes) == 0 || err != nil {
 		return "", err
 	}
-	if n := preferredNode(nodes); n != nil {
+	if n := preferredNode(nodes, probeTimeout); n != nil {
 		return n.RPC, nil
 	}
 	for _, n := range nodes {
@@ -217,14 +217,14 @@ const probeTimeout = 250 * time.Millisecond
 
 // preferredNode returns a running node, or nil. It avoids nodes that are partitioned, and above all those that do not
 // listen, because they are starting or shutting down.
-func preferredNode(nodes []*Node) *Node {
+func preferredNode(nodes []*Node, timeout time.Duration) *Node {
 	var first *Node
 	for _, partitioned := range []bool{false, true} {
 		for _, n := range nodes {
 			if n.PID == 0 || n.Paused || n.Cut != partitioned {
 				continue
 			}
-			if conn, err := net.DialTimeout("tcp", n.RPC, probeTimeout); err == nil {
+			if conn, err := net.DialTimeout("tcp", n.RPC, timeout); err == nil {
 				conn.Close()
 				return n
 			}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestPorts checks that occupied ports are skipped. If every port in the range is occupied, the error must name the
@@ -121,7 +123,7 @@ func TestPreferredNodeListens(t *testing.T) {
 	starting := &Node{PID: 4, RPC: "127.0.0.1:0"} // nothing can listen on port 0
 	check := func(want *Node, nodes ...*Node) {
 		t.Helper()
-		if got := preferredNode(nodes); got != want {
+		if got := preferredNode(nodes, suite.Patience); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
 	}

@@ -124,6 +124,7 @@ func TestInspectorStaysLive(t *testing.T) {
 	run("append", module, "*listDepot", "CreateList{"+list+`, "user942", "Home"}`)
 
 	w := openWindow(t, "ramaworkshop", "inspect", "--read-only", "--dir", d.dir)
+	w.expect("", "sampled at")
 	w.expect("2", `"user0"`)
 	w.expect("/user942\rjjj", "id7115", "enter: $$lists on task")
 	w.expect("\r", `"Home"`, "live")

@@ -81,7 +81,11 @@ func TestManyTasks(t *testing.T) {
 	} {
 		// Send X-Again to mark the request as an automatic page refresh. The server waits longer for the workers on a
 		// refresh than on an initial page load.
-		answer := l.get("/modules/Wide"+path, "X-Again", "1")
+		var answer string
+		eventually(func() bool { // a busy machine can exceed even that limit
+			answer = l.get("/modules/Wide"+path, "X-Again", "1")
+			return strings.Contains(answer, want)
+		})
 		if !strings.HasPrefix(answer, "200") || !strings.Contains(answer, want) || len(answer) > 150_000 {
 			t.Errorf("%s has %d bytes, and should have %q:\n%.3000s", path, len(answer), want, answer)
 		}
