@@ -42,12 +42,17 @@ func Seeds(e, other *exercises.Exercise) bool {
 	return other.Continues == e.ID || other != e && hasApp(e) && hasApp(other)
 }
 
+// IsSeeded reports whether a pass of another exercise can change the start files of e.
+func IsSeeded(e *exercises.Exercise) bool {
+	return e.Continues != "" || hasApp(e) && e.ID == analyticsApp
+}
+
 // passedApps returns the stored answer that passed each exercise of appChain but the last, or nil where there is none.
 func (f *Folder) passedApps() []*handlers.Source {
 	passed := make([]*handlers.Source, len(appChain)-1)
 	for i, next := range appChain[1:] {
 		if p, ok := f.storedStart(carriedStarts, next); ok {
-			passed[i] = handlers.Parse(p.files()...)
+			passed[i] = f.parsed.Parse("carried to "+next, p.files()...)
 		}
 	}
 	return passed
@@ -75,7 +80,10 @@ func (f *Folder) assembleApps() map[string]program {
 		case app == nil:
 			continue
 		case i < len(appHandlers):
-			app = app.With(appHandlers[i], reference, reference)
+			h := appHandlers[i]
+			if app = app.With(h, reference, reference); app.Code(h) != reference.Code(h) { // app has no place for it
+				app = withOwn(parseMain(f.Catalog.Find(appChain[i+1]).Start), i)
+			}
 		}
 		set(appChain[i+1], app)
 		if appChain[i] == finishedApp {
