@@ -319,3 +319,11 @@ func TestExercisesExist(t *testing.T) {
 		t.Errorf("the course has %d of the app's %d exercises", found, want)
 	}
 }
+
+func TestSilentProfileOffersNoSignUp(t *testing.T) {
+	e := entry{profiles, users[0]}
+	s := &Snapshot{reads: map[entry]*read{e: {entry: e, err: errNoAnswer}}}
+	if rows := s.rows(0, nil); len(rows) != 1 || !strings.Contains(rows[0].text, "no answer") {
+		t.Errorf("got %+v", rows)
+	}
+}

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -83,6 +84,9 @@ func (s *Snapshot) rows(side int, names *idnames.Table) []row {
 	r := s.reads[entry{profiles, user}]
 	if r == nil {
 		return nil
+	}
+	if errors.Is(r.err, errNoAnswer) && len(r.values) == 0 { // the user may well have signed up
+		return r.failure(0, names)
 	}
 	name, location := r.field(nameField), r.field(locationField)
 	signUp := createUser.action("sign up", freshID{}, user, typed{"name", draw.Capitalize(user)})
