@@ -146,7 +146,7 @@ func TestPages(t *testing.T) {
 		{"$$total", "none", "the key must be a Long, but got none"},
 	} {
 		at := "/modules/" + url.PathEscape("Visits <b>") + "/pstates/" + f.pstate + "?" + url.Values{"key": {f.key}}.Encode()
-		if _, body := get(at); !strings.Contains(body, f.want) {
+		if body := l.getWhole(at); !strings.Contains(body, f.want) {
 			t.Errorf("%s at %s is %s", f.pstate, f.key, body)
 		}
 	}
@@ -184,6 +184,15 @@ func TestPages(t *testing.T) {
 	}
 }
 
+// getWhole requests the page of a depot or PState until all workers answer in time.
+func (l *learner) getWhole(path string) (page string) {
+	eventually(func() bool {
+		page = l.get(path, "X-Again", "1")
+		return strings.HasPrefix(page, "200") && !strings.Contains(page, "no response") && !strings.Contains(page, "no answer")
+	})
+	return page
+}
+
 // checkDepotPaging fills a partition, and follows the links of its page to both ends.
 func checkDepotPaging(t *testing.T, l *learner) {
 	c, err := rama.OpenCluster(t.Context(), l.nodes()[0].Address)
@@ -197,7 +206,7 @@ func checkDepotPaging(t *testing.T, l *learner) {
 		}
 	}
 	depot := "/modules/" + url.PathEscape("Visits <b>") + "/depots/*visits"
-	page := l.get(depot+"?from=25", "X-Again", "1")
+	page := l.getWhole(depot + "?from=25")
 	if !strings.Contains(page, "has no offset 25") {
 		t.Errorf("an offset after the end shows %s", page)
 	}
@@ -208,7 +217,7 @@ func checkDepotPaging(t *testing.T, l *learner) {
 		if link == nil {
 			t.Fatalf("no link for %v in %s", step, page)
 		}
-		page = l.get(depot+html.UnescapeString(link[1]), "X-Again", "1")
+		page = l.getWhole(depot + html.UnescapeString(link[1]))
 		if got := regexp.MustCompile(`(?s)^.*?>#(\d+)<.*>#(\d+)<.*`).ReplaceAllString(page, "$1-$2"); got != step[1] {
 			t.Fatalf("%v shows %s", step, got)
 		}
