@@ -83,8 +83,8 @@ func (v *PartitionsView) SelectedTask() int {
 func (v *PartitionsView) SelectedDepot(m *journal.Module) (depot string) {
 	var newest int64
 	for _, name := range depotNames(m) {
-		if records := m.Depots[name].Records[max(0, v.SelectedTask())]; len(records) > 0 &&
-			records[len(records)-1].Entry > newest {
+		records := m.Depots[name].Records[max(0, v.SelectedTask())]
+		if len(records) > 0 && records[len(records)-1].Entry > newest {
 			depot, newest = name, records[len(records)-1].Entry
 		} else if depot == "" {
 			depot = name

@@ -135,9 +135,9 @@ func stepBranches(steps []path.Step) []valueview.Branch {
 	return out
 }
 
-// stepLines draws the values visited by each step of the path in the current journal entry. It returns at most maxLines
+// StepLines draws the values visited by each step of the path in the current journal entry. It returns at most maxLines
 // lines.
-func stepLines(t *Travel, w, maxLines int) []string {
+func (t *Travel) StepLines(w, maxLines int) []string {
 	steps := t.Visible.stepsOf(t.Current())
 	if t.Matches != nil {
 		steps = t.Matches.Steps
@@ -157,6 +157,3 @@ func stepLines(t *Travel, w, maxLines int) []string {
 	}
 	return out
 }
-
-// StepLines draws the steps of the current entry's path in at most maxLines lines.
-func (t *Travel) StepLines(w, maxLines int) []string { return stepLines(t, w, maxLines) }

@@ -14,9 +14,9 @@ import (
 // TestStepLines checks that the summary of a path does not exceed the given width and height.
 func TestStepLines(t *testing.T) {
 	long := value.NewList(strings.Repeat("x", 500))
-	lines := stepLines(NewTravel([]*journal.Entry{{ID: 1, Kind: journal.Select, Steps: []path.Step{
+	lines := NewTravel([]*journal.Entry{{ID: 1, Kind: journal.Select, Steps: []path.Step{
 		{Nav: "All", Visited: 1, First: []any{long}}, {Nav: "All", Visited: 1, First: []any{"x"}}, {Nav: "Stay"}, {Nav: "Stay"},
-	}}}), 40, 4)
+	}}}).StepLines(40, 4)
 	if len(lines) != 4 || !strings.Contains(tuitest.PlainLines(lines), "… 2 more steps") || draw.Width(lines[1]) > 40 {
 		t.Errorf("got\n%s", tuitest.PlainLines(lines))
 	}

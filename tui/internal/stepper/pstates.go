@@ -109,7 +109,7 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 	if len(names) > 1 {
 		header += fmt.Sprintf(" · %d of %d", v.Object%len(names)+1, len(names)) + v.Selection.Hint(", o for next")
 	}
-	steps := stepLines(t, w, h/3)
+	steps := t.StepLines(w, h/3)
 	body := max(1, h-1-len(steps))
 	var rows []string
 	at, to := -1, -1
@@ -122,11 +122,11 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 		}
 	}
 	if len(rows) == 0 {
-		steps = stepLines(t, w, h-4)
+		steps = t.StepLines(w, h-4)
 		return append([]string{draw.Muted.Render(draw.Truncate(header, w)), "", "Empty on all tasks.", ""}, steps...)
 	}
 	if len(rows) < body { // the path gets the rows that the data leaves
-		steps = stepLines(t, w, h-1-len(rows))
+		steps = t.StepLines(w, h-1-len(rows))
 		body = h - 1 - len(steps)
 	}
 	v.FollowRange(t.Pos, at, to, len(rows), body)
