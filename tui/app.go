@@ -24,6 +24,8 @@ type appDock struct {
 	read    *program.Steps
 	reading bool
 	watch   *clusterWatch
+	// actions has a sequence for each user, because the handlers assume a client that waits for each append.
+	actions [2]prompt.Sequence
 }
 
 // appInterval is the pause between two reads of a real cluster.
@@ -120,7 +122,7 @@ func (d *appDock) enter() tea.Cmd {
 			input = "use " + app.Module + "\n" + input
 		}
 	}
-	p.EnterFor(names.Apply(input))
+	p.EnterFor(&d.actions[d.view.User()], names.Apply(input))
 	return nil
 }
 

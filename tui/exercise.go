@@ -163,7 +163,11 @@ func (s *exerciseScreen) announce(ev grading.Event) {
 		}
 		u.notice = "✓ passed. " + s.exercise.Continuation()
 		if u.scope()&scope.Exercise == 0 { // where keys go elsewhere
-			u.notice = "✓ passed. Press esc to close this view. " + s.exercise.Continuation()
+			u.notice = "✓ passed. Press esc to close this view."
+			hasNext := s.workshop.Course.After(s.exercise.Item, s.workshop.Progress) >= 0
+			if hasNext { // the last continuation gives esc another meaning
+				u.notice += " " + s.exercise.Continuation()
+			}
 		}
 	case s.prompt.isFocused(): // the header has the verdict, and the key 2 would be typed
 	case a.Untouched && u.notice != "": // after a reset, the notice explains how to undo it

@@ -104,6 +104,13 @@ func (l *learner) sees(texts ...string) *learner {
 	return l
 }
 
+func (l *learner) selects(user int, text string) {
+	l.t.Helper()
+	if s := l.sides[user]; !strings.Contains(s.rows[s.cursor].text, text) {
+		l.t.Errorf("%s is selected, want %s", s.rows[s.cursor].text, text)
+	}
+}
+
 const alice, bob = 0, 1
 
 // act chooses an action of the first row that contains a text.
@@ -131,9 +138,7 @@ func TestEveryAction(t *testing.T) {
 	l.act(alice, "+ list", "", "Home").act(alice, "Home", "share with bob", "").sees("Home alice, bob Home alice, bob")
 	l.act(alice, "+ item", "", "milk").act(bob, "+ item", "", "egg").act(bob, "milk", "complete", "")
 	l.act(alice, "egg", "edit", "eggs").act(alice, "eggs", "move up", "").sees("[ ] eggs [ ] eggs [x] milk [x] milk")
-	if s := l.sides[alice]; !strings.Contains(s.rows[s.cursor].text, "eggs") {
-		t.Error("the selection has not followed the moved item")
-	}
+	l.selects(alice, "eggs")
 	l.act(bob, "eggs", "move down", "").act(bob, "milk", "reopen", "").sees("[ ] milk [ ] eggs")
 	l.act(bob, "milk", "delete", "").act(alice, "Home", "remove", "").sees("+ list Home bob [ ] eggs + item")
 	l.sees("CreateList 1, AddTodo 2, EditTodo 3, MoveTodo 2, DeleteTodo 1, RemoveList 1")
@@ -210,6 +215,9 @@ func TestReadsAreBounded(t *testing.T) {
 	l.act(bob, "item52", "move down", "").act(bob, "item100", "move up", "").sees("item100 [ ] item99 …")
 	l.act(bob, "+ item", "", "last").sees("150 earlier items", "item199 [ ] last + item")
 	l.act(bob, "150 earlier", "", "").sees("100 earlier items", "item150 … 50 items")
+	l.act(bob, "item150", "move down", "").sees("item151 [ ] item150 … 49 items").selects(bob, "item150")
+	l.act(bob, "item102", "move up", "").sees("100 earlier items").selects(bob, "item102")
+	l.act(alice, "newest", "share with bob", "").sees("newest alice, bob").selects(bob, "newest")
 }
 
 func TestListsAreInOrderOfCreation(t *testing.T) {
@@ -268,6 +276,14 @@ func TestRetriesAreReportedInALongRun(t *testing.T) {
 	}
 	if !strings.Contains(l.out.String(), "retried: task") || strings.Contains(l.screen(), "has failed") {
 		t.Errorf("no retry after a lost hop:\n%s", &l.out)
+	}
+}
+
+func TestPendingCrashNamesItsTask(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := open(t, solution(t, "add-todo")).act(alice, "+ list", "", "Home").enter("crash").act(alice, "+ item", "", "milk")
+	if !strings.Contains(l.out.String(), "waits for a write on task 1. To choose another task, enter crash TASK.") {
+		t.Error(l.out.String())
 	}
 }
 

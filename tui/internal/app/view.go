@@ -1,6 +1,7 @@
 package app
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -32,6 +33,8 @@ type View struct {
 type side struct {
 	rows   []row
 	cursor int
+	// shared is the ID of the row to select when it arrives, or "".
+	shared string
 }
 
 // Update shows a snapshot. names may be nil. stale is set if the module runs older code than was last saved.
@@ -45,7 +48,10 @@ func (v *View) Update(s *Snapshot, names *idnames.Table, stale bool) {
 		if moved := slices.IndexFunc(rows, isSelected); moved >= 0 && !isSelected(rows[cursor]) {
 			cursor = moved
 		}
-		v.sides[i] = side{rows, cursor}
+		v.sides[i] = side{rows, cursor, old.shared}
+		if at := slices.IndexFunc(rows, func(r row) bool { return r.id == old.shared }); at >= 0 {
+			v.sides[i] = side{rows: rows, cursor: at}
+		}
 	}
 	if s.program == nil {
 		v.Cancel()
@@ -65,8 +71,14 @@ func (v *View) Move(d int) {
 	s.cursor = max(0, min(s.cursor+d, len(s.rows)-1))
 }
 
+// User returns the selected side, which is 0 or 1.
+func (v *View) User() int { return v.side }
+
 // SwitchUser selects the other side.
-func (v *View) SwitchUser() { v.side, v.Scroll = 1-v.side, draw.Scroll{} }
+func (v *View) SwitchUser() {
+	v.side, v.Scroll = 1-v.side, draw.Scroll{}
+	v.sides[v.side].shared = ""
+}
 
 // Choosing reports whether the menu of a row is open.
 func (v *View) Choosing() bool { return v.menu != nil && v.Text == nil }
@@ -105,15 +117,28 @@ func (v *View) Enter() (input string) {
 			return ""
 		}
 	}
-	switch a.command { // turn to the page of the new row
-	case createList:
-		v.snapshot.pages.Delete(entry{profiles, users[v.side]})
-	case addTodo:
-		v.snapshot.pages.Store(entry{lists, a.args[0]}, math.MaxInt)
-	}
+	v.reveal(a)
 	v.Cancel()
 	v.last = a.command
 	return a.input(text, v.snapshot)
+}
+
+// reveal makes a later snapshot show the row that an action creates or moves.
+func (v *View) reveal(a action) {
+	s, list := v.snapshot, entry{lists, a.args[0]}
+	switch a.command {
+	case createList:
+		s.pages.Delete(entry{profiles, users[v.side]})
+	case shareList:
+		v.sides[1-v.side].shared = fmt.Sprint(a.args[1])
+	case addTodo:
+		s.pages.Store(list, math.MaxInt)
+	case moveTodo:
+		if r := s.reads[list]; r != nil {
+			to := a.args[2].(int)
+			s.pages.Store(list, min(to, max(r.from, to-maxItems+1)))
+		}
+	}
 }
 
 // Render draws the pane in w by h cells. shown is the run in the other panes.

@@ -103,10 +103,15 @@ func (p *Pane) Submit() (notice string) {
 	return ""
 }
 
-// EnterFor enters an input on the user's behalf. It can be recalled, and the unsubmitted input stays.
-func (p *Pane) EnterFor(text string) {
+// EnterFor enters an input on the user's behalf. It can be recalled, and the unsubmitted input stays. On a real
+// cluster, its command waits for the earlier ones of the same sequence.
+func (p *Pane) EnterFor(s *Sequence, text string) {
 	p.editor.o.Typed, p.scrollUp = append(p.editor.o.Typed, text), 0
-	p.addInput(func(ctx context.Context, c Console) (live.Outcome, error) { return c.Enter(ctx, text) })
+	p.addInput(func(ctx context.Context, c Console) (live.Outcome, error) {
+		p.sequence = s
+		defer func() { p.sequence = nil }()
+		return c.Enter(ctx, text)
+	})
 }
 
 // Interrupt stops the running code, or else clears the line, cancels a question or stops the newest command. It reports

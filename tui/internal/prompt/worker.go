@@ -47,6 +47,7 @@ type worker struct {
 	wake, finished chan struct{}
 	commandsDone   sync.WaitGroup
 	historyFailed  sync.Once
+	sequence       *Sequence // of the running input; only the goroutine of Serve uses it
 
 	mu       sync.Mutex
 	queue    []job
@@ -252,13 +253,13 @@ func (w *worker) addInput(run func(context.Context, Console) (live.Outcome, erro
 	}})
 }
 
-// startCommand runs a command of a real cluster beside any others.
+// startCommand runs a command of a real cluster beside any others that are not of its sequence.
 func (w *worker) startCommand(j *live.Job) {
 	ctx, cancel := context.WithCancel(w.ctx)
 	running := &command{j.Text, cancel}
 	w.locked(func() { w.commands, w.printing = append(w.commands, running), running })
 	holds := j.Holds()
-	w.commandsDone.Go(func() {
+	w.commandsDone.Go(w.sequence.add(ctx, func() {
 		defer cancel()
 		j.Run(ctx, func(o live.Output) { w.printFor(running, o) })
 		if holds {
@@ -266,7 +267,7 @@ func (w *worker) startCommand(j *live.Job) {
 		}
 		w.locked(func() { w.commands = slices.DeleteFunc(w.commands, func(c *command) bool { return c == running }) })
 		signal(w.finished)
-	})
+	}))
 }
 
 // print adds the output of the console.
