@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // partialSample returns a sample in which each task has 100,000 records, and more entries than were read.
@@ -103,4 +104,15 @@ func TestShortPaneShowsSilentTasks(t *testing.T) {
 func TestBoxShowsNewRecordsFirst(t *testing.T) {
 	s := partialSample(2, 1).withRecords(1, "a", "b", "c", "d", "e")
 	wantInPane(t, []Sample{partialSample(2, 0), s}, `┌ task 1`, `\+ #100004 "e"`, `\+ #100000 "a"`)
+}
+
+func TestChangeWithinAShortenedEntry(t *testing.T) {
+	sample := func(second int, done bool, omitted int) Sample {
+		s := partialSample(16, second)
+		items := value.Shortened(value.NewList("first", value.MapOf("done", done)), omitted)
+		s.Tasks[1].Partitions["$$p"].Entries[0].Value = value.Shortened(value.MapOf("items", items), 2)
+		return s
+	}
+	wantInPane(t, []Sample{sample(0, false, 9), sample(1, true, 9)}, `\[0\]\["items"\]\[1\]\["done"\] false → true`)
+	wantInPane(t, []Sample{sample(0, true, 9), sample(1, true, 10)}, `\[0\]\["items"\] .*9 more.* → .*10 more`)
 }

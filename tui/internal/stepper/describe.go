@@ -353,6 +353,10 @@ func (t Describer) wrote(e *journal.Entry) string {
 // that gained or lost an element counts as changed itself, except for a map with a new key.
 func changedWithin(old, now any) (path []any, was, is any) {
 	c := brief.Change{Old: old, New: now}.Narrowed()
+	if part, ok := changeInShortened(c.Old, c.New); ok {
+		path, was, is = changedWithin(part.Old, part.New)
+		return slices.Concat(c.Path, part.Path, path), was, is
+	}
 	if !c.Added && !c.Removed {
 		return c.Path, c.Old, c.New
 	}
@@ -363,6 +367,20 @@ func changedWithin(old, now any) (path []any, was, is any) {
 		return c.Path, nil, c.New
 	}
 	return path, was, is
+}
+
+// changeInShortened returns the only element that differs between two values that were shortened alike.
+func changeInShortened(old, now any) (part brief.Change, ok bool) {
+	was, omittedBefore, wasShortened := value.AsShortened(old)
+	is, omitted, isShortened := value.AsShortened(now)
+	if !wasShortened || !isShortened || omitted != omittedBefore {
+		return part, false
+	}
+	parts := brief.Change{Old: was, New: is}.Parts()
+	if len(parts) != 1 || parts[0].Added || parts[0].Removed {
+		return part, false
+	}
+	return parts[0], true
 }
 
 // place is where in a PState an entry wrote.

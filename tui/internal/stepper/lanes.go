@@ -131,6 +131,9 @@ func (l *laneLayout) placeRows(rows []laneRow, j journey) {
 		if len(lines) > room && i < essential && l.free > 0 {
 			lines = r.whole(l.Keys, l.indent, l.width, max(1, room))
 		} else if len(lines) > room {
+			if ln := l.lanes[r.task]; ln != nil && ln.showsPartOf(r.top) { // no other row will stand for this write
+				ln.omitted++
+			}
 			continue
 		}
 		l.lanes[r.task] = cmp.Or(l.lanes[r.task], &lane{})
@@ -191,7 +194,8 @@ func (l *laneLayout) placeOthers(w int) (rest []string) {
 	l.free -= len(rest)
 
 	for task, ln := range l.lanes {
-		ln.others, ln.omitted = l.otherRowsOf(task, ln.lines+max(0, l.free))
+		others, omitted := l.otherRowsOf(task, ln.lines+max(0, l.free))
+		ln.others, ln.omitted = others, ln.omitted+omitted
 	}
 	turns := 1 + l.free + maxJourneyRows
 	for turn := 1; turn <= turns && l.free > 0; turn++ {
@@ -203,6 +207,11 @@ func (l *laneLayout) placeOthers(w int) (rest []string) {
 		}
 	}
 	return rest
+}
+
+// showsPartOf reports whether a row in question changes a top-level entry.
+func (ln *lane) showsPartOf(top string) bool {
+	return top != "" && slices.ContainsFunc(ln.whole, func(r wrappedRow) bool { return r.top == top })
 }
 
 // visibleOthers returns the other rows that have a line, and counts the rest.

@@ -19,6 +19,8 @@ type laneRow struct {
 	task int
 	// mark is one cell or "". place is, for example, $$lists[home]["name"].
 	mark, place string
+	// top is the place of the top-level entry that the row changes, or "".
+	top string
 	// value is shown after old, if changed is set. text takes its place in a row that has no single value.
 	old, value any
 	changed    bool
@@ -158,7 +160,9 @@ func (t *Travel) changeRow(task int, p *journal.PState, c brief.Change) laneRow 
 			r.remark = "" // the set is that element
 		}
 	}
-	r.place = t.place(p.Name, c.Path)
+	top := min(1, len(c.Path))
+	r.top = t.place(p.Name, c.Path[:top])
+	r.place = r.top + t.subscripts(c.Path[top:]...)
 	return r
 }
 
