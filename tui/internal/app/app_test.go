@@ -343,3 +343,24 @@ func TestSilentProfileOffersNoSignUp(t *testing.T) {
 		t.Errorf("got %+v", rows)
 	}
 }
+
+func TestShortLanesCountHiddenWrites(t *testing.T) {
+	suite.OnlyMedium(t)
+	const module = `package main
+import . "github.com/ramaworkshop/ramaworkshop/rama"
+var App = Module("App", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*in", Random)
+	s := topologies.Stream("s")
+	s.DeclarePState("$$p", MapSchema(String, MapSchema(String, String)))
+	write := func(key string) Stmt { return LocalTransform("$$p", Key("k", key), TermVal("*v")) }
+	s.Source("*in", "*v", write("a"), write("b"), write("c"))
+})`
+	l := open(t, module).enter(`append "a value that is too wide for a box"`)
+	l.screen()
+	shown := runview.New(runview.Live)
+	shown.Load(runview.LiveTravel(l.state), nil, "")
+	pane := ansi.Strip(strings.Join(shown.Partitions.Render(78, 4, shown.Travel), "\n"))
+	if strings.Count(pane, "$$p[") != 2 || !strings.Contains(pane, " +1") {
+		t.Errorf("want two of the three writes and a count:\n%s", pane)
+	}
+}
