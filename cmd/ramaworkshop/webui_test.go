@@ -222,6 +222,13 @@ func checkDepotPaging(t *testing.T, l *learner) {
 			t.Fatalf("%v shows %s", step, got)
 		}
 	}
+	link := regexp.MustCompile(`href="([^"]+)">#20<`).FindStringSubmatch(page)
+	if link == nil {
+		t.Fatalf("no link to a record in %s", page)
+	}
+	if page = l.getWhole(html.UnescapeString(link[1])); !strings.Contains(page, "→ $$counts on task") {
+		t.Errorf("the record's page is %s", page)
+	}
 }
 
 // earlyExitSource is a module whose workers exit during startup.

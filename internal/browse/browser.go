@@ -168,7 +168,8 @@ func FindLinks(ctx context.Context, r *Reader, b *Browser) {
 	if !ok || row.Omitted != 0 || row.In == value.KindString || row.In == value.KindBytes {
 		return
 	}
-	if row.Value != nil && !row.Expanded {
+	kind := value.KindOf(row.Value)
+	if row.Value != nil && (!row.Expanded || kind == value.KindList || kind == value.KindRecord) {
 		b.Links, b.Unasked = r.Links(ctx, row.Place, row.Value)
 	}
 	if b.Links == nil && row.In == value.KindMap && !row.CanOpen() && len(row.Place.Keys) > 1 && !r.mayBeField(row.Place) {
@@ -349,7 +350,7 @@ func OpenRouted(object string, pkey Query, keys ...Query) Action {
 		}
 		task := NoTask
 		if meanings, _ := pkey.meanings(nil); len(meanings) > 0 {
-			task = r.home(ctx, o, meanings[0], NoTask)
+			task = r.Home(ctx, o, meanings[0], NoTask)
 		}
 		Open(object, task, keys...)(ctx, r, b)
 	}

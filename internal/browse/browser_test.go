@@ -144,6 +144,24 @@ func TestKeyCreatedDuringAnOutage(t *testing.T) {
 	u.do(Refresh).shows("$$p[u59]")
 }
 
+func TestPrefixDuringAnOutage(t *testing.T) {
+	u := newUser(t, 60)
+	u.down[value.TaskOf("u4", 2)] = true
+	row, _ := u.do(find("u4")).Selected()
+	if !strings.HasPrefix(row.Key.(string), "u4") || row.Expanded || !strings.Contains(u.Note, "cannot tell") {
+		t.Errorf("got %+v and the note %q", row, u.Note)
+	}
+	clear(u.down)
+	u.do(Refresh).shows("$$p[u40]")
+}
+
+func TestFoundListCanBeFollowed(t *testing.T) {
+	u, key := newUser(t, 3), value.NewList("a", int64(7))
+	u.put("$$p", "k", key)
+	u.put("$$q", key, true)
+	u.do(find("k"), Enter).shows(fmt.Sprint("$$q", []any{key}))
+}
+
 func TestFailedSearchIsRepeated(t *testing.T) {
 	u := newUser(t, 30).do(find("zoe"))
 	if !strings.Contains(u.Note, "not found") {

@@ -77,7 +77,8 @@ func (q Query) meanings(examples []any) (keys []any, prefix string) {
 
 // Find returns the key of a collection that equals the query, or else the first string that starts with it. If several
 // tasks store the key, it prefers the one that clients ask. The error says "not found" only if every task has answered.
-// With that error, the match for a number or a list is the position that the key would have.
+// With that error, the match for a number, a list or a record is the position that the key would have. So is the match
+// for a string whose task is unavailable, if other keys start with it.
 func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 	o, err := r.Object(p.Object)
 	switch {
@@ -112,16 +113,20 @@ func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 		}
 	}
 	// A longer key must not stand in for an equal one whose task is unavailable.
-	homeAnswered := len(s.missing) == 0 || p.Task == NoTask && s.missing[r.home(ctx, o, prefix, 0)] == nil
-	if prefix != "" && allows(class, value.KindString) && homeAnswered {
+	homeAnswered := len(s.missing) == 0 || p.Task == NoTask && s.missing[r.Home(ctx, o, prefix, 0)] == nil
+	if prefix != "" && allows(class, value.KindString) {
 		for _, e := range s.keys(ctx, p, window{at: Position{Edge: AtKey, Key: prefix}, after: 1}) {
-			if key, ok := e.Key.(string); ok && strings.HasPrefix(key, prefix) {
+			switch key, _ := e.Key.(string); {
+			case !strings.HasPrefix(key, prefix):
+			case homeAnswered:
 				return Match{e.Position(), key != prefix}, nil
+			default:
+				return Match{Position: Position{Edge: AtKey, Key: prefix}}, s.failure(ctx, q, keys)
 			}
 		}
 	}
 	err = s.failure(ctx, q, keys)
-	ranged := []value.Kind{value.KindLong, value.KindDouble, value.KindList}
+	ranged := []value.Kind{value.KindLong, value.KindDouble, value.KindList, value.KindRecord}
 	if errors.Is(err, errNotFound) && len(keys) > 0 && slices.Contains(ranged, value.KindOf(keys[0])) {
 		return Match{Position: Position{Edge: AtKey, Key: keys[0]}}, err
 	}
@@ -172,7 +177,7 @@ func (s *search) outermostKeys(ctx context.Context, n int) (keys []any) {
 func (s *search) exact(ctx context.Context, key any) (at Position, found bool) {
 	places := []Place{s.place}
 	if s.place.Task == NoTask {
-		places = []Place{{Object: s.o.Name, Task: s.home(ctx, s.o, key, 0)}, s.place}
+		places = []Place{{Object: s.o.Name, Task: s.Home(ctx, s.o, key, 0)}, s.place}
 	}
 	for _, p := range places {
 		for _, e := range s.keys(ctx, p, window{at: Position{Edge: AtKey, Key: key}, after: 1, only: []any{key}}) {
@@ -219,6 +224,23 @@ func wrongType(q Query, class string, examples []any) error {
 		text += "; the first key is " + brief.Value(examples[0], value.Quoted)
 	}
 	return errors.New(text)
+}
+
+// maxCopies limits the result of Copies.
+const maxCopies = 8
+
+// Copies returns the first entries on other tasks that have the key of a top-level entry.
+func (r *Reader) Copies(ctx context.Context, entry Place) (copies []Place, missing Missing) {
+	o, _ := r.Object(entry.Object)
+	key := entry.Keys[0]
+	s := search{Reader: r, o: o, missing: Missing{}}
+	w := window{at: Position{Edge: AtKey, Key: key}, after: o.Partitions, only: []any{key}}
+	for _, e := range s.keys(ctx, Place{Object: o.Name, Task: NoTask}, w) {
+		if e.Task != entry.Task && value.Equal(e.Key, key) && len(copies) < maxCopies {
+			copies = append(copies, Place{o.Name, e.Task, entry.Keys})
+		}
+	}
+	return copies, s.missing
 }
 
 // Links returns the entries that have a value as their key, one for each PState, starting with the PState after that of

@@ -64,14 +64,14 @@ func (r *Reader) Page(ctx context.Context, p Place, at Position, before, after i
 		if i > 0 && len(p.Keys) > 0 {
 			e.Home = page.Elements[0].Home
 		} else if o.Keyed {
-			e.Home = r.home(ctx, o, p.Of(*e).Keys[0], e.Task)
+			e.Home = r.Home(ctx, o, p.Of(*e).Keys[0], e.Task)
 		}
 	}
 	return page, err
 }
 
-// home returns the task that clients ask for a key, or otherwise if that is unknown.
-func (r *Reader) home(ctx context.Context, o Object, key any, otherwise int) int {
+// Home returns the task that clients ask for a key, or otherwise if that is unknown.
+func (r *Reader) Home(ctx context.Context, o Object, key any, otherwise int) int {
 	if o.Hashed || o.Partitions == 1 {
 		return value.TaskOf(key, o.Partitions)
 	}

@@ -22,6 +22,8 @@ import (
 const (
 	maxPartitions = 64
 	maxRecords    = 10 // records per partition
+	// maxLinkedPartitions limits the size of a page: with more partitions, its records have no links.
+	maxLinkedPartitions = 16
 )
 
 // partition is a partition of a depot.
@@ -58,6 +60,14 @@ type depotBody struct {
 	Uneven, Spread string
 	Charts         charts
 	Lags           []lag
+}
+
+// Link returns the route of a record's page, or "".
+func (b depotBody) Link(task int, r browse.Record) string {
+	if len(b.Partitions) > maxLinkedPartitions || r.Problem() != "" {
+		return ""
+	}
+	return recordRoute(b.Module, b.Name) + placeQuery(browse.Place{Task: task, Keys: []any{r.Offset}})
 }
 
 // records reads one page of a partition's records, starting at the given offset. If the offset is out of range, it
@@ -147,7 +157,7 @@ func (a *pageRequest) depot() (string, any, error) {
 	}
 	if recent != nil {
 		b.Uneven = skewWarning(recent, "the recent records")
-	} else if at, share := telemetry.Uneven(parts); at >= 0 && b.Total > 4*int64(b.All) {
+	} else if at, share := telemetry.Uneven(parts); complete && at >= 0 && b.Total > 4*int64(b.All) {
 		b.Spread = fmt.Sprintf("Task %d has %s of all stored records.", at, percent(share))
 	}
 	b.Partitions = b.selectPartitions(all)

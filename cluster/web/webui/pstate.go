@@ -1,6 +1,7 @@
 package webui
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -27,7 +28,8 @@ const (
 	maxRounds = 4
 )
 
-// pstateBody is the template data of a PState's page, which shows a part of the value at one place.
+// pstateBody is the template data of a PState's page, which shows a part of the value at one place. The page
+// of a depot record has the same form.
 type pstateBody struct {
 	reader   *browse.Reader
 	instance *meta.Instance
@@ -44,6 +46,8 @@ type pstateBody struct {
 	LacksLinks atomic.Bool
 	// Home is the task that clients ask for the open entry.
 	Home int
+	// Copies has the entries with the same key on other tasks.
+	Copies []browse.Place
 	// IsWhole is set if the value is shown in one piece, and not in rows.
 	IsWhole bool
 	Rows    []elementRow
@@ -60,7 +64,10 @@ type elementRow struct {
 	Follows []browse.Place
 }
 
-func (a *pageRequest) pstate() (string, any, error) {
+func (a *pageRequest) pstate() (string, any, error) { return a.valuePage("PState", false) }
+func (a *pageRequest) record() (string, any, error) { return a.valuePage("depot", true) }
+
+func (a *pageRequest) valuePage(noun string, isDepot bool) (string, any, error) {
 	c, p, err := a.program()
 	if err != nil {
 		return "", nil, err
@@ -68,8 +75,8 @@ func (a *pageRequest) pstate() (string, any, error) {
 	name, wait := a.r.PathValue("name"), workerTimeout(a.r)
 	r := browse.OfModule(c.Router, p, &browse.Timeouts{Usual: wait})
 	o, err := r.Object(name)
-	if err != nil && !o.Private || o.IsDepot {
-		return "", nil, status.NoObject(p, "PState", name)
+	if err != nil && !o.Private || o.IsDepot != isDepot {
+		return "", nil, status.NoObject(p, noun, name)
 	}
 	// A silent task uses up a.ctx in the first round, and the other tasks still need time for the later rounds.
 	ctx, cancel := context.WithTimeout(a.r.Context(), maxRounds*wait)
@@ -82,6 +89,10 @@ func (a *pageRequest) pstate() (string, any, error) {
 // load reads the view that the parameters of a URL describe.
 func (b *pstateBody) load(ctx context.Context, q url.Values) {
 	b.Place = browse.Place{Object: b.PState.Name, Task: int(number(q, "task"))}
+	if b.PState.IsDepot && !q.Has("in") {
+		b.Task, b.Problem = browse.NoTask, "the link names no record; choose one on the depot's page"
+		return
+	}
 	if b.Task < 0 || b.Task >= b.PState.Partitions {
 		b.Task = browse.NoTask
 		if q.Has("in") {
@@ -90,8 +101,8 @@ func (b *pstateBody) load(ctx context.Context, q url.Values) {
 		}
 	}
 	at, backward, err := b.locate(ctx, q)
-	if err == nil {
-		err = b.readRows(ctx, at, backward)
+	if err == nil || q.Has("key") && at.Edge == browse.AtKey { // a failed search can lead to the next key
+		err = cmp.Or(b.readRows(ctx, at, backward), err)
 	}
 	if err != nil {
 		b.Problem = strings.ToValidUTF8(err.Error(), "\uFFFD")
@@ -167,17 +178,17 @@ func (b *pstateBody) readRows(ctx context.Context, at browse.Position, backward 
 // describeEntry sets the fields that depend on the keys of the open value.
 func (b *pstateBody) describeEntry(ctx context.Context) {
 	last := len(b.Keys) - 1
-	if last < 0 {
+	if last < 0 || last == 0 && b.PState.IsDepot {
 		return
 	}
 	parent := b.Ancestor(last - 1)
 	if last == 0 && b.PState.Keyed {
 		parent.Task = browse.NoTask
+		b.Copies, b.Missing = b.reader.Copies(ctx, b.Place)
 	}
 	b.Neighbors = b.pageLink(parent, "from", browse.Element{Key: b.Keys[last], Task: b.Task})
-	top, err := b.reader.Page(ctx, b.Ancestor(-1), browse.Position{Edge: browse.AtKey, Key: b.Keys[0]}, 0, 1)
-	if err == nil && len(top.Elements) == 1 && value.Equal(top.Elements[0].Key, b.Keys[0]) {
-		b.Home = top.Elements[0].Home
+	if b.PState.Keyed {
+		b.Home = b.reader.Home(ctx, b.PState, b.Keys[0], b.Task)
 	}
 	schema := b.PState.SchemaAt(parent.Keys)
 	if schema != nil && schema.Kind == pstate.MapSchema { // a field's name or a list's index refers to nothing
@@ -188,8 +199,8 @@ func (b *pstateBody) describeEntry(ctx context.Context) {
 // follow finds the entries whose key is the open value, or the value of one of the first rows.
 func (b *pstateBody) follow(ctx context.Context) {
 	var wg sync.WaitGroup
-	if b.Value != nil {
-		wg.Go(func() { b.Follows = b.links(ctx, b.Value) })
+	if v := b.wholeValue(); v != nil {
+		wg.Go(func() { b.Follows = b.links(ctx, v) })
 	}
 	left := maxFollowRequests
 	for i, row := range b.Rows {
@@ -207,6 +218,18 @@ func (b *pstateBody) follow(ctx context.Context) {
 	}
 	wg.Wait()
 	b.Unfollowed = left < 0
+}
+
+// wholeValue returns the open value, or nil if it is a map, a set, or a list with several pages.
+func (b *pstateBody) wholeValue() any {
+	if b.Kind != value.KindList || len(b.Elements) != b.Size {
+		return b.Value
+	}
+	var values []any
+	for _, e := range b.Elements {
+		values = append(values, e.Value)
+	}
+	return value.NewList(values...)
 }
 
 func (b *pstateBody) links(ctx context.Context, v any) []browse.Place {

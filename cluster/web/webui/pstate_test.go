@@ -200,6 +200,7 @@ func TestFindInPState(t *testing.T) {
 		{value.KindString, "alice", "<b>\xff", "not found on any task: <b>"},
 		{value.KindLong, int64(17), "17", "/ 17"}, {value.KindLong, int64(17), "x", "the key must be a Long, but got x"},
 		{value.KindDouble, 2.0, "2", "/ 2.0"}, {value.KindNone, int64(17), "17", "/ 17"},
+		{value.KindLong, int64(1700), "15", "1700"}, {value.KindLong, int64(1700), "15", "not found"},
 		{value.KindNone, "x y", "x y", `/ "x y"`},
 	} {
 		s := newSite(t, c.class)
@@ -228,6 +229,15 @@ func TestPStateParameters(t *testing.T) {
 	s.expect(s.find("k"), "This PState is private")
 }
 
+func TestCopiesAndListKeysHaveLinks(t *testing.T) {
+	s, key := newSite(t, value.KindNone), value.NewList("a", int64(7))
+	s.put("$$p", "k", key, 0)
+	s.put("$$q", key, "target", 0)
+	other := s.put("$$p", "k", "misplaced", 1)
+	s.expect(s.click(s.find("k"), fmt.Sprint("Also on task ", other)), "misplaced")
+	s.expect(s.click(s.find("k"), "→ $$q"), "target")
+}
+
 func TestFollowIsBounded(t *testing.T) {
 	s := newSite(t, value.KindString)
 	var ids []any
@@ -253,7 +263,7 @@ func TestSilentTaskIsNamed(t *testing.T) {
 		s.silent = s.put("$$p", "lost", true, 0)
 		s.put("$$p", "lost", "elsewhere", 1)
 		s.expect(s.get(pstatesRoute+"$$p"), "elsewhere")
-		for _, query := range []string{"", "key=none", fmt.Sprint(`in=exact:"lost"&task=`, s.silent)} {
+		for _, query := range []string{"", "key=none", "key=lost", fmt.Sprint(`in=exact:"lost"&task=`, s.silent)} {
 			page := s.get(pstatesRoute + "$$p?" + query)
 			s.expect(page, "task %d: no answer", s.silent)
 			if claim := regexp.MustCompile("not found|No entries|no value").FindString(page); claim != "" {

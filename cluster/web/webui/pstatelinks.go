@@ -61,7 +61,16 @@ func (b *pstateBody) parseKeyParam(ctx context.Context, p browse.Place, text str
 
 // Link returns the route of the page that shows a place.
 func (b *pstateBody) Link(p browse.Place) string {
-	route := objectLink(b.Module, "pstates", p.Object) + "?task="
+	if b.PState.IsDepot && p.Object == b.PState.Name {
+		return recordRoute(b.Module, p.Object) + placeQuery(p)
+	}
+	return objectLink(b.Module, "pstates", p.Object) + placeQuery(p)
+}
+
+func recordRoute(module, depot string) string { return objectLink(module, "depots", depot) + "/record" }
+
+func placeQuery(p browse.Place) string {
+	route := "?task="
 	if p.Task != browse.NoTask {
 		route += fmt.Sprint(p.Task)
 	}

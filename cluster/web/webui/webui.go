@@ -116,6 +116,7 @@ func New(c Cluster) http.Handler {
 	show("/modules/{module}", "module", (*pageRequest).module)
 	show("/modules/{module}/topologies/{name}", "topology", (*pageRequest).topology)
 	show("/modules/{module}/depots/{name}", "depot", (*pageRequest).depot)
+	show("/modules/{module}/depots/{name}/record", "pstate", (*pageRequest).record)
 	show("/modules/{module}/pstates/{name}", "pstate", (*pageRequest).pstate)
 	show("/modules/{module}/traces", "traces", (*pageRequest).tracesPage)
 	show("/modules/{module}/workers/{worker}", "worker", (*pageRequest).worker)

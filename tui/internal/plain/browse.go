@@ -70,7 +70,10 @@ func (p *plain) locate(ctx context.Context, r *browse.Reader, o browse.Object, k
 	}
 	for i, key := range keys {
 		m, err := r.Find(ctx, to.place, browse.Query{Text: key, Names: p.run.Travel.Keys.Names()})
-		if err != nil {
+		if err != nil && m.Edge == browse.AtKey && i == len(keys)-1 {
+			p.say("%s. The list starts at the next key.", draw.Capitalize(value.Escape(err.Error())))
+			return browsed{place: to.place, first: m.Position}, nil
+		} else if err != nil {
 			return to, err
 		}
 		page, err := r.Page(ctx, to.place, m.Position, 0, 1)
