@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
@@ -50,7 +52,7 @@ func (p *plain) browse(args string) {
 		err = p.sayPage(ctx, browse.OfJournal(m), inspector.Setting{}, args)
 	}
 	if err != nil {
-		p.say("%s.", draw.Capitalize(value.Escape(err.Error())))
+		p.sayData("%s.", draw.Capitalize(value.Escape(err.Error())))
 	}
 }
 
@@ -71,7 +73,7 @@ func (p *plain) locate(ctx context.Context, r *browse.Reader, o browse.Object, k
 	for i, key := range keys {
 		m, err := r.Find(ctx, to.place, browse.Query{Text: key, Names: p.run.Travel.Keys.Names()})
 		if err != nil && m.Edge == browse.AtKey && i == len(keys)-1 {
-			p.say("%s. The list starts at the next key.", draw.Capitalize(value.Escape(err.Error())))
+			p.sayData("%s. These are the nearest keys.", draw.Capitalize(value.Escape(err.Error())))
 			return browsed{place: to.place, first: m.Position}, nil
 		} else if err != nil {
 			return to, err
@@ -115,6 +117,9 @@ func (p *plain) sayPage(ctx context.Context, r *browse.Reader, s inspector.Setti
 		before, after = browseElements, 0
 	}
 	page, err := r.Page(ctx, to.place, to.first, before, after)
+	if len(page.Elements) == 0 && page.MoreBefore { // the position is after the last key
+		page, err = r.Page(ctx, to.place, to.first, browseElements, 0)
+	}
 	if err != nil {
 		return err
 	}
@@ -146,7 +151,7 @@ func (p *plain) sayElements(s inspector.Setting, place browse.Place, page browse
 	if place.Task != browse.NoTask && len(page.Elements) > 0 {
 		head += where(place.Task, page.Elements[0].Home)
 	}
-	p.say("%s:", head)
+	p.sayData("%s:", head)
 	for _, e := range page.Elements {
 		text := cmp.Or(value.Escape(e.Problem), s.Printer.Value(e.Value, browseWidth))
 		if page.Kind != value.KindSet && !e.IsPartition {
@@ -155,15 +160,21 @@ func (p *plain) sayElements(s inspector.Setting, place browse.Place, page browse
 		if place.Task == browse.NoTask {
 			text += where(e.Task, e.Home)
 		}
-		p.say("  %s", text)
+		p.sayData("  %s", text)
 	}
 	switch {
 	case len(page.Missing) > 0:
 		p.say("Missing data from %s.", value.Escape(page.Missing.String()))
 	case len(page.Elements) > 0:
 	case page.Value != nil:
-		p.say("  %s", s.Printer.Value(page.Value, browseWidth))
+		p.sayData("  %s", s.Printer.Value(page.Value, browseWidth))
 	default:
 		p.say("  No elements.")
 	}
+}
+
+// sayData is like say, but replaces no symbols with words, because they can be part of a key or value.
+func (p *plain) sayData(format string, args ...any) {
+	text := p.run.Travel.Keys.Abbreviate(fmt.Sprintf(format, args...))
+	fmt.Fprintln(p.out, draw.Sanitize(ansi.Strip(text)))
 }
