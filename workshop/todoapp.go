@@ -81,8 +81,14 @@ func (f *Folder) assembleApps() map[string]program {
 			continue
 		case i < len(appHandlers):
 			h := appHandlers[i]
-			if app = app.With(h, reference, reference); app.Code(h) != reference.Code(h) { // app has no place for it
-				app = withOwn(parseMain(f.Catalog.Find(appChain[i+1]).Start), i)
+			if app = app.With(h, reference, reference); app.Code(h) == reference.Code(h) {
+				break
+			}
+			// The learner's file has no place for the handler.
+			rebuilt := withOwn(parseMain(f.Catalog.Find(appChain[i+1]).Start), i)
+			isLost := func(earlier string) bool { return rebuilt.Code(earlier) != app.Code(earlier) }
+			if !slices.ContainsFunc(appHandlers[:i], isLost) {
+				app = rebuilt
 			}
 		}
 		set(appChain[i+1], app)

@@ -219,6 +219,18 @@ func TestSkippedHandlersAreAlwaysSupplied(t *testing.T) {
 	}
 }
 
+func TestOwnHandlerOutranksASkippedOne(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := newAppLearner(t)
+	// The renamed field changes the schema, so the handler cannot be copied into the reference solution.
+	answer := strings.NewReplacer("*since", "*mine", `"location"`, `"city"`).Replace(string(l.exercise(0).Solution))
+	answer = regexp.MustCompile(`\t\tOn\(MoveTodo\{\}.*\n`).ReplaceAllString(answer, "")
+	l.must(l.Graded(l.exercise(0), []byte(answer), Passed))
+	if got := parseMain(l.Start(l.Catalog.Find("first-update"))); !strings.Contains(got.Code(appHandlers[0]), "*mine") {
+		t.Error("the learner's handler is lost")
+	}
+}
+
 func TestNewFolderHasOnlyReferenceHandlers(t *testing.T) {
 	for id, origin := range newAppLearner(t).Origins() {
 		if id != "launch-the-app" && !strings.HasSuffix(origin, "are from the reference solution.") {
