@@ -186,9 +186,10 @@ func TestPages(t *testing.T) {
 
 // getWhole requests the page of a depot or PState until all workers answer in time.
 func (l *learner) getWhole(path string) (page string) {
+	incomplete := regexp.MustCompile("no response|no answer|could not be read")
 	eventually(func() bool {
 		page = l.get(path, "X-Again", "1")
-		return strings.HasPrefix(page, "200") && !strings.Contains(page, "no response") && !strings.Contains(page, "no answer")
+		return strings.HasPrefix(page, "200") && !incomplete.MatchString(page)
 	})
 	return page
 }

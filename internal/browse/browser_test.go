@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -218,6 +219,11 @@ func TestDepot(t *testing.T) {
 	}
 	u.do(find("#12"), Enter).shows("*d[12 user]")
 	u.do(Enter).shows("$$p[u03]")
+	records := u.m.Depots["*d"].Records
+	records[1] = slices.Delete(records[1], 2, 3)
+	if got := u.do(Back).Missing.String(); !strings.Contains(got, "dropped by a migration") {
+		t.Errorf("the open record's problem is %q", got)
+	}
 }
 
 func TestLargeRecordsAreTransferredOnce(t *testing.T) {

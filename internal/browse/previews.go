@@ -13,7 +13,7 @@ const (
 	// maxPreviewBytes is the approximate size to which a page shortens a depot record.
 	maxPreviewBytes = 4 << 10
 	// minBatch is the number of records in the first request for a page, and in each one after a large record.
-	minBatch = 4
+	minBatch = 10
 	// previewTTL is how long the previews of a partition are kept after their last use.
 	previewTTL = time.Minute
 )

@@ -292,8 +292,11 @@ func (r *Reader) selectInRecord(ctx context.Context, o Object, p Place, in *path
 		return nil, err
 	}
 	records, err := r.Source.Records(ctx, o.Name, p.Task, offset, offset+1)
-	if err != nil || records[0].Problem() != "" {
+	if err != nil {
 		return nil, err
+	}
+	if problem := records[0].Problem(); problem != "" {
+		return nil, errors.New(problem)
 	}
 	return selectFrom(value.MapOf(offset, records[0].Value), in)
 }

@@ -111,7 +111,7 @@ func (p *process) explainAppend(c syntax.Command, entries []*journal.Entry) {
 	case len(p.catalog.Faults) > 0 && !has[journal.Fault]:
 		p.emit(Note, "This record did not trigger the fault, which is still pending.")
 		if f := p.catalog.Faults[0]; f.Kind == sched.Stop && f.Task != sched.AnyTask {
-			p.emit(Note, "It waits for a write on task %d. To choose another task, enter crash TASK.", f.Task)
+			p.emit(Note, "It will crash task %d. To add a crash of another task, enter crash TASK.", f.Task)
 		}
 	case !has[journal.Write] && typed >= 0 && strings.HasPrefix(goValues(c.Args), "M{"):
 		p.emit(Note, "No PState changed. This record is a map, and the module reads structs such as %s{…}.",

@@ -119,7 +119,7 @@ func TestLagOfManyPartitions(t *testing.T) {
 		lags := lagsOf("M", []status.Lag{input})
 		Cluster{pages: templates}.write(w, http.StatusOK, "topology", view{Module: "M", Body: topologyBody{Lags: lags}})
 		assertContains(t, w.Body.String(), "The lag of 16 partitions is unknown",
-			"Partition 199 has the highest value: 199", "?task=199", `class="absent"`, `data-values="|`)
+			"Partition 199 has the highest value: 199. Unknown", "?task=199", `class="absent"`, `data-values="|`)
 		if l := lags[0]; len(l.Worst) != maxLagging || l.Bars.Axis.Slots != 256 || w.Body.Len() > 30_000 {
 			t.Errorf("%d partitions have %d rows, %d bars and %d bytes", n, len(l.Worst), l.Bars.Axis.Slots, w.Body.Len())
 		}

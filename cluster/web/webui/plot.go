@@ -208,6 +208,8 @@ func drawBars(values []float64, title, noun string, u unit) bars {
 	}
 	if peak == 0 {
 		b.Says = "All known values are 0."
+	} else if slices.ContainsFunc(values, math.IsNaN) {
+		b.Says += " Unknown values may be higher."
 	}
 	if perBar > 1 {
 		b.Says += fmt.Sprintf(" Each bar covers %d %ss and shows the highest value among them.", perBar,

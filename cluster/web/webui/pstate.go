@@ -46,8 +46,9 @@ type pstateBody struct {
 	LacksLinks atomic.Bool
 	// Home is the task that clients ask for the open entry.
 	Home int
-	// Copies has the entries with the same key on other tasks.
-	Copies []browse.Place
+	// Copies has the entries with the same key on other tasks, except for those in Unasked.
+	Copies  []browse.Place
+	Unasked browse.Missing
 	// IsWhole is set if the value is shown in one piece, and not in rows.
 	IsWhole bool
 	Rows    []elementRow
@@ -184,7 +185,7 @@ func (b *pstateBody) describeEntry(ctx context.Context) {
 	parent := b.Ancestor(last - 1)
 	if last == 0 && b.PState.Keyed {
 		parent.Task = browse.NoTask
-		b.Copies, b.Missing = b.reader.Copies(ctx, b.Place)
+		b.Copies, b.Unasked = b.reader.Copies(ctx, b.Place)
 	}
 	b.Neighbors = b.pageLink(parent, "from", browse.Element{Key: b.Keys[last], Task: b.Task})
 	if b.PState.Keyed {

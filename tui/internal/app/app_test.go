@@ -282,7 +282,7 @@ func TestRetriesAreReportedInALongRun(t *testing.T) {
 func TestPendingCrashNamesItsTask(t *testing.T) {
 	suite.OnlyMedium(t)
 	l := open(t, solution(t, "add-todo")).act(alice, "+ list", "", "Home").enter("crash").act(alice, "+ item", "", "milk")
-	if !strings.Contains(l.out.String(), "waits for a write on task 1. To choose another task, enter crash TASK.") {
+	if !strings.Contains(l.out.String(), "It will crash task 1.") {
 		t.Error(l.out.String())
 	}
 }

@@ -120,6 +120,7 @@ func (l *laneLayout) placeRows(rows []laneRow, j journey) {
 			l.indent = max(l.indent, width)
 		}
 	}
+	var hidden []laneRow
 	for i, r := range rows {
 		// The first rows are shortened if necessary. A later one appears whole or not at all.
 		const essential = 3
@@ -131,14 +132,17 @@ func (l *laneLayout) placeRows(rows []laneRow, j journey) {
 		if len(lines) > room && i < essential && l.free > 0 {
 			lines = r.whole(l.Keys, l.indent, l.width, max(1, room))
 		} else if len(lines) > room {
-			if ln := l.lanes[r.task]; ln != nil && ln.showsPartOf(r.top) { // no other row will stand for this write
-				ln.omitted++
-			}
+			hidden = append(hidden, r)
 			continue
 		}
 		l.lanes[r.task] = cmp.Or(l.lanes[r.task], &lane{})
 		l.lanes[r.task].whole = append(l.lanes[r.task].whole, wrappedRow{r, lines})
 		l.free -= len(lines)
+	}
+	for _, r := range hidden {
+		if ln := l.lanes[r.task]; ln != nil && ln.showsPartOf(r.top) { // no other row will stand for this write
+			ln.omitted++
+		}
 	}
 	if hops := j.hops(); len(hops) <= maxListedHops {
 		for _, hop := range hops {
