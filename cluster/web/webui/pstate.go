@@ -102,7 +102,8 @@ func (b *pstateBody) load(ctx context.Context, q url.Values) {
 		}
 	}
 	at, backward, err := b.locate(ctx, q)
-	if err == nil || q.Has("key") && at.Edge == browse.AtKey { // a failed search can lead to the next key
+	searchHasPosition := b.Key+b.InnerKey != "" && at.Edge == browse.AtKey // even a failed one can lead to the next key
+	if err == nil || searchHasPosition {
 		err = cmp.Or(b.readRows(ctx, at, backward), err)
 	}
 	if err != nil {
