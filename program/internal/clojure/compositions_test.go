@@ -236,3 +236,24 @@ func TestCompositions(t *testing.T) {
 		t.Errorf("[want code] is %s, but Clojure returned %s", cases[n], got)
 	}
 }
+
+// A map that is merged with a record needs keywords, also if the record has passed through Flatten.
+func TestFlattenKeepsRecordsWhole(t *testing.T) {
+	call := func(name string, args ...any) any {
+		return &dataflow.Call{Op: dataflow.Builtin{Op: op.Get(name)}, Args: args}
+	}
+	item := value.NewRecord(value.RecordTypeOf("main.Item", "name"), "a")
+	inner := value.NewList(item)
+	for _, items := range [][]any{{item}, {inner}, {item, inner}, {value.NewList(inner)}} {
+		first := call("First", call("Flatten", dataflow.Const{V: value.NewList(items...)}))
+		merged := call("Merge", call("Dissoc", first, call("Str")), dataflow.Const{V: value.MapOf("name", "b")})
+		var f *form
+		infer(nil, nil, func(t *translator) {
+			t.enter(nil)
+			f = t.argument(merged, t.place())
+		})
+		if !strings.Contains(f.flat(), `{:name "b"}`) {
+			t.Errorf("got %s", f.flat())
+		}
+	}
+}

@@ -179,7 +179,7 @@ func relate(name string, args []any, ins, outs *shape) {
 	case "Chunks":
 		unify(out.mark(isList).items().mark(isList).items(), in.items())
 	case "Flatten":
-		unify(out.mark(isList).items(), in.items().items())
+		relateLeaves(out.mark(isList).items(), in.items())
 	case "Repeat":
 		unify(out.mark(isList).items(), in)
 	case "Split", "Words", "Lines", "RangeList":
@@ -189,6 +189,23 @@ func relate(name string, args []any, ins, outs *shape) {
 	case "Inc", "Dec", "Plus", "Minus", "Times", "Div", "Quot", "Mod", "Range", "NowMillis":
 		out.mark(isNumber)
 		each(0, func(_ int, arg *shape) { arg.mark(isNumber) })
+	}
+}
+
+// relateLeaves records that Flatten turns an element into leaves. It opens only lists, but at any depth.
+func relateLeaves(leaf, element *shape) {
+	const others = isNumber | isString | isSet | isMap
+	if !element.has(isList | others) { // most programs flatten a list of lists
+		element = element.items()
+	}
+	for seen := map[*shape]bool{}; !seen[element.root()]; element = element.items() {
+		seen[element.root()] = true
+		if !element.isOnly(isList) {
+			unify(leaf, element)
+		}
+		if !element.has(isList) {
+			return
+		}
 	}
 }
 
