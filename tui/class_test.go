@@ -86,6 +86,7 @@ func TestSharingIsShownAndCanBeStopped(t *testing.T) {
 	}
 	settle(os.Rename(dir+"-unmounted", dir))
 	h.press("esc", "X").has("Your progress is not shared")
+	f.FlushSharing(suite.Patience) // an export that was in progress removes its own file
 	if left, _ := os.ReadDir(dir); len(left) > 0 || strings.Contains(h.text(), "sharing") {
 		t.Errorf("after stopping, the directory has %v, and the screen is\n%s", left, h.text())
 	}
