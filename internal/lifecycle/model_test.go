@@ -58,9 +58,9 @@ func (s shape) record(typeName string, byRole map[string]any) *value.Record {
 		switch {
 		case f.Role == "extra":
 			v = ""
-		case f.Type == "string":
+		case f.Holds == "string":
 			v = fmt.Sprint(v)
-		case f.Type == "float64":
+		case f.Holds == "float64":
 			v = float64(v.(int64))
 		}
 		keys, values = append(keys, f.Key()), append(values, v)

@@ -67,10 +67,10 @@ func (s shape) Literal() string {
 	for _, f := range s.Fields {
 		switch {
 		case f.Role == "extra":
-		case f.Type == "string":
+		case f.Holds == "string":
 			fields = append(fields, fmt.Sprintf("%s: fmt.Sprint(%s)", f.Name, f.Role))
 		default:
-			fields = append(fields, fmt.Sprintf("%s: %s(%s)", f.Name, f.Type, f.Role))
+			fields = append(fields, fmt.Sprintf("%s: %s(%s)", f.Name, f.Holds, f.Role))
 		}
 	}
 	return "{" + strings.Join(fields, ", ") + "}"

@@ -72,7 +72,12 @@ type shape struct {
 }
 
 // A field keeps its role when it is renamed.
-type field struct{ Role, Name, Type, Tag string }
+type field struct {
+	Role, Name, Type, Tag string
+	// Holds is the type of the values, which is Type unless that is any. A field that becomes any keeps its values,
+	// because no type check can notice that the code now builds other keys.
+	Holds string
+}
 
 // fieldNames lists the names that each role can have. The field "extra" is always empty.
 var fieldNames = map[string][]string{
@@ -97,6 +102,7 @@ func newShape(name string, roles ...string) shape {
 		case "place":
 			f.Type = "Place"
 		}
+		f.Holds = f.Type
 		s.Fields = append(s.Fields, f)
 	}
 	return s
