@@ -323,8 +323,9 @@ func (w *workers) calm() func() { return func() {} }
 
 func (w *workers) eventually(f func() error) error {
 	err := f()
-	for end, wait := time.Now().Add(suite.Patience), int64(10); err != nil && time.Now().Before(end); wait += wait / 2 {
-		w.pass(min(wait, 1000))
+	for end, wait := time.Now().Add(suite.Patience), int64(10); err != nil && time.Now().Before(end); {
+		w.pass(wait)
+		wait = min(wait+wait/2, 1000)
 		err = f()
 	}
 	return err
