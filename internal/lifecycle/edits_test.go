@@ -45,9 +45,7 @@ var edits = map[string]edit{
 		for _, role := range []string{"cents", "size"} {
 			if f := s.Field(role); f != nil {
 				f.Type = pick(rng, "int", "int32", "int64", "float64", "any", "string")
-				if f.Type != "any" {
-					f.Holds = f.Type
-				}
+				f.Holds = f.Type
 			}
 		}
 	}),

@@ -92,8 +92,9 @@ func TestFailedHistories(t *testing.T) {
 		// A refusal ended before the update, which then ran in spite of a warning.
 		"simulated/940534 migrate/160 update/693 partitioner/376 migrate/121 update/241 append/634",
 		"simulated/940545 migrate/212 update/562 append/563 unwrap/52 partitioner/185 update/696 append/157",
-		// A field of a key became any, and the generated code replaced its 2.0 with 2.
+		// A field of a key became any, and the generated code changed the type of its values.
 		"simulated/939833 retype/134 update/573 retype/380 update/139",
+		"simulated/939519 add-index/899 retype/432 retype/144 update/394",
 		// A migration overwrote staged rows.
 		"simulated/3048 append/287 pass/84 old-client/139 crash/329 read/193 old-client/873 pass/96 migrate/156 append/777 " +
 			"update/28 append/707 pass/799 append/979 pass/32 append/39 read/950",

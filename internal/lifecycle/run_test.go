@@ -111,6 +111,7 @@ func (r *run) perform(s step) error {
 	rng := rand.New(rand.NewPCG(s.seed, 2))
 	if e, ok := edits[s.name]; ok {
 		e.apply(r.draft, rng)
+		r.draft.keepValues(r.running)
 		r.draft.risky = r.draft.risky || e.ingredient != refactorings
 		r.edited = append(r.edited, e.ingredient)
 		return nil

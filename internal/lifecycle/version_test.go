@@ -74,8 +74,7 @@ type shape struct {
 // A field keeps its role when it is renamed.
 type field struct {
 	Role, Name, Type, Tag string
-	// Holds is the type of the values, which is Type unless that is any. A field that becomes any keeps its values,
-	// because no type check can notice that the code now builds other keys.
+	// Holds is the type of the values, which is Type unless that is any.
 	Holds string
 }
 
@@ -170,6 +169,18 @@ func (v *version) next() *version {
 		s.Fields = slices.Clone(s.Fields)
 	}
 	return &c
+}
+
+// keepValues makes the fields of type any hold what they hold in the deployed version, because no type check can notice
+// that the code now builds other keys.
+func (v *version) keepValues(deployed *version) {
+	for n, s := range v.shapes() {
+		for i, f := range s.Fields {
+			if f.Type == "any" {
+				s.Fields[i].Holds = deployed.shapes()[n].Field(f.Role).Holds
+			}
+		}
+	}
 }
 
 func (v *version) newID() int {
