@@ -81,7 +81,8 @@ func (f *Folder) assembleApps() map[string]program {
 			continue
 		case i < len(appHandlers):
 			h := appHandlers[i]
-			if app = app.With(h, reference, reference); app.Code(h) == reference.Code(h) {
+			app = app.With(h, reference, reference)
+			if app.Code(h) == reference.Code(h) {
 				break
 			}
 			// The learner's file has no place for the handler.

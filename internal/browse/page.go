@@ -88,7 +88,7 @@ type Page struct {
 
 	// alone is the position of an element that was read although its task is in Missing.
 	alone Position
-	// lastWhole is a Browser's latest page without missing tasks. It is nil if this page has none.
+	// lastWhole is a Browser's latest page without missing tasks. It is nil unless Missing has a task.
 	lastWhole *Page
 }
 

@@ -74,7 +74,7 @@ func compare(was, now Page) (rows []Row) {
 		row := Row{Element: e, In: now.Kind}
 		if i, found := was.search(e.Position()); found && !value.Equal(was.Elements[i].Value, e.Value) {
 			row.Change, row.Was = Changed, was.Elements[i].Value
-		} else if was.lacks(e) {
+		} else if !found && was.lacks(e) {
 			row.Change = Added
 		}
 		rows = append(rows, row)

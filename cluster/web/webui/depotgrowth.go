@@ -51,7 +51,8 @@ func (w *depotCache) recentGrowth(depot string, counts []float64) []float64 {
 		sum += since[i]
 	}
 	if sum >= minRecordsForSkew {
-		if g.latest = since; at.Sub(g.began) > growthWindow {
+		g.latest = since
+		if at.Sub(g.began) > growthWindow {
 			g.began, g.baseline = at, counts
 		}
 	}
