@@ -21,10 +21,10 @@ import (
 var errNoModule = errors.New("not in a Go module")
 
 // goEnv holds values from "go env".
-type goEnv struct{ GOMOD, GOWORK, GOFLAGS string }
+type goEnv struct{ GOMOD, GOWORK, GOFLAGS, GOVERSION string }
 
 func (b *builder) readGoEnv(ctx context.Context) (s goEnv, err error) {
-	out, err := b.goCommand(ctx, "env", "-json", "GOMOD", "GOWORK", "GOFLAGS")
+	out, err := b.goCommand(ctx, "env", "-json", "GOMOD", "GOWORK", "GOFLAGS", "GOVERSION")
 	if err == nil {
 		err = json.Unmarshal(out, &s)
 	}
@@ -79,7 +79,7 @@ func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error)
 		return nil, err
 	}
 	if slices.ContainsFunc(mod.Replace, isStub) {
-		if err := b.useOwnLibrary(mod, s.GOWORK); err != nil {
+		if err := b.useOwnLibrary(ctx, mod, s); err != nil {
 			return nil, err
 		}
 		return b.list(ctx, ".")
@@ -157,16 +157,16 @@ func readModule(file string) (*modfile.File, error) {
 }
 
 // useOwnLibrary makes the build use the library of this command. A workshop folder or a new project has only stubs,
-// which declare the API without implementing it. workspace is the path of go.work, or "".
-func (b *builder) useOwnLibrary(mod *modfile.File, workspace string) error {
+// which declare the API without implementing it.
+func (b *builder) useOwnLibrary(ctx context.Context, mod *modfile.File, s goEnv) error {
 	root, err := library.Dir()
 	if err != nil {
 		return fmt.Errorf(`cannot compile: %w. In a project, run "ramaworkshop link --library CLONE" with a clone of the `+
 			"repository", err)
 	}
 	var sums []string
-	if workspace != "" {
-		if sums, err = inlineWorkspace(mod, workspace); err != nil {
+	if s.GOWORK != "" {
+		if sums, err = inlineWorkspace(mod, s.GOWORK); err != nil {
 			return err
 		}
 	}
@@ -174,6 +174,11 @@ func (b *builder) useOwnLibrary(mod *modfile.File, workspace string) error {
 		return err
 	}
 	b.env = append(b.env, "GOWORK=off")
+	if sums != nil { // keep the toolchain that go.work has selected, which -modfile cannot do
+		if alone, _ := b.readGoEnv(ctx); alone.GOVERSION != s.GOVERSION {
+			b.env = append(b.env, "GOTOOLCHAIN="+s.GOVERSION)
+		}
+	}
 	return b.copyModule(mod, root, sums...)
 }
 

@@ -114,7 +114,7 @@ func (b *builder) provideHarness(ctx context.Context) error {
 	dir := strings.TrimSpace(string(out))
 	switch root := filepath.Dir(filepath.Dir(dir)); {
 	case dir == "":
-		return b.useOwnLibrary(mod, settings.GOWORK)
+		return b.useOwnLibrary(ctx, mod, settings)
 	case strings.HasSuffix(filepath.ToSlash(dir), "/vendor/"+HarnessPackage):
 		return nil
 	case settings.GOWORK != "":

@@ -29,7 +29,7 @@ func relativeTo(file, dir string) string {
 	return filepath.Join(filepath.Dir(file), dir)
 }
 
-// inlineWorkspace edits mod to resolve imports as the workspace in file does, because the go command accepts no
+// inlineWorkspace edits mod to build as it does in the workspace in file, because the go command accepts no
 // -modfile in a workspace. It returns the workspace's checksum files. It does nothing if the workspace omits mod.
 func inlineWorkspace(mod *modfile.File, file string) (sums []string, err error) {
 	work, err := readWorkspace(file)
@@ -54,6 +54,14 @@ func inlineWorkspace(mod *modfile.File, file string) (sums []string, err error) 
 	if work.Go != nil && (mod.Go == nil || version.Compare("go"+mod.Go.Version, "go"+work.Go.Version) < 0) {
 		err = mod.AddGoStmt(work.Go.Version)
 	}
+	for _, g := range mod.Godebug { // in a workspace, only the settings of go.work apply
+		if g.Key != "" { // not yet dropped as a duplicate
+			err = errors.Join(err, mod.DropGodebug(g.Key))
+		}
+	}
+	for _, g := range work.Godebug {
+		err = errors.Join(err, mod.AddGodebug(g.Key, g.Value))
+	}
 	replace := func(from string, all []*modfile.Replace) {
 		for _, r := range all {
 			to := r.New
@@ -63,9 +71,12 @@ func inlineWorkspace(mod *modfile.File, file string) (sums []string, err error) 
 			err = errors.Join(err, mod.AddReplace(r.Old.Path, r.Old.Version, to.Path, to.Version))
 		}
 	}
+	excluded := func(m module.Version) bool {
+		return slices.ContainsFunc(mod.Exclude, func(x *modfile.Exclude) bool { return x.Mod == m })
+	}
 	atLeast := func(m module.Version) {
 		covers := func(r *modfile.Require) bool {
-			return r.Mod.Path == m.Path && semver.Compare(r.Mod.Version, m.Version) >= 0
+			return r.Mod.Path == m.Path && semver.Compare(r.Mod.Version, m.Version) >= 0 && !excluded(r.Mod)
 		}
 		if !slices.ContainsFunc(mod.Require, covers) && (mod.Module == nil || m.Path != mod.Module.Mod.Path) {
 			err = errors.Join(err, mod.AddRequire(m.Path, m.Version))
@@ -73,6 +84,7 @@ func inlineWorkspace(mod *modfile.File, file string) (sums []string, err error) 
 	}
 	// Later replacements take precedence: those of go.work over the modules', and the used modules over both.
 	var used []*modfile.Replace
+	var required []module.Version
 	for _, name := range slices.Delete(files, self, self+1) {
 		other, readErr := readModule(name)
 		if readErr != nil || other.Module == nil {
@@ -85,8 +97,14 @@ func inlineWorkspace(mod *modfile.File, file string) (sums []string, err error) 
 		_, major, _ := module.SplitPathVersion(path)
 		atLeast(module.Version{Path: path, Version: module.ZeroPseudoVersion(module.PathMajorPrefix(major))})
 		for _, r := range other.Require {
-			atLeast(r.Mod)
+			required = append(required, r.Mod)
 		}
+		for _, x := range other.Exclude {
+			err = errors.Join(err, mod.AddExclude(x.Mod.Path, x.Mod.Version))
+		}
+	}
+	for _, m := range slices.DeleteFunc(required, excluded) {
+		atLeast(m)
 	}
 	replace(file, slices.Concat(work.Replace, used))
 	return append(sums, file+".sum"), err

@@ -62,3 +62,61 @@ func TestStubsInAWorkspace(t *testing.T) {
 		})
 	}
 }
+
+// A build without go.work must have the settings, versions and toolchain that the go command takes from the workspace.
+func TestSettingsOfAWorkspace(t *testing.T) {
+	const (
+		godebug = "-find -f {{.DefaultGODEBUG}} ."
+		version = "-m -f {{.Version}} x.test/dep"
+		local   = "replace x.test/dep => ./dep"
+		older   = "require x.test/dep v1.0.0\n"
+		newer   = "require x.test/dep v1.1.0\n"
+		exclude = "exclude x.test/dep v1.1.0\n"
+		// toolchain stands in for another release of Go.
+		toolchain = `#!/bin/sh
+unset GOTOOLCHAIN_INTERNAL_SWITCH_VERSION
+GOTOOLCHAIN=local go "$@" | sed 's/"GOVERSION": "[^"]*"/"GOVERSION": "go1.99.0"/; s/^installed$/selected/'
+`
+	)
+	for name, tc := range map[string]struct{ work, app, other, list, want string }{
+		"godebug":                {"godebug randseednop=0", "", "", godebug, "randseednop=0"},
+		"godebug of go.mod":      {"godebug panicnil=1", "godebug (\npanicnil=0\nrandseednop=0\nrandseednop=0\n)", "", godebug, "panicnil=1"},
+		"sibling excludes ours":  {local, newer, older + exclude, version, "v1.0.0"},
+		"we exclude a sibling's": {local, older + exclude, newer, version, "v1.0.0"},
+		"toolchain":              {"toolchain go1.99.0", "", "", "-find -f installed .", "selected"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			t.Setenv("GOWORK", "")
+			t.Setenv("GOPROXY", "off")
+			t.Setenv("GOTOOLCHAIN", "path")
+			t.Setenv("PATH", os.Getenv("PATH")+string(os.PathListSeparator)+dir)
+			const main = "package main\n"
+			for name, text := range map[string]string{
+				"go.work":      "go 1.26.0\nuse ./app\nuse ./other\n" + tc.work + "\n",
+				"app/go.mod":   "module app\ngo 1.26.0\n" + tc.app + "\n",
+				"app/main.go":  main,
+				"other/go.mod": "module other\ngo 1.26.0\n" + tc.other,
+				"dep/go.mod":   "module x.test/dep\ngo 1.26.0\n",
+				"go1.99.0":     toolchain,
+			} {
+				file := filepath.Join(dir, name)
+				if os.MkdirAll(filepath.Dir(file), 0o700) != nil || os.WriteFile(file, []byte(text), 0o700) != nil {
+					t.Fatal("cannot write", file)
+				}
+			}
+			app, args := filepath.Join(dir, "app"), strings.Fields(tc.list)
+			want, err := (&builder{dir: app, tempDir: t.TempDir()}).run(t.Context(), "list", args...)
+			if !strings.Contains(string(want), tc.want) {
+				t.Fatalf("the go command prints %q, want %q: %v", want, tc.want, err)
+			}
+			b, _, err := Program{Files: map[string][]byte{"main.go": []byte(main)}}.prepare(t.Context(), app, t.TempDir())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got, err := b.run(t.Context(), "list", args...); string(got) != string(want) {
+				t.Errorf("got %q, want %q: %v", got, want, err)
+			}
+		})
+	}
+}
