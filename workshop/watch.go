@@ -48,6 +48,10 @@ func (f *Folder) Watch(ctx context.Context) (<-chan Saved, error) {
 
 func (f *Folder) newWatcher(fs *fsnotify.Watcher) *watcher {
 	w := &watcher{f: f, fs: fs, out: make(chan Saved), last: map[string]save{}, emptySince: map[string]time.Time{}}
+	if fs != nil {
+		w.changed = make(chan struct{}, 1)
+		go w.drain()
+	}
 	w.watchDirs()
 	for _, e := range f.Catalog.Exercises {
 		if s, err := readSave(f.File(e)); err == nil {
@@ -64,6 +68,7 @@ type watcher struct {
 	last map[string]save // each as it was told last
 	// emptySince has the exercises with a file that has become empty, until that is reported.
 	emptySince map[string]time.Time
+	changed    chan struct{} // holds a value if fs has reported anything since the last receive
 }
 
 // save is what was saved of an exercise; wrong is why it is not whole.
@@ -99,14 +104,26 @@ func (w *watcher) watchDirs() {
 	}
 }
 
-func (w *watcher) loop(ctx context.Context) {
-	defer close(w.out)
-	var events chan fsnotify.Event
-	var errs chan error
-	if w.fs != nil {
-		defer w.fs.Close()
-		events, errs = w.fs.Events, w.fs.Errors
+// drain receives from fs until it is closed. It needs its own goroutine, because on Windows fs.Add blocks while events
+// or errors are unread.
+func (w *watcher) drain() {
+	for open := true; open; {
+		select {
+		case _, open = <-w.fs.Events:
+		case _, open = <-w.fs.Errors: // events may have been lost
+		}
+		select {
+		case w.changed <- struct{}{}:
+		default:
+		}
 	}
+}
+
+func (w *watcher) loop(ctx context.Context) {
+	if w.fs != nil {
+		defer w.fs.Close() // runs last: on Windows, it may never return if it coincides with an error
+	}
+	defer close(w.out)
 	tick := time.NewTicker(poll)
 	defer tick.Stop()
 	var quiet <-chan time.Time
@@ -114,14 +131,8 @@ func (w *watcher) loop(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case _, ok := <-events:
-			if !ok {
-				events = nil
-				continue
-			}
+		case <-w.changed:
 			quiet = time.After(settle)
-		case <-errs:
-			// What was missed is found by the next look.
 		case <-quiet:
 			quiet = nil
 			w.look(ctx)

@@ -6,6 +6,10 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/fsnotify/fsnotify"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
 // TestLookDuringSave stops a save between the truncation of a file and the write.
@@ -47,6 +51,19 @@ func TestLookDuringSave(t *testing.T) {
 			if step.reported {
 				<-w.out
 			}
+		}
+	})
+}
+
+// On Windows, unread events and errors would block the next look, so they are received even while the loop is busy.
+func TestEventsAreAlwaysReceived(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fs := &fsnotify.Watcher{Events: make(chan fsnotify.Event), Errors: make(chan error)}
+		defer close(fs.Events)
+		(&Folder{Catalog: &exercises.Catalog{}}).newWatcher(fs)
+		for range 100 {
+			fs.Events <- fsnotify.Event{} // synctest fails if this blocks
+			fs.Errors <- fsnotify.ErrEventOverflow
 		}
 	})
 }

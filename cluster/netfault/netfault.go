@@ -67,18 +67,27 @@ var Self = sync.OnceValue(func() *Side {
 	}
 	s.reload()
 	go func() {
-		for {
-			// Poll if the directory cannot be watched, for example because the system's limit on watches was reached.
-			if err != nil {
-				time.Sleep(MaxDelay / 2)
-			} else if _, more := <-changes.Events; !more {
-				return
-			}
+		if err == nil {
+			s.follow(changes)
+		}
+		// Poll if the directory cannot be watched, for example because the system's limit on watches was reached.
+		for range time.Tick(MaxDelay / 2) {
 			s.reload()
 		}
 	}()
 	return s
 })
+
+// follow reloads the marker files after each change, until the watcher is closed.
+func (s *Side) follow(changes *fsnotify.Watcher) {
+	for open := true; open; {
+		select {
+		case _, open = <-changes.Events:
+		case _, open = <-changes.Errors: // an unread error would block all later events
+		}
+		s.reload()
+	}
+}
 
 // LinkName returns the name of the marker file that disconnects two nodes from each other, such as "node1+node2".
 func LinkName(a, b string) string { return min(a, b) + "+" + max(a, b) }

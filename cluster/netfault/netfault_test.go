@@ -5,8 +5,10 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/fsnotify/fsnotify"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
@@ -133,4 +135,21 @@ func TestCutLink(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestReloadAfterLostEvents(t *testing.T) {
+	s := &Side{node: "node1", dir: t.TempDir()}
+	if err := os.WriteFile(filepath.Join(s.dir, "node2"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		changes := &fsnotify.Watcher{Events: make(chan fsnotify.Event), Errors: make(chan error)}
+		defer close(changes.Events)
+		go s.follow(changes)
+		changes.Errors <- fsnotify.ErrEventOverflow
+		synctest.Wait()
+		if !s.partitionedFrom("node2") {
+			t.Error("the partition was missed")
+		}
+	})
 }
