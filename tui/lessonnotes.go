@@ -72,5 +72,5 @@ func wholeWords(line string, w int) string {
 	for draw.Width(plain) > max(0, w) {
 		plain = plain[:max(0, strings.LastIndexByte(plain, ' '))]
 	}
-	return ansi.Truncate(line, draw.Width(plain), "")
+	return draw.Left(line, draw.Width(plain))
 }

@@ -164,7 +164,7 @@ func (b *workbench) withRunName(line, fill string) string {
 		style = draw.Success
 	}
 	x := draw.Width(line) - len(name) - 3
-	if name == "" || x < 0 || strings.Trim(ansi.Strip(ansi.Cut(line, x, x+len(name)+2)), fill+" ") != "" {
+	if name == "" || x < 0 || strings.Trim(ansi.Strip(draw.Cut(line, x, x+len(name)+2)), fill+" ") != "" {
 		return line
 	}
 	return draw.Overwrite(line, x, style.Render(" "+name+" "))

@@ -80,7 +80,7 @@ func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 
 // hasMark reports whether a styled row begins with the given mark.
 func hasMark(row, mark string) bool {
-	return strings.HasPrefix(ansi.Strip(ansi.Truncate(row, 2, "")), mark)
+	return strings.HasPrefix(ansi.Strip(Left(row, 2)), mark)
 }
 
 // Hint returns a text that offers a key of the pane, or "" if the pane does not have the focus.

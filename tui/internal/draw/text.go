@@ -87,10 +87,9 @@ func WrapStyled(s string, w int) []string {
 		}
 		s = strings.Join(words, " ")
 	}
+	s = widthMethod().Wrap(s, w, breaks)
 	if strings.Contains(s, "\x1b") {
-		s = lipgloss.Wrap(s, w, breaks)
-	} else {
-		s = widthMethod().Wrap(s, w, breaks)
+		s = lipgloss.Wrap(s, 0, "") // only continues the styles: with a width, it would measure graphemes
 	}
 	return strings.Split(strings.ReplaceAll(RestoreHyphens.Replace(s), keptSpace, " "), "\n")
 }
