@@ -19,6 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 	"github.com/ramaworkshop/ramaworkshop/internal/library"
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -45,9 +46,9 @@ func sourceRoot() (string, error) {
 // program that does not compile is a *CompileError, that of a go command that cannot work a *ToolError.
 func Compile(ctx context.Context, dir string, files map[string][]byte) (program string, err error) {
 	defer func() {
-		if errors.Is(err, syscall.ENOSPC) {
+		if oserr.Is(err, syscall.ENOSPC) {
 			err = fmt.Errorf("not enough disk space in the temporary directory %s to compile the program: free some space, or "+
-				"set TMPDIR to another directory (%w)", os.TempDir(), err)
+				"set TMPDIR (TMP on Windows) to another directory (%w)", os.TempDir(), err)
 		}
 	}()
 	root, err := sourceRoot()
@@ -84,7 +85,7 @@ func Compile(ctx context.Context, dir string, files map[string][]byte) (program 
 		if ctx.Err() != nil {
 			return "", ctx.Err()
 		}
-		if strings.Contains(out.String(), syscall.ENOSPC.Error()) { // which is no mistake in the program
+		if oserr.InText(out.String(), syscall.ENOSPC) { // which is no mistake in the program
 			return "", fmt.Errorf("go build: %w", syscall.ENOSPC)
 		}
 		return "", ParseBuildOutput(nameOnly(out.String(), root, dir, pkg), files)

@@ -55,7 +55,7 @@ func copied(t testing.TB, dir string) string {
 	// The store may still be writing. Read the synced lengths first, so that they do not exceed the copied logs.
 	synced, err := os.ReadFile(dir + "/" + storage.SyncedFile)
 	if err == nil {
-		err = os.CopyFS(to, os.DirFS(dir))
+		err = suite.CopyOpenStore(to, dir)
 	}
 	if err == nil {
 		err = os.WriteFile(to+"/"+storage.SyncedFile, synced, 0o600)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 
@@ -62,7 +61,7 @@ func recovery(t *testing.T, mode Retry, seed uint64, updates int) {
 	sim.Gate = func() bool {
 		if end--; end < 0 && !ended {
 			ended = true
-			if err := os.CopyFS(crashed, os.DirFS(dir)); err != nil {
+			if err := suite.CopyOpenStore(crashed, dir); err != nil {
 				t.Error(err)
 			}
 		}

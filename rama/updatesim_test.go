@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -152,7 +151,7 @@ func TestSimUpdateIsKilled(t *testing.T) {
 		turns := int(seed)
 		sim.Gate = func() bool {
 			if turns--; turns == 0 {
-				if err := os.CopyFS(killed, os.DirFS(dir)); err != nil {
+				if err := suite.CopyOpenStore(killed, dir); err != nil {
 					t.Error(err)
 				}
 			}

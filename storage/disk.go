@@ -36,7 +36,7 @@ type disk struct {
 }
 
 func (d *disk) isOutside(name string) bool {
-	return name != d.dir && filepath.Dir(name) != d.dir
+	return name != d.dir && d.PathDir(name) != d.dir
 }
 
 // modify runs f, which changes the named file. Pebble cannot handle write errors, so if f fails, modify stops the DB

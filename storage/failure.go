@@ -2,10 +2,11 @@ package storage
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"sync/atomic"
 	"syscall"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 )
 
 // failure is the first error that stopped a DB.
@@ -33,7 +34,7 @@ func (f *failure) get() error {
 // set remembers the first cause and returns what callers are told.
 func (f *failure) set(cause error) error {
 	fix := "fix the cause"
-	if errors.Is(cause, syscall.ENOSPC) {
+	if oserr.Is(cause, syscall.ENOSPC) {
 		fix = "free some disk space"
 	}
 	err := fmt.Errorf("%w: %w (%s, then %s)", ErrBroken, cause, fix, cmp.Or(f.restart, "close and reopen the cluster"))

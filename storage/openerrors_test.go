@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -29,7 +30,7 @@ func TestOpenSaysWhatHelps(t *testing.T) {
 	}
 	// Simulate a crash by copying the directory while the DB is still open.
 	crashed := t.TempDir()
-	if err := os.CopyFS(crashed, os.DirFS(dir)); err != nil {
+	if err := suite.CopyOpenStore(crashed, dir); err != nil {
 		t.Fatal(err)
 	}
 	if err := db.Close(); err != nil {

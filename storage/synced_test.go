@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -42,7 +43,7 @@ func fill(t *testing.T, db *DB, from, count, size int) {
 func crashCopy(t *testing.T, dir string) string {
 	t.Helper()
 	to := t.TempDir()
-	ok(t, os.CopyFS(to, os.DirFS(dir)))
+	ok(t, suite.CopyOpenStore(to, dir))
 	return to
 }
 
@@ -200,6 +201,9 @@ func TestScrub(t *testing.T) {
 			"truncated": func(name string, size int64) { ok(t, os.Truncate(name, size/2)) },
 			"deleted":   func(name string, _ int64) { ok(t, os.Remove(name)) },
 		} {
+			if what == "deleted" && runtime.GOOS == "windows" { // an open file cannot be deleted
+				continue
+			}
 			db := openForTest(t, Options{Dir: t.TempDir()})
 			fill(t, db, 0, 3, 20_000)
 			ok(t, pebbleDB(db).Flush())

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // Check that a store opens after a crash, even if the store's log ends in zeros. The test simulates the crash by
@@ -29,7 +31,7 @@ func TestLogExtendedWithZerosOpens(t *testing.T) {
 			written++
 		}
 		crashed := t.TempDir()
-		if err := os.CopyFS(crashed, os.DirFS(dir)); err != nil {
+		if err := suite.CopyOpenStore(crashed, dir); err != nil {
 			t.Fatal(err)
 		}
 		logs, _ := filepath.Glob(filepath.Join(crashed, "*.log"))

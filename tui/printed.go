@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 
+	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/colorprofile"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
@@ -23,6 +24,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 )
+
+// EnableEscapeSequences makes the classic Windows console interpret colours and cursor movements, instead of printing
+// their codes. It does nothing on other systems.
+func EnableEscapeSequences() {
+	lipgloss.EnableLegacyWindowsANSI(os.Stdout)
+	lipgloss.EnableLegacyWindowsANSI(os.Stderr)
+}
 
 // PrintMarkdown writes a text of the workshop as a command prints it: with colours where w is a
 // terminal that has them and NO_COLOR does not forbid them. plain writes it as for a screen reader.

@@ -11,6 +11,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/term"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 )
 
 // This file hands the terminal to an editor or the shell. While that program has the terminal, Bubble Tea's event loop
@@ -57,9 +59,9 @@ func (u *window) edit(file string, line int, done func(problem string) tea.Msg) 
 			// the editor could interrupt the workshop.
 			e.resumeSignals()
 		}
-		var exitErr *exec.ExitError
+		var exit *exec.ExitError
 		switch {
-		case errors.As(err, &exitErr) && (exitErr.ExitCode() < 0 || exitErr.ExitCode() == interruptedShell):
+		case errors.As(err, &exit) && (oserr.Signaled(exit.ProcessState) || exit.ExitCode() == interruptedShell):
 			return done("The editor was interrupted. Any changes that you saved are kept.")
 		case err != nil:
 			return done("The editor exited with an error: " + err.Error())

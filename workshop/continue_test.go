@@ -84,10 +84,7 @@ func TestContinues(t *testing.T) {
 func TestContinuesQuietly(t *testing.T) {
 	f := open(t, t.TempDir())
 	before, after := pair(t, f)
-	saves, err := f.Watch(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	saves := watch(t, f)
 	if err := f.Graded(before, []byte("mine"), workshop.Passed); err != nil {
 		t.Fatal(err)
 	}

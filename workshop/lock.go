@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/lockedfile"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 )
 
 // lockTimeout limits the wait for the folder's lock. The lock is normally held for milliseconds, so a timeout suggests
@@ -45,7 +47,7 @@ func (f *Folder) lock() (unlock func(), err error) {
 	defer wait.Stop()
 	select {
 	case l := <-got:
-		if errors.Is(l.err, errors.ErrUnsupported) || errors.Is(l.err, syscall.ENOLCK) {
+		if errors.Is(l.err, errors.ErrUnsupported) || oserr.Is(l.err, syscall.ENOLCK) {
 			f.note("The file system " +
 				"of " + f.Dir + " does not support file locks. Run only one ramaworkshop process at a time in " +
 				"this folder.")

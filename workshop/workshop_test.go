@@ -3,6 +3,7 @@ package workshop_test
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -82,6 +83,9 @@ func TestChapterRenumbered(t *testing.T) {
 }
 
 func TestDeclarationsAreUpToDate(t *testing.T) {
+	if _, err := exec.LookPath("go"); err != nil {
+		t.Skip("it needs the go command")
+	}
 	for file, args := range map[string][]string{
 		"rama": {own + "rama", own + "rama/invariant"}, "invariant": {own + "rama/invariant"},
 		"ops":  {own + "rama/ops", own + "rama"},
@@ -266,13 +270,25 @@ func TestBadFolders(t *testing.T) {
 	}
 }
 
-func TestWatch(t *testing.T) {
-	workshop.OnlyTold(t)
-	f := open(t, t.TempDir())
-	ch, err := f.Watch(t.Context())
+// watch watches a folder until the test ends, and then removes it. Some Windows file systems keep a removed directory
+// for as long as it is watched.
+func watch(t *testing.T, f *workshop.Folder) <-chan workshop.Saved {
+	saves, err := f.Watch(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() {
+		for end := time.Now().Add(suite.Patience); os.RemoveAll(f.Dir) != nil && time.Now().Before(end); {
+			time.Sleep(10 * time.Millisecond)
+		}
+	})
+	return saves
+}
+
+func TestWatch(t *testing.T) {
+	workshop.OnlyTold(t)
+	f := open(t, t.TempDir())
+	ch := watch(t, f)
 	next := func() workshop.Saved {
 		t.Helper()
 		for {
@@ -309,7 +325,7 @@ func TestWatch(t *testing.T) {
 	if err := errors.Join(os.Remove(f.File(e)), os.RemoveAll(filepath.Dir(f.File(e)))); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Mkdir(filepath.Dir(f.File(e)), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(f.File(e)), 0o755); err != nil { // it may still exist: see watch
 		t.Fatal(err)
 	}
 	for _, text := range []string{"made again", "saved again"} {

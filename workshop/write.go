@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 )
 
 // writeFile writes a file as a whole or not at all: beside it, to disk, and then in its place.
@@ -48,7 +49,7 @@ func absent(path string) bool {
 
 // notWritable reports whether an error is about who may write, or where.
 func notWritable(err error) bool {
-	return errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)
+	return errors.Is(err, fs.ErrPermission) || oserr.Is(err, syscall.EROFS)
 }
 
 // writeChanged writes a file unless it has that content already.
@@ -59,4 +60,4 @@ func writeChanged(path string, b []byte) error {
 	return writeFile(path, b)
 }
 
-func isFull(err error) bool { return errors.Is(err, syscall.ENOSPC) }
+func isFull(err error) bool { return oserr.Is(err, syscall.ENOSPC) }

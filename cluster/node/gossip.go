@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/go-msgpack/v2/codec"
@@ -22,6 +23,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 )
 
 // member describes a node as reported by gossip.
@@ -187,7 +189,7 @@ func openMembers(c *Config, self identity, rpc string, key []byte, removed func(
 }
 
 func explainBind(flag, address string, err error) error {
-	if strings.Contains(err.Error(), "address already in use") {
+	if oserr.InText(err.Error(), syscall.EADDRINUSE) {
 		return fmt.Errorf("%s %s is already in use, possibly by another node. To start a second node on this machine, "+
 			"run\n  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join "+
 			"127.0.0.1:7946\nwhere --join is the first node's --bind address", flag, address)

@@ -10,11 +10,13 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/serf/serf"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 )
 
 // forgetEvent is the Serf user event that makes all nodes delete their saved address of a removed node. Its payload is
@@ -175,6 +177,7 @@ func (m *members) join(address string) error {
 	has := func(phrases ...string) bool {
 		return slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(cause, p) })
 	}
+	closedByPeer := oserr.InText(cause, syscall.ECONNRESET) || has("broken pipe", "EOF")
 	switch {
 	case has(errRejoinTooSoon.Error()):
 		return errRejoinTooSoon
@@ -191,7 +194,7 @@ func (m *members) join(address string) error {
 	case has("decrypt"), has("encrypt") && !speaksOtherProtocol(address):
 		return fmt.Errorf("cannot exchange gossip with the node at %s: check that both nodes use the same gossip key, from "+
 			"--encrypt or --tls-dir (%s)", address, cause)
-	case has("reset by peer", "broken pipe", "EOF") && !speaksOtherProtocol(address):
+	case closedByPeer && !speaksOtherProtocol(address):
 		// Omit the cause. It names the local port, which would make every retry look like a new error to log.
 		return fmt.Errorf("%s closed the connection before completing the gossip exchange: check the network between "+
 			"the nodes, and the other node's log", address)

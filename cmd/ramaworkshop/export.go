@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -72,7 +72,7 @@ not be included.`,
 		})
 		hide()
 		switch err = out.finish(err); {
-		case errors.Is(err, syscall.EPIPE):
+		case oserr.Is(err, syscall.EPIPE):
 			return exit(exitBrokenPipe)
 		case err != nil && out.temporary == "" && m.records.Load() > 0:
 			return fmt.Errorf("the output is incomplete: %w", err)

@@ -11,10 +11,12 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui"
 )
 
 func main() {
 	program.ServeIfChild()
+	tui.EnableEscapeSequences()
 	os.Exit(run(catchSignals(), os.Args[1:]))
 }
 

@@ -17,6 +17,7 @@ import (
 	"syscall"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 )
 
 // output is a file to which a command writes its result. A regular file is first written under a temporary name, so
@@ -128,7 +129,7 @@ func (o *output) open(perm fs.FileMode) (err error) {
 		return errors.New("it is a Go file, which would be overwritten; choose another name")
 	}
 	err = o.createTemporary(filepath.Dir(o.target), info.Mode().Perm())
-	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
+	if errors.Is(err, fs.ErrPermission) || oserr.Is(err, syscall.EROFS) {
 		return o.createTemporary(os.TempDir(), 0o600)
 	} else if err == nil {
 		// Give the new file the permissions of the file that it replaces, regardless of the umask. Ignore the error,
@@ -179,7 +180,7 @@ func (o *output) finish(err error) error {
 	if sameDir {
 		err = durable.Rename(o.temporary, o.target)
 	}
-	if !sameDir || errors.Is(err, syscall.EBUSY) || errors.Is(err, fs.ErrPermission) {
+	if !sameDir || oserr.Is(err, syscall.EBUSY) || errors.Is(err, fs.ErrPermission) {
 		err = o.overwrite()
 	}
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"runtime"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -91,6 +92,9 @@ func (s *signals) lendTerminal(launch func() error) (reclaim func(), err error) 
 	//
 	// This call must follow launch(), or the child would ignore the signals too.
 	signal.Ignore(os.Interrupt, syscall.SIGQUIT)
+	if runtime.GOOS == "windows" { // Windows ends a process unless a channel is registered for Ctrl+C
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	}
 	return func() {
 		s.listen()
 		s.terminalLent.Store(false)

@@ -97,6 +97,7 @@ var floors = map[string]int{
 	"internal/bytesize":            1,
 	"internal/durable":             1,
 	"internal/errcode":             1,
+	"internal/oserr":               1,
 	"internal/plural":              1,
 	"engine/sched":                 2,
 	"engine/replica":               2,
@@ -105,6 +106,7 @@ var floors = map[string]int{
 	// Tools of the repository: they may read everything, and nothing imports them.
 	"internal/lint":     9,
 	"internal/released": 9,
+	"internal/winetest": 9,
 	"internal/stubgen":  9,
 	"docs/images":       9,
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -124,7 +125,8 @@ func (c *Command) runProcess(ctx context.Context, args []string, write func(stri
 	if len(out.partial) > 0 {
 		write(string(out.partial) + "\n")
 	}
-	if err != nil && ctx.Err() != nil && cmd.ProcessState.ExitCode() < 0 { // it ended before it could say so itself
+	killed := oserr.Signaled(cmd.ProcessState) || cmd.ProcessState.ExitCode() == killedStatus
+	if err != nil && ctx.Err() != nil && killed { // it ended before it could say so itself
 		return fmt.Errorf("%s: interrupted", args[0])
 	}
 	if err != nil {

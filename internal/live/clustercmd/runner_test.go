@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -23,9 +24,12 @@ func TestMain(m *testing.M) {
 		os.Setenv(child, "1")
 		os.Exit(m.Run())
 	}
+	if slices.Contains(os.Args, "Resists") {
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	}
 	fmt.Printf("%s @%s\n", strings.Join(os.Args[1:], "·"), os.Getenv("RAMAWORKSHOP_CLUSTER"))
 	switch os.Args[len(os.Args)-1] {
-	case "Hangs":
+	case "Hangs", "Resists":
 		time.Sleep(time.Hour)
 	case "Fails":
 		os.Exit(2)
