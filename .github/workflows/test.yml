@@ -33,7 +33,8 @@ jobs:
           go-version: 1.27.x # .ci/run uses Go 1.26
       - run: go test -timeout 30m -tags medium -run . ./...
 
-  # The tests have never run on these systems. Remove continue-on-error when they have passed.
+  # The tests have never run on these systems, except under Wine (".ci/long windows"). Remove continue-on-error when they
+  # have passed.
   other-systems:
     continue-on-error: true
     strategy:
