@@ -3,13 +3,13 @@ module github.com/ramaworkshop/ramaworkshop
 go 1.26.0
 
 require (
-	charm.land/bubbletea/v2 v2.1.2 // the terminal UI; v2.1.3 discards keys that are typed between two prompts
+	charm.land/bubbletea/v2 v2.4.1 // the terminal UI
 	charm.land/lipgloss/v2 v2.0.6 // terminal styles and text widths
 	github.com/anishathalye/porcupine v1.3.1 // torture and tests: checks that a history is linearizable
 	github.com/benbjohnson/immutable v0.4.3 // persistent trees for large maps, sets and lists
 	github.com/cespare/xxhash/v2 v2.3.0 // the fast, stable hash function of partitioners
 	github.com/charmbracelet/colorprofile v0.4.3 // detects the colour support of a terminal
-	github.com/charmbracelet/x/ansi v0.11.9 // truncates, wraps and strips styled text
+	github.com/charmbracelet/x/ansi v0.12.0 // truncates, wraps and strips styled text
 	github.com/charmbracelet/x/term v0.2.2 // detects a terminal and its size
 	github.com/chromedp/cdproto v0.161.4 // tests: the types of the Chrome DevTools Protocol
 	github.com/chromedp/chromedp v0.24.8 // tests: drives a browser
@@ -27,7 +27,7 @@ require (
 	github.com/hinshun/vt10x v0.0.0-20220301184237-5011da428d02 // tests: a terminal emulator
 	github.com/jackc/pgx/v5 v5.12.0 // benchmarks: PostgreSQL's wire protocol (only pgproto3, which compiles quickly)
 	github.com/lucasb-eyer/go-colorful v1.4.1 // computes the colours of the theme; lipgloss also depends on it
-	github.com/muesli/cancelreader v0.2.2 // cancels a blocked read of standard input
+	github.com/muesli/cancelreader v0.2.2 // indirect; cancels a blocked read of standard input
 	github.com/prometheus/client_golang v1.24.1 // serves metrics in the Prometheus format
 	github.com/rogpeppe/go-internal v1.16.0 // file locks between processes, renames on Windows; tests: command scripts
 	github.com/spf13/cobra v1.10.2 // commands, help and shell completion
@@ -58,7 +58,7 @@ require (
 	github.com/RaduBerinde/axisds v0.1.0 // indirect
 	github.com/RaduBerinde/btreemap v0.0.0-20250419174037-3d62b7205d54 // indirect
 	github.com/beorn7/perks v1.0.1 // indirect
-	github.com/charmbracelet/ultraviolet v0.0.0-20261008173134-6b8d4baf91b4 // indirect
+	github.com/charmbracelet/ultraviolet v0.0.0-20261204153200-39a299002c94 // indirect
 	github.com/charmbracelet/x/termios v0.1.1 // indirect
 	github.com/charmbracelet/x/windows v0.2.2 // indirect
 	github.com/clipperhouse/displaywidth v0.11.0 // indirect
@@ -91,6 +91,7 @@ require (
 )
 
 require (
+	github.com/bits-and-blooms/bitset v1.24.6 // indirect
 	github.com/cenkalti/backoff/v5 v5.0.3 // indirect
 	github.com/fatih/color v1.16.0 // indirect
 	github.com/go-json-experiment/json v0.0.0-20260213210345-44df1a37e875 // indirect

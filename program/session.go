@@ -73,7 +73,7 @@ type Session struct {
 	// definitions holds the definitions that the child process has reported, keyed by sequence number.
 	definitions map[int]interp.Definition
 	// pendingOutput holds program output that has not been printed yet, for example because it arrived during a
-	// completion request. The next call of awaitAnswer prints this output.
+	// completion request. The next call of awaitAnswer or Flush prints this output.
 	pendingOutput []sandbox.Frame
 	numInputs     int
 	inputName     string // the name of the running input
@@ -265,12 +265,27 @@ func (s *Session) print(f sandbox.Frame) {
 	}
 }
 
-// awaitAnswer waits for the child's Answer. Meanwhile, it forwards the output and the values that the child sends.
-func (s *Session) awaitAnswer(ctx context.Context) (*Answer, error) {
+func (s *Session) printPending() {
 	for _, f := range s.pendingOutput {
 		s.print(f)
 	}
 	s.pendingOutput = nil
+}
+
+// Printed receives a signal when Flush may have output to forward. A restart replaces the channel.
+func (s *Session) Printed() <-chan struct{} { return s.run.Arrived() }
+
+// Flush forwards the output that has arrived since the last request. It does not wait.
+func (s *Session) Flush() {
+	s.printPending()
+	for range len(s.run.Frames()) {
+		s.print(<-s.run.Frames())
+	}
+}
+
+// awaitAnswer waits for the child's Answer. Meanwhile, it forwards the output and the values that the child sends.
+func (s *Session) awaitAnswer(ctx context.Context) (*Answer, error) {
+	s.printPending()
 	stop := ctx.Done()
 	var got received
 	var graceExpired <-chan time.Time

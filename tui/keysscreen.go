@@ -74,7 +74,7 @@ func (u *window) screenKeys() []*action {
 		{
 			id: "quit", keys: []string{"q"}, in: scope.Screen | scope.Small | scope.Tour, short: "quit", rank: 95,
 			long: "quit",
-			do:   func() tea.Cmd { return tea.Quit },
+			do:   u.quit,
 		},
 		{
 			id: "quit.now", keys: []string{"ctrl+c"},
@@ -85,7 +85,7 @@ func (u *window) screenKeys() []*action {
 				if u.screen.interrupt() {
 					return nil
 				}
-				return tea.Quit
+				return u.quit()
 			},
 		},
 	}

@@ -1,12 +1,13 @@
 package tui
 
 import (
+	"bytes"
+	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"strings"
+	"sync"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
@@ -14,7 +15,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 )
 
@@ -23,7 +23,7 @@ type PromptOptions struct {
 	// Whole reports whether the text is a complete input. If it is not, the enter key starts a continuation line.
 	Whole func(text string) bool
 	// Complete returns the completions at the cursor. Its second argument is the cursor's offset in text. Each
-	// completion can replace text[from:at]. The call may block briefly. If Complete is nil, completion is disabled.
+	// completion can replace text[from:at]. Only Read calls it, and the call may block briefly.
 	Complete func(text string, at int) (from int, list []Completion)
 	// Typed is the input history, oldest first.
 	Typed []string
@@ -38,81 +38,162 @@ type PromptOptions struct {
 // Completion is a suggested name. Shape is its type or signature, and About is a short description.
 type Completion = live.Completion
 
-// Prompt reads multi-line input from a terminal. Inputs and their output stay in the terminal's
-// scrollback.
+// Prompt reads multi-line input from a terminal. Inputs and their output stay in the terminal's scrollback.
+//
+// One Bubble Tea program reads the terminal until Close, so no key is lost between two inputs. All output to the
+// terminal must go through Writer during that time. The other methods must be called from one goroutine.
 type Prompt struct {
-	o PromptOptions
-	t terminal
+	o       PromptOptions
+	t       terminal
+	ctx     context.Context
+	program *tea.Program
+	closed  chan struct{} // see promptModel.closed
+	calls   chan func()   // requests for completions
+	done    chan struct{} // closed when the program has ended
+	err     error         // why it has ended
+
+	running context.Context // see Running
+
+	printing sync.Mutex
+	openLine []byte // the output after the last line end
 }
 
-// NewPrompt returns a Prompt. ok is false if there is no terminal, or if it does not support cursor
-// movement.
-func NewPrompt(o PromptOptions) (p *Prompt, ok bool) {
+// OpenPrompt starts reading the terminal, until Close is called or ctx is done. ok is false if there is no terminal, or
+// if it does not support cursor movement.
+func OpenPrompt(ctx context.Context, o PromptOptions) (p *Prompt, ok bool) {
 	if o.Env == nil {
 		o.Env = os.Environ()
 	}
 	t := terminal{o.In, o.Out, o.Env, false, o.Width, o.Height, o.Profile}
+	size := tea.WindowSizeMsg{Width: o.Width, Height: o.Height}
 	if f := fileOf(o.Out, os.Stdout); o.Width == 0 && f != nil {
-		if w, _, err := term.GetSize(f.Fd()); err != nil || w == 0 { // the terminal's width is unknown
-			return nil, false
-		}
+		size.Width, size.Height, _ = term.GetSize(f.Fd()) // 0 after an error
 	}
-	return &Prompt{o, t}, !t.isPlain()
+	if size.Width == 0 || t.isPlain() {
+		return nil, false
+	}
+	if o.Profile == colorprofile.Unknown {
+		o.Profile = printer(cmp.Or[io.Writer](o.Out, os.Stdout)).Profile
+	}
+	p = &Prompt{o: o, t: t, ctx: ctx, closed: make(chan struct{}, 1), calls: make(chan func()), done: make(chan struct{})}
+	m := &promptModel{closed: p.closed, suspend: p.suspend, size: size}
+	p.running, m.interrupt = context.WithCancel(ctx)
+	p.program = tea.NewProgram(m, t.options(ctx)...)
+	go func() {
+		defer close(p.done)
+		p.err = t.show(ctx, p.program)
+	}()
+	return p, true
 }
 
-// Read returns the next input, or io.EOF at the end.
-func (p *Prompt) Read(ctx context.Context) (string, error) {
-	m := prompt.NewEditor(prompt.EditorOptions{
-		Whole: p.o.Whole, Complete: p.o.Complete, Typed: p.o.Typed, Width: p.o.Width, Height: p.o.Height,
-		Theme: draw.NewTheme(p.o.Profile, draw.ParseBackground(environ.Env(p.o.Env).Get("COLORFGBG"))),
-		Suspend: func() tea.Cmd {
-			if !hasShell() {
-				return nil
+// Close restores the terminal.
+func (p *Prompt) Close() error {
+	p.endLine()
+	p.program.Send(tea.Quit())
+	<-p.done
+	return p.err
+}
+
+// Running returns the context for the work that precedes the next call of Read. Ctrl+C cancels it.
+func (p *Prompt) Running() context.Context { return p.running }
+
+// Read returns the next input, or io.EOF at the end. While it waits, it calls flush after each signal on printed.
+func (p *Prompt) Read(printed <-chan struct{}, flush func()) (string, error) {
+	editor := p.openEditor()
+	for {
+		select {
+		case <-printed:
+			flush()
+		case call := <-p.calls:
+			call()
+		case <-p.done:
+			return "", cmp.Or(p.err, io.EOF)
+		case <-p.closed:
+			if editor.EOF() {
+				return "", io.EOF
 			}
-			return toShell(ctx, p.o.In)
-		},
-	})
-	opts := p.t.options(ctx)
-	if f := fileOf(p.o.Out, os.Stdout); f != nil {
-		opts = append(opts, tea.WithOutput(noQueries{f}))
-	}
-	if err := p.t.show(ctx, tea.NewProgram(m, opts...)); err != nil {
-		return "", err
-	}
-	if m.EOF() {
-		return "", io.EOF
-	}
-	text := strings.TrimSpace(m.Value())
-	if text != "" {
-		p.o.Typed = append(p.o.Typed, text)
-	}
-	var out io.Writer = os.Stdout
-	if p.o.Out != nil {
-		out = p.o.Out
-	}
-	to := printer(out)
-	if p.o.Profile != colorprofile.Unknown {
-		to.Profile = p.o.Profile
-	}
-	for i, l := range draw.HighlightGo(m.Value()) {
-		if _, err := fmt.Fprintln(to, prompt.Marker(i)+l); err != nil {
-			return "", err
+			p.echo(editor.Value())
+			text := strings.TrimSpace(editor.Value())
+			if text != "" {
+				p.o.Typed = append(p.o.Typed, text)
+			}
+			return text, nil
 		}
 	}
-	return text, nil
 }
 
-// noQueries is a terminal that is not asked about its features. A reply could arrive after the line has been read, and
-// would become the input of the stepper or of the user's shell.
-type noQueries struct{ term.File }
+func (p *Prompt) openEditor() *prompt.Editor {
+	editor := prompt.NewEditor(prompt.EditorOptions{
+		Whole: p.o.Whole, Complete: p.complete, Typed: p.o.Typed, Suspend: p.suspend,
+		Theme: draw.NewTheme(p.o.Profile, draw.ParseBackground(p.t.env.Get("COLORFGBG"))),
+	})
+	running, interrupt := context.WithCancel(p.ctx)
+	p.running = running
+	p.endLine()
+	p.program.Send(promptChange(func(m *promptModel) (note tea.Cmd) {
+		if m.discarded {
+			note = tea.Println("Ctrl+C also discarded the keys that were typed ahead.")
+		}
+		m.interrupt() // releases the previous context
+		m.editor, m.interrupt, m.discarded = editor, interrupt, false
+		return tea.Batch(note, m.forward(m.size))
+	}))
+	return editor
+}
 
-// featureQuery matches the requests for a mode and for the keyboard protocol.
-var featureQuery = regexp.MustCompile(`\x1b\[\?(\d+\$p|u)`)
-
-// Write implements io.Writer.
-func (t noQueries) Write(b []byte) (int, error) {
-	if _, err := t.File.Write(featureQuery.ReplaceAll(b, nil)); err != nil {
-		return 0, err
+// complete asks the goroutine of Read for completions, so that they are never computed while an input runs.
+func (p *Prompt) complete(text string, at int) (from int, list []Completion) {
+	answered := make(chan struct{})
+	call := func() {
+		defer close(answered)
+		from, list = p.o.Complete(text, at)
 	}
-	return len(b), nil
+	select {
+	case p.calls <- call:
+		<-answered
+	case <-p.done:
+	}
+	return from, list
+}
+
+func (p *Prompt) suspend() tea.Cmd {
+	if !hasShell() {
+		return nil
+	}
+	return toShell(p.ctx, p.o.In)
+}
+
+// echo adds an input to the scrollback.
+func (p *Prompt) echo(text string) {
+	var lines, styled bytes.Buffer
+	for i, l := range draw.HighlightGo(text) {
+		lines.WriteString(prompt.Marker(i) + l + "\n")
+	}
+	to := &inkWriter{Writer: &colorprofile.Writer{Forward: &styled, Profile: p.o.Profile}}
+	_, _ = lines.WriteTo(to) // a buffer does not fail
+	p.endLine()
+	p.print(styled.Bytes())
+}
+
+// Step is like the function Step, on the terminal of the prompt.
+func (p *Prompt) Step(o StepOptions) error {
+	ctx, cancel := context.WithCancel(p.ctx)
+	defer cancel()
+	o.In, o.Env = p.o.In, p.o.Env
+	stepper, err := o.model(ctx)
+	if err != nil {
+		return err
+	}
+	p.program.Send(promptChange(func(m *promptModel) tea.Cmd {
+		m.stepper, stepper.w, stepper.h = stepper, m.size.Width, m.size.Height
+		return tea.Batch(stepper.Init(), m.forward(tea.ColorProfileMsg{Profile: p.o.Profile}))
+	}))
+	select {
+	case <-p.closed:
+	case <-p.done:
+		err = p.err
+	}
+	cancel()
+	stepper.jobs.wait()
+	return err
 }

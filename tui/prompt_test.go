@@ -36,7 +36,7 @@ func startPrompt(t *testing.T, w, h int, typed ...string) (d *driver, got *[]str
 	d.run(func(ctx context.Context, in io.Reader, _ io.Writer) error {
 		defer slave.Close()
 		go func() { _, _ = io.Copy(master, in) }() // returns when the driver's input is closed
-		p, ok := NewPrompt(PromptOptions{
+		p, ok := OpenPrompt(ctx, PromptOptions{
 			Whole: func(text string) bool { return strings.Count(text, "{") == strings.Count(text, "}") },
 			Complete: func(text string, at int) (int, []Completion) {
 				from := strings.LastIndexAny(text[:at], " .(") + 1
@@ -58,8 +58,9 @@ func startPrompt(t *testing.T, w, h int, typed ...string) (d *driver, got *[]str
 			t.Error("there is no terminal")
 			return nil
 		}
+		defer p.Close()
 		for {
-			text, err := p.Read(ctx)
+			text, err := p.Read(nil, nil)
 			if err == io.EOF {
 				return nil
 			}

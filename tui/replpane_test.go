@@ -85,6 +85,10 @@ func (*fakeConsole) Peek(context.Context, program.Peek) (*program.Peeked, error)
 
 func (*fakeConsole) AcceptNames(*idnames.Table) {}
 
+func (*fakeConsole) Printed() <-chan struct{} { return nil }
+
+func (*fakeConsole) Flush() {}
+
 func (*fakeConsole) Scope() syntax.Scope { return syntax.Scope{} }
 
 func (*fakeConsole) Offer(context.Context, *live.Failure) error { return nil }

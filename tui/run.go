@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/lineinput"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
@@ -105,6 +106,8 @@ type StepOptions struct {
 	Repeat *Repeat
 	// Finding, if set, is shown instead of Entries.
 	Finding *FindingRuns
+	// Lines has the lines of In if the caller is already reading them. It requires Plain.
+	Lines <-chan lineinput.Line
 
 	In            io.Reader
 	Out           io.Writer
@@ -178,18 +181,33 @@ func Run(ctx context.Context, o Options) error {
 
 // Step is the stepper on a recorded run. It returns when the learner quits or the context ends.
 func Step(ctx context.Context, o StepOptions) error {
-	set := newSettings(o.Env, "", o.NoMotion, o.NoMouse)
-	set.tty, set.console, set.enough, set.translate = o.In, o.Console, o.Enough, program.Clojure
+	set := o.settings()
 	t := terminal{o.In, o.Out, set.env, o.Plain, o.Width, o.Height, o.Profile}
-	recording := o.recording(set.env)
 	if t.isPlain() {
+		options := t.plainOptions(set)
+		options.Lines = o.Lines
 		opening := plain.Opening{Note: o.Note, Predict: o.Predict, Finding: o.Finding}
-		return plain.Recording(ctx, t.plainOptions(set), recording, opening)
+		return plain.Recording(ctx, options, o.recording(set.env), opening)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	m := newModel(set, &jobs{ctx: ctx})
-	s := newRecordingScreen(m.window, recording)
+	m, err := o.model(ctx)
+	if err != nil {
+		return err
+	}
+	return t.run(ctx, m, cancel)
+}
+
+func (o StepOptions) settings() settings {
+	set := newSettings(o.Env, "", o.NoMotion, o.NoMouse)
+	set.tty, set.console, set.enough, set.translate = o.In, o.Console, o.Enough, program.Clojure
+	return set
+}
+
+// model returns the full-screen stepper.
+func (o StepOptions) model(ctx context.Context) (*model, error) {
+	m := newModel(o.settings(), &jobs{ctx: ctx})
+	s := newRecordingScreen(m.window, o.recording(m.set.env))
 	m.open(s)
 	m.start, m.notice = s.start, o.Note
 	if len(s.Travel.Modules) == 0 {
@@ -199,11 +217,9 @@ func Step(ctx context.Context, o StepOptions) error {
 		s.showFinding(o.Finding)
 	}
 	if o.Predict {
-		if err := s.quiz.begin(); err != nil {
-			return err
-		}
+		return m, s.quiz.begin()
 	}
-	return t.run(ctx, m, cancel)
+	return m, nil
 }
 
 // settings are what the program knows about its surroundings.

@@ -33,9 +33,15 @@ type window struct {
 	playbacks int               // how many playbacks have started
 	faster    int               // by how many steps of speeds more than the usual one it plays
 	inClojure bool              // code is shown in Clojure
+	quitting  bool              // the user has quit
 
 	// linkTo returns the function that opens a lesson, or nil if that is not possible.
 	linkTo func(*lessons.Lesson) func() tea.Cmd
+}
+
+func (u *window) quit() tea.Cmd {
+	u.quitting = true
+	return tea.Quit
 }
 
 // A screen fills the window, and owns its state and its keys.

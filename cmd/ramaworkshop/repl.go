@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -71,6 +72,9 @@ func newRepl(f *flags) *cobra.Command {
 				In: cmd.InOrStdin(), Out: cmd.OutOrStdout(), Err: cmd.ErrOrStderr(), Plain: f.plain, Interrupts: interrupts,
 				Escape: func(w io.Writer) io.Writer { return &escaper{w: w} },
 			}, o)
+			if errors.Is(err, repl.ErrInterrupted) {
+				return exit(interrupted{syscall.SIGINT}.say(err))
+			}
 			if errors.Is(err, repl.ErrFailed) {
 				return exit(exitNotYet)
 			}

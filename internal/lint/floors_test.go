@@ -90,6 +90,7 @@ var floors = map[string]int{
 	"cluster/deploy/bundle":        6,
 	"cluster/worker/process":       6,
 	"engine/placement":             1,
+	"internal/lineinput":           1,
 	"internal/textfile":            1,
 	"internal/timelimit":           1,
 	"internal/library":             1,

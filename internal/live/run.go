@@ -104,6 +104,13 @@ func Open(ctx context.Context, o Options) (*Run, error) {
 // Close ends the run.
 func (r *Run) Close() { r.p.close() }
 
+// Printed receives a signal when code that runs between inputs, such as the callback of a proxy, may have printed. The
+// receiver must then call Flush. An input or a reload can replace the channel.
+func (r *Run) Printed() <-chan struct{} { return r.p.session.Printed() }
+
+// Flush emits what has been printed since the last input. It does not wait.
+func (r *Run) Flush() { r.p.session.Flush() }
+
 func (r *Run) note(format string, args ...any) {
 	r.o.Emit(Output{Kind: Note, Text: fmt.Sprintf(format, args...)})
 }

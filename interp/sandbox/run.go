@@ -20,6 +20,7 @@ type Run struct {
 
 	allowance time.Duration // see Work.Allowance
 	expired   chan struct{} // closed when the child reports that it has reached its limit
+	arrived   chan struct{} // see Arrived
 
 	stopOnce sync.Once
 	waitOnce sync.Once
@@ -38,6 +39,7 @@ func newRun(s *Sandbox, p *process, limit, grace time.Duration) *Run {
 	return &Run{
 		box: s, p: p, limit: limit, grace: grace, began: time.Now(),
 		frames: make(chan Frame, 64), stop: make(chan struct{}), expired: make(chan struct{}),
+		arrived: make(chan struct{}, 1),
 	}
 }
 
@@ -50,6 +52,9 @@ func (r *Run) begin(ctx context.Context) {
 // Frames are what the job sends, and what the program prints, until the child has ended. Who
 // wants them must read them to the end before calling Wait.
 func (r *Run) Frames() <-chan Frame { return r.frames }
+
+// Arrived receives a signal after one or more frames have been added to Frames.
+func (r *Run) Arrived() <-chan struct{} { return r.arrived }
 
 // Send sends a frame to the job.
 func (r *Run) Send(kind byte, data []byte) error { return r.p.frames.write(kind, data) }
@@ -103,6 +108,10 @@ func (r *Run) take(f Frame) {
 	default:
 		r.mu.Unlock()
 		r.frames <- f
+		select {
+		case r.arrived <- struct{}{}:
+		default:
+		}
 		return
 	}
 	r.mu.Unlock()

@@ -36,7 +36,8 @@ func (p *workshopMode) watch([]string) error {
 		select {
 		case <-p.ctx.Done():
 			return nil
-		case <-p.lines:
+		case l := <-p.Lines:
+			p.accept(l)
 			stop()
 			p.settle()
 			p.say("Stopped watching.")

@@ -64,10 +64,10 @@ func (p *plain) stopClusterCommands() {
 // Cluster runs the prompt of a real cluster until the user leaves it.
 func Cluster(ctx context.Context, o Options, c *subject.Cluster) error {
 	p := newPlain(o, c)
-	defer p.attach(ctx, p.In, p.Out)()
-	defer p.closeLive()
-	if !p.startLive(c.Prompt().Source, c.Prompt().Commands) {
-		return errors.New("the prompt could not start")
-	}
-	return cmp.Or(p.prompt(nil), p.err, context.Cause(ctx))
+	return p.attached(ctx, func() error {
+		if !p.startLive(c.Prompt().Source, c.Prompt().Commands) {
+			return errors.New("the prompt could not start")
+		}
+		return cmp.Or(p.prompt(nil), p.err, context.Cause(ctx))
+	})
 }

@@ -1,7 +1,6 @@
 package plain
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +10,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
-	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -65,6 +63,10 @@ func (p *plain) startLive(s subject.Source, commands *clustercmd.Runner) bool {
 }
 
 func (p *plain) sayOutput(o live.Output) {
+	if p.atMarker {
+		p.atMarker = false
+		p.say("")
+	}
 	switch o.Kind {
 	case live.Printed:
 		fmt.Fprint(p.out, draw.Sanitize(o.Text))
@@ -164,8 +166,8 @@ func (p *plain) promptWith(failure subject.Failure) error {
 	defer p.stopClusterCommands()
 	p.say("Code that runs for more than %v is interrupted. Ctrl+C quits the workshop.", plainInputLimit)
 	for {
-		text, ok := syntax.Next(p.live.Scope(), p.readInputLine)
-		if !ok && (text == "" || p.ctx.Err() != nil) {
+		text, ok := p.readInput()
+		if !ok && (text == "" || p.ctx.Err() != nil || p.err != nil) {
 			return nil
 		}
 		switch word := p.enterLive(text); {
@@ -177,16 +179,6 @@ func (p *plain) promptWith(failure subject.Failure) error {
 			return nil
 		}
 	}
-}
-
-func (p *plain) readInputLine(continued bool) (string, bool) {
-	marker := "prompt"
-	if continued {
-		marker = "more"
-	} else if c := p.live.commands; c != nil {
-		marker = spoken(cmp.Or(c.Status(), marker))
-	}
-	return p.readLine(marker + "> ")
 }
 
 // enterLive runs an input, and returns its live.Outcome.Word, or live.Exit if the run has ended.

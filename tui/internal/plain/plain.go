@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/lineinput"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
@@ -22,7 +23,8 @@ type Options struct {
 	Out               io.Writer
 	Console           prompt.Config
 	RunMain, StepMain subject.Runner
-	Scripted          bool // In is not a terminal
+	Scripted          bool                  // In is not a terminal
+	Lines             <-chan lineinput.Line // the lines of In, or nil if nothing reads them yet
 }
 
 // plain is the workshop in lines: words are typed, sentences come back. Nothing is drawn, nothing
@@ -44,6 +46,9 @@ type plain struct {
 	live    *plainRun // nil until the prompt is opened
 	cluster plainCommands
 	browsed browsed
+
+	refusedLines int  // the number of lines that were too long
+	atMarker     bool // the output ends with the marker of a prompt
 
 	predict     *stepper.Prediction // nil while nothing is predicted
 	predictOnly bool                // the program ends with it
@@ -100,9 +105,13 @@ func Recording(ctx context.Context, o Options, r *subject.Recording, opening Ope
 // loop reads words and does what they say, until the end of the input, the word quit, or the end
 // of the context.
 func (p *plain) loop(ctx context.Context, hello func()) error {
-	defer p.attach(ctx, p.In, p.Out)()
-	defer p.closeLive()
-	hello()
+	return p.attached(ctx, func() error {
+		hello()
+		return p.readCommands(ctx)
+	})
+}
+
+func (p *plain) readCommands(ctx context.Context) error {
 	for p.err == nil {
 		fmt.Fprint(p.out, "> ")
 		select {
@@ -111,13 +120,16 @@ func (p *plain) loop(ctx context.Context, hello func()) error {
 		case files := <-p.saves:
 			p.say("")
 			p.saved(files)
-		case l, ok := <-p.lines:
+		case l, ok := <-p.Lines:
 			if !ok {
 				if p.predict != nil {
 					p.say("")
 					_ = p.endPredict()
 				}
 				return p.err
+			}
+			if !p.accept(l) {
+				continue
 			}
 			take := func(l string) error {
 				if m := browseInput.FindStringSubmatch(l); m != nil { // the spaces in a key matter
@@ -128,25 +140,10 @@ func (p *plain) loop(ctx context.Context, hello func()) error {
 			if p.predict != nil {
 				take = p.predicted
 			}
-			if err := take(l); errors.Is(err, errQuit) {
+			if err := take(l.Text); errors.Is(err, errQuit) {
 				return nil
 			}
 		}
 	}
 	return p.err
-}
-
-// readLine prints a marker, and returns the next line of input. ok is false at the end of the input.
-func (p *plain) readLine(marker string) (line string, ok bool) {
-	fmt.Fprint(p.out, marker)
-	for {
-		select {
-		case o := <-p.cluster.output:
-			p.sayOutput(o)
-		case <-p.ctx.Done():
-			return "", false
-		case line, ok = <-p.lines:
-			return line, ok && p.err == nil
-		}
-	}
 }

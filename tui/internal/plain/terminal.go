@@ -1,72 +1,24 @@
 package plain
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
-	"github.com/muesli/cancelreader"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
-// terminal reads lines and writes sentences.
+// terminal writes sentences.
 type terminal struct {
-	ctx   context.Context // of the loop, which runs and ends with it
-	out   io.Writer
-	lines <-chan string
-	err   error // of writing
-	md    markdown.Renderer
-}
-
-// attach connects to the terminal, and reads its input until stop is called.
-func (p *terminal) attach(ctx context.Context, in io.Reader, out io.Writer) (stop func()) {
-	if in == nil {
-		in = os.Stdin
-	}
-	if out == nil {
-		out = os.Stdout
-	}
-	p.ctx, p.out = ctx, out
-	return p.read(in)
-}
-
-// read tells the lines of the input. stop ends it, where the input lets itself be interrupted.
-func (p *terminal) read(in io.Reader) (stop func()) {
-	lines, done, quit := make(chan string), make(chan struct{}), make(chan struct{})
-	p.lines = lines
-	r, err := cancelreader.NewReader(in)
-	if err == nil {
-		in = r
-	}
-	go func() { // the only one that sends on lines, and so closes it
-		defer close(done)
-		defer close(lines)
-		s := bufio.NewScanner(in)
-		for s.Scan() {
-			select {
-			case lines <- s.Text():
-			case <-quit:
-				return
-			}
-		}
-	}()
-	return func() {
-		close(quit)
-		if err != nil {
-			return
-		}
-		if r.Cancel() {
-			<-done
-		}
-		_ = r.Close()
-	}
+	ctx context.Context // of the loop, which runs and ends with it
+	out io.Writer
+	err error // of reading or writing
+	md  markdown.Renderer
 }
 
 // say writes a line. Signs that a screen reader would spell out are words.

@@ -16,8 +16,7 @@ import (
 func Tour(ctx context.Context, o Options) error {
 	t := subject.NewTour()
 	p := newPlain(o, t)
-	defer p.attach(ctx, o.In, o.Out)()
-	return p.tour(t)
+	return p.attached(ctx, func() error { return p.tour(t) })
 }
 
 // tour presents the tour as text, and waits for a line of input after each step.

@@ -343,6 +343,9 @@ func (o *Offer) rows(w, limit int) (out []string) {
 // Value returns the text.
 func (m *Editor) Value() string { return m.buf.text }
 
+// Done reports whether the user has submitted the text or ended the input.
+func (m *Editor) Done() bool { return m.done }
+
 // EOF reports whether the user has ended the input with ctrl+d.
 func (m *Editor) EOF() bool { return m.eof }
 

@@ -28,6 +28,8 @@ type Console interface {
 	Complete(ctx context.Context, text string, cursor int) (from int, list []live.Completion)
 	Hint(ctx context.Context, text string) live.Hint
 	Peek(ctx context.Context, request program.Peek) (*program.Peeked, error)
+	Printed() <-chan struct{}
+	Flush()
 	Scope() syntax.Scope
 	State() (live.State, error)
 	Close()

@@ -135,6 +135,8 @@ func (w *worker) runNext(c Console) error {
 	if next.do == nil {
 		select {
 		case <-w.wake:
+		case <-c.Printed():
+			c.Flush()
 		case <-w.ctx.Done():
 		}
 		return w.ctx.Err()

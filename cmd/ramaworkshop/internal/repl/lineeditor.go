@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -14,13 +15,23 @@ import (
 func (r *repl) loadHistory() []string {
 	texts, err := r.History.Texts()
 	if err != nil {
-		fmt.Fprintln(r.err, "Could not read the input history:", err)
+		fmt.Fprintln(r.term.Escape(r.term.Err), "Could not read the input history:", err)
 	}
 	return texts
 }
 
 // prompt runs the interactive loop. Ctrl+C interrupts the code that is running, but does not end the loop.
 func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
+	life, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	loaded := context.AfterFunc(p.Running(), func() { cancel(cmp.Or(context.Cause(ctx), ErrInterrupted)) })
+	if err := r.open(life, p.Writer(r.term.Out), p.Writer(r.term.Err)); err != nil {
+		return cmp.Or(context.Cause(life), err)
+	}
+	defer r.run.Close()
+	if !loaded() {
+		return cmp.Or(context.Cause(ctx), ErrInterrupted)
+	}
 	keys, restore, err := r.term.Interrupts(ctx, true)
 	if err != nil {
 		return err
@@ -30,7 +41,8 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 		"through the last call.")
 	last := ""
 	for {
-		text, err := p.Read(ctx)
+		text, err := p.Read(r.run.Printed(), r.run.Flush)
+		r.out.midLine = false // Read has ended the line
 		if err == io.EOF {
 			return nil
 		}
@@ -47,7 +59,11 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 			}
 		}
 		last = text
-		if outcome, err := r.enter(ctx, keys, text, nil); err != nil || outcome.Word == live.Exit {
+		outcome, err := r.enter(p.Running(), keys, text)
+		if err == nil && outcome.Word == live.Step {
+			err = r.step(p.Step)
+		}
+		if err != nil || outcome.Word == live.Exit {
 			return err
 		}
 	}

@@ -3,6 +3,7 @@ package repl
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -35,6 +36,9 @@ type Terminal struct {
 	Interrupts func(ctx context.Context, interactive bool) (keys chan os.Signal, restore func(), err error)
 }
 
+// ErrInterrupted means that the user pressed Ctrl+C while the source files were loading.
+var ErrInterrupted = errors.New("interrupted")
+
 // ErrFailed means that the REPL could not load its source files, or that a line of non-interactive input failed. The
 // details have already been printed.
 var ErrFailed = live.ErrFailed
@@ -54,10 +58,16 @@ type repl struct {
 type lineWriter struct {
 	w       io.Writer
 	midLine bool
+	// atMarker is set while the output ends with the marker of a prompt. Further output starts on a new line.
+	atMarker bool
 }
 
 // Write implements io.Writer.
 func (l *lineWriter) Write(b []byte) (int, error) {
+	if l.atMarker {
+		l.atMarker = false
+		fmt.Fprintln(l.w)
+	}
 	if len(b) > 0 {
 		l.midLine = b[len(b)-1] != '\n'
 	}
@@ -73,30 +83,34 @@ func (l *lineWriter) endLine() {
 
 // Run evaluates inputs until the user exits or the input ends.
 func Run(ctx context.Context, t Terminal, o Options) error {
-	r := &repl{Options: o, term: t, out: &lineWriter{w: t.Out}, err: t.Escape(t.Err)}
-	r.printed, o.Emit, o.Stderr = t.Escape(r.out), r.print, r.err
-	o.Scripted = !r.isInteractive(t.In)
-	var err error
-	if r.run, err = live.Open(ctx, o.Options); err != nil {
-		return err
-	}
-	defer r.run.Close()
-	if !o.Scripted && o.Cluster != nil && o.Cluster.Selection().Connected {
-		fmt.Fprintf(r.err, "Inputs run on the real cluster at %s, and cannot be undone. Enter disconnect to leave it.\n",
-			o.Address)
-	}
-	if !r.term.Plain {
+	r := &repl{Options: o, term: t}
+	r.Scripted = !r.isInteractive(t.In)
+	if !t.Plain {
 		complete := func(text string, cursor int) (int, []live.Completion) { return r.run.Complete(ctx, text, cursor) }
-		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: syntax.Whole, Complete: complete, Typed: r.loadHistory()})
+		p, ok := tui.OpenPrompt(ctx, tui.PromptOptions{Whole: syntax.Whole, Complete: complete, Typed: r.loadHistory()})
 		if ok {
-			return r.prompt(ctx, p)
+			return cmp.Or(r.prompt(ctx, p), p.Close())
 		}
 	}
-	return r.runLines(ctx, t.In)
+	return r.runLines(ctx)
 }
 
-// enter runs text until it ends or Ctrl+C is pressed. If lines is not nil, the stepper reads its commands from it.
-func (r *repl) enter(ctx context.Context, keys <-chan os.Signal, text string, lines <-chan line) (live.Outcome, error) {
+// open loads the source files. The caller must close r.run.
+func (r *repl) open(ctx context.Context, out, errOut io.Writer) (err error) {
+	r.out, r.err = &lineWriter{w: out}, r.term.Escape(errOut)
+	r.printed, r.Emit, r.Stderr = r.term.Escape(r.out), r.print, r.err
+	if r.run, err = live.Open(ctx, r.Options.Options); err != nil {
+		return err
+	}
+	if !r.Scripted && r.Cluster != nil && r.Cluster.Selection().Connected {
+		fmt.Fprintf(r.err, "Inputs run on the real cluster at %s, and cannot be undone. Enter disconnect to leave it.\n",
+			r.Address)
+	}
+	return nil
+}
+
+// enter runs text until it ends, ctx is canceled or an interrupt arrives on keys.
+func (r *repl) enter(ctx context.Context, keys <-chan os.Signal, text string) (live.Outcome, error) {
 	defer func() {
 		select {
 		case <-keys: // a further Ctrl+C was also meant for this input
@@ -118,9 +132,6 @@ func (r *repl) enter(ctx context.Context, keys <-chan os.Signal, text string, li
 	r.out.endLine()
 	stop()
 	<-watched
-	if err == nil && outcome.Word == live.Step {
-		err = r.step(ctx, lines)
-	}
 	return outcome, err
 }
 
@@ -146,9 +157,8 @@ func (r *repl) print(o live.Output) {
 	}
 }
 
-// step opens the stepper on the journal of the latest input. If lines is not nil, the stepper reads its commands from
-// that channel.
-func (r *repl) step(ctx context.Context, lines <-chan line) error {
+// step calls show to open the stepper on the journal of the latest input.
+func (r *repl) step(show func(tui.StepOptions) error) error {
 	s, err := r.run.State()
 	if err != nil {
 		return err
@@ -161,14 +171,8 @@ func (r *repl) step(ctx context.Context, lines <-chan line) error {
 	if more {
 		title += " …"
 	}
-	o := tui.StepOptions{
+	return show(tui.StepOptions{
 		Title: title, Before: s.Before, Entries: s.Entries, Note: s.Note, Ran: s.Files,
 		Source: tui.Source{Name: s.Source.Name, Text: string(s.Source.Text)},
-	}
-	if o.Plain = r.term.Plain || lines != nil; lines != nil {
-		in := &lineReader{lines: lines, done: make(chan struct{})}
-		defer close(in.done)
-		o.In = in
-	}
-	return tui.Step(ctx, o)
+	})
 }
