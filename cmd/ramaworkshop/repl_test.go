@@ -3,7 +3,6 @@
 package main
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -18,8 +17,7 @@ func TestPromptKeys(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
 	w := openWindow(t, "ramaworkshop", "repl").awaitText("Ctrl+D to exit")
-	// Wait for the next prompt, because the one that is closing ignores keys.
-	w.press("x := 20 + 1\r").awaitText(fmt.Sprintf("%-80s\n>", "> x := 20 + 1")).press("x * 2\r").awaitText("42")
+	w.press("x := 20 + 1\rx * 2\r").awaitText("42")
 	w.press("fmt.Print(\"run\", \"ning\"); for {}\r").awaitText("running").press("\x03").awaitText("Stopped.")
 	w.press("x * 3\r").awaitText("63")
 	// Test Ctrl+C during a channel receive, which cannot be interrupted. The sleep gives the receive time to start

@@ -47,9 +47,11 @@ func Read(ctx context.Context, in io.Reader, limit int) <-chan Line {
 	go func() {
 		defer close(lines)
 		s.in = bufio.NewReader(in)
-		for s.err = s.decode(); s.err == nil; {
+		s.err = s.decode()
+		for s.err == nil {
 			line := s.next()
-			if s.err != nil && line.Text == "" || !send(ctx, lines, line) {
+			atEnd := s.err != nil && line == Line{}
+			if atEnd || !send(ctx, lines, line) {
 				break
 			}
 		}
@@ -96,8 +98,9 @@ func (s *scanner) next() Line {
 	var text []byte
 	for {
 		var b byte
-		if b, s.err = s.in.ReadByte(); s.err == io.EOF {
-			return Line{Text: string(text)}
+		b, s.err = s.in.ReadByte()
+		if s.err == io.EOF {
+			return s.whole(text)
 		} else if s.err != nil {
 			return Line{} // a part of a line could mean something else than the whole
 		}

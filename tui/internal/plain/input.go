@@ -42,7 +42,7 @@ func (p *plain) accept(l lineinput.Line) bool {
 	return l.Err == nil
 }
 
-// readLine prints a marker, and returns the next line of input that is not refused. ok is false at the end of the input.
+// readLine prints a marker, and returns the next line that is not refused. ok is false at the end of the input.
 func (p *plain) readLine(marker string) (line string, ok bool) {
 	for {
 		l, ok := p.awaitLine(marker)
