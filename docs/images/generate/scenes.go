@@ -31,7 +31,7 @@ func (r *recorder) save(id string, text []byte) string {
 // recordDemo records the tour as the animation demo.svg.
 func (r *recorder) recordDemo() {
 	const enter, left, right = "\r", "\x1b[D", "\x1b[C"
-	t := r.start(80, 24, "tour")
+	t := r.start(80, 24, "tour", "--no-motion")
 	defer t.close()
 	step := func(key string, times int, caption string) {
 		for range times {
@@ -135,6 +135,7 @@ func Main(ctx context.Context) error {
 func (r *recorder) recordCluster() {
 	defer r.run(r.command(context.WithoutCancel(r.ctx), "cluster", "down"))
 	r.run(r.command(r.ctx, "cluster", "up"))
+	r.recordInspector()
 	e := exercises.All().Find(quickStart)
 	r.run(r.command(r.ctx, "deploy", "--action", "launch", "--source", r.save(e.ID, e.Solution),
 		"--replication-factor", "3"))
@@ -151,6 +152,29 @@ func (r *recorder) recordCluster() {
 	r.run(r.command(r.ctx, "cluster", "kill", "node1"))
 	t.await("replacing node1").await("✗ node1").await("under-replicated").capture(0, "")
 	r.pictures["failover.svg"] = t.svg("A failover after a node was killed")
+}
+
+// recordInspector takes a screenshot of a profile of the to-do app after another client has changed it. It needs a
+// running cluster, and leaves no module on it.
+func (r *recorder) recordInspector() {
+	const module = "TodoAppModule"
+	e := exercises.All().Find("remove-list")
+	r.run(r.command(r.ctx, "deploy", "--action", "launch", "--source", r.save(e.ID, e.Solution), "--tasks", "8"))
+	defer r.run(r.command(r.ctx, "destroy", module))
+	send := func(format string, args ...any) {
+		r.run(r.command(r.ctx, "append", module, "*userDepot", fmt.Sprintf(format, args...)))
+	}
+	for _, name := range strings.Fields("Alice Bob Carol Dave Erin Frank Grace Heidi Ivan Judy") {
+		send("CreateUser{NewUUID(), %q, %q}", strings.ToLower(name), name)
+	}
+	send(`CreateList{NewUUID(), "bob", "At work"}`)
+	send(`EditProfileField{"bob", "location", "Oslo"}`)
+	t := r.start(100, 22, "inspect")
+	defer t.close()
+	t.await("sampled at").press("2", "/", "bob", "\r").await(`"location" +"Oslo"`)
+	send(`EditProfileField{"bob", "location", "Lima"}`)
+	t.await(`was "Oslo"`).capture(0, "")
+	r.pictures["inspector.svg"] = t.svg("The inspector marks a field that another client has just changed")
 }
 
 // httpAddress returns the address of the web UI of a node of the local cluster.

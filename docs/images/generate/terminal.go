@@ -26,7 +26,6 @@ type terminal struct {
 
 // start runs ramaworkshop in a terminal of w by h cells.
 func (r *recorder) start(w, h int, args ...string) *terminal {
-	args = append(args, "--no-motion")
 	t := &terminal{recorder: r, cmd: r.command(r.ctx, args...), screen: vt10x.New(vt10x.WithSize(w, h))}
 	var err error
 	if t.tty, err = pty.StartWithSize(t.cmd, &pty.Winsize{Cols: uint16(w), Rows: uint16(h)}); !r.ok(err) {
@@ -60,7 +59,7 @@ func (t *terminal) hasTrueColor() bool {
 
 // open starts the workshop, and opens an exercise.
 func (r *recorder) open(id string, w, h int) *terminal {
-	t := r.start(w, h)
+	t := r.start(w, h, "--no-motion")
 	if strings.Contains(t.screen.String(), "skip the tour") {
 		t.press("\x1b")
 	}
