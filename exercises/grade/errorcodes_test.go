@@ -92,13 +92,13 @@ func TestUnknownErrorCodePanics(t *testing.T) {
 }
 
 func TestErrorCodesAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../docs/dev/authoring.md")
+	page, err := os.ReadFile("../../docs/dev/graders.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, code := range errcode.All() {
 		if !strings.Contains(string(page), "`"+string(code)+"`") {
-			t.Errorf("docs/dev/authoring.md does not list the error code %s", code)
+			t.Errorf("docs/dev/graders.md does not list the error code %s", code)
 		}
 	}
 }

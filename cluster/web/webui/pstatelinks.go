@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 )
 
-// This file converts places and positions in a PState to URLs, and back. docs/cluster/monitoring.md lists the
+// This file converts places and positions in a PState to URLs, and back. docs/cluster/web-ui.md lists the
 // parameters.
 
 // Servers and proxies limit the size of a URL. A key that needs more than maxURLKeyBytes is therefore written as its
