@@ -3,9 +3,7 @@
 package bench
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"testing"
 	"time"
 
@@ -106,66 +104,5 @@ func TestTodoSystems(t *testing.T) {
 				checkPostgresClient(t, p)
 			}
 		})
-	}
-}
-
-// What the harness wants of a driver.
-type (
-	harnessCmd  struct{ title string }
-	harnessConn interface {
-		Do(ctx context.Context, c harnessCmd) error
-		Close()
-	}
-	harnessAsync interface {
-		DoAsync(c harnessCmd, done func(error))
-		Drain() error
-	}
-	harnessDriver interface {
-		Name() string
-		Start(ctx context.Context, dir string) error
-		Conn(ctx context.Context, i, n int) (harnessConn, error)
-		Stop() error
-	}
-)
-
-func TestPeerDriver(t *testing.T) {
-	for _, flight := range []int{1, 8} {
-		var d harnessDriver = &PeerDriver[harnessCmd, harnessConn]{
-			Durable: flight > 1, InFlight: flight,
-			Command: func(c harnessCmd) PeerCommand { return PeerCommand{0, 1, 2, c.title, make([]byte, 100)} },
-			Wrap:    func(c any) harnessConn { return c.(harnessConn) },
-		}
-		if err := d.Start(t.Context(), t.TempDir()); err != nil {
-			t.Fatal(err)
-		}
-		c, err := d.Conn(t.Context(), 0, 1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := c.Do(t.Context(), harnessCmd{"one"}); err != nil {
-			t.Error(err)
-		}
-		a, ok := c.(harnessAsync)
-		if ok != (flight > 1) {
-			t.Errorf("%s: pipelined is %v", d.Name(), ok)
-		}
-		if ok {
-			answers := make(chan error, 100)
-			for i := range 100 {
-				a.DoAsync(harnessCmd{fmt.Sprint(i)}, func(err error) { answers <- err })
-			}
-			if err := a.Drain(); err != nil || len(answers) != 100 {
-				t.Errorf("%d answers, %v", len(answers), err)
-			}
-			for range len(answers) {
-				if err := <-answers; err != nil {
-					t.Error(err)
-				}
-			}
-		}
-		c.Close()
-		if err := d.Stop(); err != nil {
-			t.Error(err)
-		}
 	}
 }

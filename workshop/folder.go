@@ -364,13 +364,3 @@ func (f *Folder) Changed(e *exercises.Exercise) bool {
 	p, err := f.program(e)
 	return err == nil && !p.equal(f.start(e))
 }
-
-// ExerciseAt returns the exercise whose file a path is, nil when it is none.
-func (f *Folder) ExerciseAt(path string) *exercises.Exercise {
-	for _, e := range f.Catalog.Exercises {
-		if f.File(e) == path {
-			return e
-		}
-	}
-	return nil
-}

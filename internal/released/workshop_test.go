@@ -119,8 +119,9 @@ func checkUnchanged(t *testing.T, dir, original string, f *workshop.Folder) {
 				continue
 			}
 			compared++
-			e := f.ExerciseAt(filepath.Join(dir, rel))
-			untouched := e != nil && string(want) == string(released.Find(e.ID).Start)
+			untouched := slices.ContainsFunc(f.Catalog.Exercises, func(e *exercises.Exercise) bool {
+				return f.File(e) == filepath.Join(dir, rel) && string(want) == string(released.Find(e.ID).Start)
+			})
 			if string(got) != string(want) && !untouched {
 				t.Errorf("%s has changed", rel)
 			}
