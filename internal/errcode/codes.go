@@ -9,7 +9,7 @@ func define(c Code) Code {
 	return c
 }
 
-// All returns every code. docs/dev/authoring.md lists them.
+// All returns every code. docs/dev/graders.md lists them.
 func All() []Code { return slices.Clone(all) }
 
 // Errors of clients.
