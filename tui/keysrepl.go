@@ -81,7 +81,7 @@ func (d *promptDock) keys() []*action {
 			id: "repl.delete", keys: []string{"ctrl+d"}, in: scope.Repl,
 			long: "delete a character, or close an empty prompt; editing follows readline",
 			do: onPane(func(p *prompt.Pane) {
-				if p.Text() == "" {
+				if p.IsEmpty() {
 					d.close()
 				}
 				p.Update(tea.KeyPressMsg{Code: tea.KeyDelete})

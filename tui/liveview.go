@@ -83,7 +83,7 @@ func (d *promptDock) render(r rect) ([]string, *tea.Cursor) {
 	title, status := draw.Muted.Render(" "+promptTitle+" "), "try your code: append, select, crash"
 	if d.isFocused() {
 		title = draw.Focused.Render(draw.HereGlyph + promptTitle + " ")
-		if l.pane.Text() == "" && l.pane.Overflows(r.w-2, r.h-1) {
+		if l.pane.IsEmpty() && l.pane.Overflows(r.w-2, r.h-1) {
 			title += draw.Notice.Render("↑ pgup for more ")
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // Typed is the REPL's input history. It is stored in the workshop folder. Outside a workshop folder, no history is
@@ -59,7 +60,7 @@ func (t Typed) Texts() (out []string, err error) {
 
 // Add appends a REPL input to the history file. Several processes may call Add concurrently.
 func (t Typed) Add(text string) error {
-	if t.path == "" {
+	if t.path == "" || len(text) > textfile.MaxFile { // the prompt refuses such an input
 		return nil
 	}
 	f, err := os.OpenFile(t.path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, private)

@@ -26,13 +26,13 @@ type Hint struct {
 // goSelect matches the start of a select on a TestPState in Go, such as "p.Select(".
 var goSelect = regexp.MustCompile(`^(\w+)\.Select(?:One)?\(`)
 
-// maxHinted is the size in bytes above which an input gets no hint.
-const maxHinted = 8 << 10
+// MaxHinted is the size in bytes above which an input gets no hint.
+const MaxHinted = 8 << 10
 
 // Hint previews a partly typed input. It only looks at the recorded state of a simulation.
 func (r *Run) Hint(ctx context.Context, text string) (h Hint) {
 	p := r.p
-	if !r.o.Simulated || r.usesRealData() || p.exited || len(text) > maxHinted {
+	if !r.o.Simulated || r.usesRealData() || p.exited || len(text) > MaxHinted {
 		return h
 	}
 	c, _ := p.parse(text)

@@ -8,13 +8,13 @@ import (
 
 // Input is a single-line text field whose cursor is always at the end.
 type Input struct {
-	text []rune
+	text []byte
 	// old says that the text is from before: what is typed takes its place.
 	old bool
 }
 
 // NewInput returns a field with an initial text. Typing replaces that text, unless the user first presses right or end.
-func NewInput(before string) *Input { return &Input{text: []rune(before), old: before != ""} }
+func NewInput(before string) *Input { return &Input{text: []byte(before), old: before != ""} }
 
 // String returns the text.
 func (i *Input) String() string { return string(i.text) }
@@ -27,7 +27,7 @@ func (i *Input) Insert(s string) {
 	if i.old {
 		i.text, i.old = nil, false
 	}
-	i.text = append(i.text, []rune(s)...)
+	i.text = append(i.text, s...)
 }
 
 // HandleKey applies a key press, and reports whether the key edited the text.
@@ -42,10 +42,10 @@ func (i *Input) HandleKey(key tea.KeyPressMsg) bool {
 		if len(i.text) == 0 {
 			return false
 		}
-		i.text = i.text[:len(i.text)-1]
+		i.text = i.text[:len(i.text)-Backspace(i.text)]
 	case name == "ctrl+w":
 		s := strings.TrimRight(string(i.text), " ")
-		i.text = []rune(s[:strings.LastIndex(s, " ")+1])
+		i.text = []byte(s[:strings.LastIndex(s, " ")+1])
 	case name == "ctrl+u":
 		i.text, i.old = nil, false
 	case key.Text != "" && key.Mod&^tea.ModShift == 0:

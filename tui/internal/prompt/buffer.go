@@ -1,11 +1,10 @@
 package prompt
 
 import (
+	"bytes"
+	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
-
-	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
@@ -13,53 +12,101 @@ import (
 // buffer is the text of an Editor. It holds any bytes; only its display replaces tabs and control characters. (The text
 // area of Bubbles alters pasted text, and searches PATH for clipboard programs whenever a process starts.)
 type buffer struct {
-	text string
-	at   int // the byte offset of the cursor
+	// data is a gap buffer: the text, with gap unused bytes at the cursor, whose byte offset is at.
+	data    []byte
+	at, gap int
 	// killed is what ctrl+y inserts. killing is set while consecutive keys add to it.
 	killed  string
 	killing bool
+
+	layout  layout
+	scratch []byte // reused by wrap
 }
 
-func (b *buffer) set(text string, at int) { b.text, b.at = text, at }
+// before and after return the text on each side of the cursor. It is valid until the next edit or move.
+func (b *buffer) before() []byte { return b.data[:b.at] }
 
-func (b *buffer) insert(text string) { b.set(b.text[:b.at]+text+b.text[b.at:], b.at+len(text)) }
+func (b *buffer) after() []byte { return b.data[b.at+b.gap:] }
+
+func (b *buffer) len() int { return len(b.data) - b.gap }
+
+func (b *buffer) byteAt(at int) byte {
+	if at >= b.at {
+		at += b.gap
+	}
+	return b.data[at]
+}
+
+// appendText appends the text between two offsets to dst.
+func (b *buffer) appendText(dst []byte, from, to int) []byte {
+	dst = append(dst, b.before()[min(from, b.at):min(to, b.at)]...)
+	return append(dst, b.after()[max(0, from-b.at):max(0, to-b.at)]...)
+}
+
+func (b *buffer) set(text string, at int) {
+	b.data, b.at, b.gap, b.layout = []byte(text), at, 0, layout{}
+}
+
+func (b *buffer) move(to int) {
+	if to < b.at {
+		copy(b.data[to+b.gap:], b.data[to:b.at])
+	} else {
+		copy(b.data[b.at:to], b.after())
+	}
+	b.at = to
+}
+
+func (b *buffer) insert(text string) {
+	if len(text) > b.gap {
+		gap := b.len() + len(text)
+		b.data, b.gap = slices.Concat(b.before(), make([]byte, gap), b.after()), gap
+	}
+	b.layout.invalidate(b.at)
+	copy(b.data[b.at:], text)
+	b.at, b.gap = b.at+len(text), b.gap-len(text)
+}
 
 // remove deletes the text between the cursor and an offset, and returns it.
 func (b *buffer) remove(to int) string {
 	from, to := min(b.at, to), max(b.at, to)
-	removed := b.text[from:to]
-	b.set(b.text[:from]+b.text[to:], from)
-	return removed
+	removed := b.appendText(nil, from, to)
+	b.layout.invalidate(from)
+	b.at, b.gap = from, b.gap+len(removed)
+	return string(removed)
 }
 
-func (b *buffer) lineStart() int { return strings.LastIndexByte(b.text[:b.at], '\n') + 1 }
+func (b *buffer) lineStart() int { return bytes.LastIndexByte(b.before(), '\n') + 1 }
 
 func (b *buffer) lineEnd() int {
-	line, _, _ := strings.Cut(b.text[b.at:], "\n")
+	line, _, _ := bytes.Cut(b.after(), []byte("\n"))
 	return b.at + len(line)
 }
 
+// inIndentation reports whether only spaces and tabs precede the cursor in its line.
+func (b *buffer) inIndentation() bool {
+	text := bytes.TrimRight(b.before(), " \t")
+	return len(text) == 0 || text[len(text)-1] == '\n'
+}
+
 // left and right return the offsets of the characters beside the cursor.
-func (b *buffer) left() int {
-	_, n := utf8.DecodeLastRuneInString(b.text[:b.at])
-	return b.at - n
+func (b *buffer) left() int { return b.at - draw.LastCharacter(b.before()) }
+
+func (b *buffer) right() int { return b.at + draw.FirstCharacter(b.after()) }
+
+func startsNoWord(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+
+func inWord(r rune) bool {
+	return !startsNoWord(r) || unicode.In(r, unicode.Mark, unicode.Join_Control)
 }
-
-func (b *buffer) right() int {
-	_, n := utf8.DecodeRuneInString(b.text[b.at:])
-	return b.at + n
-}
-
-func inWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
-
-func notInWord(r rune) bool { return !inWord(r) }
 
 func (b *buffer) wordStart() int {
-	return len(strings.TrimRightFunc(strings.TrimRightFunc(b.text[:b.at], notInWord), inWord))
+	text := bytes.TrimRightFunc(b.before(), startsNoWord)
+	word := text[len(bytes.TrimRightFunc(text, inWord)):]
+	return len(text) - len(bytes.TrimLeftFunc(word, startsNoWord)) // leading marks belong to the previous character
 }
 
 func (b *buffer) wordEnd() int {
-	return len(b.text) - len(strings.TrimLeftFunc(strings.TrimLeftFunc(b.text[b.at:], notInWord), inWord))
+	return b.len() - len(bytes.TrimLeftFunc(bytes.TrimLeftFunc(b.after(), startsNoWord), inWord))
 }
 
 // edit applies a key as readline does, and reports whether it is one of these keys.
@@ -79,23 +126,23 @@ func (b *buffer) edit(key string) bool {
 	}
 	switch strings.Replace(key, "shift+", "", 1) { // there is no selection
 	case "left", "ctrl+b":
-		b.at = b.left()
+		b.move(b.left())
 	case "right", "ctrl+f":
-		b.at = b.right()
+		b.move(b.right())
 	case "alt+left", "ctrl+left", "alt+b":
-		b.at = b.wordStart()
+		b.move(b.wordStart())
 	case "alt+right", "ctrl+right", "alt+f":
-		b.at = b.wordEnd()
+		b.move(b.wordEnd())
 	case "home", "ctrl+a":
-		b.at = b.lineStart()
+		b.move(b.lineStart())
 	case "end", "ctrl+e":
-		b.at = b.lineEnd()
+		b.move(b.lineEnd())
 	case "ctrl+home", "alt+<", "pgup":
-		b.at = 0
+		b.move(0)
 	case "ctrl+end", "alt+>", "pgdown":
-		b.at = len(b.text)
+		b.move(b.len())
 	case "backspace", "ctrl+h":
-		b.remove(b.left())
+		b.remove(b.at - draw.Backspace(b.before()))
 	case "delete", "ctrl+d":
 		b.remove(b.right())
 	case "ctrl+k":
@@ -103,7 +150,7 @@ func (b *buffer) edit(key string) bool {
 	case "ctrl+u":
 		kill(min(b.lineStart(), b.left()))
 	case "ctrl+w":
-		kill(strings.LastIndexAny(strings.TrimRightFunc(b.text[:b.at], unicode.IsSpace), " \t\n") + 1)
+		kill(bytes.LastIndexAny(bytes.TrimRightFunc(b.before(), unicode.IsSpace), " \t\n") + 1)
 	case "alt+backspace", "ctrl+backspace":
 		kill(b.wordStart())
 	case "alt+d", "alt+delete", "ctrl+delete":
@@ -112,86 +159,15 @@ func (b *buffer) edit(key string) bool {
 		b.insert(b.killed)
 	case "ctrl+t":
 		if b.at == b.lineEnd() {
-			b.at = b.left()
+			b.move(b.left())
 		}
 		moved := b.remove(b.left())
-		b.at = b.right()
+		b.move(b.right())
 		b.insert(moved)
 	case "alt+enter":
 		b.insert("\n")
 	default:
 		return false
-	}
-	return true
-}
-
-// A row is a line, or the part of one that fits on the screen.
-type row struct{ from, to int }
-
-// window is the least number of bytes on each side of the cursor that rows covers. It bounds the cost of a frame.
-const window = 16 << 10
-
-// rows wraps the text around the cursor at spaces, in w cells, and returns the index of the cursor's row.
-func (b *buffer) rows(w int) (rows []row, current int) {
-	from, end := max(0, b.at/window-1)*window, min(len(b.text), (b.at/window+2)*window)
-	afterSpace, cells := from, 0
-	for at := from; at < end; {
-		c, width := b.character(at)
-		if cells+width >= w && at > from && c != "\n" { // the last cell is for the cursor
-			if afterSpace > from {
-				at = afterSpace
-			}
-			rows, from, cells = append(rows, row{from, at}), at, 0
-			continue
-		}
-		at, cells = at+len(c), cells+width
-		switch c {
-		case "\n":
-			rows, from, cells = append(rows, row{from, at - 1}), at, 0
-		case " ":
-			afterSpace = at
-		}
-	}
-	rows = append(rows, row{from, max(from, end)})
-	for current+1 < len(rows) && rows[current+1].from <= b.at {
-		current++
-	}
-	return rows, current
-}
-
-// character returns the grapheme at an offset, and its width on the screen.
-func (b *buffer) character(at int) (string, int) {
-	c, _ := ansi.FirstGraphemeCluster(b.text[at:], ansi.GraphemeWidth)
-	if c == "" || c[0] < ' ' {
-		c = b.text[at : at+1]
-	}
-	return c, draw.Width(visible(c))
-}
-
-// visible replaces the characters that a terminal would hide or obey.
-func visible(text string) string {
-	return draw.Sanitize(strings.Map(func(r rune) rune {
-		if r != '\n' && draw.Sanitize(string(r)) == "" {
-			return unicode.ReplacementChar
-		}
-		return r
-	}, text))
-}
-
-// moveRows moves the cursor up (by = -1) or down (by = 1), and reports whether there is such a row.
-func (b *buffer) moveRows(by, w int) bool {
-	rows, current := b.rows(w)
-	if current+by < 0 || current+by >= len(rows) {
-		return false
-	}
-	cells, to := draw.Width(visible(b.text[rows[current].from:b.at])), rows[current+by]
-	for b.at = to.from; b.at < to.to; {
-		c, width := b.character(b.at)
-		next := b.at + len(c)
-		if cells -= width; cells < 0 || next == to.to && next < len(b.text) && b.text[next] != '\n' {
-			break
-		}
-		b.at = next
 	}
 	return true
 }

@@ -1,9 +1,10 @@
 package prompt
 
 import (
+	"bytes"
+	"cmp"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	tea "charm.land/bubbletea/v2"
 	"charm.land/lipgloss/v2"
@@ -54,6 +55,9 @@ type Editor struct {
 	// draft is the text that the user typed before browsing the history. Browsing shows only the entries that start
 	// with this text.
 	draft string
+	// edits holds the text with which the user left each recalled entry, by its index in the history. An entry
+	// that was left empty is restored.
+	edits map[int]string
 
 	completions *Offer // nil if no completions are shown
 	hint        string
@@ -75,7 +79,7 @@ func NewEditor(o EditorOptions) *Editor {
 	if o.Gutter == nil {
 		o.Gutter = Marker
 	}
-	return &Editor{o: o, w: o.Width, h: o.Height}
+	return &Editor{o: o, w: o.Width, h: o.Height, edits: map[int]string{}}
 }
 
 // textWidth returns the number of cells beside the gutter.
@@ -93,7 +97,7 @@ func (m *Editor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		m.w, m.h = msg.Width, msg.Height
 	case *Offer:
-		if msg.text == m.buf.text && msg.cursor == m.buf.at {
+		if msg.cursor == m.buf.at && msg.text == m.Value() {
 			m.showCompletions(msg)
 		}
 	case tea.PasteMsg:
@@ -119,7 +123,9 @@ var lineBreaks = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 // paste inserts text at the cursor.
 func (m *Editor) paste(text string) {
 	m.completions, m.hint, m.buf.killing = nil, "", false
-	if len(m.buf.text)+len(text) > syntax.MaxText {
+	// A prompt refuses the whole input instead. If it dropped the paste, keys that were typed ahead would hide the hint
+	// and run the rest.
+	if m.o.Whole == nil && m.buf.len()+len(text) > syntax.MaxText {
 		m.hint = "nothing was pasted: the limit is " + strconv.Itoa(syntax.MaxText>>20) + " MB"
 		return
 	}
@@ -132,24 +138,24 @@ func (m *Editor) paste(text string) {
 
 // press handles the keys that have a special meaning at the prompt. For any other key it returns false.
 func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
-	switch text := m.buf.text; name {
+	switch name {
 	// An Enter key that was pressed before the prompt started arrives as ctrl+j.
 	case "enter", "ctrl+j":
 		m.completions = nil
-		if !m.o.Whole(text) {
+		if !m.isWhole() {
 			m.NewLine()
 			return nil, true
 		}
 		m.done = true
 		return tea.Quit, true
 	case "ctrl+c":
-		if text == "" {
+		if m.buf.len() == 0 {
 			m.hint = "press ctrl+d to exit"
 		}
 		m.clear()
 		return nil, true
 	case "ctrl+d":
-		if text != "" {
+		if m.buf.len() > 0 {
 			return nil, false
 		}
 		m.eof, m.done = true, true
@@ -177,24 +183,40 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 	return nil, false
 }
 
+// isWhole reports whether the enter key submits the text. Text past the limit is submitted, so that it is refused.
+func (m *Editor) isWhole() bool { return m.buf.len() > syntax.MaxText || m.o.Whole(m.Value()) }
+
 func (m *Editor) clear() {
 	m.buf.set("", 0)
 	m.completions, m.historyPos = nil, 0
+	clear(m.edits)
+}
+
+// remember adds an entry to the history, which the user may be browsing.
+func (m *Editor) remember(text string) {
+	m.o.Typed = append(m.o.Typed, text)
+	if m.historyPos > 0 {
+		m.historyPos++
+	}
 }
 
 // browseHistory replaces the input with an older (step = 1) or newer (step = -1) history entry. If the user has typed
 // some text, only entries that start with that text are visited. It always returns true, meaning that the key press was
 // handled.
 func (m *Editor) browseHistory(step int) bool {
+	shown := m.Value()
 	if m.historyPos == 0 {
-		m.draft = m.buf.text
+		m.draft = shown
+	} else {
+		m.edits[len(m.o.Typed)-m.historyPos] = shown
 	}
 	for n := m.historyPos + step; n >= 0 && n <= len(m.o.Typed); n += step {
-		text := m.draft
+		original := m.draft
 		if n > 0 {
-			text = m.o.Typed[len(m.o.Typed)-n]
+			original = m.o.Typed[len(m.o.Typed)-n]
 		}
-		if n == 0 || strings.HasPrefix(text, m.draft) && text != m.buf.text {
+		text := cmp.Or(m.edits[len(m.o.Typed)-n], original)
+		if n == 0 || strings.HasPrefix(original, m.draft) && text != shown {
 			m.historyPos, m.completions = n, nil
 			m.buf.set(text, len(text))
 			return true
@@ -208,7 +230,7 @@ const indentation = "    "
 // NewLine starts a new line with the same indentation as the current line. If the text before the cursor ends with an
 // opening bracket, the new line is indented one level further.
 func (m *Editor) NewLine() {
-	line := m.buf.text[m.buf.lineStart():m.buf.at]
+	line := string(m.buf.before()[m.buf.lineStart():])
 	in := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 	if line = strings.TrimRight(line, " "); line != "" && strings.ContainsRune("([{", rune(line[len(line)-1])) {
 		in += indentation
@@ -218,16 +240,14 @@ func (m *Editor) NewLine() {
 
 // outdent removes one level of indentation when the user types a closing bracket as the first character of a line.
 func (m *Editor) outdent(key string) {
-	line := m.buf.text[m.buf.lineStart():m.buf.at]
-	if (key == "}" || key == ")" || key == "]") && strings.TrimSpace(line) == "" && strings.HasSuffix(line, indentation) {
+	closes := key == "}" || key == ")" || key == "]"
+	if closes && bytes.HasSuffix(m.buf.before(), []byte(indentation)) && m.buf.inIndentation() {
 		m.buf.remove(m.buf.at - len(indentation))
 	}
 }
 
 // tab completes the word at the cursor, or cycles through the completions. It always reports the key as handled.
 func (m *Editor) tab(forward bool) (tea.Cmd, bool) {
-	text, at := m.buf.text, m.buf.at
-	line := text[m.buf.lineStart():at]
 	switch {
 	case m.completions != nil && len(m.completions.list) > 1:
 		n := len(m.completions.list)
@@ -238,12 +258,13 @@ func (m *Editor) tab(forward bool) (tea.Cmd, bool) {
 		m.completions.selected = (m.completions.selected + n) % n
 		m.complete(m.completions.list[m.completions.selected].Name)
 		return nil, true
-	case strings.TrimSpace(line) == "" && forward:
+	case forward && m.buf.inIndentation():
 		m.buf.insert(indentation)
 		return nil, true
 	case m.o.Complete == nil:
 		return nil, true
 	}
+	text, at := m.Value(), m.buf.at
 	return func() tea.Msg {
 		from, list := m.o.Complete(text, at)
 		return &Offer{text, from, at, list, -1}
@@ -260,8 +281,7 @@ func (m *Editor) showCompletions(o *Offer) {
 	common := o.list[0].Name
 	for _, c := range o.list {
 		for !strings.HasPrefix(c.Name, common) {
-			_, size := utf8.DecodeLastRuneInString(common)
-			common = common[:len(common)-size]
+			common = common[:len(common)-draw.LastCharacter([]byte(common))]
 		}
 	}
 	if len(common) >= o.cursor-o.from {
@@ -301,19 +321,17 @@ func (m *Editor) maxRows() int { return max(1, m.h-maxCompletions-2, (m.h-1)/2) 
 
 // textRows draws the text, scrolled to show the cursor.
 func (m *Editor) textRows() (lines []string, cursor *tea.Cursor) {
-	text, h := m.buf.text, m.maxRows()
-	rows, current := m.buf.rows(m.textWidth())
+	h := m.maxRows()
+	rows, current := m.buf.rows(m.textWidth(), h)
 	m.top = max(0, current-h+1, min(m.top, current, len(rows)-h))
-	line := strings.Count(text[:rows[m.top].from], "\n")
-	for i, r := range rows[m.top:min(m.top+h, len(rows))] {
+	for _, r := range rows[m.top:min(m.top+h, len(rows))] {
 		gutter := "  " // a continuation row of a wrapped line
-		if r.from == 0 || text[r.from-1] == '\n' {
-			line += min(i, 1)
-			gutter = m.o.Gutter(line)
+		if r.from == 0 || m.buf.byteAt(r.from-1) == '\n' {
+			gutter = m.o.Gutter(r.line)
 		}
-		lines = append(lines, gutter+visible(text[r.from:r.to]))
+		lines = append(lines, gutter+r.shown)
 	}
-	cursor = tea.NewCursor(len("> ")+draw.Width(visible(text[rows[current].from:m.buf.at])), current-m.top)
+	cursor = tea.NewCursor(len("> ")+m.buf.column(rows[current]), current-m.top)
 	cursor.Blink = false
 	return lines, cursor
 }
@@ -340,8 +358,8 @@ func (o *Offer) rows(w, limit int) (out []string) {
 	return out
 }
 
-// Value returns the text.
-func (m *Editor) Value() string { return m.buf.text }
+// Value returns a copy of the text.
+func (m *Editor) Value() string { return string(m.buf.before()) + string(m.buf.after()) }
 
 // EOF reports whether the user has ended the input with ctrl+d.
 func (m *Editor) EOF() bool { return m.eof }

@@ -61,6 +61,9 @@ func New(ctx context.Context, o Options) *Pane {
 // Text returns the unsubmitted input.
 func (p *Pane) Text() string { return p.editor.Value() }
 
+// IsEmpty reports whether there is no unsubmitted input.
+func (p *Pane) IsEmpty() bool { return p.editor.buf.len() == 0 }
+
 // SetText replaces the unsubmitted input.
 func (p *Pane) SetText(text string) {
 	p.editor.clear()
@@ -74,14 +77,18 @@ func (p *Pane) Update(msg tea.Msg) tea.Cmd {
 		msg = tea.PasteMsg{Content: p.suggestion}
 	}
 	_, cmd := p.editor.Update(msg)
-	if p.Text() == "" {
+	text := ""
+	if p.editor.buf.len() <= live.MaxHinted {
+		text = p.Text()
+	}
+	if text == "" {
 		p.hint = live.Hint{}
 	}
-	p.requestHint(p.Text(), p.hint)
+	p.requestHint(text, p.hint)
 	return cmd
 }
 
-func (p *Pane) suggests() bool { return p.Text() == "" && p.suggestion != "" }
+func (p *Pane) suggests() bool { return p.IsEmpty() && p.suggestion != "" }
 
 // Submit runs the input if it is complete, and otherwise starts a new line. It returns a notice for the user, or "".
 func (p *Pane) Submit() (notice string) {
@@ -91,12 +98,12 @@ func (p *Pane) Submit() (notice string) {
 		return ""
 	case p.Exited():
 		return "The prompt has exited. Press esc to close it, then 8 to start a new one."
-	case !syntax.Whole(text):
+	case !p.editor.isWhole():
 		p.editor.completions, p.editor.hint = nil, ""
 		p.editor.NewLine()
 		return ""
 	}
-	p.editor.o.Typed = append(p.editor.o.Typed, strings.TrimSpace(text))
+	p.editor.remember(strings.TrimSpace(text))
 	p.SetText("")
 	p.suggestion = ""
 	p.Enter(text)
@@ -106,7 +113,8 @@ func (p *Pane) Submit() (notice string) {
 // EnterFor enters an input on the user's behalf. It can be recalled, and the unsubmitted input stays. On a real
 // cluster, its command waits for the earlier ones of the same sequence.
 func (p *Pane) EnterFor(s *Sequence, text string) {
-	p.editor.o.Typed, p.scrollUp = append(p.editor.o.Typed, text), 0
+	p.editor.remember(text)
+	p.scrollUp = 0
 	p.addInput(func(ctx context.Context, c Console) (live.Outcome, error) {
 		p.sequence = s
 		defer func() { p.sequence = nil }()
@@ -119,7 +127,7 @@ func (p *Pane) EnterFor(s *Sequence, text string) {
 func (p *Pane) Interrupt() bool {
 	switch {
 	case p.interruptJob():
-	case p.Text() != "":
+	case !p.IsEmpty():
 		p.SetText("")
 	case p.asking:
 		p.asking = false
