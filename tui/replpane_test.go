@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -37,6 +38,9 @@ func realConsoles() ConsoleOptions {
 			return []exercises.File{{Name: verdictview.FileName, Text: text}}, err
 		},
 		Cluster: func(string) string { return "" }, Help: func(string) string { return "" },
+		Parse: func(args []string) clustercmd.Invocation {
+			return clustercmd.Invocation{Command: args[0], Operands: args[1:]}
+		},
 		Start: func(ctx context.Context, o live.Options) (prompt.Console, error) {
 			o.ReplayLimit = suite.Patience
 			return live.Open(ctx, o)

@@ -76,6 +76,15 @@ func optionTargets(p *task.Program, _ []string) []string {
 // optionsOf lists the options of the topology or depot that args[1] names, for tab completion.
 func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(args[1]) }
 
+// flagChoices is the annotation of a flag that lists its values.
+const flagChoices = "choices"
+
+// completeChoices makes shells and the prompt offer the values of a flag. The flag must exist.
+func completeChoices(cmd *cobra.Command, flag string, choices ...string) {
+	_ = cmd.Flags().SetAnnotation(flag, flagChoices, choices)
+	_ = cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(choices, cobra.ShellCompDirectiveNoFileComp))
+}
+
 // completionTimeout is the timeout for tab completion.
 const completionTimeout = 500 * time.Millisecond
 

@@ -165,6 +165,7 @@ func newDeploy(f *flags) *cobra.Command {
 	r.add(cmd)
 	fs := cmd.Flags()
 	fs.StringVar(&action, "action", "", "launch or update (required)")
+	completeChoices(cmd, "action", "launch", "update")
 	fs.StringVar(&source, "source", "", "Go file or package directory that defines the module")
 	fs.StringVar(&module, "module", "",
 		"Go variable that holds the module (default: the only module in the source); without --source, the module's name")

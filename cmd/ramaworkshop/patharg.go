@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -27,16 +28,20 @@ type pathUse struct {
 	isBackup bool
 	// optional is true if passing "" is the same as omitting the flag. Scripts may rely on that.
 	optional bool
+	// inExercise is true if, at the prompt of an exercise or project, the path is first looked up in its directory.
+	inExercise bool
 }
 
 var (
-	jsonLinesFile = pathUse{format: "JSON Lines", extensions: []string{".jsonl", ".ndjson", ".txt", ".gz"}, optional: true}
+	jsonLinesExtensions = []string{".jsonl", ".ndjson", ".txt", ".gz"}
 
 	// pathFlags lists the flags that take a path. A key is "FLAG" or "COMMAND FLAG" (see flagRule). The serve command
 	// resolves its own paths, in package nodeconfig.
 	pathFlags = map[string]pathUse{
-		"dir": {}, "tls-dir": {}, "data": {}, "deploy source": {}, "repl source": {optional: true}, "append file": {},
-		"export file": jsonLinesFile, "run journal": jsonLinesFile, "link library": {},
+		"dir": {}, "tls-dir": {}, "data": {}, "repl source": {optional: true}, "link library": {},
+		"deploy source": {inExercise: true}, "append file": {inExercise: true},
+		"export file":    {format: "JSON Lines", extensions: jsonLinesExtensions, optional: true, inExercise: true},
+		"run journal":    {format: "JSON Lines", extensions: jsonLinesExtensions, optional: true},
 		"profile output": {format: "a pprof profile", extensions: []string{".gz"}, optional: true},
 		"backup to":      {format: "a directory of backups", isBackup: true}, "restore from": {isBackup: true},
 	}
@@ -44,6 +49,7 @@ var (
 	// key "FILE" applies to every command, and "progress export FILE" only to "progress export".
 	pathOperands = map[string]pathUse{
 		"FILE": {}, "FILE.go": {}, "DIR": {}, "FOLDER": {}, "SOURCE": {}, "COURSE": {}, "COURSE/CHAPTER/EXERCISE": {},
+		"run FILE.go":          {inExercise: true},
 		"progress export FILE": {format: "JSON", extensions: []string{".json", ".jsonl", ".txt"}},
 	}
 	// otherFormats lists the file extensions that imply a particular format. It is used to detect a misleading file
@@ -99,6 +105,9 @@ func resolvePaths(cmd *cobra.Command, args []string) (err error) {
 // resolve validates a path argument, and returns it with ~ expanded. It rejects a path that looks remote, such as
 // host:file. It warns if the file extension does not suit the format that the command writes.
 func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
+	if u.inExercise {
+		path = clustercmd.InputFile(os.Getenv(clustercmd.FilesVariable), path)
+	}
 	if u.isBackup && path == "-" {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+
 			"that name", cliargs.LocalName(path))

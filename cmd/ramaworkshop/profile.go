@@ -81,8 +81,7 @@ func newProfile() *cobra.Command {
 	f.StringVar(&kind, "kind", "cpu", "kind of profile: cpu, heap, allocs or goroutine")
 	f.DurationVar(&duration, "lasts", duration, "duration of a CPU profile, at most 1m")
 	f.StringVarP(&file, "output", "o", "", "output file (default: a name such as Words-0-cpu.pprof)")
-	_ = cmd.RegisterFlagCompletionFunc("kind", cobra.FixedCompletions(telemetry.Profiles,
-		cobra.ShellCompDirectiveNoFileComp))
+	completeChoices(cmd, "kind", telemetry.Profiles...)
 	return cmd
 }
 

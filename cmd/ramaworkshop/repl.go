@@ -37,7 +37,7 @@ func newRepl(f *flags) *cobra.Command {
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o := repl.Options{}
-			o.Simulated, o.Help = simulated, wordHelp
+			o.Simulated, o.Help, o.Parse = simulated, wordHelp, promptParser()
 			if simulated && cluster != "" {
 				return errors.New("--live runs on a simulation; specify either --live or --cluster, not both")
 			}
@@ -90,6 +90,7 @@ func newRepl(f *flags) *cobra.Command {
 func (f *flags) consoles() tui.ConsoleOptions {
 	return tui.ConsoleOptions{
 		Read: func(file string) ([]exercises.File, error) { return filesOf(file, toInspect) }, Help: wordHelp,
+		Parse: promptParser(),
 		Cluster: func(file string) string {
 			address, _ := f.programCluster("", file)
 			return address

@@ -85,8 +85,7 @@ func newTokenCreate() *cobra.Command {
 	f.StringVar(&c.Name, "name", "", `name to show in "token list" and in the history of operations`)
 	f.StringVar(&lifetime, "for", "", "lifetime of the token, such as 30d or 12h (default: until revoked)")
 	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
-	_ = cmd.RegisterFlagCompletionFunc("role", cobra.FixedCompletions([]string{"read", "append", "admin"},
-		cobra.ShellCompDirectiveNoFileComp))
+	completeChoices(cmd, "role", "read", "append", "admin")
 	return cmd
 }
 

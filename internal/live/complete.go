@@ -37,7 +37,7 @@ func (r *Run) Complete(ctx context.Context, text string, cursor int) (from int, 
 	p, scope := r.p, r.Scope()
 	if kind := scope.Classify(text); r.o.Cluster != nil && (kind != syntax.Short || scope.Connected) {
 		// The arguments of a command line are not Go.
-		if from, list := r.cluster.Complete(text, cursor); len(list) > 0 || kind == syntax.Line {
+		if from, list := r.cluster.Complete(r.o.Parse, text, cursor); len(list) > 0 || kind == syntax.Line {
 			return from, list
 		}
 	}

@@ -235,7 +235,7 @@ func (r *Run) route(ctx context.Context, p *paste, text string) (c *clustercmd.C
 		const advice = "%s works only in a simulation, and this prompt is connected to a real cluster; enter disconnect first"
 		return nil, r.problem(fmt.Errorf(advice, short.Word)), nil
 	case s.Connected && !s.Opened:
-		c, err := r.cluster.Short(short)
+		c, err := r.cluster.Short(r.o.Parse, short)
 		return c, r.problem(err), nil
 	case short.Word+" "+short.Args == loadFailure && r.o.Simulated:
 		_, err = r.loadOffered(ctx)
@@ -263,7 +263,7 @@ func (r *Run) routeLine(ctx context.Context, p *paste, text string) (c *clusterc
 			p.stopped = "failed" // the remaining inputs are meant for the cluster
 		}
 	default:
-		c, refused = r.cluster.Lines(lines)
+		c, refused = r.cluster.Lines(r.o.Parse, lines)
 	}
 	return c, r.problem(refused), nil
 }

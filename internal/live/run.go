@@ -31,6 +31,8 @@ type Options struct {
 	Address   string
 	// Cluster holds the target, which the front end may also show. If it is nil, command lines are refused.
 	Cluster *clustercmd.Runner
+	// Parse is required for the commands of Cluster.
+	Parse clustercmd.Parser
 	// Start, if set, runs the commands of a real cluster in the background. Otherwise Enter waits for them.
 	Start func(*Job)
 	// Help returns Markdown about a term or a name, or "".

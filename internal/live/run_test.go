@@ -20,6 +20,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -67,6 +68,12 @@ func open(t *testing.T, file string, change ...func(*live.Options)) *user {
 			return []exercises.File{{Name: "main.go", Text: []byte(u.file)}}, nil
 		}
 		o.Files, _ = o.Read()
+	}
+	o.Parse = func(args []string) clustercmd.Invocation { // these tests use no flags
+		if args[0] == "cluster" {
+			return clustercmd.Invocation{Command: strings.Join(args, " ")}
+		}
+		return clustercmd.Invocation{Command: args[0], Operands: args[1:]}
 	}
 	for _, f := range change {
 		f(&o)

@@ -21,6 +21,7 @@ type Command struct {
 	BrowseHint string
 
 	r        *Runner
+	parse    Parser
 	selected Selection
 	short    *syntax.Command // nil for command lines
 	lines    []syntax.CommandLine
@@ -33,7 +34,7 @@ type Output struct {
 }
 
 // Short checks append, select or query.
-func (r *Runner) Short(short syntax.Command) (*Command, error) {
+func (r *Runner) Short(parse Parser, short syntax.Command) (*Command, error) {
 	switch {
 	case short.Word != "append":
 	case short.Args == "":
@@ -42,15 +43,16 @@ func (r *Runner) Short(short syntax.Command) (*Command, error) {
 		return nil, fmt.Errorf("a command on a real cluster cannot use Go variables; write append %q for a string, or call "+
 			"c.Depot(MODULE, DEPOT).Append(ctx, %[1]s)", short.Args)
 	}
-	if err := cmp.Or(r.Permit(short.Word), short.Check(func(string) bool { return false })); err != nil {
+	refused := r.permit(Invocation{Command: short.Word})
+	if err := cmp.Or(refused, short.Check(func(string) bool { return false })); err != nil {
 		return nil, err
 	}
-	return &Command{r: r, selected: r.Selection(), short: &short}, nil
+	return &Command{r: r, parse: parse, selected: r.Selection(), short: &short}, nil
 }
 
 // Lines checks command lines.
-func (r *Runner) Lines(lines []syntax.CommandLine) (*Command, error) {
-	c := &Command{r: r, selected: r.Selection(), lines: lines}
+func (r *Runner) Lines(parse Parser, lines []syntax.CommandLine) (*Command, error) {
+	c := &Command{r: r, parse: parse, selected: r.Selection(), lines: lines}
 	for _, l := range lines {
 		switch word := l.Args[0]; {
 		case !c.selected.Connected:
@@ -65,7 +67,7 @@ func (r *Runner) Lines(lines []syntax.CommandLine) (*Command, error) {
 			}
 			return nil, fmt.Errorf("%q is not a command of this prompt; enter, for example, status, append or select", word)
 		}
-		if err := r.Permit(l.Args...); err != nil {
+		if err := r.permit(parse(l.Args)); err != nil {
 			return nil, err
 		}
 	}
@@ -75,44 +77,38 @@ func (r *Runner) Lines(lines []syntax.CommandLine) (*Command, error) {
 // reading lists the commands that change no cluster. Not among them: verify replaces damaged replicas, backup is
 // recorded as an operation, and check and explain run the user's code.
 var reading = []string{
-	"status", "nodes", "modules", "select", "query", "depot", "export", "profile", "help", "--help", "version",
+	"status", "nodes", "modules", "select", "query", "depot", "export", "profile", "help", "version",
 	"cluster logs", "token list",
 }
 
-// Permit refuses a command that can change a cluster, if the Runner is read-only or frozen.
-func (r *Runner) Permit(args ...string) error {
-	isFlag := func(arg string) bool { return strings.HasPrefix(arg, "-") }
-	onlyHelp := args[len(args)-1] == "--help" && !slices.ContainsFunc(args[:len(args)-1], isFlag)
-	subcommand := strings.Join(args[:min(2, len(args))], " ")
+// permit refuses a command that can change a cluster, if the Runner is read-only or frozen.
+func (r *Runner) permit(in Invocation) error {
+	word, _, _ := strings.Cut(in.Command, " ")
 	refusal := r.Selection().Refusal()
 	switch {
-	case !r.ReadOnly && refusal == "", onlyHelp, slices.Contains(reading, args[0]), slices.Contains(reading, subcommand):
+	case !r.ReadOnly && refusal == "", in.isOn("help"), slices.Contains(reading, in.Command):
 		return nil
 	case !r.ReadOnly:
-		return fmt.Errorf("%s did not run: %s", args[0], refusal)
+		return fmt.Errorf("%s did not run: %s", word, refusal)
 	}
 	return fmt.Errorf("%s can change the cluster, and this prompt is read-only; to allow it, start inspect without "+
-		"--read-only", args[0])
+		"--read-only", word)
 }
 
 // Deletes names the data that the command would delete, or returns "".
 func (c *Command) Deletes(ctx context.Context) string {
 	var all []string
 	for _, l := range c.lines {
-		words, flags := splitFlags(l.Args)
-		t := c.selected.Target
-		if flags["--cluster"]+flags["--dir"] != "" {
-			t = Target{Address: flags["--cluster"], Dir: flags["--dir"]}
-		}
+		in := c.parse(l.Args)
+		t := cmp.Or(in.target(), c.selected.Target)
 		cluster := "the cluster in " + t.Dir
 		if t.Address != "" {
 			cluster = "the cluster at " + t.Address
 		}
 		switch {
-		case len(words) != 2:
-		case words[0] == "destroy":
-			all = append(all, "the module "+words[1]+", with all its depots and PStates, from "+cluster)
-		case words[0] == "cluster" && words[1] == "down":
+		case in.runs("destroy") && len(in.Operands) == 1:
+			all = append(all, "the module "+in.Operands[0]+", with all its depots and PStates, from "+cluster)
+		case in.runs("cluster down") && len(in.Operands) == 0:
 			all = append(all, cluster+", with the data of "+t.describeModules(ctx))
 		}
 	}
@@ -126,28 +122,6 @@ func (t Target) describeModules(ctx context.Context) string {
 		return strings.Join(slices.Sorted(maps.Keys(state.Modules)), ", ")
 	}
 	return "all its nodes"
-}
-
-// splitFlags separates the flags of destroy and cluster down from their other arguments. It returns no words if the
-// command only prints its help.
-func splitFlags(args []string) (words []string, flags map[string]string) {
-	flags = map[string]string{}
-	for i := 0; i < len(args); i++ {
-		switch name, value, hasValue := strings.Cut(args[i], "="); {
-		case args[i] == "--":
-			return append(words, args[i+1:]...), flags
-		case args[i] == "--help", args[i] == "-h":
-			return nil, flags
-		case !strings.HasPrefix(name, "-"):
-			words = append(words, args[i])
-		case hasValue, name == "--plain", i == len(args)-1:
-			flags[name] = value
-		default:
-			i++
-			flags[name] = args[i]
-		}
-	}
-	return words, flags
 }
 
 // Run returns when all of the command's processes have exited. Cancelling ctx interrupts them.

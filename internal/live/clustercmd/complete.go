@@ -57,7 +57,7 @@ func (r *Runner) SetCatalog(c Catalog) {
 }
 
 // Complete returns replacements for text[start:cursor]. Both are byte offsets. It does no I/O.
-func (r *Runner) Complete(text string, cursor int) (start int, found []syntax.Completion) {
+func (r *Runner) Complete(parse Parser, text string, cursor int) (start int, found []syntax.Completion) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	start = strings.LastIndexAny(text[:cursor], " \t\n") + 1
@@ -68,32 +68,47 @@ func (r *Runner) Complete(text string, cursor int) (start int, found []syntax.Co
 	case !r.selected.Connected:
 	case len(words) == 0:
 		found = slices.Concat(promptCommands[1:], completions(syntax.CLICommands...), promptCommands[:1])
-	case words[len(words)-1] == "cluster":
-		found = slices.Concat(completions("up"), NodeActions, completions("stop", "down", "drill"))
+	case len(words) == 1 && words[0] == "use":
+		found = completions(r.catalog.Modules...)
+	case !strings.HasPrefix(text, syntax.Program) && slices.Contains([]string{"append", "select", "query"}, words[0]):
+		found = completions(r.catalog.afterShort(words)...)
 	default:
-		found = completions(r.catalog.after(words, strings.HasPrefix(text, syntax.Program))...)
+		found = r.catalog.afterLine(parse, text[:start])
 	}
 	typed := text[start:cursor]
 	return start, slices.DeleteFunc(found, func(c syntax.Completion) bool { return !strings.HasPrefix(c.Name, typed) })
 }
 
-// after lists what can follow the given words. full is set for a command line that starts with the program's name.
-func (c Catalog) after(words []string, full bool) (next []string) {
-	first, last := words[0], words[len(words)-1]
-	short := !full && slices.Contains([]string{"append", "select", "query"}, first)
+// afterLine lists what can follow the start of a command line.
+func (c Catalog) afterLine(parse Parser, text string) []syntax.Completion {
+	lines, _ := syntax.CommandLines(text + "x") // in place of the word that is being completed
+	if len(lines) == 0 {
+		return nil
+	}
+	args := lines[len(lines)-1].Args
+	in := parse(args[:len(args)-1])
+	if in.Command == "help" {
+		in = parse(in.Operands)
+	}
 	switch {
-	case first == "cluster" && has(NodeActions, last):
-		return c.Nodes
-	case last == "--action":
-		return []string{"launch", "update"}
-	case last == "--module", !short && slices.Contains(takeModule, last):
-		return c.Modules
-	case !short || c.Program == nil || len(words) > 2:
+	case in.Next == "MODULE":
+		return completions(c.Modules...)
+	case in.Next == "NODE":
+		return completions(c.Nodes...)
+	case in.Next == "" && in.Command == "cluster" && len(in.Operands) == 0:
+		return slices.Concat(completions("up"), NodeActions, completions("stop", "down", "drill"))
+	}
+	return completions(in.Choices...)
+}
+
+// afterShort lists what can follow the first words of append, select or query.
+func (c Catalog) afterShort(words []string) (next []string) {
+	if c.Program == nil || len(words) > 2 {
 		return nil
 	}
 	objects := words[1:]
 	if len(objects) == 0 {
-		objects = program.NamesOf(c.Program).For(first)
+		objects = program.NamesOf(c.Program).For(words[0])
 		next = slices.Clone(objects)
 	}
 	for _, name := range objects {
@@ -107,16 +122,9 @@ func (c Catalog) after(words []string, full bool) (next []string) {
 	return next
 }
 
-// takeModule lists the commands whose first argument is a module.
-var takeModule = []string{"use", "append", "select", "query", "status", "depot", "export", "destroy", "backup"}
-
 func completions(names ...string) (all []syntax.Completion) {
 	for _, name := range names {
 		all = append(all, syntax.Completion{Name: name})
 	}
 	return all
-}
-
-func has(commands []syntax.Completion, name string) bool {
-	return slices.ContainsFunc(commands, func(c syntax.Completion) bool { return c.Name == name })
 }

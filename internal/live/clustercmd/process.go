@@ -47,16 +47,17 @@ func locking(mu *sync.Mutex, f func(string)) func(string) {
 
 // runLine runs a command line. A deployment selects its module.
 func (c *Command) runLine(ctx context.Context, args []string, out Output) error {
-	defer c.r.noteVisit(args)
+	in := c.parse(args)
+	defer c.r.noteVisit(in)
 	t := c.selected.Target
 	var before *meta.State
-	if args[0] == "deploy" && !slices.Contains(args, "--dry-run") {
+	if in.runs("deploy") && !in.isOn("dry-run") {
 		before, _ = t.State(ctx) // the command reports an unreachable cluster
 	}
 	if err := c.runProcess(ctx, args, out.Print); err != nil {
 		return err
 	}
-	if args[0] == "cluster" && slices.Contains(args, "down") {
+	if in.runs("cluster down") {
 		c.r.change(func(s *Selection) { s.Version++ })
 	}
 	if before == nil {
@@ -88,25 +89,23 @@ func (c *Command) use(old, module string) bool {
 // BrowseHintVariable is the environment variable that passes Command.BrowseHint to the process of a command.
 const BrowseHintVariable = "RAMAWORKSHOP_BROWSE_HINT"
 
+// FilesVariable passes Runner.Files in the same way. The process knows which of its arguments are files.
+const FilesVariable = "RAMAWORKSHOP_PROMPT_FILES"
+
 func (c *Command) runProcess(ctx context.Context, args []string, write func(string)) error {
 	r, t := c.r, c.selected.Target
 	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	for i := 1; i < len(args); i++ {
-		if slices.Contains([]string{"--source", "--file", "run"}, args[i-1]) {
-			args[i] = r.inputFile(args[i])
-		}
-	}
 	cmd := exec.CommandContext(ctx, self, args...)
 	cmd.Args[0] = os.Args[0] // a test binary chooses its role by this name
 	if r.Files != "" {
 		cmd.Dir = workshop.Around(r.Files) // the lessons give paths relative to the workshop folder
 	}
-	if t.Dir != "" && !slices.Contains(args, "--dir") {
+	if t.Dir != "" {
 		// Without --dir, a command falls back to the default address if the folder has no cluster. The flag is omitted
-		// where possible, because commands repeat it in their advice.
+		// where possible, because commands repeat it in their advice. The user's own --dir follows, and overrides it.
 		_, _, err := t.Resolve()
 		if cmd.Dir != t.Dir || err != nil && args[0] != "cluster" {
 			cmd.Args = slices.Insert(cmd.Args, 1, "--dir", t.Dir)
@@ -116,7 +115,7 @@ func (c *Command) runProcess(ctx context.Context, args []string, write func(stri
 		t.Address, _, _ = t.Resolve() // the command reports a bad certificate
 	}
 	cmd.Env = append(cmd.Environ(), "RAMAWORKSHOP_CLUSTER="+t.Address, "RAMAWORKSHOP_TLS_DIR="+t.TLSDir,
-		BrowseHintVariable+"="+c.BrowseHint)
+		BrowseHintVariable+"="+c.BrowseHint, FilesVariable+"="+r.Files)
 	out := &lineWriter{write: write}
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = out, out, exitTimeout
 	interruptOnCancel(cmd)
@@ -133,12 +132,12 @@ func (c *Command) runProcess(ctx context.Context, args []string, write func(stri
 	return nil
 }
 
-// inputFile returns the path of the named file in r.Files if that exists, and otherwise the name.
-func (r *Runner) inputFile(name string) string {
-	if r.Files == "" || !filepath.IsLocal(name) {
+// InputFile returns the path of the named file in dir if that exists, and otherwise the name. dir may be "".
+func InputFile(dir, name string) string {
+	if dir == "" || !filepath.IsLocal(name) {
 		return name
 	}
-	path := filepath.Join(r.Files, name)
+	path := filepath.Join(dir, name)
 	if _, err := os.Stat(path); err != nil {
 		return name
 	}

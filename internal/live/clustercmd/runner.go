@@ -142,7 +142,7 @@ func (r *Runner) RunConnect(ctx context.Context, args []string) (err error) {
 	case len(args) == 1 && !strings.HasPrefix(args[0], "-"):
 		t = At(args[0], cmp.Or(r.Home.TLSDir, os.Getenv(program.TLSVariable)))
 	case len(args) == 3 && args[1] == "--tls-dir":
-		t = At(args[0], r.inputFile(args[2]))
+		t = At(args[0], InputFile(r.Files, args[2]))
 	case len(args) > 0:
 		return errors.New("usage: connect [ADDRESS [--tls-dir DIR]]")
 	}

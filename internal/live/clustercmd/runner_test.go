@@ -16,14 +16,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
-// TestMain makes the test binary stand in for the program. As a child process, it prints its arguments and cluster.
+// TestMain makes the test binary stand in for the program. As a child process, it prints its arguments and settings.
 func TestMain(m *testing.M) {
 	const child = "CLUSTERCMD_TEST_CHILD"
 	if os.Getenv(child) == "" || slices.Contains(os.Args, "-test.fuzzworker") {
 		os.Setenv(child, "1")
 		os.Exit(m.Run())
 	}
-	fmt.Printf("%s @%s\n", strings.Join(os.Args[1:], "·"), os.Getenv("RAMAWORKSHOP_CLUSTER"))
+	fmt.Printf("%s @%s%s\n", strings.Join(os.Args[1:], "·"), os.Getenv("RAMAWORKSHOP_CLUSTER"), os.Getenv(FilesVariable))
 	switch os.Args[len(os.Args)-1] {
 	case "Hangs":
 		time.Sleep(time.Hour)
@@ -31,6 +31,9 @@ func TestMain(m *testing.M) {
 		os.Exit(2)
 	}
 }
+
+// withoutFlags stands in for the Parser of cmd/ramaworkshop, whose tests cover what depends on flags.
+func withoutFlags(args []string) Invocation { return Invocation{Command: args[0], Operands: args[1:]} }
 
 // connected returns a Runner whose address is only passed on to the stand-in.
 func connected() *Runner {
@@ -48,7 +51,7 @@ func transcript(ctx context.Context, r *Runner, text string) (out string) {
 	}
 	var c *Command
 	if err == nil {
-		c, err = r.Lines(lines)
+		c, err = r.Lines(withoutFlags, lines)
 	}
 	if err == nil {
 		err = c.Run(ctx, Output{Print: func(text string) { out += text }})
@@ -91,45 +94,6 @@ func TestRun(t *testing.T) {
 	}
 }
 
-func TestReadOnly(t *testing.T) {
-	r := connected()
-	r.ReadOnly = true
-	allowed := []string{"status", "nodes", "modules", "depot", "export", "profile", "select", "query"}
-	for _, word := range append(slices.Clone(syntax.CLICommands), "append", "select", "query", "check", "explain") {
-		for _, args := range []string{" M", " M -- --help", " M --tls-dir --help"} {
-			text := "ramaworkshop " + word + args
-			if got := transcript(t.Context(), r, text); strings.HasSuffix(got, "@A\n") != slices.Contains(allowed, word) {
-				t.Errorf("%s: %s", text, got)
-			}
-		}
-	}
-	for text, runs := range map[string]bool{"token list": true, "destroy --help": true, "status M & destroy M": false} {
-		if got := transcript(t.Context(), r, text); strings.Contains(got, "@A") != runs {
-			t.Errorf("%s: %s", text, got)
-		}
-	}
-}
-
-func TestDeletes(t *testing.T) {
-	r, dir := &Runner{}, t.TempDir()
-	r.Connect(Target{Dir: dir})
-	for text, want := range map[string]string{
-		"destroy M":                        "the module M, with all its depots and PStates, from the cluster in " + dir,
-		"destroy --cluster B --plain M":    "M, with all its depots and PStates, from the cluster at B",
-		"nodes & destroy --tls-dir=x -- M": "the module M", "cluster --dir " + dir + "/x down": dir + "/x, with the data",
-		"destroy M --help": "", "cluster stop": "", "cluster logs down": "",
-	} {
-		lines, _ := syntax.CommandLines(text)
-		c, err := r.Lines(lines)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := c.Deletes(t.Context()); !strings.Contains(got, want) || (got == "") != (want == "") {
-			t.Errorf("%s deletes %q, want %q", text, got, want)
-		}
-	}
-}
-
 // A folder without a cluster must not fall back to the default address or to the environment's cluster.
 func TestFolderAndFiles(t *testing.T) {
 	t.Setenv("RAMAWORKSHOP_CLUSTER", "production")
@@ -143,10 +107,10 @@ func TestFolderAndFiles(t *testing.T) {
 	r.Connect(Target{Dir: dir})
 	for text, want := range map[string]string{
 		"cluster up":        "cluster·up",
-		"deploy --source .": "--dir·" + dir + "·deploy·--source·" + r.Files,
+		"deploy --source .": "--dir·" + dir + "·deploy·--source·.",
 		"run exercise":      "--dir·" + dir + "·run·exercise",
 	} {
-		if got := transcript(t.Context(), r, text); got != want+" @\n" {
+		if got := transcript(t.Context(), r, text); got != want+" @"+r.Files+"\n" {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
@@ -157,7 +121,7 @@ func TestBackgroundAndInterrupt(t *testing.T) {
 	defer cancel()
 	started := 0
 	lines, _ := syntax.CommandLines("status Hangs & status Hangs")
-	c, _ := connected().Lines(lines)
+	c, _ := connected().Lines(withoutFlags, lines)
 	err := c.Run(ctx, Output{Print: func(string) {
 		started++
 		if started == 2 {
@@ -192,10 +156,10 @@ func TestComplete(t *testing.T) {
 	r := connected()
 	r.SetCatalog(Catalog{[]string{"M"}, []string{"node1"}, shop, map[string][]string{"$$users": {`Key("a")`}}})
 	for text, want := range map[string]string{
-		"dep": "deploy depot", "ramaworkshop cluster u": "up", "cluster kill ": "node1", "use ": "M",
-		"append ": "*users *orders Order{", "select ": `$$users Key("a")`, "ramaworkshop append ": "M", "x := ": "",
+		"dep": "deploy depot", "use ": "M",
+		"append ": "*users *orders Order{", "select ": `$$users Key("a")`, "x := ": "",
 	} {
-		_, got := r.Complete(text, len(text))
+		_, got := r.Complete(withoutFlags, text, len(text))
 		if !slices.Equal(got, completions(strings.Fields(want)...)) {
 			t.Errorf("%q: got %v, want %s", text, got, want)
 		}

@@ -29,15 +29,15 @@ var (
 
 // noteVisit records a command line, if it is an append or a select. It does not evaluate the path, because the user's
 // code runs only in child processes.
-func (r *Runner) noteVisit(args []string) {
-	words, flags := splitFlags(args)
-	if len(words) < 4 || words[0] != "append" && words[0] != "select" || flags["--cluster"]+flags["--dir"] != "" {
+func (r *Runner) noteVisit(in Invocation) {
+	visits := in.runs("append") || in.runs("select")
+	if !visits || len(in.Operands) < 3 || in.target() != (Target{}) {
 		return
 	}
-	v := &Visit{IsAppend: words[0] == "append", Module: words[1], Object: "$$" + strings.TrimPrefix(words[2], "$$")}
-	v.PKey = flags["--pkey"]
+	v := &Visit{IsAppend: in.runs("append"), Module: in.Operands[0], PKey: in.Flags["pkey"]}
+	v.Object = "$$" + strings.TrimPrefix(in.Operands[1], "$$")
 	defer r.visit.Store(v)
-	for _, navigator := range syntax.SplitValues(words[3]) {
+	for _, navigator := range syntax.SplitValues(in.Operands[2]) {
 		m := keyNavigator.FindStringSubmatch(navigator)
 		if m == nil {
 			return

@@ -12,7 +12,7 @@ func TestVisitHasTheLeadingLiteralKeys(t *testing.T) {
 		`MapVals, Key("c")`:                             "",
 	} {
 		var r Runner
-		r.noteVisit([]string{"select", "M", "$$p", "--pkey", "1", path})
+		r.noteVisit(Invocation{Command: "select", Operands: []string{"M", "$$p", path}})
 		if v := r.TakeVisit(); v.Object != "$$p" || strings.Join(v.Keys, "|") != want || r.TakeVisit() != nil {
 			t.Errorf("%s: got %+v, want %s once", path, v, want)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -19,6 +20,8 @@ type Config struct {
 	Cluster func(file string) string
 	// Help returns Markdown about a term or a name, or "" if there is none.
 	Help func(word string) string
+	// Parse reads the command lines for a real cluster.
+	Parse clustercmd.Parser
 
 	Start func(context.Context, live.Options) (Console, error) // replaces live.Open in tests
 }
@@ -27,7 +30,7 @@ type Config struct {
 func (c Config) Open(
 	ctx context.Context, file string, sample *lessons.Sample, o live.Options,
 ) (_ Console, err error) {
-	o.Sample, o.Simulated, o.Interactive, o.Help = sample, true, true, c.Help
+	o.Sample, o.Simulated, o.Interactive, o.Help, o.Parse = sample, true, true, c.Help, c.Parse
 	if file != "" {
 		o.Read, o.Address = func() ([]exercises.File, error) { return c.Read(file) }, c.Cluster(file)
 		if o.Files, err = o.Read(); err != nil {
