@@ -75,6 +75,7 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 		c.once(parsed)
 	} else {
 		c.problems = append(c.problems, c.hidingWarnings()...) // the program may have meant the hidden name
+		c.problems = append(c.problems, c.hiddenLines()...)
 	}
 	if len(c.problems) > 0 {
 		return nil, c.sorted()
@@ -86,7 +87,7 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 	if len(c.problems) > 0 {
 		return nil, c.sorted()
 	}
-	warnings := append(c.hidingWarnings(), c.idle(parsed)...)
+	warnings := slices.Concat(c.hiddenLines(), c.hidingWarnings(), c.idle(parsed))
 	for i, f := range parsed {
 		if !slices.Contains(o.Required, files[i].Name) {
 			warnings = slices.Concat(warnings, c.quotedParameters(f), c.untypedArguments(f))

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // Text pasted from a web page, a chat or a word processor can contain Unicode characters that look
@@ -92,6 +93,16 @@ func (c *checker) pasted(f File) (lines map[int]bool) {
 		c.addAt(k.at, Syntax, k.what)
 	}
 	return lines
+}
+
+// hiddenLines warns about code that mixed line endings have made part of a comment.
+func (c *checker) hiddenLines() (out []Problem) {
+	for _, f := range c.files {
+		if e := textfile.HiddenLines(f.Name, f.Text); e != nil {
+			out = append(out, Problem{File: f.Name, Line: e.Pos.Line, Col: e.Pos.Column, Kind: Syntax, Message: e.Msg})
+		}
+	}
+	return out
 }
 
 // merged finds the start of an unresolved Git merge conflict in f. ok is true only if a conflict marker caused one of

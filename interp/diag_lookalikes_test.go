@@ -33,6 +33,13 @@ func TestPastedText(t *testing.T) {
 		{inMain("\tfmt.Println(1)") + "\x00\x00\x00", "main.go:8:1: the file ends with 3 NUL characters, which can happen after a crash " +
 			"during a save; delete every NUL and check that the end of your code is intact"},
 		{inMain("\tfmt.Println(1)") + strings.Repeat("\x00", 4096), "main.go:8:1: the file ends with 4096 NUL characters, …"},
+		{"```go\n" + inMain("fmt.Println(`a`)") + "```\n", "main.go:1:1: ``` is a Markdown code fence, …"},
+		{"Here's the `fix`:\n\n  ~~~\n" + inMain("") + "~~~", "main.go:3:3: ~~~ is a Markdown code fence, …"},
+		{inMain("fmt.Println()") + "```", "main.go:8:1: ``` is a Markdown code fence, …"},
+		{inMain("/*\n```\n*/\nfmt.Println(`\n~~~\n`, \"\ra\") 2"), "main.go:11:10: unexpected …"},
+		{inMain("fmt.Println()\rfmt.Println()"), "main.go:6:14: a carriage return (CR) alone does not end a line …"},
+		{inMain("fmt.Println(1,\r2) 2"), "main.go:6:19: unexpected …"},
+		{inMain("// c\rx := 1\nfmt.Println(x)"), "main.go:6:1: this comment includes the text after it, …\nmain.go:7:13: …"},
 		{strings.Repeat("\x00", 512), "main.go:1:1: the file contains only NUL characters, …"},
 	} {
 		_, problems := interp.Check([]interp.File{{Name: "main.go", Text: []byte(c.text)}}, interp.CheckOptions{})

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 var syntaxRewrites = []rewrite{
@@ -77,6 +79,10 @@ func (c *checker) syntax(f File, list scanner.ErrorList) {
 	if at, ok := merged(f, list); ok {
 		c.addAt(at, Syntax, "unresolved git merge conflict; keep the code you want and delete the lines that start with "+
 			"<<<<<<<, ======= and >>>>>>>")
+		return
+	}
+	if e := textfile.Diagnose(f.Name, f.Text); e != nil {
+		c.addAt(e.Pos, Syntax, e.Msg)
 		return
 	}
 	told := c.pasted(f)

@@ -214,6 +214,9 @@ func withHarness(name string, text []byte, beside []exercises.File) (*nativePack
 		fset := token.NewFileSet()
 		f, err := parser.ParseFile(fset, file.Name, file.Text, parser.SkipObjectResolution)
 		if err != nil {
+			if cause := textfile.Diagnose(file.Name, file.Text); cause != nil {
+				err = cause
+			}
 			return nil, []dataflow.Mistake{{Text: err.Error()}}
 		}
 		text := slices.Clone(file.Text)

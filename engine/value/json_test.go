@@ -88,6 +88,7 @@ func TestCheckJSON(t *testing.T) {
 		"[1,\n]":                          "trailing comma at line 1, column 3",
 		`{"a": 1, }`:                      "trailing comma at line 1, column 8",
 		`{'a': 1}`:                        "single quote at line 1, column 2",
+		"```json\n1\n```":                 "Markdown code fence at line 1, column 1",
 		`{nan: 1}`:                        "at line 1, column 2: keys need double quotes",
 		"[1, // one\n2]":                  "comment at line 1, column 5",
 		`[“a”]`:                           "invalid character '“' looking for beginning of value at line 1, column 2",

@@ -109,6 +109,8 @@ func syntaxError(b []byte, i int, context string) error {
 		return errorAt(i, message, "close the string, or write the character as an escape sequence")
 	case context == inJSONEscape, context == inJSONHex:
 		return errorAt(i, message, `write a backslash as \\`)
+	case bytes.HasPrefix(b[i:], []byte("```")), bytes.HasPrefix(b[i:], []byte("~~~")):
+		return errorAt(i, "Markdown code fence", "remove the fences around the JSON")
 	case r == '\'':
 		return errorAt(i, "single quote", "JSON strings need double quotes")
 	case (r == ']' || r == '}') && bytes.HasSuffix(before, []byte(",")):

@@ -78,6 +78,11 @@ func (r *Run) Enter(ctx context.Context, text string) (Outcome, error) {
 			return Outcome{}, nil
 		}
 	}
+	if syntax.HasFence(text, r.Scope()) {
+		r.echo(text)
+		r.problem(errors.New("this input did not run, because it has a Markdown code fence; enter only the code"))
+		return Outcome{Failed: true}, nil
+	}
 	if err := r.Reload(ctx); err != nil {
 		return Outcome{}, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -109,4 +110,22 @@ func TestReadOnlyRefusesGo(t *testing.T) {
 	t.Parallel()
 	u := open(t, streamSource, func(o *live.Options) { o.Cluster = &clustercmd.Runner{ReadOnly: true} })
 	u.enter(fmt.Sprintf("NewCluster(OnDisk(%q)).Modules(ctx)", t.TempDir())).sees("read-only")
+}
+
+func TestFenceIsNamed(t *testing.T) {
+	t.Parallel()
+	u := open(t, streamSource).enter(`append "zoe"`)
+	for _, text := range []string{
+		"```go", "```\nappend \"zoe\"\n```", "append \"zoe\"\n  ```", "~~~text\r\nappend \"zoe\"\r\n~~~", "func f() {\n```",
+	} {
+		if !syntax.Whole(text) {
+			t.Errorf("%q waits for more lines", text)
+		}
+		u.enter(text).sees("Markdown code fence").counts(1)
+	}
+	u.enter("100 + len(`\n~~~\n`)").sees("105")
+	err := live.CheckSample(t.Context(), &lessons.Sample{Code: "```go\nx := 1\n```"}, nil)
+	if err == nil || !strings.Contains(err.Error(), "Markdown code fence") {
+		t.Errorf("a sample with a fence: %v", err)
+	}
 }

@@ -21,11 +21,12 @@ func Text(b []byte) []byte {
 	default:
 		from = encoding.Nop
 	}
-	b = decode(b, from)
-	if !bytes.Contains(b, []byte("\n")) { // old editors end lines with only a carriage return
+	b = bytes.ReplaceAll(decode(b, from), []byte("\r\n"), []byte("\n"))
+	// Old editors end lines with only a carriage return. Another program may have added a final line feed.
+	if !bytes.Contains(bytes.TrimRight(b, "\n"), []byte("\n")) {
 		return bytes.ReplaceAll(b, []byte("\r"), []byte("\n"))
 	}
-	return bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
+	return b
 }
 
 // FromUTF16 converts UTF-16 text to UTF-8, and removes the byte order mark. A trailing odd byte is ignored. If b does

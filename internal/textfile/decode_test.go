@@ -28,6 +28,7 @@ func TestText(t *testing.T) {
 	}
 	for saved, want := range map[string]string{
 		want: want, "\ufeff" + want: want, "a\r\nb\r\n": "a\nb\n", "a\rb\r": "a\nb\n", "": "", "\ufeff": "", "a": "a", "\xff": "\xff", "gr\xfcn": "gr\xfcn",
+		"a\rb\n": "a\nb\n", "a\rb\r\n\n": "a\nb\n\n", "a\rb\nc": "a\rb\nc",
 		"a\x00b": "a\x00b",
 	} {
 		if got := textfile.Text([]byte(saved)); string(got) != want {

@@ -26,6 +26,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/internal/library"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -92,7 +93,7 @@ func Build(ctx context.Context, source, platform, tempDir string, log io.Writer)
 	if cgoErr := cgo.check(); cgoErr != nil {
 		return "", cgoErr
 	} else if err != nil {
-		return "", cgo.explain(err)
+		return "", b.diagnose(cgo.explain(err))
 	}
 	target, err := b.generate(packages)
 	if err == nil {
@@ -108,12 +109,29 @@ func Build(ctx context.Context, source, platform, tempDir string, log io.Writer)
 		args = append(args, "-ldflags=-s -w")
 	}
 	if _, err := b.run(ctx, "build", append(args, target)...); err != nil {
-		return "", cgo.explain(fmt.Errorf("cannot compile %s:\n%w", source, err))
+		return "", b.diagnose(cgo.explain(fmt.Errorf("cannot compile %s:\n%w", source, err)))
 	}
 	if len(cgo.files) > 0 && os.Getenv("CGO_ENABLED") == "" {
 		fmt.Fprintf(log, "Note: %v.\n", cgo)
 	}
 	return binary, nil
+}
+
+// diagnose adds to the error of a build what textfile.Diagnose finds in the package's files.
+func (b *builder) diagnose(err error) error {
+	entries, _ := os.ReadDir(b.dir) // the go command reports what cannot be read
+	for _, e := range entries {
+		file := filepath.Join(b.dir, e.Name())
+		_, isReplaced := b.overlay[file]
+		if isReplaced || filepath.Ext(file) != ".go" || !e.Type().IsRegular() {
+			continue
+		}
+		text, _ := os.ReadFile(file)
+		if cause := textfile.Diagnose(e.Name(), text); cause != nil {
+			err = errors.Join(err, cause)
+		}
+	}
+	return err
 }
 
 // locate sets b.dir to the package directory.

@@ -85,6 +85,9 @@ func TestLayouts(t *testing.T) {
 		"package main":  {source: "app/cmd", want: "main 1 0 2\n"},
 		"file":          {"app/cmd/main.go", map[string]string{"app/cmd/other.go": "package other"}, false, "main 1 0 2\n"},
 		"compile error": {"app/cmd", map[string]string{"app/cmd/main.go": broken}, false, ":\n./main.go:3:15: undefined: x"},
+		"fence":         {"app/cmd", map[string]string{"app/cmd/main.go": "```go\n" + broken + "```"}, false, "Markdown code fence"},
+		"CR":            {"app/cmd", map[string]string{"app/cmd/main.go": strings.ReplaceAll(broken, "\n", "\r")}, false, "(CR)"},
+		"mixed CR":      {"app/cmd/main.go", map[string]string{"app/cmd/main.go": broken + "var a int\rvar b int"}, false, "(CR)"},
 		"workspace": {"app/shop", map[string]string{
 			"app/go.mod": "module app\ngo 1.26\nrequire " + libraryPath + " v0.0.0\n",
 			"go.work":    "go 1.26\nuse ./app\nreplace " + libraryPath + " => ./lib\n",

@@ -74,6 +74,9 @@ type lineState struct {
 
 // scan reports whether a line completes the input. It returns the line without a shell's comment after Go code.
 func (s *lineState) scan(line string) (kept string, complete bool) {
+	if s.open == "" && textfile.IsFence(line) { // it would open a raw string
+		return line, true
+	}
 	if s.shell {
 		return line, s.scanShell(line)
 	}
@@ -130,6 +133,15 @@ func split(text string, scope Scope) (inputs []Input, whole bool) {
 func Whole(text string) bool {
 	_, whole := Split(text)
 	return whole
+}
+
+// HasFence reports whether one of the inputs in text is the delimiter of a Markdown code block.
+func HasFence(text string, scope Scope) bool {
+	if !strings.Contains(text, "```") && !strings.Contains(text, "~~~") {
+		return false
+	}
+	inputs, _ := split(text, scope)
+	return slices.ContainsFunc(inputs, func(in Input) bool { return textfile.IsFence(in.Text) })
 }
 
 // SplitPaste is like Split, but keeps consecutive declarations together, because they may refer to each other. A paste
