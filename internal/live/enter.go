@@ -80,7 +80,11 @@ func (r *Run) Enter(ctx context.Context, text string) (Outcome, error) {
 	}
 	if syntax.HasFence(text, r.Scope()) {
 		r.echo(text)
-		r.problem(errors.New("this input did not run, because it has a Markdown code fence; enter only the code"))
+		message := "this line is a Markdown code fence, not code; the lines around it are separate inputs"
+		if strings.Contains(strings.TrimSpace(text), "\n") {
+			message = "none of these lines ran, because one is a Markdown code fence; enter them without the fences"
+		}
+		r.problem(errors.New(message))
 		return Outcome{Failed: true}, nil
 	}
 	if err := r.Reload(ctx); err != nil {

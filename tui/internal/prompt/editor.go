@@ -225,7 +225,12 @@ func (m *Editor) browseHistory(step int) bool {
 	return true
 }
 
-const indentation = "    "
+const (
+	indentation = "    "
+	// maxIndentation bounds the automatic indentation. Lines that a program types add their own to it, so the size of
+	// the text would be quadratic.
+	maxIndentation = 10 * len(indentation)
+)
 
 // NewLine starts a new line with the same indentation as the current line. If the text before the cursor ends with an
 // opening bracket, the new line is indented one level further.
@@ -235,7 +240,7 @@ func (m *Editor) NewLine() {
 	if line = strings.TrimRight(line, " "); line != "" && strings.ContainsRune("([{", rune(line[len(line)-1])) {
 		in += indentation
 	}
-	m.buf.insert("\n" + in)
+	m.buf.insert("\n" + in[:min(len(in), maxIndentation)])
 }
 
 // outdent removes one level of indentation when the user types a closing bracket as the first character of a line.

@@ -173,6 +173,14 @@ func TestInputPastTheLimitIsSubmittedWhole(t *testing.T) {
 	}
 }
 
+func TestTypedIndentationIsBounded(t *testing.T) {
+	m := NewEditor(EditorOptions{Whole: syntax.Whole})
+	marked(m, "L{", "ctrl+j")
+	if text := marked(m, slices.Repeat([]string{"  1,", "ctrl+j"}, 200)...); len(text) > 200*50 {
+		t.Errorf("200 short lines have %d bytes", len(text))
+	}
+}
+
 // typeLine passes n keys of one line to a function.
 func typeLine(n int, update func(tea.Msg)) {
 	const part = `{"name": [1, 2]}, `
