@@ -35,41 +35,49 @@ var (
 // input is "" for a line without code. ok is false if the lines ended first; the input is then incomplete, or "".
 // The argument of readLine is true for every line but the first. scope is the zero value if it is not known.
 func Next(scope Scope, readLine func(continued bool) (line string, ok bool)) (input string, ok bool) {
-	line, ok := readLine(false)
-	line = strings.TrimRight(line, "\r\n")
-	m := lead.FindStringSubmatch(line)
-	if line = line[len(m[0]):]; !ok || line == "" {
-		return "", ok
-	}
 	var text strings.Builder
-	_, isShort := Parse(line)
-	s := lineState{shell: isCommandLine(line), short: isShort}
-	if scope.Declares != nil && scope.Classify(line) == Go {
-		s = lineState{}
-	} else if isHelpForName(line) {
-		return strings.TrimSpace(line), true
-	}
-	for ok {
-		kept, complete := s.scan(line)
-		text.WriteString(kept + "\n")
-		if complete {
-			break
+	var s lineState
+	for {
+		line, ok := readLine(s.continues)
+		if ok {
+			text.WriteString(s.add(scope, line) + "\n")
 		}
-		line, ok = readLine(true)
-		line = strings.TrimRight(line, "\r\n")
-		if m[1] == ">" && strings.HasPrefix(line+" ", ". ") { // the marker of a continuation line
-			line = line[min(2, len(line)):]
+		if !ok || !s.continues {
+			return strings.TrimSpace(text.String()), ok
 		}
 	}
-	return strings.TrimSpace(text.String()), ok
 }
 
 // lineState is what the earlier lines of an input leave open. With it, each line is scanned only once.
 type lineState struct {
+	continues    bool // the input needs another line
+	marked       bool // its first line has the marker of an example
 	shell, short bool
 	open         string // the start of an unterminated literal or comment
 	depth        int
 	last         string // the last token that is not a comment
+}
+
+// add scans the next line, and returns the part of it that belongs to an input.
+func (s *lineState) add(scope Scope, line string) string {
+	line = strings.TrimRight(line, "\r\n")
+	if !s.continues {
+		m := lead.FindStringSubmatch(line)
+		line, *s = line[len(m[0]):], lineState{marked: m[1] == ">"}
+		switch {
+		case line == "", scope.Declares != nil && scope.Classify(line) == Go:
+		case isHelpForName(line):
+			return line
+		default:
+			_, s.short = Parse(line)
+			s.shell = isCommandLine(line)
+		}
+	} else if s.marked && strings.HasPrefix(line+" ", ". ") { // the marker of a continuation line
+		line = line[min(2, len(line)):]
+	}
+	kept, complete := s.scan(line)
+	s.continues = !complete
+	return kept
 }
 
 // scan reports whether a line completes the input. It returns the line without a shell's comment after Go code.
@@ -129,10 +137,24 @@ func split(text string, scope Scope) (inputs []Input, whole bool) {
 	return inputs, whole
 }
 
-// Whole reports whether text needs no continuation line.
-func Whole(text string) bool {
-	_, whole := Split(text)
-	return whole
+// NewWhole returns a function that reports whether the text of an editor needs no continuation line. If a text
+// continues the previous one, the function scans only the rest.
+func NewWhole() func(text string) bool {
+	var scanned string // whole lines
+	var s lineState
+	return func(text string) bool {
+		if !strings.HasPrefix(text, scanned) {
+			scanned, s = "", lineState{}
+		}
+		end := strings.LastIndexByte(text, '\n') + 1
+		for line := range strings.Lines(text[len(scanned):end]) {
+			s.add(Scope{}, line)
+		}
+		scanned = text[:end]
+		last := s
+		last.add(Scope{}, text[end:])
+		return !last.continues
+	}
 }
 
 // HasFence reports whether one of the inputs in text is the delimiter of a Markdown code block.

@@ -44,12 +44,12 @@ func TestSplit(t *testing.T) {
 	}
 	for _, text := range wholeInputs {
 		for i := range text {
-			if text[i] == '\n' && Whole(text[:i]) {
+			if text[i] == '\n' && NewWhole()(text[:i]) {
 				t.Errorf("%q is whole", text[:i])
 			}
 		}
 	}
-	if Whole("a(),") || !Whole("a(),\n") {
+	if NewWhole()("a(),") || !NewWhole()("a(),\n") {
 		t.Error("a trailing comma must continue an input until an empty line")
 	}
 }
@@ -153,6 +153,18 @@ func BenchmarkSplitPaste(b *testing.B) {
 					SplitPaste(text, Scope{Declares: undeclared}, false)
 				}
 			})
+		}
+	}
+}
+
+func TestNewWholeFollowsEdits(t *testing.T) {
+	const text = "> f(`a\n. b`,\n. 1)\n\nstatus 'a\nb' \\\n c\nhelp +\nx := 1 +\n/* (\n*/ 2\n```\n"
+	whole := NewWhole()
+	for from := range len(text) {
+		for to := from; to <= len(text); to++ {
+			if _, want := Split(text[from:to]); whole(text[from:to]) != want {
+				t.Fatalf("%q: want %t", text[from:to], want)
+			}
 		}
 	}
 }

@@ -166,7 +166,7 @@ func TestEditsOfRecalledInputsAreKept(t *testing.T) {
 
 func TestInputPastTheLimitIsSubmittedWhole(t *testing.T) {
 	suite.OnlyMedium(t)
-	m := NewEditor(EditorOptions{Whole: syntax.Whole})
+	m := NewEditor(EditorOptions{Whole: syntax.NewWhole()})
 	marked(m, "f(", strings.Repeat("x", syntax.MaxText), "ctrl+j")
 	if !m.done || m.buf.len() != syntax.MaxText+2 {
 		t.Errorf("submitted: %t, with %d bytes", m.done, m.buf.len())
@@ -174,7 +174,7 @@ func TestInputPastTheLimitIsSubmittedWhole(t *testing.T) {
 }
 
 func TestTypedIndentationIsBounded(t *testing.T) {
-	m := NewEditor(EditorOptions{Whole: syntax.Whole})
+	m := NewEditor(EditorOptions{Whole: syntax.NewWhole()})
 	marked(m, "L{", "ctrl+j")
 	if text := marked(m, slices.Repeat([]string{"  1,", "ctrl+j"}, 200)...); len(text) > 200*50 {
 		t.Errorf("200 short lines have %d bytes", len(text))
@@ -220,5 +220,18 @@ func BenchmarkTypeLine(b *testing.B) {
 				b.ReportMetric(float64(b.Elapsed())/float64(b.N*size), "ns/key")
 			})
 		}
+	}
+}
+
+// BenchmarkContinuationLines measures the enter key in one input of many lines.
+func BenchmarkContinuationLines(b *testing.B) {
+	for _, lines := range []int{1000, 4000, 16000} {
+		b.Run(fmt.Sprint(lines), func(b *testing.B) {
+			for b.Loop() {
+				m := NewEditor(EditorOptions{Whole: syntax.NewWhole()})
+				marked(m, "L{", "ctrl+j")
+				marked(m, slices.Repeat([]string{`  M{"name": "a", "n": 1},`, "ctrl+j"}, lines)...)
+			}
+		})
 	}
 }

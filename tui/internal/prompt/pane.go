@@ -56,7 +56,7 @@ type Pane struct {
 // New returns a prompt that lasts until it is closed or ctx is done. The caller must run Serve.
 func New(ctx context.Context, o Options) *Pane {
 	p := &Pane{worker: newWorker(ctx, o)}
-	p.editor = NewEditor(EditorOptions{Whole: syntax.Whole, Complete: p.complete, Width: 40, Height: 16})
+	p.editor = NewEditor(EditorOptions{Whole: syntax.NewWhole(), Complete: p.complete, Width: 40, Height: 16})
 	return p
 }
 
