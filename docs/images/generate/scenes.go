@@ -167,7 +167,7 @@ func (r *recorder) recordInspector() {
 	for _, name := range strings.Fields("Alice Bob Carol Dave Erin Frank Grace Heidi Ivan Judy") {
 		send("CreateUser{NewUUID(), %q, %q}", strings.ToLower(name), name)
 	}
-	send(`CreateList{NewUUID(), "bob", "At work"}`)
+	r.run(r.command(r.ctx, "append", module, "*listDepot", `CreateList{NewUUID(), "bob", "At work"}`))
 	send(`EditProfileField{"bob", "location", "Oslo"}`)
 	t := r.start(100, 22, "inspect")
 	defer t.close()
