@@ -20,8 +20,6 @@ import (
 
 // PromptOptions configures a Prompt. See Options for the fields In, Out, Env, Width, Height and Profile.
 type PromptOptions struct {
-	// Whole reports whether the text is a complete input. If it is not, the enter key starts a continuation line.
-	Whole func(text string) bool
 	// Complete returns the completions at the cursor. Its second argument is the cursor's offset in text. Each
 	// completion can replace text[from:at]. Only Read calls it, and the call may block briefly.
 	Complete func(text string, at int) (from int, list []Completion)
@@ -124,7 +122,7 @@ func (p *Prompt) Read(printed <-chan struct{}, flush func()) (string, error) {
 
 func (p *Prompt) openEditor() *prompt.Editor {
 	editor := prompt.NewEditor(prompt.EditorOptions{
-		Whole: p.o.Whole, Complete: p.complete, Typed: p.o.Typed, Suspend: p.suspend,
+		IsPrompt: true, Complete: p.complete, Typed: p.o.Typed, Suspend: p.suspend,
 		Theme: draw.NewTheme(p.o.Profile, draw.ParseBackground(p.t.env.Get("COLORFGBG"))),
 	})
 	running, interrupt := context.WithCancel(p.ctx)

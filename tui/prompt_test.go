@@ -37,7 +37,6 @@ func startPrompt(t *testing.T, w, h int, typed ...string) (d *driver, got *[]str
 		defer slave.Close()
 		go func() { _, _ = io.Copy(master, in) }() // returns when the driver's input is closed
 		p, ok := OpenPrompt(ctx, PromptOptions{
-			Whole: func(text string) bool { return strings.Count(text, "{") == strings.Count(text, "}") },
 			Complete: func(text string, at int) (int, []Completion) {
 				from := strings.LastIndexAny(text[:at], " .(") + 1
 				var list []Completion

@@ -82,7 +82,7 @@ func (m *promptModel) press(key tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// forward passes a message to the editor or the stepper. If that ends it, its request to quit the program is dropped.
+// forward passes a message to the editor or the stepper. The stepper's request to quit the program is dropped.
 func (m *promptModel) forward(msg tea.Msg) (cmd tea.Cmd) {
 	ended := false
 	switch {

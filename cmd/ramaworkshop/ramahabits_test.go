@@ -54,7 +54,8 @@ func TestPromptPassesEveryNameToHelp(t *testing.T) {
 		}
 		got = nil
 		_, err := r.Enter(t.Context(), "help "+name+"\nhelp next")
-		if err != nil || strings.Join(got, " ") != want+" next" || !syntax.Whole("help "+name) {
+		_, whole := syntax.Split("help " + name)
+		if err != nil || strings.Join(got, " ") != want+" next" || !whole {
 			t.Errorf("help %s: got %q, %v", name, got, err)
 		}
 	}

@@ -118,7 +118,7 @@ func TestFenceIsNamed(t *testing.T) {
 	for _, text := range []string{
 		"```go", "```\nappend \"zoe\"\n```", "append \"zoe\"\n  ```", "~~~text\r\nappend \"zoe\"\r\n~~~", "func f() {\n```",
 	} {
-		if !syntax.Whole(text) {
+		if _, whole := syntax.Split(text); !whole {
 			t.Errorf("%q waits for more lines", text)
 		}
 		u.enter(text).sees("Markdown code fence").counts(1)

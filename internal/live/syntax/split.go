@@ -35,33 +35,57 @@ var (
 // input is "" for a line without code. ok is false if the lines ended first; the input is then incomplete, or "".
 // The argument of readLine is true for every line but the first. scope is the zero value if it is not known.
 func Next(scope Scope, readLine func(continued bool) (line string, ok bool)) (input string, ok bool) {
-	line, ok := readLine(false)
-	line = strings.TrimRight(line, "\r\n")
-	m := lead.FindStringSubmatch(line)
-	if line = line[len(m[0]):]; !ok || line == "" {
-		return "", ok
-	}
 	var text strings.Builder
-	_, isShort := Parse(line)
-	s := lineState{shell: isCommandLine(line), short: isShort}
-	if scope.Declares != nil && scope.Classify(line) == Go {
-		s = lineState{}
-	} else if isHelpForName(line) {
-		return strings.TrimSpace(line), true
-	}
-	for ok {
-		kept, complete := s.scan(line)
-		text.WriteString(kept + "\n")
-		if complete {
-			break
+	var s Scanner
+	for {
+		line, ok := readLine(s.continues)
+		if ok {
+			text.WriteString(s.add(scope, line) + "\n")
 		}
-		line, ok = readLine(true)
-		line = strings.TrimRight(line, "\r\n")
-		if m[1] == ">" && strings.HasPrefix(line+" ", ". ") { // the marker of a continuation line
-			line = line[min(2, len(line)):]
+		if !ok || !s.continues {
+			return strings.TrimSpace(text.String()), ok
 		}
 	}
-	return strings.TrimSpace(text.String()), ok
+}
+
+// Scanner follows inputs line by line. The zero value is ready for the first line, and a copy continues independently.
+type Scanner struct {
+	state     lineState
+	continues bool // the last input needs another line
+	example   bool // that input started with the marker ">"
+}
+
+// Add scans the next line.
+func (s *Scanner) Add(line string) { s.add(Scope{}, line) }
+
+// Whole reports whether the last input needs no continuation line.
+func (s *Scanner) Whole() bool { return !s.continues }
+
+// InRawString reports whether the next line starts within a raw string.
+func (s *Scanner) InRawString() bool { return s.continues && s.state.open == "`" }
+
+// add scans a line, and returns the part that belongs to an input.
+func (s *Scanner) add(scope Scope, line string) string {
+	line = strings.TrimRight(line, "\r\n")
+	if !s.continues {
+		m := lead.FindStringSubmatch(line)
+		line = line[len(m[0]):]
+		if line == "" {
+			return ""
+		}
+		_, isShort := Parse(line)
+		s.state, s.example = lineState{shell: isCommandLine(line), short: isShort}, m[1] == ">"
+		if scope.Declares != nil && scope.Classify(line) == Go {
+			s.state = lineState{}
+		} else if isHelpForName(line) {
+			return line
+		}
+	} else if s.example && strings.HasPrefix(line+" ", ". ") { // the marker of a continuation line
+		line = line[min(2, len(line)):]
+	}
+	kept, complete := s.state.scan(line)
+	s.continues = !complete
+	return kept
 }
 
 // lineState is what the earlier lines of an input leave open. With it, each line is scanned only once.
@@ -127,12 +151,6 @@ func split(text string, scope Scope) (inputs []Input, whole bool) {
 		}
 	}
 	return inputs, whole
-}
-
-// Whole reports whether text needs no continuation line.
-func Whole(text string) bool {
-	_, whole := Split(text)
-	return whole
 }
 
 // HasFence reports whether one of the inputs in text is the delimiter of a Markdown code block.

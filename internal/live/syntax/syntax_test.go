@@ -44,12 +44,12 @@ func TestSplit(t *testing.T) {
 	}
 	for _, text := range wholeInputs {
 		for i := range text {
-			if text[i] == '\n' && Whole(text[:i]) {
+			if text[i] == '\n' && isWhole(text[:i]) {
 				t.Errorf("%q is whole", text[:i])
 			}
 		}
 	}
-	if Whole("a(),") || !Whole("a(),\n") {
+	if isWhole("a(),") || !isWhole("a(),\n") {
 		t.Error("a trailing comma must continue an input until an empty line")
 	}
 }
@@ -155,4 +155,12 @@ func BenchmarkSplitPaste(b *testing.B) {
 			})
 		}
 	}
+}
+
+func isWhole(text string) bool {
+	var s Scanner
+	for line := range strings.SplitSeq(text, "\n") {
+		s.Add(line)
+	}
+	return s.Whole()
 }

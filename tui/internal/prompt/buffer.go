@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -21,6 +22,9 @@ type buffer struct {
 
 	layout  layout
 	scratch []byte // reused by wrap
+	// scanner has seen the lines before the offset scanned.
+	scanner syntax.Scanner
+	scanned int
 }
 
 // before and after return the text on each side of the cursor. It is valid until the next edit or move.
@@ -45,7 +49,37 @@ func (b *buffer) appendText(dst []byte, from, to int) []byte {
 
 func (b *buffer) set(text string, at int) {
 	b.data, b.at, b.gap, b.layout = []byte(text), at, 0, layout{}
+	b.rewind(0)
 }
+
+// invalidate forgets what was derived from the text at an offset or after it.
+func (b *buffer) invalidate(from int) {
+	b.layout.invalidate(from)
+	b.rewind(from)
+}
+
+// rewind restarts the scanner if it has passed an offset.
+func (b *buffer) rewind(to int) {
+	if b.scanned > to {
+		b.scanner, b.scanned = syntax.Scanner{}, 0
+	}
+}
+
+// scan returns the state of the grammar after the text up to an offset. It scans an unchanged line only once.
+func (b *buffer) scan(to int) *syntax.Scanner {
+	b.rewind(to)
+	lines := strings.Split(string(b.appendText(nil, b.scanned, to)), "\n")
+	for _, line := range lines[:len(lines)-1] {
+		b.scanner.Add(line)
+		b.scanned += len(line) + 1
+	}
+	s := b.scanner
+	s.Add(lines[len(lines)-1])
+	return &s
+}
+
+// startsInRawString reports whether the cursor's line continues a raw string.
+func (b *buffer) startsInRawString() bool { return b.scan(b.lineStart()).InRawString() }
 
 func (b *buffer) move(to int) {
 	if to < b.at {
@@ -61,7 +95,7 @@ func (b *buffer) insert(text string) {
 		gap := b.len() + len(text)
 		b.data, b.gap = slices.Concat(b.before(), make([]byte, gap), b.after()), gap
 	}
-	b.layout.invalidate(b.at)
+	b.invalidate(b.at)
 	copy(b.data[b.at:], text)
 	b.at, b.gap = b.at+len(text), b.gap-len(text)
 }
@@ -70,7 +104,7 @@ func (b *buffer) insert(text string) {
 func (b *buffer) remove(to int) string {
 	from, to := min(b.at, to), max(b.at, to)
 	removed := b.appendText(nil, from, to)
-	b.layout.invalidate(from)
+	b.invalidate(from)
 	b.at, b.gap = from, b.gap+len(removed)
 	return string(removed)
 }

@@ -16,16 +16,16 @@ import (
 
 // EditorOptions configures an Editor.
 type EditorOptions struct {
-	// Whole reports whether the text is a complete input. If it is not, the enter key starts a continuation line.
-	Whole func(text string) bool
+	// IsPrompt is set if the text is an input of a prompt, and not the code of a sample.
+	IsPrompt bool
 	// Complete returns the completions at the offset at. Each can replace text[from:at]. It may block, or be nil.
 	Complete func(text string, at int) (from int, list []live.Completion)
 	// Typed is the input history, oldest first.
 	Typed []string
 	// Gutter returns the two cells before a line. The default is Marker.
 	Gutter func(line int) string
-	// Suspend returns the command for ctrl+z, or nil if there is no shell. It and Theme are needed only if the editor is a
-	// program of its own.
+	// Suspend returns the command for ctrl+z, or nil if there is no shell. It and Theme are needed only if the editor is
+	// not part of a screen.
 	Suspend func() tea.Cmd
 	Theme   *draw.Theme
 
@@ -48,6 +48,8 @@ type Editor struct {
 	w, h int
 	eof  bool // ctrl+d was pressed
 	done bool
+	// autoIndent is set if the last key has started and indented a line.
+	autoIndent bool
 
 	// historyPos is how far back the user has browsed in the history. It is 0 for the new input, 1 for the latest
 	// history entry, and so on.
@@ -90,7 +92,7 @@ func (m *Editor) Init() tea.Cmd { return nil }
 
 // Update implements tea.Model.
 func (m *Editor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
-	if m.done { // tea.Quit is asynchronous, and keys that arrive before it must not change the submitted input
+	if m.done {
 		return m, nil
 	}
 	switch msg := msg.(type) {
@@ -104,13 +106,13 @@ func (m *Editor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.paste(msg.Content)
 	case tea.KeyPressMsg:
 		m.hint = ""
+		m.outdent(msg.String())
 		if cmd, handled := m.press(msg.String()); handled {
 			m.buf.killing = false
 			return m, cmd
 		}
 		m.completions = nil
 		if !m.buf.edit(msg.String()) {
-			m.outdent(msg.Text)
 			m.buf.insert(msg.Text)
 		}
 	}
@@ -123,9 +125,10 @@ var lineBreaks = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 // paste inserts text at the cursor.
 func (m *Editor) paste(text string) {
 	m.completions, m.hint, m.buf.killing = nil, "", false
+	m.autoIndent = false
 	// A prompt refuses the whole input instead. If it dropped the paste, keys that were typed ahead would hide the hint
 	// and run the rest.
-	if m.o.Whole == nil && m.buf.len()+len(text) > syntax.MaxText {
+	if !m.o.IsPrompt && m.buf.len()+len(text) > syntax.MaxText {
 		m.hint = "nothing was pasted: the limit is " + strconv.Itoa(syntax.MaxText>>20) + " MB"
 		return
 	}
@@ -147,7 +150,7 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 			return nil, true
 		}
 		m.done = true
-		return tea.Quit, true
+		return nil, true
 	case "ctrl+c":
 		if m.buf.len() == 0 {
 			m.hint = "press ctrl+d to exit"
@@ -159,7 +162,7 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 			return nil, false
 		}
 		m.eof, m.done = true, true
-		return tea.Quit, true
+		return nil, true
 	case "tab", "shift+tab":
 		return m.tab(name == "tab")
 	case "ctrl+z":
@@ -184,7 +187,9 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 }
 
 // isWhole reports whether the enter key submits the text. Text past the limit is submitted, so that it is refused.
-func (m *Editor) isWhole() bool { return m.buf.len() > syntax.MaxText || m.o.Whole(m.Value()) }
+func (m *Editor) isWhole() bool {
+	return m.buf.len() > syntax.MaxText || m.buf.scan(m.buf.len()).Whole()
+}
 
 func (m *Editor) clear() {
 	m.buf.set("", 0)
@@ -225,29 +230,40 @@ func (m *Editor) browseHistory(step int) bool {
 	return true
 }
 
-const (
-	indentation = "    "
-	// maxIndentation bounds the automatic indentation. Lines that a program types add their own to it, so the size of
-	// the text would be quadratic.
-	maxIndentation = 10 * len(indentation)
-)
+const indentation = "    "
 
 // NewLine starts a new line with the same indentation as the current line. If the text before the cursor ends with an
-// opening bracket, the new line is indented one level further.
+// opening bracket, the new line is indented one level further. A raw string gets no indentation.
 func (m *Editor) NewLine() {
 	line := string(m.buf.before()[m.buf.lineStart():])
 	in := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 	if line = strings.TrimRight(line, " "); line != "" && strings.ContainsRune("([{", rune(line[len(line)-1])) {
 		in += indentation
 	}
-	m.buf.insert("\n" + in[:min(len(in), maxIndentation)])
+	m.buf.insert("\n")
+	if !m.buf.startsInRawString() {
+		m.buf.insert(in)
+		m.autoIndent = true
+	}
 }
 
-// outdent removes one level of indentation when the user types a closing bracket as the first character of a line.
+// outdent adjusts the indentation before a key is applied. A closing bracket that starts a line removes one level. At a
+// prompt, typed indentation replaces the automatic one, because lines that another program sends bring their own.
 func (m *Editor) outdent(key string) {
-	closes := key == "}" || key == ")" || key == "]"
-	if closes && bytes.HasSuffix(m.buf.before(), []byte(indentation)) && m.buf.inIndentation() {
-		m.buf.remove(m.buf.at - len(indentation))
+	auto := m.autoIndent
+	m.autoIndent = false
+	if m.o.IsPrompt && !auto {
+		return
+	}
+	switch key {
+	case "space", "tab":
+		if m.o.IsPrompt && m.buf.inIndentation() {
+			m.buf.remove(m.buf.lineStart())
+		}
+	case "}", ")", "]":
+		if bytes.HasSuffix(m.buf.before(), []byte(indentation)) && m.buf.inIndentation() {
+			m.buf.remove(m.buf.at - len(indentation))
+		}
 	}
 }
 
@@ -262,6 +278,9 @@ func (m *Editor) tab(forward bool) (tea.Cmd, bool) {
 		}
 		m.completions.selected = (m.completions.selected + n) % n
 		m.complete(m.completions.list[m.completions.selected].Name)
+		return nil, true
+	case forward && m.buf.startsInRawString():
+		m.buf.insert("\t")
 		return nil, true
 	case forward && m.buf.inIndentation():
 		m.buf.insert(indentation)

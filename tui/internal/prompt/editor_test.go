@@ -25,7 +25,7 @@ func TestSubmittedInputDoesNotChange(t *testing.T) {
 		tea.KeyPressMsg{Code: 'c', Mod: tea.ModCtrl},
 		tea.PasteMsg{Content: "2"},
 	} {
-		m := NewEditor(EditorOptions{Whole: func(string) bool { return true }, Width: 40, Height: 10})
+		m := NewEditor(EditorOptions{IsPrompt: true, Width: 40, Height: 10})
 		m.Update(tea.KeyPressMsg{Code: '1', Text: "1"})
 		m.Update(tea.KeyPressMsg{Code: tea.KeyEnter})
 		m.Update(late)
@@ -166,7 +166,7 @@ func TestEditsOfRecalledInputsAreKept(t *testing.T) {
 
 func TestInputPastTheLimitIsSubmittedWhole(t *testing.T) {
 	suite.OnlyMedium(t)
-	m := NewEditor(EditorOptions{Whole: syntax.Whole})
+	m := NewEditor(EditorOptions{IsPrompt: true})
 	marked(m, "f(", strings.Repeat("x", syntax.MaxText), "ctrl+j")
 	if !m.done || m.buf.len() != syntax.MaxText+2 {
 		t.Errorf("submitted: %t, with %d bytes", m.done, m.buf.len())
@@ -174,7 +174,7 @@ func TestInputPastTheLimitIsSubmittedWhole(t *testing.T) {
 }
 
 func TestTypedIndentationIsBounded(t *testing.T) {
-	m := NewEditor(EditorOptions{Whole: syntax.Whole})
+	m := NewEditor(EditorOptions{IsPrompt: true})
 	marked(m, "L{", "ctrl+j")
 	if text := marked(m, slices.Repeat([]string{"  1,", "ctrl+j"}, 200)...); len(text) > 200*50 {
 		t.Errorf("200 short lines have %d bytes", len(text))
@@ -220,5 +220,57 @@ func BenchmarkTypeLine(b *testing.B) {
 				b.ReportMetric(float64(b.Elapsed())/float64(b.N*size), "ns/key")
 			})
 		}
+	}
+}
+
+// sendLines types text as an editor does that uses no paste brackets.
+func sendLines(m *Editor, text string) {
+	for _, r := range text {
+		key := tea.KeyPressMsg{Code: r, Text: string(r)}
+		switch r {
+		case '\n':
+			key = tea.KeyPressMsg{Code: tea.KeyEnter}
+		case '\t':
+			key = tea.KeyPressMsg{Code: tea.KeyTab}
+		}
+		m.Update(key)
+		m.View()
+	}
+}
+
+func TestSentLinesArriveUnchanged(t *testing.T) {
+	for _, text := range []string{
+		"func f() {\n    if true {\n        a()\n        b()\n    }\n}",
+		"s := `{\na\n\tb\tc\n    }\n`",
+		"f(\n  `a\nb`,\n)",
+	} {
+		m := NewEditor(EditorOptions{IsPrompt: true, Width: 40, Height: 10})
+		sendLines(m, text+"\n")
+		if !m.Done() || m.Value() != text {
+			t.Errorf("%q arrives as %q; submitted: %v", text, m.Value(), m.Done())
+		}
+	}
+}
+
+func TestEditOfAnEarlierLineCompletesTheInput(t *testing.T) {
+	m := NewEditor(EditorOptions{IsPrompt: true, Width: 40, Height: 10})
+	sendLines(m, "((1 +\n2)\n")
+	m.Update(tea.KeyPressMsg{Code: tea.KeyPgUp})
+	m.Update(tea.KeyPressMsg{Code: tea.KeyDelete})
+	if !m.isWhole() {
+		t.Errorf("%q is not whole", m.Value())
+	}
+}
+
+// BenchmarkSendLines types one input of many lines.
+func BenchmarkSendLines(b *testing.B) {
+	for _, lines := range []int{1000, 16000} {
+		b.Run(fmt.Sprint("lines=", lines), func(b *testing.B) {
+			for b.Loop() {
+				m := NewEditor(EditorOptions{IsPrompt: true, Width: 100, Height: 30})
+				sendLines(m, "L{\n"+strings.Repeat("\t12345,\n", lines))
+			}
+			b.ReportMetric(float64(b.Elapsed())/float64(b.N*lines), "ns/line")
+		})
 	}
 }

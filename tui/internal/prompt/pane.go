@@ -56,7 +56,7 @@ type Pane struct {
 // New returns a prompt that lasts until it is closed or ctx is done. The caller must run Serve.
 func New(ctx context.Context, o Options) *Pane {
 	p := &Pane{worker: newWorker(ctx, o)}
-	p.editor = NewEditor(EditorOptions{Whole: syntax.Whole, Complete: p.complete, Width: 40, Height: 16})
+	p.editor = NewEditor(EditorOptions{IsPrompt: true, Complete: p.complete, Width: 40, Height: 16})
 	return p
 }
 
@@ -94,15 +94,16 @@ func (p *Pane) suggests() bool { return p.IsEmpty() && p.suggestion != "" }
 
 // Submit runs the input if it is complete, and otherwise starts a new line. It returns a notice for the user, or "".
 func (p *Pane) Submit() (notice string) {
-	text := p.Text()
 	switch {
-	case strings.TrimSpace(text) == "":
-		return ""
 	case p.Exited():
 		return "The prompt has exited. Press esc to close it, then 8 to start a new one."
 	case !p.editor.isWhole():
 		p.editor.completions, p.editor.hint = nil, ""
 		p.editor.NewLine()
+		return ""
+	}
+	text := p.Text()
+	if strings.TrimSpace(text) == "" {
 		return ""
 	}
 	p.editor.remember(strings.TrimSpace(text))

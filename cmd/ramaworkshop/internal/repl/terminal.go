@@ -11,7 +11,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
-	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -87,7 +86,7 @@ func Run(ctx context.Context, t Terminal, o Options) error {
 	r.Scripted = !r.isInteractive(t.In)
 	if !t.Plain {
 		complete := func(text string, cursor int) (int, []live.Completion) { return r.run.Complete(ctx, text, cursor) }
-		p, ok := tui.OpenPrompt(ctx, tui.PromptOptions{Whole: syntax.Whole, Complete: complete, Typed: r.loadHistory()})
+		p, ok := tui.OpenPrompt(ctx, tui.PromptOptions{Complete: complete, Typed: r.loadHistory()})
 		if ok {
 			return cmp.Or(r.prompt(ctx, p), p.Close())
 		}
