@@ -36,7 +36,7 @@ var (
 // The argument of readLine is true for every line but the first. scope is the zero value if it is not known.
 func Next(scope Scope, readLine func(continued bool) (line string, ok bool)) (input string, ok bool) {
 	var text strings.Builder
-	var s lineState
+	var s Scanner
 	for {
 		line, ok := readLine(s.continues)
 		if ok {
@@ -48,36 +48,52 @@ func Next(scope Scope, readLine func(continued bool) (line string, ok bool)) (in
 	}
 }
 
+// Scanner follows inputs line by line. The zero value is ready for the first line, and a copy continues independently.
+type Scanner struct {
+	state     lineState
+	continues bool // the last input needs another line
+	example   bool // that input started with the marker ">"
+}
+
+// Add scans the next line.
+func (s *Scanner) Add(line string) { s.add(Scope{}, line) }
+
+// Whole reports whether the last input needs no continuation line.
+func (s *Scanner) Whole() bool { return !s.continues }
+
+// InRawString reports whether the next line starts within a raw string.
+func (s *Scanner) InRawString() bool { return s.continues && s.state.open == "`" }
+
+// add scans a line, and returns the part that belongs to an input.
+func (s *Scanner) add(scope Scope, line string) string {
+	line = strings.TrimRight(line, "\r\n")
+	if !s.continues {
+		m := lead.FindStringSubmatch(line)
+		line = line[len(m[0]):]
+		if line == "" {
+			return ""
+		}
+		_, isShort := Parse(line)
+		s.state, s.example = lineState{shell: isCommandLine(line), short: isShort}, m[1] == ">"
+		if scope.Declares != nil && scope.Classify(line) == Go {
+			s.state = lineState{}
+		} else if isHelpForName(line) {
+			return line
+		}
+	} else if s.example && strings.HasPrefix(line+" ", ". ") { // the marker of a continuation line
+		line = line[min(2, len(line)):]
+	}
+	kept, complete := s.state.scan(line)
+	s.continues = !complete
+	return kept
+}
+
 // lineState is what the earlier lines of an input leave open. With it, each line is scanned only once.
 type lineState struct {
-	continues    bool // the input needs another line
-	marked       bool // its first line has the marker of an example
 	shell, short bool
 	open         string // the start of an unterminated literal or comment
 	depth        int
 	last         string // the last token that is not a comment
-}
-
-// add scans the next line, and returns the part of it that belongs to an input.
-func (s *lineState) add(scope Scope, line string) string {
-	line = strings.TrimRight(line, "\r\n")
-	if !s.continues {
-		m := lead.FindStringSubmatch(line)
-		line, *s = line[len(m[0]):], lineState{marked: m[1] == ">"}
-		switch {
-		case line == "", scope.Declares != nil && scope.Classify(line) == Go:
-		case isHelpForName(line):
-			return line
-		default:
-			_, s.short = Parse(line)
-			s.shell = isCommandLine(line)
-		}
-	} else if s.marked && strings.HasPrefix(line+" ", ". ") { // the marker of a continuation line
-		line = line[min(2, len(line)):]
-	}
-	kept, complete := s.scan(line)
-	s.continues = !complete
-	return kept
 }
 
 // scan reports whether a line completes the input. It returns the line without a shell's comment after Go code.
@@ -135,26 +151,6 @@ func split(text string, scope Scope) (inputs []Input, whole bool) {
 		}
 	}
 	return inputs, whole
-}
-
-// NewWhole returns a function that reports whether the text of an editor needs no continuation line. If a text
-// continues the previous one, the function scans only the rest.
-func NewWhole() func(text string) bool {
-	var scanned string // whole lines
-	var s lineState
-	return func(text string) bool {
-		if !strings.HasPrefix(text, scanned) {
-			scanned, s = "", lineState{}
-		}
-		end := strings.LastIndexByte(text, '\n') + 1
-		for line := range strings.Lines(text[len(scanned):end]) {
-			s.add(Scope{}, line)
-		}
-		scanned = text[:end]
-		last := s
-		last.add(Scope{}, text[end:])
-		return !last.continues
-	}
 }
 
 // HasFence reports whether one of the inputs in text is the delimiter of a Markdown code block.
