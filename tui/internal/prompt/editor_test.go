@@ -173,11 +173,18 @@ func TestInputPastTheLimitIsSubmittedWhole(t *testing.T) {
 	}
 }
 
-func TestTypedIndentationIsBounded(t *testing.T) {
+func TestTypedIndentationDoesNotAccumulate(t *testing.T) {
 	m := NewEditor(EditorOptions{IsPrompt: true})
-	marked(m, "L{", "ctrl+j")
-	if text := marked(m, slices.Repeat([]string{"  1,", "ctrl+j"}, 200)...); len(text) > 200*50 {
-		t.Errorf("200 short lines have %d bytes", len(text))
+	want := "L{" + strings.Repeat("\n  1,", 20)
+	for _, r := range want {
+		if r == '\n' {
+			m.Update(key("ctrl+j"))
+		} else {
+			m.Update(tea.KeyPressMsg{Code: r, Text: string(r)})
+		}
+	}
+	if got := m.Value(); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
