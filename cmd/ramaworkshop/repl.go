@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -37,7 +38,7 @@ func newRepl(f *flags) *cobra.Command {
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o := repl.Options{}
-			o.Simulated, o.Help = simulated, wordHelp
+			o.Simulated, o.Help, o.Parse = simulated, wordHelp, promptParser()
 			if simulated && cluster != "" {
 				return errors.New("--live runs on a simulation; specify either --live or --cluster, not both")
 			}
@@ -71,6 +72,9 @@ func newRepl(f *flags) *cobra.Command {
 				In: cmd.InOrStdin(), Out: cmd.OutOrStdout(), Err: cmd.ErrOrStderr(), Plain: f.plain, Interrupts: interrupts,
 				Escape: func(w io.Writer) io.Writer { return &escaper{w: w} },
 			}, o)
+			if errors.Is(err, repl.ErrInterrupted) {
+				return exit(interrupted{syscall.SIGINT}.say(err))
+			}
 			if errors.Is(err, repl.ErrFailed) {
 				return exit(exitNotYet)
 			}
@@ -90,6 +94,7 @@ func newRepl(f *flags) *cobra.Command {
 func (f *flags) consoles() tui.ConsoleOptions {
 	return tui.ConsoleOptions{
 		Read: func(file string) ([]exercises.File, error) { return filesOf(file, toInspect) }, Help: wordHelp,
+		Parse: promptParser(),
 		Cluster: func(file string) string {
 			address, _ := f.programCluster("", file)
 			return address

@@ -78,10 +78,24 @@ func (r *Run) Enter(ctx context.Context, text string) (Outcome, error) {
 			return Outcome{}, nil
 		}
 	}
+	if syntax.HasFence(text, r.Scope()) {
+		r.echo(text)
+		message := "this line is a Markdown code fence, not code; the lines around it are separate inputs"
+		if strings.Contains(strings.TrimSpace(text), "\n") {
+			message = "none of these lines ran, because one is a Markdown code fence; enter them without the fences"
+		}
+		r.problem(errors.New(message))
+		return Outcome{Failed: true}, nil
+	}
 	if err := r.Reload(ctx); err != nil {
 		return Outcome{}, err
 	}
 	return r.run(ctx, &paste{inputs: syntax.SplitPaste(text, r.Scope(), r.usesRealData())})
+}
+
+// IncompleteNote returns the message for an input that does not run because one of its lines was refused.
+func IncompleteNote(text string) string {
+	return fmt.Sprintf("The other lines of that input did not run either: %s", excerpt(text))
 }
 
 func (r *Run) confirmed(ctx context.Context, j *Job) (Outcome, error) {
@@ -235,7 +249,7 @@ func (r *Run) route(ctx context.Context, p *paste, text string) (c *clustercmd.C
 		const advice = "%s works only in a simulation, and this prompt is connected to a real cluster; enter disconnect first"
 		return nil, r.problem(fmt.Errorf(advice, short.Word)), nil
 	case s.Connected && !s.Opened:
-		c, err := r.cluster.Short(short)
+		c, err := r.cluster.Short(r.o.Parse, short)
 		return c, r.problem(err), nil
 	case short.Word+" "+short.Args == loadFailure && r.o.Simulated:
 		_, err = r.loadOffered(ctx)
@@ -263,7 +277,7 @@ func (r *Run) routeLine(ctx context.Context, p *paste, text string) (c *clusterc
 			p.stopped = "failed" // the remaining inputs are meant for the cluster
 		}
 	default:
-		c, refused = r.cluster.Lines(lines)
+		c, refused = r.cluster.Lines(r.o.Parse, lines)
 	}
 	return c, r.problem(refused), nil
 }

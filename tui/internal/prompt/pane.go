@@ -28,6 +28,8 @@ type Console interface {
 	Complete(ctx context.Context, text string, cursor int) (from int, list []live.Completion)
 	Hint(ctx context.Context, text string) live.Hint
 	Peek(ctx context.Context, request program.Peek) (*program.Peeked, error)
+	Printed() <-chan struct{}
+	Flush()
 	Scope() syntax.Scope
 	State() (live.State, error)
 	Close()
@@ -54,12 +56,15 @@ type Pane struct {
 // New returns a prompt that lasts until it is closed or ctx is done. The caller must run Serve.
 func New(ctx context.Context, o Options) *Pane {
 	p := &Pane{worker: newWorker(ctx, o)}
-	p.editor = NewEditor(EditorOptions{Whole: syntax.Whole, Complete: p.complete, Width: 40, Height: 16})
+	p.editor = NewEditor(EditorOptions{IsPrompt: true, Complete: p.complete, Width: 40, Height: 16})
 	return p
 }
 
 // Text returns the unsubmitted input.
 func (p *Pane) Text() string { return p.editor.Value() }
+
+// IsEmpty reports whether there is no unsubmitted input.
+func (p *Pane) IsEmpty() bool { return p.editor.buf.len() == 0 }
 
 // SetText replaces the unsubmitted input.
 func (p *Pane) SetText(text string) {
@@ -74,29 +79,34 @@ func (p *Pane) Update(msg tea.Msg) tea.Cmd {
 		msg = tea.PasteMsg{Content: p.suggestion}
 	}
 	_, cmd := p.editor.Update(msg)
-	if p.Text() == "" {
+	text := ""
+	if p.editor.buf.len() <= live.MaxHinted {
+		text = p.Text()
+	}
+	if text == "" {
 		p.hint = live.Hint{}
 	}
-	p.requestHint(p.Text(), p.hint)
+	p.requestHint(text, p.hint)
 	return cmd
 }
 
-func (p *Pane) suggests() bool { return p.Text() == "" && p.suggestion != "" }
+func (p *Pane) suggests() bool { return p.IsEmpty() && p.suggestion != "" }
 
 // Submit runs the input if it is complete, and otherwise starts a new line. It returns a notice for the user, or "".
 func (p *Pane) Submit() (notice string) {
-	text := p.Text()
 	switch {
-	case strings.TrimSpace(text) == "":
-		return ""
 	case p.Exited():
 		return "The prompt has exited. Press esc to close it, then 8 to start a new one."
-	case !syntax.Whole(text):
+	case !p.editor.isWhole():
 		p.editor.completions, p.editor.hint = nil, ""
 		p.editor.NewLine()
 		return ""
 	}
-	p.editor.o.Typed = append(p.editor.o.Typed, strings.TrimSpace(text))
+	text := p.Text()
+	if strings.TrimSpace(text) == "" {
+		return ""
+	}
+	p.editor.remember(strings.TrimSpace(text))
 	p.SetText("")
 	p.suggestion = ""
 	p.Enter(text)
@@ -106,7 +116,8 @@ func (p *Pane) Submit() (notice string) {
 // EnterFor enters an input on the user's behalf. It can be recalled, and the unsubmitted input stays. On a real
 // cluster, its command waits for the earlier ones of the same sequence.
 func (p *Pane) EnterFor(s *Sequence, text string) {
-	p.editor.o.Typed, p.scrollUp = append(p.editor.o.Typed, text), 0
+	p.editor.remember(text)
+	p.scrollUp = 0
 	p.addInput(func(ctx context.Context, c Console) (live.Outcome, error) {
 		p.sequence = s
 		defer func() { p.sequence = nil }()
@@ -119,7 +130,7 @@ func (p *Pane) EnterFor(s *Sequence, text string) {
 func (p *Pane) Interrupt() bool {
 	switch {
 	case p.interruptJob():
-	case p.Text() != "":
+	case !p.IsEmpty():
 		p.SetText("")
 	case p.asking:
 		p.asking = false
