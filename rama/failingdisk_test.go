@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -28,6 +29,9 @@ func timeoutContext(t testing.TB) context.Context {
 // TestStorageStops checks the behavior after a fatal storage error. Appends and reads must fail. Proxies must be
 // notified, even if their module is idle. Closing the cluster and reopening its directory must still work.
 func TestStorageStops(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows cannot delete the files of an open store")
+	}
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "data")
 	c := start(t, dir, counting(), 2)

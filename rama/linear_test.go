@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/anishathalye/porcupine"
 
@@ -51,7 +51,7 @@ func TestLinearizable(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, Random, counts, Keys("*k"),
 			HashPartition("*k"), inc("*k"), LocalSelect("$$n", Key("*k")).Out("*n"), AckReturn("*n"))
-		began := time.Now()
+		var clock atomic.Int64 // the clock of Windows is so coarse that most calls would appear concurrent
 		var mu sync.Mutex
 		var history []porcupine.Operation
 		var wg sync.WaitGroup
@@ -62,7 +62,7 @@ func TestLinearizable(t *testing.T) {
 				rng := rand.New(rand.NewPCG(uint64(client), 1))
 				for range 40 {
 					in := seenBy{fmt.Sprint("k", rng.IntN(3)), rng.IntN(2) == 0}
-					o := porcupine.Operation{ClientId: client, Input: in, Call: time.Since(began).Nanoseconds()}
+					o := porcupine.Operation{ClientId: client, Input: in, Call: clock.Add(1)}
 					var err error
 					if in.raise {
 						var acks Acks
@@ -71,7 +71,7 @@ func TestLinearizable(t *testing.T) {
 					} else if o.Output, err = c.PState("M", "$$n").SelectOne(t.Context(), Key(in.key)); o.Output == nil {
 						o.Output = int64(0)
 					}
-					o.Return = time.Since(began).Nanoseconds()
+					o.Return = clock.Add(1)
 					if err != nil {
 						t.Error(err)
 						return
