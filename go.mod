@@ -27,7 +27,6 @@ require (
 	github.com/hinshun/vt10x v0.0.0-20220301184237-5011da428d02 // tests: a terminal emulator
 	github.com/jackc/pgx/v5 v5.12.0 // benchmarks: PostgreSQL's wire protocol (only pgproto3, which compiles quickly)
 	github.com/lucasb-eyer/go-colorful v1.4.1 // computes the colours of the theme; lipgloss also depends on it
-	github.com/muesli/cancelreader v0.2.2 // indirect; cancels a blocked read of standard input
 	github.com/prometheus/client_golang v1.24.1 // serves metrics in the Prometheus format
 	github.com/rogpeppe/go-internal v1.16.0 // file locks between processes, renames on Windows; tests: command scripts
 	github.com/spf13/cobra v1.10.2 // commands, help and shell completion
@@ -108,6 +107,7 @@ require (
 	github.com/mattn/go-colorable v0.1.13 // indirect
 	github.com/mattn/go-isatty v0.0.20 // indirect
 	github.com/miekg/dns v1.1.73 // indirect
+	github.com/muesli/cancelreader v0.2.2 // indirect
 	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822 // indirect
 	github.com/pmezard/go-difflib v1.0.0 // indirect
 	github.com/sean-/seed v0.0.0-20170313163322-e2103e2c3529 // indirect

@@ -230,7 +230,11 @@ func (s *Session) request(ctx context.Context, name string, kind byte, payload a
 	// A failed send means that the child process has died since the last input, for example from a panic in a
 	// goroutine. Start a new child.
 	if err := s.run.Send(kind, b); err != nil {
-		return s.restart(s.run.Wait())
+		a, err := s.restart(s.run.Wait())
+		if err == nil && kind == frameTyped {
+			a.Notes = slices.Insert(a.Notes, 0, "That happened before this input, which has not run. Enter it again.")
+		}
+		return a, err
 	}
 	return s.awaitAnswer(ctx)
 }

@@ -57,8 +57,8 @@ func TestLongLinesInAPipe(t *testing.T) {
 			fails       bool
 		}{
 			{length(70000), "70000", false},
-			{tooLong, "more than 32 MB", true},
-			{"if true {\r" + tooLong + "\rprintln(111 * 7)\r}", "did not run either", true},
+			{"-(\r" + tooLong + ")", "more than 32 MB", true},
+			{"if 0 < " + tooLong + " {\rprintln(111 * 7)\r}", "No part of that input", true},
 		} {
 			cmd := exec.Command("ramaworkshop", "--dir", filepath.Join(t.TempDir(), "w"), front.arg)
 			cmd.Stdin = strings.NewReader(front.opening + c.input + "\r7000+77")

@@ -19,15 +19,19 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Line is a line without its line end, or the reason why a line is missing.
+// Line is a line without its line end, or an error.
 type Line struct {
 	Text string
-	// Err wraps ErrTooLong if only this line is missing. After any other error, the input ends.
+	// If Err wraps ErrTooLong, the line must not run, but its text can show where its input ends. Any other error is
+	// the last element of the channel.
 	Err error
 }
 
-// ErrTooLong means that a line was skipped because of its length.
+// ErrTooLong means that a line is refused because of its length.
 var ErrTooLong = errors.New("too long")
+
+// maxExcess is the multiple of the limit at which the search for the end of a line is abandoned.
+const maxExcess = 4
 
 // linuxTerminalLine is the length to which Linux silently cuts a line that a terminal edits. See termios(3).
 const linuxTerminalLine = 4095
@@ -38,6 +42,7 @@ const linuxTerminalLine = 4095
 // can select UTF-16.
 //
 // Reading stops when ctx is done, but only after a blocked read has returned. No portable method cancels such a read.
+// The channel then stays open, so that an interruption is not mistaken for the end of the input.
 func Read(ctx context.Context, in io.Reader, limit int) <-chan Line {
 	s := &scanner{limit: limit}
 	if f, ok := in.(*os.File); ok && term.IsTerminal(f.Fd()) {
@@ -45,7 +50,6 @@ func Read(ctx context.Context, in io.Reader, limit int) <-chan Line {
 	}
 	lines := make(chan Line)
 	go func() {
-		defer close(lines)
 		s.in = bufio.NewReader(in)
 		s.err = s.decode()
 		for s.err == nil {
@@ -57,6 +61,9 @@ func Read(ctx context.Context, in io.Reader, limit int) <-chan Line {
 		}
 		if s.err != nil && s.err != io.EOF {
 			send(ctx, lines, Line{Err: fmt.Errorf("cannot read the input: %w", s.err)})
+		}
+		if ctx.Err() == nil {
+			close(lines)
 		}
 	}()
 	return lines
@@ -78,10 +85,9 @@ type scanner struct {
 	terminalCuts bool  // see linuxTerminalLine
 	err          error // ends the input
 
-	ended    int  // the number of line ends so far
-	afterCR  bool // the previous byte was a CR that ended a line
-	keepsCR  bool // the first line ended with LF, so a CR within a line is text
-	skipping bool // the current line has been refused
+	ended   int  // the number of lines so far
+	afterCR bool // the previous byte was a CR that ended a line
+	keepsCR bool // the first line ended with LF, so a CR within a line is text
 }
 
 // decode applies a byte order mark. It waits for more than one byte only if that byte can start a mark.
@@ -100,31 +106,35 @@ func (s *scanner) next() Line {
 		var b byte
 		b, s.err = s.in.ReadByte()
 		if s.err == io.EOF {
+			s.ended++
 			return s.whole(text)
 		} else if s.err != nil {
 			return Line{} // a part of a line could mean something else than the whole
 		}
 		completesCRLF := s.afterCR && b == '\n'
-		s.afterCR = b == '\r' && !s.keepsCR
+		s.afterCR = b == '\r' && !s.keepsCR && !s.precedesCRLF()
 		switch {
 		case completesCRLF:
 			s.keepsCR = s.ended == 1
 		case b == '\n' || s.afterCR:
 			s.ended++
 			s.keepsCR = s.keepsCR || s.ended == 1 && b == '\n'
-			if !s.skipping {
-				return s.whole(text)
-			}
-			s.skipping = false
-		case s.skipping:
-		case len(text) < s.limit, len(text) == s.limit && b == '\r':
-			text = append(text, b)
+			return s.whole(text)
+		case len(text) > maxExcess*s.limit:
+			s.err = fmt.Errorf("line %d has more than %d MB, and no end was found; %s", s.ended+1, s.limit>>20, advice)
+			return Line{}
 		default:
-			s.skipping = true
-			return Line{Err: fmt.Errorf("line %d is %w: the input has more than %d MB; import large data with append --file",
-				s.ended+1, ErrTooLong, s.limit>>20)}
+			text = append(text, b)
 		}
 	}
+}
+
+const advice = "import large data with append --file"
+
+// precedesCRLF reports whether CRLF follows a CR, as in text whose line ends were converted twice. It does not wait.
+func (s *scanner) precedesCRLF() bool {
+	next, _ := s.in.Peek(min(2, s.in.Buffered()))
+	return string(next) == "\r\n"
 }
 
 // whole returns the line for the text before a line end.
@@ -133,5 +143,9 @@ func (s *scanner) whole(text []byte) Line {
 		return Line{Err: fmt.Errorf("the line is %w: the terminal drops everything after 4,095 bytes; "+
 			"break the line, or send the input through a pipe", ErrTooLong)}
 	}
-	return Line{Text: strings.TrimSuffix(string(text), "\r")}
+	line := Line{Text: strings.TrimRight(string(text), "\r")}
+	if len(line.Text) > s.limit {
+		line.Err = fmt.Errorf("line %d is %w: the input has more than %d MB; %s", s.ended, ErrTooLong, s.limit>>20, advice)
+	}
+	return line
 }

@@ -2,6 +2,7 @@ package lineinput
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
 
 	"github.com/creack/pty"
 	"golang.org/x/text/encoding"
@@ -74,6 +76,7 @@ func TestUnusualInput(t *testing.T) {
 	for text, want := range map[string][]string{
 		"":               nil,
 		"a\nb\rc\r\nd\r": {"a", "b\rc", "d"},
+		"a\r\r\nb\r\r\n": {"a", "b"},
 		"a\r\nb\rc\n":    {"a", "b\rc"},
 		"a\rb\r\nc\nd\r": {"a", "b", "c", "d"},
 		"\ufeffa\xe9\n":  {"a\xe9"}, // the prompt must see an invalid byte to refuse it
@@ -93,7 +96,10 @@ func TestReadErrorDropsPartialLine(t *testing.T) {
 }
 
 func TestLineArrivesWithoutFurtherInput(t *testing.T) {
-	for text, want := range map[string]string{"\n": "", "a\r": "a", "\ufeffa\n": "a", "123456789": refused} {
+	for text, want := range map[string]string{
+		"\n": "", "a\r": "a", "\ufeffa\n": "a",
+		strings.Repeat("x", 40): "cannot read the input: line 1 has more than 0 MB, and no end was found; " + advice,
+	} {
 		in, w := io.Pipe()
 		go io.WriteString(w, text)
 		if got := describe(<-Read(t.Context(), in, 8)); got != want {
@@ -101,6 +107,20 @@ func TestLineArrivesWithoutFurtherInput(t *testing.T) {
 		}
 		w.Close()
 	}
+}
+
+func TestInterruptionIsNotTheEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		lines := Read(ctx, strings.NewReader("a\nb\n"), 8)
+		cancel()
+		synctest.Wait()
+		select {
+		case l, ok := <-lines:
+			t.Errorf("received %v, %v", l, ok)
+		default:
+		}
+	})
 }
 
 func TestLineThatTheTerminalCuts(t *testing.T) {

@@ -93,10 +93,8 @@ func (r *Run) Enter(ctx context.Context, text string) (Outcome, error) {
 	return r.run(ctx, &paste{inputs: syntax.SplitPaste(text, r.Scope(), r.usesRealData())})
 }
 
-// IncompleteNote returns the message for an input that does not run because one of its lines was refused.
-func IncompleteNote(text string) string {
-	return fmt.Sprintf("The other lines of that input did not run either: %s", excerpt(text))
-}
+// RefusedLineNote is the message for an input of which a line was too long.
+const RefusedLineNote = "No part of that input has run."
 
 func (r *Run) confirmed(ctx context.Context, j *Job) (Outcome, error) {
 	if !r.startJob(ctx, j) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/lineinput"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
@@ -91,8 +92,11 @@ func (p *plain) readInput() (text string, ok bool) {
 		return l.Text, ok
 	})
 	if p.refusedLines > refused && text != "" {
-		p.say("%s", live.IncompleteNote(text))
+		p.say(live.RefusedLineNote)
 		return "", ok
+	}
+	if len(text) > syntax.MaxText { // the run refuses it
+		p.refusedLines += strings.Count(text, "\n") + 1
 	}
 	return text, ok
 }

@@ -50,6 +50,8 @@ type Editor struct {
 	done bool
 	// autoIndent is set if the last key has started and indented a line.
 	autoIndent bool
+	// ownIndent is set if the indentation of the newest line must stay as it is typed.
+	ownIndent bool
 
 	// historyPos is how far back the user has browsed in the history. It is 0 for the new input, 1 for the latest
 	// history entry, and so on.
@@ -241,7 +243,8 @@ func (m *Editor) NewLine() {
 		in += indentation
 	}
 	m.buf.insert("\n")
-	if !m.buf.startsInRawString() {
+	m.ownIndent = m.buf.startsInRawString()
+	if !m.ownIndent {
 		m.buf.insert(in)
 		m.autoIndent = true
 	}
@@ -252,16 +255,14 @@ func (m *Editor) NewLine() {
 func (m *Editor) outdent(key string) {
 	auto := m.autoIndent
 	m.autoIndent = false
-	if m.o.IsPrompt && !auto {
-		return
-	}
 	switch key {
 	case "space", "tab":
-		if m.o.IsPrompt && m.buf.inIndentation() {
+		if m.o.IsPrompt && auto && m.buf.inIndentation() {
+			m.ownIndent = true
 			m.buf.remove(m.buf.lineStart())
 		}
 	case "}", ")", "]":
-		if bytes.HasSuffix(m.buf.before(), []byte(indentation)) && m.buf.inIndentation() {
+		if !m.ownIndent && bytes.HasSuffix(m.buf.before(), []byte(indentation)) && m.buf.inIndentation() {
 			m.buf.remove(m.buf.at - len(indentation))
 		}
 	}

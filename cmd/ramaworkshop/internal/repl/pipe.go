@@ -72,7 +72,7 @@ func (l *lineLoop) runNext() (err error) {
 	case err != nil || text == "":
 		return err
 	case refused:
-		fmt.Fprintln(l.err, live.IncompleteNote(text))
+		fmt.Fprintln(l.err, live.RefusedLineNote)
 		return nil
 	}
 	outcome, err := l.enter(l.ctx, l.keys, text)
@@ -86,6 +86,10 @@ func (l *lineLoop) runNext() (err error) {
 	})
 	if l.Scripted {
 		fmt.Fprintln(l.out) // end the line of the stepper's prompt
+	}
+	if errors.Is(err, lineinput.ErrTooLong) { // the stepper has reported it
+		l.failed = true
+		return nil
 	}
 	return err
 }
