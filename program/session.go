@@ -233,6 +233,9 @@ func (s *Session) request(ctx context.Context, name string, kind byte, payload a
 		a, err := s.restart(s.run.Wait())
 		if err == nil && kind == frameTyped {
 			a.Notes = slices.Insert(a.Notes, 0, "That happened before this input, which has not run. Enter it again.")
+			if s.o.Simulated != nil {
+				a.Notes[0] += " If a replayed input causes the error, remove that input with undo first."
+			}
 		}
 		return a, err
 	}

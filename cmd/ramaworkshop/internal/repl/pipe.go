@@ -29,7 +29,8 @@ func (r *repl) runLines(ctx context.Context) error {
 	defer restore()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	l := &lineLoop{repl: r, ctx: ctx, keys: keys, lines: lineinput.Read(ctx, r.term.In, syntax.MaxText)}
+	r.lines = lineinput.Read(ctx, r.term.In, syntax.MaxText)
+	l := &lineLoop{repl: r, ctx: ctx, keys: keys}
 	for !l.ended {
 		if err := l.runNext(); err != nil {
 			return err
@@ -46,7 +47,6 @@ type lineLoop struct {
 	*repl
 	ctx           context.Context
 	keys          <-chan os.Signal
-	lines         <-chan lineinput.Line
 	failed, ended bool
 }
 
@@ -115,6 +115,14 @@ func (l *lineLoop) readLine(continued bool) lineinput.Line {
 			l.ended = !ok
 			return line
 		}
+	}
+}
+
+// discardLine drops the line that has been read ahead. After Ctrl+C, the terminal drops the ones that follow it.
+func (r *repl) discardLine() {
+	select {
+	case <-r.lines:
+	default:
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/lineinput"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -49,7 +50,8 @@ type repl struct {
 	term    Terminal
 	out     *lineWriter
 	err     io.Writer
-	printed io.Writer // out, for the program's output
+	printed io.Writer             // out, for the program's output
+	lines   <-chan lineinput.Line // nil if the line editor reads the input
 }
 
 // lineWriter tracks whether the output ends with a newline, so that the prompt can start on a new
@@ -123,6 +125,7 @@ func (r *repl) enter(ctx context.Context, keys <-chan os.Signal, text string) (l
 		select {
 		case <-keys:
 			fmt.Fprint(os.Stderr, "\r") // overwrite the ^C that the terminal echoed
+			r.discardLine()
 			stop()
 		case <-running.Done():
 		}
