@@ -17,7 +17,7 @@ import (
 func (b *workbench) faultKeys() []*action {
 	out := []*action{{
 		id: "fault", keys: []string{"F"}, in: scope.Stepper, short: "fault", rank: 10,
-		long: "inject a fault at this or the next usable entry, then compare the runs",
+		long: "inject a fault here or at the next entry that allows one; compare the runs",
 		why:  b.faultReason, do: b.openFaults,
 		offer: func() bool {
 			// In a run that cannot be repeated, the key explains how to get one that can.

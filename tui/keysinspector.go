@@ -35,11 +35,11 @@ func (in inspectors) keys() []*action {
 	return []*action{
 		find(pane.PStates, "find key: ", "There is no PState to search.", action{
 			id: "find.key", in: scope.PStates, short: "find", rank: 3,
-			long: "go to a key, a string's prefix or an ID's name",
+			long: "in the PStates pane: go to a key, a string's prefix or an ID's name",
 		}),
 		find(pane.Partitions, "go to offset: ", "There is no depot to search.", action{
 			id: "find.offset", in: scope.Partitions, short: "offset", rank: 11,
-			long: "go to an offset in a depot of the selected task",
+			long: "in the Partitions pane: go to a depot offset on the selected task",
 		}),
 	}
 }

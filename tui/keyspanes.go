@@ -75,7 +75,7 @@ func (b *workbench) paneKeys() []*action {
 		},
 		{
 			id: "journal.filter", keys: []string{"/"}, in: scope.Journal, short: "find", rank: 9,
-			long: "filter the journal entries",
+			long: "in the Journal pane: filter the journal entries",
 			do: func() tea.Cmd {
 				b.Journal.ShowOutput = false
 				find := func(text string) { b.Journal.Filter = text }
