@@ -28,16 +28,16 @@ type correction struct {
 }
 
 var corrections = []correction{
-	{"reset", "v0.6.0", "A field that the value could have, but lacks, becomes zero", func(d difference) bool {
+	{"reset", "v0.6.0", "becomes zero if the result could have its key, but lacks it", func(d difference) bool {
 		return lastRole(d.key) == absent && slices.Contains(zeros, d.now)
 	}},
 	{"spelling", "v0.6.0", "fills `UserID`, and promoted fields are filled", func(d difference) bool {
 		return strings.Contains(d.key, loose)
 	}},
-	{"kept", "v0.7.0", "A field that the value cannot have keeps its value", func(d difference) bool {
+	{"kept", "v0.7.0", "stays unchanged if the result's type or schema has no key for it", func(d difference) bool {
 		return (lastRole(d.key) == foreign || lastRole(d.key) == unstored) && slices.Contains(presets, d.now)
 	}},
-	{"argument", "v0.6.0", "argument that would become infinite or stay empty is an error", func(d difference) bool {
+	{"argument", "v0.6.0", "an error to pass a Go function a number that overflows", func(d difference) bool {
 		return d.key == failure && lossyArgument.MatchString(d.now)
 	}},
 	{"once", "v0.6.0", "a migration of a PState that was written meanwhile", func(d difference) bool {
@@ -49,18 +49,18 @@ var corrections = []correction{
 	{"caret", "v0.7.0", "`certain` only if the run proves it", func(d difference) bool {
 		return strings.HasSuffix(d.key, ".suspects[].certain has the type bool") && d.now == missing
 	}},
-	{"stale", "v0.6.0", "A field that the value could have, but lacks, becomes zero", isNoLongerStale},
-	{"stale", "v0.8.0", "whose value does not fit resets its field", isNoLongerStale},
-	{"misfit", "v0.8.0", "whose value does not fit resets its field", func(d difference) bool {
+	{"stale", "v0.6.0", "becomes zero if the result could have its key, but lacks it", isNoLongerStale},
+	{"stale", "v0.8.0", "does not fit. It now also resets that field", isNoLongerStale},
+	{"misfit", "v0.8.0", "does not fit. It now also resets that field", func(d difference) bool {
 		return strings.Contains(d.key, loose) && (d.now == missing || zeroValue.MatchString(d.now) ||
 			strings.HasSuffix(d.key, " is nil") && d.now == "true")
 	}},
-	{"variable", "v0.8.0", "keeps a value that you assign to `c`", func(d difference) bool {
+	{"variable", "v0.8.0", "to `c` in the REPL, later inputs see that value", func(d difference) bool {
 		return d.key == "output" && strings.HasPrefix(d.was, "a cluster") && !strings.Contains(d.now, "a cluster")
 	}},
-	{"unrelated", "v0.6.0", "no longer explained by unrelated records", lacksUnrelatedTrace},
-	{"unrelated", "v0.7.0", "no longer explained by unrelated records", lacksUnrelatedTrace},
-	{"unrelated", "v0.8.0", "no longer explained by unrelated records", lacksUnrelatedTrace},
+	{"unrelated", "v0.6.0", "no longer explains a failed check with records that are unrelated", lacksUnrelatedTrace},
+	{"unrelated", "v0.7.0", "no longer explains a failed check with records that are unrelated", lacksUnrelatedTrace},
+	{"unrelated", "v0.8.0", "no longer explains a failed check with records that are unrelated", lacksUnrelatedTrace},
 	{"siblings", "v0.6.0", "names them on standard error", func(d difference) bool {
 		return strings.Contains(d.all["included"], d.key+".go")
 	}},
