@@ -39,8 +39,8 @@ func TestGradingOnSaveDuringBursts(t *testing.T) {
 func TestPlainModeOnAConsole(t *testing.T) {
 	t.Parallel()
 	c := onConsole(t, command(t, t.TempDir(), "--plain", "--dir", "ws")).sees(`Type "next"`)
-	c.press("helq\x7fp").sees("> help") // the console echoes and edits the line
-	c.press("\r").sees("quit: exit ramaworkshop.")
+	// The console echoes and edits the line. Wine may draw it in the row where the read began, above the prompt.
+	c.press("helq").sees("helq").press("\x7fp\r").sees("quit: exit ramaworkshop.")
 	c.press("open first-module\rprompt\r7000+77\r8000+88\r").sees("7077").sees("8088")
 	c.press("exit\rquit\r").exits(0)
 }
