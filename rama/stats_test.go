@@ -3,6 +3,7 @@ package rama_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
@@ -29,6 +30,7 @@ func TestStats(t *testing.T) {
 		s := topologies.Stream("stream")
 		s.DeclarePState("$$p", MapSchema(Long, Long))
 		s.Source("*in", "*n",
+			If(ops.Eq("*n", 0), Call(func() { time.Sleep(time.Millisecond) })), // so that even a coarse clock advances
 			If(ops.Eq("*n", 100), Call(func() { blocked <- true; <-unblock })),
 			If(ops.Eq("*n", failValue), Throw("no")),
 			DirectPartition(0),
@@ -114,4 +116,24 @@ func TestStats(t *testing.T) {
 	if all, _, appended, late := sum(time.Minute); late != 0 || appended != 22 || all[0].Records != 21 {
 		t.Errorf("afterwards %d threads are late, %d records, %+v", late, appended, all[0])
 	}
+}
+
+// With a coarse clock, a turn can begin at the same instant as its module.
+func TestStatsOfATurnAtTimeZero(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := NewCluster()
+		defer c.Close()
+		unblock := make(chan bool)
+		defer close(unblock)
+		launch(t, c, 1, Random, counts, Keys("*k"), Call(func() { <-unblock }))
+		part, err := Engine(c).(*engine.Cluster).Part("M")
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Depot("M", "*in").AppendAsync(t.Context(), M{"k": 1})
+		synctest.Wait()
+		if th := part.Stats(time.Second)[0]; th.For != time.Second {
+			t.Errorf("the thread has been blocked for 1s, but reports %v", th.For)
+		}
+	})
 }

@@ -69,7 +69,8 @@ func (*Real) InjectedFault() bool { return false }
 func (r *Real) Start(env *task.Env) (Pool, error) {
 	if env.Nanos = r.Nanos; env.Nanos == nil {
 		began := time.Now()
-		env.Nanos = func() int64 { return int64(time.Since(began)) }
+		// A start time of 0 means that no turn is running, and the clock of Windows stands still for milliseconds.
+		env.Nanos = func() int64 { return int64(time.Since(began)) + 1 }
 	}
 	env.Stamp = func() int64 { return time.Now().UnixNano() }
 	if r.Now != nil {
