@@ -70,3 +70,13 @@ func TestLongLinesInAPipe(t *testing.T) {
 		}
 	}
 }
+
+func TestInputAfterItsProcessHasDied(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	w := openWindow(t, "ramaworkshop", "repl").press("6 * 7\r").awaitText("42")
+	suite.Eventually(t, "the REPL has no child", func() bool {
+		return exec.Command("pkill", "-KILL", "-P", fmt.Sprint(w.cmd.Process.Pid)).Run() != nil
+	})
+	w.press("7000+77\r").awaitText("which has not run").press("\x1b[A\r").awaitText("7077")
+}
