@@ -100,7 +100,8 @@ func Run(ctx context.Context, t Terminal, o Options) error {
 func (r *repl) open(ctx context.Context, out, errOut io.Writer) (err error) {
 	r.out, r.err = &lineWriter{w: out}, r.term.Escape(errOut)
 	r.printed, r.Emit, r.Stderr = r.term.Escape(r.out), r.print, r.err
-	if r.run, err = live.Open(ctx, r.Options.Options); err != nil {
+	r.run, err = live.Open(ctx, r.Options.Options)
+	if err != nil {
 		return err
 	}
 	if !r.Scripted && r.Cluster != nil && r.Cluster.Selection().Connected {
