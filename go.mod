@@ -28,7 +28,7 @@ require (
 	github.com/jackc/pgx/v5 v5.12.0 // benchmarks: PostgreSQL's wire protocol (only pgproto3, which compiles quickly)
 	github.com/lucasb-eyer/go-colorful v1.4.1 // computes the colours of the theme; lipgloss also depends on it
 	github.com/prometheus/client_golang v1.24.1 // serves metrics in the Prometheus format
-	github.com/rogpeppe/go-internal v1.16.0 // file locks between processes, renames on Windows; tests: command scripts
+	github.com/rogpeppe/go-internal v1.16.0 // file locks between processes, retried renames and reads on Windows; tests: command scripts
 	github.com/spf13/cobra v1.10.2 // commands, help and shell completion
 	github.com/spf13/pflag v1.0.9 // the flags of cobra's commands
 	github.com/tidwall/btree v1.8.2 // a mutable ordered map for a PState's uncommitted rows

@@ -13,6 +13,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
@@ -172,7 +174,7 @@ func CheckReplaceable(file string) error {
 	if err == nil && info.Mode().IsRegular() && info.Size() > 0 {
 		var old Progress
 		if info.Size() <= maxExportBytes {
-			b, err := os.ReadFile(file)
+			b, err := robustio.ReadFile(file)
 			if err != nil {
 				return err
 			}

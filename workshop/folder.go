@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
@@ -166,7 +168,7 @@ func (f *Folder) state(name string) string {
 func (f *Folder) Keep(name string, b []byte) error { return writeFile(f.state(name), b) }
 
 // Kept returns what Keep has stored last.
-func (f *Folder) Kept(name string) ([]byte, error) { return os.ReadFile(f.state(name)) }
+func (f *Folder) Kept(name string) ([]byte, error) { return robustio.ReadFile(f.state(name)) }
 
 // File is the path of an exercise's file.
 func (f *Folder) File(e *exercises.Exercise) string {

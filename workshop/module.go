@@ -6,11 +6,11 @@ import (
 	_ "embed"
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/rogpeppe/go-internal/robustio"
 	"golang.org/x/mod/modfile"
 )
 
@@ -82,7 +82,7 @@ func (f *Folder) writeModule() error {
 		return err
 	}
 	path := filepath.Join(f.Dir, "go.mod")
-	mod, err := os.ReadFile(path)
+	mod, err := robustio.ReadFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && !absent(path): // a symbolic link whose target is missing
 		return nil

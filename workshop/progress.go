@@ -9,6 +9,8 @@ import (
 	"os"
 	"time"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
@@ -76,7 +78,7 @@ func isDamaged(err error) bool { return errors.As(err, &damaged{}) }
 func (f *Folder) readProgress() (*Progress, error) {
 	p := &Progress{Version: progressVersion, Exercises: map[string]*Record{}}
 	path := f.state("progress.json")
-	b, err := os.ReadFile(path)
+	b, err := robustio.ReadFile(path) // on Windows, a read fails while another process replaces the file
 	if errors.Is(err, fs.ErrNotExist) {
 		return p, nil
 	}

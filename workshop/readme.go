@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
@@ -43,7 +45,7 @@ func (f *Folder) writeReadmes() {
 		case err != nil:
 			_ = createFile(path, text)
 		case st.Mode().IsRegular() && st.Size() < 1<<20:
-			old, _ := os.ReadFile(path)
+			old, _ := robustio.ReadFile(path)
 			if i := bytes.LastIndex(old, []byte(readmeMark)); i >= 0 && !bytes.Equal(old, text) &&
 				bytes.Equal(old, withDigest(old[:i])) {
 				_ = writeFile(path, text)

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
@@ -36,7 +38,7 @@ func (t Typed) Texts() (out []string, err error) {
 	if t.path == "" {
 		return nil, nil
 	}
-	b, err := os.ReadFile(t.path)
+	b, err := robustio.ReadFile(t.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

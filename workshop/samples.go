@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
+
+	"github.com/rogpeppe/go-internal/robustio"
 )
 
 // SampleEdit is the learner's version of a lesson's sample.
@@ -25,7 +26,7 @@ func (f *Folder) samplesFile(lesson string) string {
 
 // SampleEdits returns the edited samples of a lesson, by name.
 func (f *Folder) SampleEdits(lesson string) (edits map[string]SampleEdit, err error) {
-	b, err := os.ReadFile(f.samplesFile(lesson))
+	b, err := robustio.ReadFile(f.samplesFile(lesson))
 	if err == nil {
 		err = json.Unmarshal(b, &edits)
 	}

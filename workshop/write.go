@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 )
@@ -54,7 +56,7 @@ func notWritable(err error) bool {
 
 // writeChanged writes a file unless it has that content already.
 func writeChanged(path string, b []byte) error {
-	if old, err := os.ReadFile(path); err == nil && string(old) == string(b) {
+	if old, err := robustio.ReadFile(path); err == nil && string(old) == string(b) {
 		return nil
 	}
 	return writeFile(path, b)

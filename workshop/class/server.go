@@ -21,6 +21,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
@@ -69,7 +71,7 @@ type Server struct {
 // NewServer returns a server for dir. It creates the directory and the join code if they do not exist.
 func NewServer(catalog *exercises.Catalog, dir string) (*Server, error) {
 	file := filepath.Join(dir, joinCodeFile)
-	b, err := os.ReadFile(file)
+	b, err := robustio.ReadFile(file)
 	code := strings.ToLower(strings.TrimSpace(string(textfile.Text(b))))
 	if errors.Is(err, fs.ErrNotExist) {
 		code, err = newJoinCode(), os.MkdirAll(dir, 0o700)

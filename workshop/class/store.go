@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 	"github.com/ramaworkshop/ramaworkshop/workshop/internal/protocol"
@@ -66,7 +68,7 @@ var (
 // openClassStore replaces a missing or damaged classStateFile. It fails if dir is not writable.
 func openClassStore(dir string) (*classStore, error) {
 	s := &classStore{dir: dir, writing: map[string]bool{}}
-	b, _ := os.ReadFile(filepath.Join(dir, classStateFile))
+	b, _ := robustio.ReadFile(filepath.Join(dir, classStateFile))
 	if json.Unmarshal(b, &s.state) != nil || s.state.ID == "" {
 		s.state = classState{ID: rand.Text()}
 	}
