@@ -22,7 +22,7 @@ func TestTraceHasTheCause(t *testing.T) {
 		{"orders", "last", "Compound", "$$"},
 		{"schema-errors", "age-left", "return Path", "failed, and wrote nothing"},
 		{"my-lists", "omits-unnamed", "Filter", "stopped"},
-		{"invoices", "wraps-around", "LocalTransform", "16 → 1"},
+		{"invoices", "wraps-around", "LocalTransform", "16 to 1"},
 		{"mend-the-counts", "no-ack", "LocalTransform", "with no AckReturn"},
 		{"write-a-closure", "both-skips-false", "Emit", "emitted"},
 		{"polls", "never-retries", "NoRetry", "has not retried"},

@@ -159,8 +159,8 @@ func TestTraceHasLinesOutsideTheJournal(t *testing.T) {
 	defer g.Close()
 	cases := []struct{ id, right, wrong, want string }{
 		{"four-queries", "PredGt(2)", "PredGt(1)", "return Path(MapVals, MapVals, Selected("},
-		{"build-the-value", "L{0, 8}", "L{0, 9}", "b1 nil → [0 9]"},
-		{"cart-total", `HashPartition("*customer")`, "GlobalPartition()", "GlobalPartition()  → task 0"},
+		{"build-the-value", "L{0, 8}", "L{0, 9}", "b1 from nil to [0 9]"},
+		{"cart-total", `HashPartition("*customer")`, "GlobalPartition()", "GlobalPartition()  to task 0"},
 		{"explode-map", "\n\t" + `Emit("*key", "*value")`, "\n\t" + `Emit("*value", "*key")`, `emitted 3, "c"`},
 		{"create-user", `If(ops.IsNil("*since"),`, `Filter("*first"), If(ops.IsNil("*since"),`, "did not run"},
 	}

@@ -96,7 +96,7 @@ func (g *loggingProgram) dataflow(n, fans int) {
 	g.write()
 }
 
-func (g *loggingProgram) hop() { g.line(`Ran(#, " %%v → task ~", "*v"), HashPartition("*v"),`) }
+func (g *loggingProgram) hop() { g.line(`Ran(#, " %%v to task ~", "*v"), HashPartition("*v"),`) }
 
 // fan writes a statement that emits *i several times, and one that adds it to *v.
 func (g *loggingProgram) fan() {

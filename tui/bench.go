@@ -65,7 +65,7 @@ func (b *workbench) scope() scope.Set {
 	case b.prompt.isFocused():
 		return scope.Repl
 	case b.quiz.prediction != nil:
-		return scope.Predict
+		return b.quiz.scope()
 	}
 	s := cmp.Or(b.find(b.focus).Keys, scope.OtherPane) | b.subject.Keys() | scope.Stepper | scope.Screen
 	if b.Kind == runview.Cluster {
@@ -82,7 +82,7 @@ func (b *workbench) typing() func(tea.Msg) tea.Cmd {
 			return b.prompt.live.pane.Update(msg)
 		}
 	case b.quiz.prediction != nil:
-		return b.ui.typeInto(&b.quiz.answer, func() { b.ui.notice = "" })
+		return b.ui.typeInto(b.quiz.answer, func() { b.ui.notice = "" })
 	}
 	return nil
 }

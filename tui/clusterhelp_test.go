@@ -19,7 +19,7 @@ func TestHelpOnACluster(t *testing.T) {
 			t.Errorf("the footer of %s can offer the next launch", b.title())
 		}
 		text := tuitest.PlainLines(helpLines(h.keys, h.scope(), 200))
-		for _, a := range (&palette{from: h.scope()}).actions(h.keys) {
+		for _, a := range new(openPalette(h.scope())).actions(h.keys) {
 			text += "\n" + a.long
 		}
 		for _, word := range append(absent, "step back", "inject", "or pause", "rerun", "a hop", "microbatch") {

@@ -33,7 +33,7 @@ func TestHistoryOfValue(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.record(stepper.NewTravel(filteredRun(3)), nil, "")
 	h.press("5", "v").has("Trail of *d #2", "main.go:2  stopped: Filter(*ok) is false", `\x1b[2J`).press("esc")
-	h.press("{", "4", "v").has(`History of $$p["漢 字"] on task 0`, "main.go:3  changed 1 → 2")
+	h.press("{", "4", "v").has(`History of $$p["漢 字"] on task 0`, "main.go:3  changed 1 to 2")
 	h.fits()
 	h.press("/", "x", "enter").has(`History of $$p["x"]`, `none mentions "x"`).press("esc")
 	h.press("v", "up", "up", "enter").has("entry 4 of 10")

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -67,7 +68,7 @@ func (s *homeScreen) searched() string { return s.filter }
 func (s *homeScreen) startSearch(text string) {
 	c := s.workshop.Course
 	s.ui.filter = &filter{
-		Input: draw.NewInput(text), find: func(text string) { s.setFilter(c, text) }, drop: s.dropFilter,
+		Field: prompt.Suggest(text), find: func(text string) { s.setFilter(c, text) }, drop: s.dropFilter,
 		keep: func() {
 			if len(s.rows(c)) == 0 && len(namesWith(s.filter)) > 0 {
 				s.ui.openNames(s.filter)

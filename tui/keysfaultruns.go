@@ -115,8 +115,7 @@ func (b *workbench) futuresKeys() []*action {
 			id: "futures.copy", keys: []string{"y"}, in: scope.Futures, short: "copy command", rank: 4,
 			long: "copy the command that reproduces the run with the fault",
 			do: func() tea.Cmd {
-				b.ui.notice = "Copied: " + b.ui.over.both.Command
-				return b.ui.copy(b.ui.over.both.Command)
+				return b.ui.copy("the command", b.ui.over.both.Command)
 			},
 		},
 	}

@@ -2,14 +2,13 @@ package tui
 
 import (
 	"cmp"
-	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/inspector"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
@@ -25,7 +24,7 @@ func (in inspectors) keys() []*action {
 			return ""
 		}
 		a.do = func() tea.Cmd {
-			f := &filter{Input: draw.NewInput(""), label: label, find: func(string) {}, drop: func() {}}
+			f := &filter{Field: prompt.NewField(""), label: label, find: func(string) {}, drop: func() {}}
 			f.keep = func() { in.find(id, f.String()) }
 			in.bench.ui.filter = f
 			return nil
@@ -45,7 +44,7 @@ func (in inspectors) keys() []*action {
 }
 
 func (in inspectors) find(id pane.ID, text string) {
-	if strings.TrimSpace(text) == "" {
+	if text == "" {
 		return
 	}
 	in.finishPlayback()

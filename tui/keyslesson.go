@@ -3,7 +3,7 @@ package tui
 import (
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
@@ -85,7 +85,7 @@ func (s *lessonScreen) lessonKeys() []*action {
 			do: func() tea.Cmd {
 				s.closeSample()
 				s.ui.filter = &filter{
-					Input: draw.NewInput(s.words.Word), scope: scope.Marking, drop: s.dropFilter,
+					Field: prompt.Suggest(s.words.Word), scope: scope.Marking, drop: s.dropFilter,
 					find: func(word string) { s.look(word, s.body()) },
 				}
 				return nil

@@ -1,13 +1,10 @@
 package tui
 
 import (
-	"math"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/brief"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
@@ -78,12 +75,10 @@ func (u *window) outlineKeys() []*action {
 				if b == nil {
 					return nil
 				}
-				text := b.Name()
-				if !b.LabelOnly() {
-					text = brief.Value(b.Value, math.MaxInt32/2)
+				if b.LabelOnly() {
+					return u.copy("only this row", b.Row())
 				}
-				u.notice = "Copied: " + draw.Truncate(draw.OneLine(text), u.w)
-				return u.copy(text)
+				return u.copy(copiedValue("the value", b.Value))
 			},
 		},
 	}

@@ -7,8 +7,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
@@ -79,7 +79,7 @@ func (b *workbench) paneKeys() []*action {
 			do: func() tea.Cmd {
 				b.Journal.ShowOutput = false
 				find := func(text string) { b.Journal.Filter = text }
-				b.ui.filter = &filter{Input: draw.NewInput(b.Journal.Filter), find: find, drop: func() { find("") }}
+				b.ui.filter = &filter{Field: prompt.Suggest(b.Journal.Filter), find: find, drop: func() { find("") }}
 				return nil
 			},
 		},

@@ -1,18 +1,29 @@
 package tui
 
 import (
+	"strings"
+
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
+// scope leaves the left and right keys to the answer once it has some text.
+func (q *quiz) scope() scope.Set {
+	if q.answer.IsEmpty() {
+		return scope.Predict
+	}
+	return scope.Predict | scope.PredictText
+}
+
 // keys are the actions while the next print is typed.
 func (q *quiz) keys() []*action {
 	b := q.bench
 	step := func(id, short, long string, rank, d int, at func() string, key string) *action {
 		return &action{
-			id: "predict." + id, keys: []string{key}, in: scope.Predict, short: short, rank: rank, long: long,
+			id: "predict." + id, keys: []string{key}, in: scope.Predict, except: scope.PredictText,
+			short: short, rank: rank, long: "before you type: " + long,
 			do: func() tea.Cmd {
 				if b.ui.notice = at(); b.ui.notice == "" {
 					b.GoTo(b.Travel.Pos + d)
@@ -32,7 +43,7 @@ func (q *quiz) keys() []*action {
 			id: "predict.answer", keys: []string{"enter"}, in: scope.Predict, short: "submit", rank: 1,
 			long: "submit your prediction",
 			do: func() tea.Cmd {
-				if q.answer.IsBlank() {
+				if strings.TrimSpace(q.answer.String()) == "" {
 					b.ui.notice = "Type the next line of output, or press ctrl+n if there is none."
 					return nil
 				}

@@ -74,8 +74,8 @@ func (d *promptDock) keys() []*action {
 			do:   onPane((*prompt.Pane).ToggleExpansions),
 		},
 		{
-			id: "repl.clear", keys: []string{"ctrl+l"}, in: scope.Repl, long: "clear the prompt's output",
-			do: onPane(func(p *prompt.Pane) { p.Clear() }),
+			id: "repl.clear", keys: []string{"ctrl+l"}, in: scope.Repl, long: "clear the prompt's output, and redraw the screen",
+			do: func() tea.Cmd { d.live.pane.Clear(); return tea.ClearScreen },
 		},
 		{
 			id: "repl.delete", keys: []string{"ctrl+d"}, in: scope.Repl,

@@ -5,7 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
@@ -31,7 +31,7 @@ func (u *window) screenKeys() []*action {
 			id: "palette", keys: []string{":", "ctrl+p"}, in: scope.Screen,
 			long: "open the command palette",
 			do: func() tea.Cmd {
-				u.palette = palette{open: true, from: u.scope()}
+				u.palette = openPalette(u.scope())
 				return nil
 			},
 		},
@@ -58,16 +58,15 @@ func (u *window) screenKeys() []*action {
 				}
 				return ""
 			},
-			do: func() tea.Cmd {
-				what, text := u.screen.copied()
-				u.notice = "Copied " + what + ": " + draw.OneLine(text)
-				return u.copy(text)
-			},
+			do: func() tea.Cmd { return u.copy(u.screen.copied()) },
 		},
 		{
-			id: "suspend", keys: []string{"ctrl+z"},
-			in: scope.Screen | scope.Overlay | scope.Palette | scope.Filter | scope.Predict |
-				scope.Repl | scope.Sample | scope.Small | scope.Tour | scope.TourName | scope.AppMenu | scope.AppText,
+			id: "redraw", keys: []string{"ctrl+l"}, in: scope.Anywhere, except: scope.Repl,
+			long: "redraw the screen",
+			do:   func() tea.Cmd { return tea.ClearScreen },
+		},
+		{
+			id: "suspend", keys: []string{"ctrl+z"}, in: scope.Anywhere,
 			long: "suspend ramaworkshop and return to the shell (run fg to resume)",
 			do:   func() tea.Cmd { return u.pause() },
 		},
@@ -152,7 +151,7 @@ func (u *window) overlayKeys() []*action {
 			long: "search",
 			do: func() tea.Cmd {
 				o := u.over
-				u.filter = &filter{Input: draw.NewInput(o.found), find: o.find, drop: func() { o.find("") }}
+				u.filter = &filter{Field: prompt.Suggest(o.found), find: o.find, drop: func() { o.find("") }}
 				return nil
 			},
 		},

@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -92,7 +93,7 @@ func (d *promptDock) render(r rect) ([]string, *tea.Cursor) {
 	}
 	style := draw.Muted
 	if b.conn.connected {
-		status, style = draw.OneLine(b.conn.commands.Status()), draw.Warning
+		status, style = draw.OneLine(b.conn.commands.Status(brief.Symbols)), draw.Warning
 	}
 	if status != "" {
 		status = style.Render(" " + draw.Truncate(status, r.w-draw.Width(title)-14) + " ")

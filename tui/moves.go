@@ -5,12 +5,10 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // move moves in the focused pane.
@@ -116,12 +114,15 @@ func (b *workbench) copied() (what, text string) {
 		return own()
 	}
 	if v := b.inspectors.shown(b.focus); v != nil {
-		if row, ok := v.Selected(); ok {
-			text, isWhole := brief.Printer{}.Whole(row.Value, valueview.MaxFormatted)
-			if isWhole && value.Equal(row.Value, value.Unmarked(row.Value)) {
-				return "the value", text
+		row, selected := v.Selected()
+		switch {
+		case selected && row.In != value.KindString && row.In != value.KindBytes:
+			if row.Problem != "" {
+				return "the message", row.Problem
 			}
-			return "the beginning of the value", valueview.Format(row.Value)
+			return copiedValue("the value", row.Value)
+		case v.Page.Value != nil: // the rows, if any, are pieces of it
+			return copiedValue("the value", v.Page.Value)
 		}
 	}
 	e := b.Travel.Current()
@@ -134,7 +135,7 @@ func (b *workbench) copied() (what, text string) {
 		if m := b.Travel.Module(""); m != nil && e != nil {
 			if names := stepper.PStateNames(m); len(names) > 0 {
 				p := m.PStates[names[b.PStates.Object%len(names)]]
-				return "the contents of task " + strconv.Itoa(e.Task), valueview.Format(p.Tasks[e.Task])
+				return copiedValue("the contents of task "+strconv.Itoa(e.Task), p.Tasks[e.Task])
 			}
 		}
 	case pane.Cluster:
@@ -143,7 +144,7 @@ func (b *workbench) copied() (what, text string) {
 		}
 	default:
 		if e != nil {
-			return "the entry", fmt.Sprintf("%s: %s", b.Travel.Status(), b.Travel.Visible.Describe(e))
+			return "a summary of the entry", fmt.Sprintf("%s: %s", b.Travel.Status(), b.Travel.Visible.Describe(e))
 		}
 	}
 	return "", ""

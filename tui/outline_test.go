@@ -74,7 +74,7 @@ func TestOutlineOfLongThings(t *testing.T) {
 		{Key: valueview.Caption("text: "), Value: text}, {Key: valueview.Caption("n: "), Value: int64(1)},
 	}})
 	h.has("▸ + text: ", "n: 1").press("enter").has("- text: 960007 characters", "0123456789 漢字 and so on")
-	h.press("G", "up").has("▸     the end").press("/").typed("the end").press("enter", "enter").has("▸     the end")
+	h.press("G", "up").has(`▸     "the end"`).press("/").typed("the end").press("enter", "enter").has(`▸     "the end"`)
 }
 
 // TestRowSelection checks the selection in the Partitions and PStates panes. The up and down keys move it, and enter

@@ -4,22 +4,27 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
 // palette is the command palette, a searchable list of the available actions.
 type palette struct {
 	open   bool
-	input  draw.Input
+	input  *prompt.Field
 	cursor int
 	scroll draw.Scroll
 	from   scope.Set // the group of key bindings that was active when the palette opened
 }
 
+func openPalette(from scope.Set) palette {
+	return palette{open: true, input: prompt.NewField(""), from: from}
+}
+
 // actions returns the actions that match the typed text, in keymap order.
 func (p *palette) actions(k keymap) []*action {
 	var out []*action
-	want := strings.ToLower(p.input.String())
+	want := strings.ToLower(draw.Words(p.input.String()))
 	for _, a := range k.listed(p.from) {
 		if a.id == "palette" || strings.HasPrefix(a.id, "move.") {
 			continue

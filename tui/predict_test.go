@@ -104,6 +104,7 @@ func TestPredictInWorkshop(t *testing.T) {
 	h = predictWords(newHarness(t, 80, 24))
 	h.has("▸6 Source", "Type the next line of output. Press → to step", "What is printed next? ▏", "enter submit  ctrl+n no more output")
 	h.press("enter").has("Type the next line of output, or press ctrl+n").press("q", "space", "1").has("What is printed next? q 1▏")
+	h.press("left", "x", "right", "y").has("What is printed next? q x1y▏")
 	h.press("ctrl+u", "a", "space", "1", "enter").has("✓ printed   a 1", "1 of 1 correct", "What is printed next? ▏")
 	for range 9 {
 		h.press("right")

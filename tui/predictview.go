@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -14,7 +15,7 @@ import (
 type quiz struct {
 	bench      *workbench
 	prediction *stepper.Prediction // nil while nothing is predicted
-	answer     draw.Input          // what is typed as the next print
+	answer     *prompt.Field       // what is typed as the next print
 }
 
 // reason says why nothing can be predicted.
@@ -67,7 +68,7 @@ func (q *quiz) begin() error {
 	if err != nil {
 		return err
 	}
-	q.prediction, q.answer, b.below, b.asking = p, draw.Input{}, 0, true
+	q.prediction, q.answer, b.below, b.asking = p, prompt.NewField(""), 0, true
 	b.Journal.ShowOutput, b.Journal.Filter, b.zoom = false, "", false
 	b.ui.notice = "Type the next line of output. Press → to step toward the next print."
 	b.showSource()
@@ -81,7 +82,7 @@ func (q *quiz) begin() error {
 func (q *quiz) submit(said string) {
 	b := q.bench
 	q.prediction.Answer(said)
-	q.answer = draw.Input{}
+	q.answer = prompt.NewField("")
 	b.below = len(q.told(b.ui.w))
 	b.Moved()
 	if !q.prediction.Done {

@@ -13,6 +13,7 @@ import (
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/term"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
@@ -164,7 +165,7 @@ func (p *Prompt) suspend() tea.Cmd {
 // echo adds an input to the scrollback.
 func (p *Prompt) echo(text string) {
 	var lines, styled bytes.Buffer
-	for i, l := range draw.HighlightGo(text) {
+	for i, l := range draw.HighlightGo(brief.Reveal(text, nil)) {
 		lines.WriteString(prompt.Marker(i) + l + "\n")
 	}
 	to := &inkWriter{Writer: &colorprofile.Writer{Forward: &styled, Profile: p.o.Profile}}

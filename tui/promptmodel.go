@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
-	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
@@ -70,6 +69,8 @@ func (m *promptModel) press(key tea.KeyPressMsg) tea.Cmd {
 	m.afterEnter = name == "enter"
 	switch {
 	case completesCRLF:
+	case name == "ctrl+l":
+		return tea.ClearScreen
 	case name == "ctrl+z" && m.busy():
 		return m.suspend()
 	case name == "ctrl+c" && m.busy():
@@ -111,7 +112,7 @@ func (m *promptModel) View() tea.View {
 		v = m.editor.View()
 	}
 	if m.openLine != "" {
-		rows := strings.Split(ansi.Hardwrap(m.openLine, m.size.Width, true), "\n")
+		rows := draw.Hardwrap(m.openLine, m.size.Width)
 		rows = rows[max(0, len(rows)-max(1, m.size.Height/3)):]
 		v.Content = strings.Join(rows, "\n") + "\n" + v.Content
 		if v.Cursor != nil {

@@ -5,6 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
@@ -60,7 +61,7 @@ func (s *sampleView) update(msg tea.Msg) tea.Cmd {
 
 // block draws the ith sample below its label, in w cells. See span for focus.
 func (s *sampleView) block(i, w int) (lines []string, focus *tea.Cursor) {
-	lines, selected := []string{draw.Muted.Render("  " + s.Label(i))}, i == s.Selected
+	lines, selected := []string{draw.Muted.Render("  " + s.Label(i, brief.Symbols))}, i == s.Selected
 	if selected {
 		keys := " · x run · e edit"
 		if _, active := s.Edit(i); s.editing {
@@ -70,7 +71,7 @@ func (s *sampleView) block(i, w int) (lines []string, focus *tea.Cursor) {
 		} else if active {
 			keys += " · R restore"
 		}
-		lines[0] = draw.Current.Render(draw.HereGlyph+" "+s.Label(i)) + draw.Muted.Render(keys)
+		lines[0] = draw.Current.Render(draw.HereGlyph+" "+s.Label(i, brief.Symbols)) + draw.Muted.Render(keys)
 	}
 	if selected && s.editing {
 		rows, cursor := s.editor.Rows(w, far)

@@ -10,9 +10,9 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/plain"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
@@ -44,7 +44,7 @@ func Tour(ctx context.Context, o Options) error {
 type tourScreen struct {
 	basicScreen
 	tour *subject.Tour
-	name *draw.Input // the learner's name
+	name *prompt.Field // the learner's name
 	md   markdown.Renderer
 	// leave ends the tour. err is nil unless a run has failed.
 	leave func(err error) tea.Cmd
@@ -151,7 +151,7 @@ func (s *tourScreen) showStep(index int) tea.Cmd {
 		return s.leave(nil)
 	}
 	if tour.Steps[index].AsksName && index != s.tour.Index {
-		s.name = draw.NewInput(tour.SuggestedName)
+		s.name = prompt.Suggest(tour.SuggestedName)
 	}
 	s.tour.GoTo(index)
 	if r := s.tour.Recorded(); !r.Travel.IsEmpty() && s.tour.Step().To != nil && !s.ui.set.noMotion {

@@ -6,6 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
@@ -137,7 +138,7 @@ func (u *window) do(a *action) tea.Cmd {
 
 // filter is a search text that is being typed.
 type filter struct {
-	*draw.Input
+	*prompt.Field
 	label string    // replaces "find: " below the panes
 	scope scope.Set // of further keys
 	// find is called when the text changes. When the typing ends, keep or drop is called. keep may be nil.
@@ -151,21 +152,21 @@ func (u *window) typing() func(tea.Msg) tea.Cmd {
 	case u.tooSmall():
 		return nil
 	case f != nil:
-		return u.typeInto(f.Input, func() { f.find(f.String()) })
+		return u.typeInto(f.Field, func() { f.find(f.String()) })
 	case u.over != nil:
 		return nil
 	case u.palette.open:
-		return u.typeInto(&u.palette.input, func() { u.palette.cursor = 0 })
+		return u.typeInto(u.palette.input, func() { u.palette.cursor = 0 })
 	}
 	return u.screen.typing()
 }
 
-// typeInto returns a function that edits a line, and calls changed afterward.
-func (u *window) typeInto(in *draw.Input, changed func()) func(tea.Msg) tea.Cmd {
+// typeInto returns a function that edits a line, and calls changed if the text then differs.
+func (u *window) typeInto(in *prompt.Field, changed func()) func(tea.Msg) tea.Cmd {
 	return func(msg tea.Msg) tea.Cmd {
-		if paste, ok := msg.(tea.PasteMsg); ok {
-			in.Insert(draw.OneLine(paste.Content))
-		} else if !in.HandleKey(msg.(tea.KeyPressMsg)) {
+		before := in.String()
+		in.Update(msg)
+		if in.String() == before {
 			return nil
 		}
 		changed()

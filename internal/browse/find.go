@@ -38,7 +38,10 @@ func (q Query) String() string {
 	if key, err := value.ParseExact(q.Text); err == nil {
 		return brief.Value(key, value.Quoted)
 	}
-	return value.Cut(strings.TrimSpace(q.Text), value.Quoted)
+	if strings.HasPrefix(q.Text, `"`) {
+		return brief.Reveal(brief.Text(q.Text, value.Quoted), nil)
+	}
+	return brief.Unquoted(q.Text, value.Quoted)
 }
 
 // A Match is a key that was found.
@@ -66,6 +69,7 @@ func (q Query) meanings(examples []any) (keys []any, prefix string) {
 		add(n, nil)
 		add(float64(n), nil)
 	}
+	add(q.Text, nil) // the spaces around the text count if a key has them
 	add(text, nil)
 	for _, quoted := range []string{strings.TrimSuffix(text, "…"), text + `"`} {
 		if s, err := strconv.Unquote(quoted); err == nil && text[0] == '"' {

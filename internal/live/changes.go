@@ -80,12 +80,12 @@ func (p *process) state() *journal.Fold {
 }
 
 // changedState describes the first few differences between the PStates that two states have in common.
-func changedState(before, after *journal.Fold, names *idnames.Table) (lines []string) {
+func changedState(before, after *journal.Fold, names *idnames.Table, n brief.Notation) (lines []string) {
 	printer := brief.Printer{Names: names.Apply}
 	for _, d := range stateDifferences(before, after, maxShownChanges) {
-		place := fmt.Sprintf("task %d · %s", d.Task, d.PState)
+		place := fmt.Sprintf("task %d%s%s", d.Task, n.And(), d.PState)
 		for _, key := range d.Keys {
-			place += " › " + printer.Value(key, excerptWidth)
+			place += n.At() + printer.Value(key, excerptWidth)
 		}
 		was, is := printer.Pair(d.was, d.is, excerptWidth)
 		lines = append(lines, fmt.Sprintf("%s: %s (was %s)", place, is, was))

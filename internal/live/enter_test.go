@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
@@ -88,7 +89,7 @@ func TestOneTarget(t *testing.T) {
 	u.enter("cluster down", "7 * 7").sees("Canceled cluster down", "49")
 	u.save(edited("ops.Inc", "ops.Dec")).enter("disconnect").counts(-1)
 	u.enter("connect", "c = NewCluster()").sees("Disconnected")
-	if status := target.Status(); status != "" {
+	if status := target.Status(brief.Symbols); status != "" {
 		t.Errorf("the status is %q", status)
 	}
 }

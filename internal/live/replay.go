@@ -216,7 +216,7 @@ func (r *Run) update(ctx context.Context, intro string, limit time.Duration) (bo
 	changes := changedResults(old.inputs, r.p.inputs, r.p.names)
 	outcome := plural.Count(len(changes), "result") + " changed"
 	if len(changes) == 0 {
-		changes, outcome = changedState(old.state(), r.p.state(), r.p.names), "the PStates changed"
+		changes, outcome = changedState(old.state(), r.p.state(), r.p.names, r.o.Notation), "the PStates changed"
 	}
 	if len(changes) == 0 {
 		outcome = "no result changed"

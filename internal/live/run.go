@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -39,6 +40,8 @@ type Options struct {
 	Help func(word string) string
 	// BrowseHint says how the front end shows a subindexed collection, if it can. It follows a failed select of one.
 	BrowseHint string
+	// Notation applies to the descriptions of routes and changes.
+	Notation brief.Notation
 	// Echo emits each input before its output.
 	Echo bool
 	// Interactive is set for a prompt that stays open while the files are edited. It starts even if they have errors,
@@ -204,7 +207,7 @@ func (r *Run) State() (State, error) {
 		Names: p.names.Clone(),
 	}
 	if r.connected() {
-		s.Status, s.Suggestion = r.cluster.Status(), ""
+		s.Status, s.Suggestion = r.cluster.Status(r.o.Notation), ""
 	}
 	for _, in := range p.inputs {
 		s.Starts = append(s.Starts, int(in.start-steps.Base))

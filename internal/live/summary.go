@@ -160,7 +160,7 @@ func (p *process) summarizeAppend(entries []*journal.Entry) {
 	if ack < 0 {
 		return
 	}
-	streams := route(entries, func(e *journal.Entry) bool { return !slices.Contains(microbatches, e.Topology) })
+	streams := p.route(entries, func(e *journal.Entry) bool { return !slices.Contains(microbatches, e.Topology) })
 	text := "processed: " + streams
 	if streams == "" {
 		text = fmt.Sprintf("acknowledged: stored on task %d", entries[ack].Task)
@@ -194,9 +194,9 @@ func microbatchOutcome(entries []*journal.Entry, topology string) string {
 }
 
 // route lists the tasks of the events that satisfy include, such as "task 3 → task 2".
-func route(entries []*journal.Entry, include func(*journal.Entry) bool) string {
+func (p *process) route(entries []*journal.Entry, include func(*journal.Entry) bool) string {
 	var tasks []string
-	separator, previous := " → ", int64(0)
+	separator, previous := p.o.Notation.To(), int64(0)
 	causes := map[int64]int64{} // the event in which each hop happened
 	for _, e := range entries {
 		if e.Kind == journal.Hop {
@@ -223,10 +223,10 @@ func (p *process) summarizeWait(a *program.Answer) {
 	}
 	text := a.Waited.String() + " passed"
 	retried := p.retriedEvents()
-	if tasks := route(a.Entries, func(e *journal.Entry) bool { return retried[e.ID] }); tasks != "" {
+	if tasks := p.route(a.Entries, func(e *journal.Entry) bool { return retried[e.ID] }); tasks != "" {
 		text += "; retried: " + tasks
 	}
-	if tasks := route(a.Entries, func(e *journal.Entry) bool { return !retried[e.ID] }); tasks != "" {
+	if tasks := p.route(a.Entries, func(e *journal.Entry) bool { return !retried[e.ID] }); tasks != "" {
 		text += "; ran: " + tasks
 	}
 	if p.catalog.Unfinished {

@@ -148,18 +148,26 @@ func (x *Index) Steps(e *journal.Entry) []path.Step {
 }
 
 func (x *Index) hop(e *journal.Entry) string {
+	key, destination := x.hopParts(e)
+	if key != "" {
+		key = "(" + key + ")"
+	}
+	return e.Why + key + " " + destination
+}
+
+// hopParts returns the printed key of a hop, or "", and a phrase such as "to task 3".
+func (x *Index) hopParts(e *journal.Entry) (key, destination string) {
 	if e.Why == "AllPartition" && x.faults[e.ID] == nil {
-		return "AllPartition → every task"
+		return "", "to every task"
 	}
-	text := e.Why
 	if e.Key != nil || e.Why == "HashPartition" {
-		text += "(" + x.format(e.Key) + ")"
+		key = x.format(e.Key)
 	}
-	text += fmt.Sprintf(" → task %d", e.To)
+	destination = fmt.Sprintf("to task %d", e.To)
 	if f := x.faults[e.ID]; f != nil {
-		text += " (fault: " + f.Text + ")"
+		destination += " (fault: " + f.Text + ")"
 	}
-	return text
+	return key, destination
 }
 
 // Decision describes a Branch, Stop, Unchanged or Row entry on one line. It does not depend on the other entries.
@@ -320,7 +328,7 @@ func (x *Index) difference(keys []any, old, now any) string {
 			return text
 		}
 	}
-	return "changed " + was + " → " + is + x.at(keys)
+	return "changed " + was + " to " + is + x.at(keys)
 }
 
 // changesFields reports whether two values are different maps, or different records of one type.
@@ -336,12 +344,15 @@ func (x *Index) changedFields(old, now any) string {
 	keys := distinct(slices.Concat(Differences(old, now)))
 	var parts []string
 	for _, k := range keys[:min(len(keys), maxListed)] {
-		name := strings.Trim(x.format(k), `"`)
+		name := x.format(k)
+		if text, ok := k.(string); ok {
+			name = brief.Unquoted(text, maxValue)
+		}
 		was, is := x.printer().Pair(dig(old, []any{k}), dig(now, []any{k}), maxValue)
 		if _, exists := brief.At(now, k); !exists {
 			is = "(absent)"
 		}
-		parts = append(parts, name+" "+was+" → "+is)
+		parts = append(parts, name+" from "+was+" to "+is)
 	}
 	if n := len(keys) - maxListed; n > 0 {
 		parts = append(parts, fmt.Sprintf("and %d more", n))

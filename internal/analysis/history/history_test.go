@@ -133,7 +133,7 @@ func TestTrailOfRecord(t *testing.T) {
 			`main.go:12  returned "no owner"`},
 		{Create{"a", "bob"}, `main.go:11  If(…) is false…main.go:13  wrote nothing to $$owners on task…after Key("a"), ` +
 			`Pred(…) found nothing in #{"ann"}`},
-		{Share{"b", "bob"}, `main.go:21  HashPartition("bob") → task…main.go:22  stopped at a select of $$owners on task…` +
+		{Share{"b", "bob"}, `main.go:21  HashPartition("bob") to task…main.go:22  stopped at a select of $$owners on task…` +
 			`Must("b") found nothing`},
 		{Tag{"a", nil}, `main.go:31  stopped: ops.Explode(*tags) emitted nothing, with *tags = []`},
 		{Tag{"a", []string{"x\n界"}}, `main.go:31  *tag = "x\n界"`},
@@ -167,7 +167,7 @@ func TestValueAndQuery(t *testing.T) {
 	x, o := history.New(entries), all
 	o.Focus = []any{far}
 	h := x.Of(lastOf(entries, journal.Select), o)[0]
-	matches(t, h.String(), `on task 1:…Create{…main.go:13  wrote #{"ann"}…Share{…main.go:23  changed #{"ann"} → #{"ann" "`+
+	matches(t, h.String(), `on task 1:…Create{…main.go:13  wrote #{"ann"}…Share{…main.go:23  changed #{"ann"} to #{"ann" "`+
 		`…Share{…main.go:22  stopped…on task 2…Rate{…no write to $$owners`)
 	if strings.Contains(h.String(), "other") || h.Deciding.At != "main.go:22:1" || !h.Diverted {
 		t.Errorf("%s\ndecided by %+v", h, h.Deciding)
@@ -231,7 +231,7 @@ func TestMigrationIsNoRecord(t *testing.T) {
 		c.Depot("M", "*d").Append(t.Context(), keys[1])
 	})
 	p := history.Place{Module: "M", PState: "$$p", Task: 0, Keys: []any{keys[0]}}
-	matches(t, history.New(entries).OfValue(p, all).String(), "main.go:1  wrote 1\n  a migration of $$p\n    changed 1 → 7")
+	matches(t, history.New(entries).OfValue(p, all).String(), "main.go:1  wrote 1\n  a migration of $$p\n    changed 1 to 7")
 }
 
 func TestRetry(t *testing.T) {
@@ -239,7 +239,7 @@ func TestRetry(t *testing.T) {
 		c.Depot("M", "*d").Append(t.Context(), Rate{HashingKeys("k", 4)[1], 3})
 	})
 	matches(t, text(history.New(entries).Of(lastOf(entries, journal.Append), all)),
-		"GlobalPartition → task 0 (fault: lose hop 1)…Rate{…attempt 2…wrote 3")
+		"GlobalPartition to task 0 (fault: lose hop 1)…Rate{…attempt 2…wrote 3")
 }
 
 func TestChangeOfLongList(t *testing.T) {
@@ -251,7 +251,7 @@ func TestChangeOfLongList(t *testing.T) {
 		return value.NewList(elements...)
 	}
 	for now, want := range map[string]string{
-		"abcde": `added "e…" (index 4)`, "acd": `removed "b…" (index 1)`, "axcd": `changed "b…" → "x…" at [1]`,
+		"abcde": `added "e…" (index 4)`, "acd": `removed "b…" (index 1)`, "axcd": `changed "b…" to "x…" at [1]`,
 		"acdb": `moved "b…" from index 1 to 3`, "cabd": `moved "c…" from index 2 to 0`, "abcd": "again",
 	} {
 		w := &journal.Entry{ID: 1, Kind: journal.Write, Object: "$$p", Path: []any{"k"}, Old: list("abcd"), New: list(now)}

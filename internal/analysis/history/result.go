@@ -70,8 +70,8 @@ func (c *chain) effect(e *journal.Entry) string {
 	case e.Kind == journal.Bind && c.code.at(e.At).computes:
 		return c.variables(e)
 	case e.Kind == journal.Hop:
-		text := strings.TrimPrefix(strings.TrimPrefix(c.hop(e), e.Why), " ")
-		return strings.Replace(strings.TrimPrefix(text, "("), ") → task", " → task", 1)
+		key, destination := c.hopParts(e)
+		return strings.TrimSpace(key + " " + destination)
 	case e.Kind == journal.Row:
 		return cmp.Or(c.variables(e), "a row") + fmt.Sprintf(", collected on task %d", e.To)
 	case e.Kind != journal.Branch && !stopped:

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -123,14 +124,14 @@ func (r *Runner) Replace(old, module string) (replaced bool) {
 func (r *Runner) Module() string { return r.Selection().Module }
 
 // Status names the selected module and cluster. It returns "" if the Runner is not connected.
-func (r *Runner) Status() string {
+func (r *Runner) Status(n brief.Notation) string {
 	s := r.Selection()
 	if !s.Connected {
 		return ""
 	}
-	status := strings.TrimPrefix(s.Module+" · REAL CLUSTER ("+cmp.Or(s.Address, "local")+")", " · ")
+	status := strings.TrimPrefix(s.Module+n.And()+"REAL CLUSTER ("+cmp.Or(s.Address, "local")+")", n.And())
 	if r.ReadOnly || s.Frozen != NotFrozen {
-		status += " · read-only"
+		status += n.And() + "read-only"
 	}
 	return status
 }

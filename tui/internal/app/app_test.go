@@ -11,12 +11,11 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 )
 
@@ -125,7 +124,7 @@ func (l *learner) act(user int, rowText, label, text string) *learner {
 		input = l.Enter()
 	}
 	if l.Text != nil {
-		l.Text = draw.NewInput(text)
+		l.Text = prompt.NewField(text)
 		input = l.Enter()
 	}
 	return l.enter(l.state.Names.Apply(input))
@@ -153,7 +152,7 @@ func TestTextStaysText(t *testing.T) {
 		`"}); panic("x`, `a\`, `\" ` + id.String(), "two\nlines", "\x1b]0;title\a", "*content", "$$lists", "%f", name,
 		id.String(), "`", "it's", "NewUUID()", "a --pkey b", "x &", "// {", "日本語", "(local-select> x)",
 	} {
-		l.act(alice, "+ item", "", text).sees("[ ] " + value.Escape(text) + " + item")
+		l.act(alice, "+ item", "", text).sees("[ ] " + show(text) + " + item")
 	}
 }
 

@@ -31,20 +31,13 @@ type row struct {
 // maxText is the number of cells above which a stored value is shortened.
 const maxText = 400
 
-// show makes a stored value safe to print. A string appears without quotes.
-func show(v any) string {
-	if s, ok := v.(string); ok && s != "" {
-		return brief.Text(value.Escape(s), maxText)
-	}
-	return brief.Value(v, maxText)
-}
+// show makes a stored value safe to print.
+func show(v any) string { return brief.Unquoted(v, maxText) }
 
-// edit asks for text. It starts with the old value if a one-line field can hold that unchanged.
+// edit asks for text, starting with the old value if that is a string.
 func edit(label string, old any) typed {
-	if s, ok := old.(string); ok && s == draw.Sanitize(value.Escape(s)) {
-		return typed{label, s}
-	}
-	return typed{label: label}
+	text, _ := old.(string)
+	return typed{label, text}
 }
 
 func problem(depth int, text string, actions ...action) row {

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 )
 
@@ -19,7 +20,7 @@ type View struct {
 	// Scroll belongs to the selected side.
 	Scroll draw.Scroll
 	// Text is the field that takes the text of the chosen action, or nil.
-	Text *draw.Input
+	Text *prompt.Field
 
 	snapshot *Snapshot
 	stale    bool
@@ -109,7 +110,10 @@ func (v *View) Enter() (input string) {
 	a, text := v.menu[v.choice], ""
 	if field, ok := a.args[len(a.args)-1].(typed); ok {
 		if v.Text == nil {
-			v.Text = draw.NewInput(field.initial)
+			v.Text = prompt.NewField(field.initial)
+			if a.command == createUser { // the name is not stored yet
+				v.Text = prompt.Suggest(field.initial)
+			}
 			return ""
 		}
 		text = v.Text.String()

@@ -93,6 +93,8 @@ func (m *Model) press(key string) tea.Cmd {
 	switch key {
 	case "q", "ctrl+c":
 		return tea.Quit
+	case "ctrl+l":
+		return tea.ClearScreen
 	case "n":
 		m.HideNames = !m.HideNames
 	case "1", "2", "3", "4":

@@ -1,5 +1,5 @@
 // Package draw provides the building blocks of the terminal UI: functions on styled text, styles and themes, syntax
-// highlighting, and the state for scrolling, row selection and line input.
+// highlighting, and the state for scrolling and row selection.
 //
 // A line is a string that may contain ANSI style sequences but no newline, and a view is a slice of lines. Widths are
 // measured in terminal cells, not in bytes or runes. Text from a program, a file or a cluster must pass through

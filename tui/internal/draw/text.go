@@ -129,8 +129,8 @@ func Box(lines []string, w, h int) []string {
 	return out
 }
 
-// Sanitize makes untrusted text safe to print. It replaces tabs and Unicode spaces with ASCII spaces, and removes all
-// other non-printing characters except newlines and zero-width joiners and non-joiners.
+// Sanitize makes untrusted text safe to print. It replaces tabs with spaces, and removes all other non-printing
+// characters except newlines, Unicode spaces, and zero-width joiners and non-joiners.
 func Sanitize(s string) string {
 	if !strings.ContainsFunc(s, func(r rune) bool { return !isText(r) }) {
 		return s
@@ -140,7 +140,7 @@ func Sanitize(s string) string {
 		switch {
 		case r == '\t':
 			b.WriteString("    ")
-		case unicode.Is(unicode.Z, r): // a no-break space, for example
+		case unicode.In(r, unicode.Zl, unicode.Zp): // a line or paragraph separator
 			b.WriteByte(' ')
 		case isText(r):
 			b.WriteRune(r)
@@ -151,13 +151,23 @@ func Sanitize(s string) string {
 
 // isText reports whether Sanitize keeps a character. Joiners are part of the spelling in Persian and Indic scripts.
 func isText(r rune) bool {
-	return r == '\n' || unicode.IsPrint(r) || unicode.Is(unicode.Join_Control, r)
+	return r == '\n' || unicode.IsGraphic(r) || unicode.Is(unicode.Join_Control, r)
 }
 
-// OneLine sanitizes text and collapses each run of white space, including newlines, to one space.
+// OneLine sanitizes text, and joins its lines without their indentation. It keeps the spaces within a line, because
+// they may belong to a string.
 func OneLine(s string) string {
-	return strings.Join(strings.Fields(strings.ReplaceAll(Sanitize(s), "\n", " ")), " ")
+	var lines []string
+	for line := range strings.Lines(Sanitize(s)) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return strings.Join(lines, " ")
 }
+
+// Words sanitizes prose for a comparison, and collapses each run of white space to one space.
+func Words(s string) string { return strings.Join(strings.Fields(Sanitize(s)), " ") }
 
 // IsBlank reports whether a styled line contains only white space.
 func IsBlank(s string) bool { return strings.TrimSpace(ansi.Strip(s)) == "" }

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"strings"
 	"sync/atomic"
 
 	"github.com/charmbracelet/x/ansi"
@@ -32,6 +33,11 @@ func shorten(s string, n int, tail string) string {
 	}
 	// With either method, ansi keeps a line whose graphemes fit. The padding prevents that, and is always cut off.
 	return widthMethod().Truncate(s+Spaces(n+1), n, tail)
+}
+
+// Hardwrap breaks a styled line after every w cells, as a terminal does.
+func Hardwrap(s string, w int) []string {
+	return strings.Split(widthMethod().Hardwrap(s, w, true), "\n")
 }
 
 // Cut returns the cells of a styled line from left up to right.

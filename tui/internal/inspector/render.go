@@ -21,8 +21,9 @@ const otherRows = 2
 
 // Setting is what a View needs to know about its module and its pane.
 type Setting struct {
-	Objects []browse.Object
-	Printer brief.Printer
+	Objects  []browse.Object
+	Printer  brief.Printer
+	Notation brief.Notation
 	// Nodes has the node of each task. It is nil in a simulation.
 	Nodes []string
 	// Unreachable is set if the module cannot be read now. Warning is shown below the rows, unless it is "".
@@ -34,7 +35,7 @@ type Setting struct {
 // Task names a task and its node.
 func (s Setting) Task(task int) string {
 	if task < len(s.Nodes) && s.Nodes[task] != "" {
-		return "task " + strconv.Itoa(task) + " · " + value.Escape(s.Nodes[task])
+		return "task " + strconv.Itoa(task) + s.Notation.And() + value.Escape(s.Nodes[task])
 	}
 	return "task " + strconv.Itoa(task)
 }

@@ -91,9 +91,9 @@ func (m *Renderer) paragraphs(text string, w int) []string {
 func fenced(p Block) []string {
 	var lines []string
 	if p.Lang == "go" {
-		lines = draw.HighlightGo(p.Text)
+		lines = draw.HighlightGo(sanitize(p.Text))
 	} else {
-		lines = strings.Split(draw.BoxDrawing.ReplaceAllStringFunc(draw.Sanitize(p.Text), func(s string) string {
+		lines = strings.Split(draw.BoxDrawing.ReplaceAllStringFunc(sanitize(p.Text), func(s string) string {
 			return draw.Muted.Render(s)
 		}), "\n")
 	}

@@ -25,7 +25,7 @@ func PlainText(text string) string {
 		}
 		b.WriteByte(' ')
 	}
-	return draw.OneLine(b.String())
+	return draw.Words(b.String())
 }
 
 // lineMarker matches the marker of a heading, block quote or list item.

@@ -3,6 +3,8 @@ package markdown
 import (
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"charm.land/lipgloss/v2"
 	"charm.land/lipgloss/v2/table"
@@ -72,7 +74,7 @@ func (p *prose) block(n ast.Node, w int) []string {
 	}
 	if n.FirstChild() == nil { // indented code and HTML are shown verbatim
 		lines := n.Lines()
-		return strings.Split(strings.TrimRight(draw.Sanitize(string(lines.Value(p.src))), "\n"), "\n")
+		return strings.Split(strings.TrimRight(sanitize(string(lines.Value(p.src))), "\n"), "\n")
 	}
 	return draw.WrapStyled(p.inline(n, ansi.Style{}), w)
 }
@@ -134,9 +136,9 @@ func unescape(b []byte) string {
 
 func styled(s ansi.Style, text string) string {
 	if len(s) == 0 {
-		return draw.Sanitize(text)
+		return sanitize(text)
 	}
-	return s.Styled(draw.Sanitize(text))
+	return s.Styled(sanitize(text))
 }
 
 func (p *prose) table(n *extast.Table, w int) []string {
@@ -162,4 +164,14 @@ func prefixed(lines []string, prefix string) []string {
 		lines[i] = prefix + l
 	}
 	return lines
+}
+
+// sanitize is like draw.Sanitize, but also replaces Unicode spaces, so that a search with ordinary ones finds the text.
+func sanitize(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r >= utf8.RuneSelf && unicode.IsSpace(r) {
+			return ' '
+		}
+		return r
+	}, draw.Sanitize(text))
 }

@@ -1,10 +1,6 @@
 package plain
 
 import (
-	"fmt"
-
-	"github.com/charmbracelet/x/ansi"
-
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
 )
 
@@ -33,7 +29,7 @@ func (p *workshopMode) app([]string) error {
 		view.Update(app.Read(p.ctx, app.Simulation(p.live.Peek), nil), state.Names, state.Stale)
 	}
 	for _, line := range view.Lines(run) {
-		fmt.Fprintln(p.out, ansi.Strip(line)) // say would rewrite the users' text
+		p.terminal.say("%s", line) // p.say would name a UUID in the text of an item
 	}
 	p.say(`To act, type "prompt" and then, for example: append CreateList{NewUUID(), "alice", "At home"}`)
 	return nil

@@ -9,9 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
@@ -44,7 +43,7 @@ func (p *plain) browse(args string) {
 	case p.live != nil && p.live.commands != nil && p.live.commands.Selection().Connected:
 		target := p.live.commands.Selection()
 		err = clusterview.Real{Target: target.Target}.Read(ctx, target.Module, func(s clusterview.Sample) error {
-			return p.sayPage(ctx, s.Reader, inspector.Setting{Nodes: s.Nodes()}, args)
+			return p.sayPage(ctx, s.Reader, inspector.Setting{Nodes: s.Nodes(), Notation: brief.Words}, args)
 		})
 	case m == nil:
 		p.say("No module is running yet.")
@@ -52,7 +51,7 @@ func (p *plain) browse(args string) {
 		err = p.sayPage(ctx, browse.OfJournal(m), inspector.Setting{}, args)
 	}
 	if err != nil {
-		p.sayData("%s.", draw.Capitalize(value.Escape(err.Error())))
+		p.say("%s.", draw.Capitalize(value.Escape(err.Error())))
 	}
 }
 
@@ -73,7 +72,7 @@ func (p *plain) locate(ctx context.Context, r *browse.Reader, o browse.Object, k
 	for i, key := range keys {
 		m, err := r.Find(ctx, to.place, browse.Query{Text: key, Names: p.run.Travel.Keys.Names()})
 		if err != nil && m.Edge == browse.AtKey && i == len(keys)-1 {
-			p.sayData("%s. These are the nearest keys.", draw.Capitalize(value.Escape(err.Error())))
+			p.say("%s. These are the nearest keys.", draw.Capitalize(value.Escape(err.Error())))
 			return browsed{place: to.place, first: m.Position}, nil
 		} else if err != nil {
 			return to, err
@@ -143,15 +142,15 @@ func (p *plain) sayPage(ctx context.Context, r *browse.Reader, s inspector.Setti
 func (p *plain) sayElements(s inspector.Setting, place browse.Place, page browse.Page) {
 	where := func(task, home int) string {
 		if home != task {
-			return fmt.Sprintf(" on %s, but clients ask task %d", spoken(s.Task(task)), home)
+			return fmt.Sprintf(" on %s, but clients ask task %d", s.Task(task), home)
 		}
-		return " on " + spoken(s.Task(task))
+		return " on " + s.Task(task)
 	}
 	head := s.Place(place, browseWidth)
 	if place.Task != browse.NoTask && len(page.Elements) > 0 {
 		head += where(place.Task, page.Elements[0].Home)
 	}
-	p.sayData("%s:", head)
+	p.say("%s:", head)
 	for _, e := range page.Elements {
 		text := cmp.Or(value.Escape(e.Problem), s.Printer.Value(e.Value, browseWidth))
 		if page.Kind != value.KindSet && !e.IsPartition {
@@ -160,21 +159,15 @@ func (p *plain) sayElements(s inspector.Setting, place browse.Place, page browse
 		if place.Task == browse.NoTask {
 			text += where(e.Task, e.Home)
 		}
-		p.sayData("  %s", text)
+		p.say("  %s", text)
 	}
 	switch {
 	case len(page.Missing) > 0:
 		p.say("Missing data from %s.", value.Escape(page.Missing.String()))
 	case len(page.Elements) > 0:
 	case page.Value != nil:
-		p.sayData("  %s", s.Printer.Value(page.Value, browseWidth))
+		p.say("  %s", s.Printer.Value(page.Value, browseWidth))
 	default:
 		p.say("  No elements.")
 	}
-}
-
-// sayData is like say, but replaces no symbols with words, because they can be part of a key or value.
-func (p *plain) sayData(format string, args ...any) {
-	text := p.run.Travel.Keys.Abbreviate(fmt.Sprintf(format, args...))
-	fmt.Fprintln(p.out, draw.Sanitize(ansi.Strip(text)))
 }

@@ -113,13 +113,9 @@ func (p *plain) printComparison(f *stepper.FaultRuns) {
 			p.say("And %s in the PStates.", plural.Count(len(f.Differences)-i, "more difference"))
 			break
 		}
-		where := at.PState
-		if at.Path != "" {
-			where += " at " + at.Path
-		}
 		original, faulty := at.Shown(nil, valueview.SentenceWidth)
 		p.say("Final state of %s on task %d: %s in the original run, and %s in the new run "+
-			"(%s).", where, at.Task, original, faulty, f.Label())
+			"(%s).", at.Name(), at.Task, original, faulty, f.Label())
 	}
 	p.say("Entries that occur in only one run:")
 	count := 0
@@ -131,7 +127,7 @@ func (p *plain) printComparison(f *stepper.FaultRuns) {
 			if count++; count <= maxListed {
 				e := f.Journals[side][n-1]
 				p.say("  %s, entry %d, %s: %s", f.Labels[side], n, e.Kind,
-					f.Journals[side].Describe(e))
+					f.Journals[side].InWords(e))
 			}
 		}
 	}

@@ -84,7 +84,7 @@ func (p *workshopMode) solution(args []string) error {
 		"only in the solution.")
 	for _, l := range valueview.DiffLines(linediff.Diff(draw.SplitLines(string(text)),
 		draw.SplitLines(string(e.Solution)))) {
-		fmt.Fprintln(p.out, spoken(l))
+		p.terminal.say("%s", l)
 	}
 	return nil
 }

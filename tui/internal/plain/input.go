@@ -9,6 +9,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lineinput"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
@@ -86,7 +87,7 @@ func (p *plain) readInput() (text string, ok bool) {
 		if continued {
 			marker = "more"
 		} else if c := p.live.commands; c != nil {
-			marker = spoken(cmp.Or(c.Status(), marker))
+			marker = draw.Sanitize(cmp.Or(c.Status(brief.Words), marker))
 		}
 		l, ok := p.awaitLine(marker + "> ")
 		return l.Text, ok

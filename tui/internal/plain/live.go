@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -54,7 +55,7 @@ func (p *plain) startLive(s subject.Source, commands *clustercmd.Runner) bool {
 	p.closeLive()
 	c, err := p.Console.Open(p.ctx, s.File, s.Sample, live.Options{
 		Emit: p.sayOutput, Cluster: commands, Scripted: p.Scripted, Start: func(j *live.Job) { p.live.job = j },
-		BrowseHint: "To page through it, enter browse $$PSTATE KEY, KEY",
+		BrowseHint: "To page through it, enter browse $$PSTATE KEY, KEY", Notation: brief.Words,
 	})
 	if err == nil {
 		p.live = &plainRun{Console: c, Source: s, commands: commands, run: runview.New(runview.Live)}
@@ -71,9 +72,9 @@ func (p *plain) sayOutput(o live.Output) {
 	case live.Printed:
 		fmt.Fprint(p.out, draw.Sanitize(o.Text))
 	case live.Expansion:
-		p.say("Short for: %s", o.Text)
+		p.say("Short for: %s", brief.Reveal(o.Text, nil))
 	case live.Input:
-		p.say("Input: %s", o.Text)
+		p.say("Input: %s", brief.Reveal(o.Text, nil))
 	case live.Changed:
 		p.say("Changed: %s", o.Text)
 	case live.Value:
@@ -133,7 +134,7 @@ func (p *plain) sayEntry(e *journal.Entry) {
 	if stepper.HasTask(e) {
 		where = fmt.Sprintf("Task %d: ", e.Task)
 	}
-	p.say("%s.", draw.Capitalize(where+p.run.Travel.Visible.Describe(e)))
+	p.say("%s.", draw.Capitalize(where+p.run.Travel.Visible.InWords(e)))
 }
 
 // prompt runs inputs until the user types exit.

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/lineinput"
@@ -131,12 +130,7 @@ func (p *plain) readCommands(ctx context.Context) error {
 			if !p.accept(l) {
 				continue
 			}
-			take := func(l string) error {
-				if m := browseInput.FindStringSubmatch(l); m != nil { // the spaces in a key matter
-					return p.command([]string{"browse", m[1]})
-				}
-				return p.command(strings.Fields(strings.TrimPrefix(l, "\ufeff")))
-			}
+			take := p.command
 			if p.predict != nil {
 				take = p.predicted
 			}

@@ -38,7 +38,7 @@ func (p *plain) predicted(line string) error {
 	case isWord && word == "quit":
 		return p.endPredict()
 	case isWord:
-		err := p.command(strings.Fields(word))
+		err := p.command(word)
 		if p.predict != nil && p.run.Travel.AtEnd() {
 			p.say(`Predict the next line of output, or type "nothing more".`)
 		}
@@ -75,7 +75,7 @@ func (p *plain) told() {
 			word = "because of"
 		}
 		for _, e := range causes {
-			said := p.run.Travel.All.Describe(e)
+			said := p.run.Travel.All.InWords(e)
 			if s := p.run.Source.StatementAt(e.At); s != "" {
 				said += ", at " + e.At + ": " + s
 			}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -26,7 +27,7 @@ func (p *workshopMode) sayLesson(l *lessons.Lesson) {
 	lines, next := strings.Split(s.Lesson.Text, "\n"), 0
 	for i, sample := range s.Lesson.Samples {
 		p.text(strings.Join(lines[next:sample.From], "\n"))
-		p.say(`%s. Type "sample %d" to run it, or "sample %[2]d edit".`, draw.Capitalize(s.Label(i)), i+1)
+		p.say(`%s. Type "sample %d" to run it, or "sample %[2]d edit".`, draw.Capitalize(s.Label(i, brief.Words)), i+1)
 		p.block(markdown.Block{Lang: "go", Text: s.Sample(i).Code})
 		next = sample.To
 	}

@@ -78,7 +78,7 @@ func (p *plain) stepWords() []word {
 		{name: "future", run: true, does: "switch between the runs with and without the injected fault",
 			do: p.future},
 		{name: "pstates", run: true, does: "show the PStates at this entry", do: p.pstates},
-		{name: "history", args: "[PSTATE [KEY...]]", run: true,
+		{name: "history", args: "[PSTATE [KEY...]]", run: true, takesKeys: true,
 			does: "list the records behind a PState value, or behind this entry's value, record or query",
 			do:   p.history},
 		{name: "journal", args: "[N]", run: true, does: "list the last N entries up to the current entry (default 10)",
@@ -90,14 +90,14 @@ func (p *plain) stepWords() []word {
 // here says where in the run this is and what happened.
 func (p *plain) here() {
 	e := p.run.Travel.Current()
-	p.say("%s.", draw.Capitalize(p.run.Travel.Status()))
+	p.say("%s.", draw.Capitalize(p.run.Travel.StatusIn(brief.Words)))
 	if r := p.run.Repeat; r != nil && r.Wrong+r.Cut != "" && !p.run.Travel.Covered && p.run.Travel.AtEnd() {
 		defer func() { p.say("%s", r.EndMessage()) }()
 	}
 	if e == nil {
 		return
 	}
-	said := p.run.Travel.Visible.Describe(e)
+	said := p.run.Travel.Visible.InWords(e)
 	switch e.Kind {
 	case journal.Print:
 		p.say("Printed: %s", said)
@@ -120,7 +120,7 @@ func (p *plain) journal(args []string) error {
 		} else if e.Kind == journal.Replica {
 			place = "worker " + strconv.Itoa(e.Partition) + ", "
 		}
-		p.say("%d, %s%s: %s", i+1, place, e.Kind, p.run.Travel.Visible.Describe(e))
+		p.say("%d, %s%s: %s", i+1, place, e.Kind, p.run.Travel.Visible.InWords(e))
 	}
 	return nil
 }

@@ -21,16 +21,13 @@ type terminal struct {
 	md  markdown.Renderer
 }
 
-// say writes a line. Signs that a screen reader would spell out are words.
+// say writes a line. It changes no symbols, because they may be data; see brief.Notation.
 func (p *terminal) say(format string, args ...any) {
-	if _, err := fmt.Fprintln(p.out, spoken(fmt.Sprintf(format, args...))); err != nil && p.err == nil {
+	line := draw.Sanitize(ansi.Strip(fmt.Sprintf(format, args...)))
+	if _, err := fmt.Fprintln(p.out, line); err != nil && p.err == nil {
 		p.err = err
 	}
 }
-
-var speak = strings.NewReplacer(" → ", " to ", "→ ", "to ", " › ", " at ", " · ", ", ", "×", "times ")
-
-func spoken(s string) string { return speak.Replace(draw.Sanitize(ansi.Strip(s))) }
 
 // text writes a Markdown text. Code and pictures are announced, so that they can be passed over.
 func (p *terminal) text(s string) {

@@ -19,7 +19,9 @@ type word struct {
 	name, args string
 	does       string
 	run        bool // it needs a recorded run
-	do         func(args []string) error
+	// takesKeys is set if all text after the first argument is passed as the second, because spaces in a key matter.
+	takesKeys bool
+	do        func(args []string) error
 }
 
 func (p *plain) commonWords() []word {
@@ -27,7 +29,7 @@ func (p *plain) commonWords() []word {
 		{name: "prompt", does: "append records, read PStates and run Go", do: p.prompt},
 		{
 			name: "browse", args: "[NAME [KEY, ...]]", does: "show a page of a PState or depot, at any key",
-			do: func(args []string) error { p.browse(strings.Join(args, " ")); return nil },
+			takesKeys: true, do: func(args []string) error { p.browse(strings.Join(args, " ")); return nil },
 		},
 		{name: "clojure", does: "show the file in the syntax of Rama's Clojure API", do: p.clojure},
 		{name: "help", does: "list the commands", do: func([]string) error { p.help(); return nil }},
@@ -41,7 +43,8 @@ func (p *plain) redefine(name string, do func(args []string) error) {
 }
 
 // command does what a line says.
-func (p *plain) command(fields []string) error {
+func (p *plain) command(line string) error {
+	fields := strings.Fields(strings.TrimPrefix(line, "\ufeff"))
 	if len(fields) == 0 {
 		return nil
 	}
@@ -53,6 +56,11 @@ func (p *plain) command(fields []string) error {
 		if w.run && p.run.Travel.IsEmpty() {
 			p.say("%s", p.nothing())
 			return nil
+		}
+		if w.takesKeys && len(fields) > 2 {
+			_, rest, _ := strings.Cut(line, fields[0])
+			_, keys, _ := strings.Cut(rest, fields[1])
+			return w.do([]string{fields[1], keys})
 		}
 		return w.do(fields[1:])
 	}

@@ -10,8 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// buffer is the text of an Editor. It holds any bytes; only its display replaces tabs and control characters. (The text
-// area of Bubbles alters pasted text, and searches PATH for clipboard programs whenever a process starts.)
+// buffer is the text of an Editor or a Field. It holds any bytes; only its display replaces tabs and control
+// characters. (The text area of Bubbles alters pasted text, and searches PATH for clipboard programs whenever a process
+// starts.)
 type buffer struct {
 	// data is a gap buffer: the text, with gap unused bytes at the cursor, whose byte offset is at.
 	data    []byte
@@ -19,6 +20,8 @@ type buffer struct {
 	// killed is what ctrl+y inserts. killing is set while consecutive keys add to it.
 	killed  string
 	killing bool
+	// oneLine is set if a newline is an ordinary character.
+	oneLine bool
 
 	layout  layout
 	scratch []byte // reused by wrap
@@ -33,6 +36,8 @@ func (b *buffer) before() []byte { return b.data[:b.at] }
 func (b *buffer) after() []byte { return b.data[b.at+b.gap:] }
 
 func (b *buffer) len() int { return len(b.data) - b.gap }
+
+func (b *buffer) text() string { return string(b.before()) + string(b.after()) }
 
 func (b *buffer) byteAt(at int) byte {
 	if at >= b.at {
@@ -109,9 +114,17 @@ func (b *buffer) remove(to int) string {
 	return string(removed)
 }
 
-func (b *buffer) lineStart() int { return bytes.LastIndexByte(b.before(), '\n') + 1 }
+func (b *buffer) lineStart() int {
+	if b.oneLine {
+		return 0
+	}
+	return bytes.LastIndexByte(b.before(), '\n') + 1
+}
 
 func (b *buffer) lineEnd() int {
+	if b.oneLine {
+		return b.len()
+	}
 	line, _, _ := bytes.Cut(b.after(), []byte("\n"))
 	return b.at + len(line)
 }

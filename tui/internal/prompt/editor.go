@@ -384,7 +384,7 @@ func (o *Offer) rows(w, limit int) (out []string) {
 }
 
 // Value returns a copy of the text.
-func (m *Editor) Value() string { return string(m.buf.before()) + string(m.buf.after()) }
+func (m *Editor) Value() string { return m.buf.text() }
 
 // Done reports whether the user has submitted the text or ended the input.
 func (m *Editor) Done() bool { return m.done }

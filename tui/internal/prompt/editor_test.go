@@ -81,7 +81,7 @@ func TestCursorIsOnItsCharacter(t *testing.T) {
 	m.Load(strings.Repeat(part, 3*window/len(part)), 0)
 	for m.buf.move(2*window - len(part)); m.buf.at < 2*window+len(part); m.buf.move(m.buf.right()) {
 		rows, cursor := m.Rows(20, 10)
-		want := strings.TrimSpace(visible(m.Value()[m.buf.at:m.buf.right()]))
+		want := strings.TrimSpace(ansi.Strip(visible(m.Value()[m.buf.at:m.buf.right()])))
 		got := ansi.Strip(draw.DropLeft(rows[cursor.Y], cursor.X))
 		if utf8.RuneStart(m.Value()[m.buf.at]) && !strings.HasPrefix(got, want) || cursor.X >= 20 || len(rows) > 4 {
 			t.Fatalf("at %d, the cursor %v is on %q, want %q:\n%s", m.buf.at, cursor.Position, got, want, strings.Join(rows, "\n"))
@@ -115,9 +115,8 @@ func TestWholeCharacters(t *testing.T) {
 				t.Errorf("%q: got %q, want %q", keys, got, want)
 			}
 		}
-		field := draw.NewInput("")
-		field.Insert(c + c)
-		field.HandleKey(tea.KeyPressMsg{Code: tea.KeyBackspace})
+		field := NewField(c + c)
+		field.Update(tea.KeyPressMsg{Code: tea.KeyBackspace})
 		if field.String() != c+afterBackspace {
 			t.Errorf("backspace in a field with %q leaves %q", c+c, field)
 		}

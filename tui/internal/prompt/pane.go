@@ -1,4 +1,5 @@
-// Package prompt is the prompt below the panes: an editor, a transcript, and a goroutine that runs the inputs.
+// Package prompt is the prompt below the panes: an editor, a transcript, and a goroutine that runs the inputs. The
+// one-line fields of all screens share the editor's buffer.
 package prompt
 
 import (

@@ -273,7 +273,7 @@ func typedLines(text string, w int, marked bool) (out []string) {
 	for i, l := range lines {
 		lines[i] = l[:min(len(l), valueview.MaxFormatted)]
 	}
-	for i, l := range draw.HighlightGo(strings.Join(lines, "\n")) {
+	for i, l := range draw.HighlightGo(brief.Reveal(strings.Join(lines, "\n"), nil)) {
 		marker := "  "
 		if marked {
 			marker = Marker(i)

@@ -2,7 +2,6 @@ package prompt
 
 import (
 	"slices"
-	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -67,7 +66,7 @@ func (p *Pane) typingRows(w int) (rows []string, cursor *tea.Cursor) {
 	}
 	rows = append(rows, editor...)
 	if p.hint.Text != "" && p.editor.completions == nil {
-		text := strings.ReplaceAll(draw.Sanitize(value.Cut(p.hint.Text, valueview.MaxFormatted)), "\n", " ")
+		text := valueview.Flatten(value.Cut(p.hint.Text, valueview.MaxFormatted))
 		rows = append(rows, "  "+draw.Muted.Render(draw.Truncate(p.transcript.names.Abbreviate(text), w-2)))
 	}
 	return rows, cursor

@@ -5,9 +5,9 @@ import (
 	"cmp"
 	"sort"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -92,12 +92,7 @@ func isPlain(r rune) bool { return ' ' <= r && r <= '~' }
 
 // visible replaces the characters that a terminal would hide or obey.
 func visible(text string) string {
-	return draw.Sanitize(strings.Map(func(r rune) rune {
-		if !isPlain(r) && r != '\n' && draw.Sanitize(string(r)) == "" {
-			return unicode.ReplacementChar
-		}
-		return r
-	}, text))
+	return strings.ReplaceAll(brief.Reveal(text, draw.Muted.Render), "\t", indentation)
 }
 
 // column returns the number of cells before the cursor in its row.

@@ -46,9 +46,13 @@ const (
 	Sample    // a sample of a lesson is edited
 	SampleRun // a pane beside a lesson
 	App
-	AppMenu // an action of the App pane is chosen
-	AppText // its text is typed
+	AppMenu     // an action of the App pane is chosen
+	AppText     // its text is typed
+	PredictText // a prediction has some text
 )
+
+// Anywhere has every scope.
+const Anywhere = ^Set(0)
 
 // Text is what lies over a screen and is read, and not gone through row by row.
 const Text = Help | Hints | Solution | Notes | Names

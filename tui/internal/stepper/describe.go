@@ -46,15 +46,21 @@ func (s Entries) record(e *journal.Entry) *journal.Entry {
 type Describer struct {
 	Entries
 	// Keys colours partitioning keys. It may be nil.
-	Keys *valueview.KeyColors
+	Keys     *valueview.KeyColors
+	Notation brief.Notation
 }
 
 // Describe returns a one-line description of an entry, without colours. It omits the task and the kind, which have
 // their own columns.
 func (s Entries) Describe(e *journal.Entry) string { return Describer{Entries: s}.Describe(e) }
 
+// InWords is like Describe, but for a screen reader.
+func (s Entries) InWords(e *journal.Entry) string {
+	return Describer{Entries: s, Notation: brief.Words}.Describe(e)
+}
+
 // Describer returns a Describer for the visible entries.
-func (t *Travel) Describer() Describer { return Describer{t.Visible, t.Keys} }
+func (t *Travel) Describer() Describer { return Describer{Entries: t.Visible, Keys: t.Keys} }
 
 // Describe is like Entries.Describe, but colours keys and names IDs, including those in errors.
 func (t Describer) Describe(e *journal.Entry) string {
@@ -276,7 +282,7 @@ func (t Describer) why(e *journal.Entry) string {
 	if e.Key == nil {
 		return fmt.Sprintf("%s: task %d", e.Why, e.To)
 	}
-	return fmt.Sprintf("%s: %s → task %d", e.Why, t.Keys.FormatKey(e.Key), e.To)
+	return fmt.Sprintf("%s: %s%stask %d", e.Why, t.Keys.FormatKey(e.Key), t.Notation.To(), e.To)
 }
 
 func (t Describer) bindings(e *journal.Entry) string {
@@ -300,7 +306,7 @@ func (t Describer) hop(e *journal.Entry) string {
 	if e.Key != nil {
 		s += " " + keyVar(e) + t.Keys.FormatKey(e.Key)
 	}
-	s += fmt.Sprintf(" → task %d", e.To)
+	s += t.Notation.To() + "task " + strconv.Itoa(e.To)
 	if e.To == e.Task {
 		s += " (same task)"
 	}
@@ -343,10 +349,10 @@ func (t Describer) wrote(e *journal.Entry) string {
 	}
 	path, old, now := changedWithin(e.Old, e.New)
 	for _, k := range path {
-		at += " › " + t.Keys.FormatKey(k)
+		at += t.Notation.At() + t.Keys.FormatKey(k)
 	}
 	was, is := t.Keys.FormatChange(old, now, 4*valueview.SentenceWidth)
-	return fmt.Sprintf("%s: %s → %s", at, was, is)
+	return at + ": " + was + t.Notation.To() + is
 }
 
 // changedWithin returns the innermost value that contains all differences: that is what a write was for. A collection
@@ -388,9 +394,9 @@ func (t Describer) place(e *journal.Entry) string {
 	s := ""
 	for i, k := range e.Path {
 		if e.Container == journal.InList && i == len(e.Path)-1 {
-			s += " › " + valueview.Format(k) // its place in the list
+			s += t.Notation.At() + valueview.Format(k) // its place in the list
 		} else {
-			s += " › " + t.Keys.FormatKey(k)
+			s += t.Notation.At() + t.Keys.FormatKey(k)
 		}
 	}
 	return s

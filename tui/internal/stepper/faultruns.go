@@ -105,8 +105,9 @@ func (f *FaultRuns) trimUnpairedRows() {
 
 // Difference is a location in a PState at which two runs end with different values.
 type Difference struct {
-	// PState and Path name the location. Path holds the formatted keys, and is "" for a whole partition.
-	PState, Path string
+	// PState and Path name the location. Path holds the formatted keys, and is empty for a whole partition.
+	PState string
+	Path   []string
 	// Task is the task whose partition contains the location.
 	Task int
 	// Values holds the location's formatted value in each of the two runs. An element is "" if the location has no
@@ -114,11 +115,14 @@ type Difference struct {
 	Values [2]string
 }
 
-func (d Difference) name() string {
-	if d.Path == "" {
-		return d.PState
+// Name names the location, as in $$profiles["bob"]["lists"].
+func (d Difference) Name() string { return subscripted(d.PState, d.Path) }
+
+func subscripted(pstate string, path []string) string {
+	if len(path) == 0 {
+		return pstate
 	}
-	return d.PState + " › " + d.Path
+	return pstate + "[" + strings.Join(path, "][") + "]"
 }
 
 // compareFinalStates compares the PStates at the end of the original run with those at the end of the faulty run.
@@ -141,7 +145,7 @@ func (f *FaultRuns) compareFinalStates() {
 				}
 				if v[Original] != nil || v[Faulty] != nil {
 					valueview.WalkDiff(v[Original], v[Faulty], func(path []string, was, is string) {
-						f.Differences = append(f.Differences, Difference{ps, strings.Join(path, " › "), t, [2]string{was, is}})
+						f.Differences = append(f.Differences, Difference{ps, path, t, [2]string{was, is}})
 					})
 				}
 			}
@@ -164,7 +168,7 @@ func (f *FaultRuns) sortDifferences() {
 		}
 	}
 	rank := func(p Difference) int {
-		if wrote[location{p.PState, p.Path, p.Task}] {
+		if wrote[location{p.Name(), p.Task}] {
 			return 0
 		}
 		return 1

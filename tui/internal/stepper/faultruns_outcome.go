@@ -171,7 +171,7 @@ func (f *FaultRuns) describeFinalState(diffPrefix, samePrefix string) string {
 	if p.Values[Faulty] != "" && faulty != valueview.Present {
 		faulty = "as " + faulty
 	}
-	s := diffPrefix + " " + p.name() + " ends up " + faulty + " (" + original + " without the fault)."
+	s := diffPrefix + " " + p.Name() + " ends up " + faulty + " (" + original + " without the fault)."
 	switch more := len(f.Differences) - 1; {
 	case more == 1:
 		s += " 1 other value also differs."

@@ -74,14 +74,14 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 	}{
 		{false, sched.Fault{Kind: sched.Lose, Task: sched.AnyTask, N: 1}, []string{
 			"The data differs, but the program did not finish. If hop 1 is lost, the program fails because an append returned an error.",
-			"The append of *words #0 of task", "When the run ends, $$counts › \"word",
+			"The append of *words #0 of task", "When the run ends, $$counts[\"word",
 		}},
 		{true, sched.Fault{Kind: sched.Double, Task: sched.AnyTask, N: 2}, []string{
 			"The data survived. If hop 2 is duplicated, every PState ends up the same as in the original run.",
 			"The duplicate was dropped: a microbatch processes each message exactly once.",
 		}},
 		{false, sched.Fault{Kind: sched.Double, Task: sched.AnyTask, N: 2}, []string{
-			"The data did not survive unchanged. If hop 2 is duplicated, $$counts › \"word",
+			"The data did not survive unchanged. If hop 2 is duplicated, $$counts[\"word",
 		}},
 	} {
 		faulty := countsRun(t, c.micro, c.fault.String())

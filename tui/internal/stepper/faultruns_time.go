@@ -3,7 +3,6 @@ package stepper
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
@@ -12,8 +11,8 @@ import (
 
 // location is a place in a PState, in the form that a Difference uses.
 type location struct {
-	pstate, path string
-	task         int
+	name string
+	task int
 }
 
 func writtenBy(e *journal.Entry) location {
@@ -21,7 +20,7 @@ func writtenBy(e *journal.Entry) location {
 	for _, k := range e.Path {
 		path = append(path, valueview.Format(k))
 	}
-	return location{e.Object, strings.Join(path, " › "), e.Task}
+	return location{subscripted(e.Object, path), e.Task}
 }
 
 // timeline has the clock readings of a run, and the number of writes to each location.
@@ -43,9 +42,8 @@ func newTimeline(entries Entries) timeline {
 
 // writesTo counts the writes to the location of d, and to the values that contain it.
 func (t timeline) writesTo(d Difference) (n int) {
-	keys := strings.Split(d.Path, " › ")
-	for i := range len(keys) + 1 {
-		n += t.writes[location{d.PState, strings.Join(keys[:i], " › "), d.Task}]
+	for i := range len(d.Path) + 1 {
+		n += t.writes[location{subscripted(d.PState, d.Path[:i]), d.Task}]
 	}
 	return n
 }
@@ -78,7 +76,7 @@ func (f *FaultRuns) describeTimestamps() string {
 	case 0:
 		return ""
 	case 1:
-		return "The timestamp " + f.delayed[0].name() + " is" + cause
+		return "The timestamp " + f.delayed[0].Name() + " is" + cause
 	}
-	return strconv.Itoa(len(f.delayed)) + " timestamps, such as " + f.delayed[0].name() + ", are" + cause
+	return strconv.Itoa(len(f.delayed)) + " timestamps, such as " + f.delayed[0].Name() + ", are" + cause
 }

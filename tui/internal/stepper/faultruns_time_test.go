@@ -34,7 +34,7 @@ func TestLaterTimestampIsNotDamage(t *testing.T) {
 		f := NewFaultRuns(c.original, c.faulty, sched.Fault{Kind: sched.Lose, N: 1}, 0)
 		text := strings.Join(f.Outcome, " ")
 		if strings.HasPrefix(text, "The data survived.") != c.survived || (len(f.Differences) == 0) != c.survived ||
-			strings.Contains(text, `The timestamp $$counts › "at" is later`) != c.survived {
+			strings.Contains(text, `The timestamp $$counts["at"] is later`) != c.survived {
 			t.Errorf("%s: %s", name, text)
 		}
 	}

@@ -248,8 +248,8 @@ func (v *FaultRunsView) finalStateSummary() string {
 // value in each of the two runs.
 func (v *FaultRunsView) differenceRow(p Difference, w int, sideBySide, selected bool) string {
 	name := p.PState
-	if p.Path != "" {
-		name += " " + v.ids.Apply(p.Path)
+	if len(p.Path) > 0 {
+		name += " " + v.ids.Apply(strings.Join(p.Path, " › "))
 	}
 	name += ": "
 	values := func(room int) (shown [2]string) {

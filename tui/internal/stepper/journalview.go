@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -33,9 +34,13 @@ func (v *JournalView) Positions(s Entries) []int {
 	}
 	v.of, v.from, v.listed = v.Filter, s, make([]int, 0, len(s))
 	v.Followed = [2]int{} // the entry stands on another row
-	want := strings.ToLower(v.Filter)
+	// A description shows a string with escape sequences, which a pasted copy of the string lacks.
+	typed := strings.TrimSuffix(v.Filter, "\n")
+	quoted := strconv.Quote(typed)
+	want, escaped := strings.ToLower(typed), strings.ToLower(quoted[1:len(quoted)-1])
+	matches := func(text string) bool { return strings.Contains(text, want) || strings.Contains(text, escaped) }
 	for i, e := range s {
-		if want == "" || strings.Contains(strings.ToLower(listText(s, e)), want) {
+		if want == "" || matches(strings.ToLower(listText(s, e))) {
 			v.listed = append(v.listed, i+1)
 		}
 	}
@@ -79,7 +84,7 @@ func (v *JournalView) Render(w, h int, t *Travel, p Output) []string {
 	case t.Covered:
 		head = "entries so far"
 	case v.Filter != "":
-		head = "entries matching “" + v.Filter + "”" + v.hint(" · esc to clear")
+		head = "entries matching “" + brief.Reveal(brief.Text(v.Filter, w), nil) + "”" + v.hint(" · esc to clear")
 	}
 	list := v.Positions(t.Visible)
 	body := max(1, h-1)

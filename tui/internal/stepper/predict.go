@@ -142,4 +142,4 @@ var (
 	tight    = regexp.MustCompile(` ?([][(){}:]) ?`)
 )
 
-func bare(s string) string { return tight.ReplaceAllString(draw.OneLine(unmarked.Replace(s)), "$1") }
+func bare(s string) string { return tight.ReplaceAllString(draw.Words(unmarked.Replace(s)), "$1") }

@@ -1,7 +1,6 @@
 package stepper
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -10,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -180,7 +180,10 @@ func (t *Travel) Seek(d int, kind journal.Kind) bool {
 }
 
 // Status describes the position, for example "entry 3 of 20 · task 1 · write".
-func (t *Travel) Status() string {
+func (t *Travel) Status() string { return t.StatusIn(brief.Symbols) }
+
+// StatusIn is Status in a notation.
+func (t *Travel) StatusIn(n brief.Notation) string {
 	e := t.Current()
 	switch {
 	case t.IsEmpty():
@@ -188,21 +191,21 @@ func (t *Travel) Status() string {
 	case e == nil && t.Covered:
 		return "start of the run"
 	case e == nil:
-		return fmt.Sprintf("start of the run · %s", CountEntries(len(t.Visible)))
+		return "start of the run" + n.And() + CountEntries(len(t.Visible))
 	}
 	s := "entry " + strconv.Itoa(t.Pos)
 	if !t.Covered {
 		s += " of " + strconv.Itoa(len(t.Visible))
 	}
 	if HasTask(e) {
-		s += " · task " + strconv.Itoa(e.Task)
+		s += n.And() + "task " + strconv.Itoa(e.Task)
 	} else if e.Kind == journal.Replica {
-		s += " · worker " + strconv.Itoa(e.Partition)
+		s += n.And() + "worker " + strconv.Itoa(e.Partition)
 	}
 	if t.AtCheck() && HasTask(e) { // the user has not stepped here
 		s = "task " + strconv.Itoa(e.Task)
 	}
-	return s + " · " + e.Kind.String()
+	return s + n.And() + e.Kind.String()
 }
 
 // HasTask reports whether an entry happened on a task.

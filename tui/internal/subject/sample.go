@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
@@ -108,12 +109,12 @@ func (s *Samples) save(e workshop.SampleEdit) error {
 }
 
 // Label names a sample, such as "sample 1 of 2 · edited".
-func (s *Samples) Label(i int) string {
+func (s *Samples) Label(i int, n brief.Notation) string {
 	label := fmt.Sprintf("sample %d of %d", i+1, len(s.Lesson.Samples))
 	if e, active := s.Edit(i); active && e.Original != s.Lesson.Samples[i].Code {
-		label += " · edited from an older version"
+		label += n.And() + "edited from an older version"
 	} else if active {
-		label += " · edited"
+		label += n.And() + "edited"
 	}
 	return label
 }

@@ -1,7 +1,6 @@
 package tour
 
 import (
-	"cmp"
 	"context"
 	_ "embed"
 	"errors"
@@ -97,7 +96,9 @@ func Input(literal string) string { return `append L{"ada", ` + literal + "}" }
 
 // RecordName enters the Input for a typed name on a live run of the Buggy version, and returns the journal.
 func RecordName(ctx context.Context, name string) ([]*journal.Entry, error) {
-	name = cmp.Or(strings.Trim(name, "\" \t"), SuggestedName)
+	if strings.TrimSpace(name) == "" {
+		name = SuggestedName
+	}
 	run, err := live.Open(ctx, live.Options{
 		Files: []exercises.File{{Name: FileName, Text: []byte(source)}}, Simulated: true, Emit: func(live.Output) {},
 	})

@@ -2,6 +2,7 @@ package valueview
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
@@ -104,12 +105,22 @@ func (b *Branch) hasKey(key any) bool {
 	return value.Equal(b.Key, key)
 }
 
-// text returns the full text of a leaf value.
+// text returns the full text of a leaf value. It is not safe to print.
 func (b *Branch) text() string {
-	if s, ok := b.Value.(string); ok {
-		return draw.Sanitize(s)
+	return value.Text(b.Value)
+}
+
+// printed returns the full text of a leaf value for the screen. Each line of a string is quoted separately.
+func (b *Branch) printed() string {
+	s, isString := b.Value.(string)
+	if !isString {
+		return draw.Sanitize(b.text())
 	}
-	return draw.Sanitize(value.String(b.Value))
+	var lines []string
+	for line := range strings.Lines(s) {
+		lines = append(lines, strconv.Quote(line))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // size returns the number of children.
@@ -137,7 +148,7 @@ func (b *Branch) loadChildren(w int) {
 	if b.subs = b.children(w); !b.isText() {
 		return
 	}
-	for _, l := range wrapLongText(b.text(), w) {
+	for _, l := range wrapLongText(b.printed(), w) {
 		b.subs = append(b.subs, Branch{Key: Caption(l)})
 	}
 }

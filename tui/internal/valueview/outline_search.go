@@ -1,6 +1,7 @@
 package valueview
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -96,25 +97,33 @@ func (b *Branch) matches(word string) (ok bool, cost int) {
 	if b.isText() {
 		text = b.text()
 	}
-	return containsFold(name, word) || containsFold(text, word) || strings.Contains(word, `"`) && b.matchesQuoted(word),
+	isQuoted := strings.ContainsAny(word, `"\`)
+	return containsFold(name, word) || containsFold(text, word) || isQuoted && b.matchesQuoted(word),
 		1 + (len(name)+len(text))/256
 }
 
 // matchesQuoted searches for word in the quoted forms of the branch's key and value. This lets the user include a
-// string's quotation marks in a search.
+// string's quotation marks and escape sequences in a search.
 func (b *Branch) matchesQuoted(word string) bool {
 	k, _ := b.Key.(string)
 	v, _ := b.Value.(string)
-	return containsFold(`"`+k+`"`, word) || containsFold(`"`+v+`"`, word)
+	forms := []string{`"` + k + `"`, `"` + v + `"`, strconv.Quote(k), strconv.Quote(v)}
+	return slices.ContainsFunc(forms, func(text string) bool { return containsFold(text, word) })
 }
 
 // containsFold reports whether text contains word, ignoring case. word must be in lower case.
 func containsFold(text, word string) bool { return strings.Contains(strings.ToLower(text), word) }
 
-// Name returns the first part of the branch's label, as plain text. For example, the labels "users:" and "users · 3"
+// Row returns the branch's label as plain text.
+func (b *Branch) Row() string { return ansi.Strip(b.label(nil)) }
+
+// Name returns the branch's key, or the first part of its heading. For example, the labels "users:" and "users · 3"
 // both give "users".
 func (b *Branch) Name() string {
-	name, _, _ := strings.Cut(draw.OneLine(ansi.Strip(b.label(nil))), " · ")
+	name := draw.OneLine(b.Row())
+	if b.LabelOnly() {
+		name, _, _ = strings.Cut(name, " · ")
+	}
 	return strings.TrimRight(name, ": ")
 }
 
@@ -141,13 +150,13 @@ func (o *Outline) drawMatch(path []int32, w int) string {
 		}
 	}
 	at = draw.Muted.Render(draw.Truncate(at, w/2))
-	label := ansi.Strip(b.label(nil))
+	label := b.Row()
 	text := label
 	if !b.LabelOnly() {
 		text += Format(b.Value)
 	}
 	if b.isText() && !containsFold(text, o.Search.Word) {
-		text = label + b.text() // use the full text, because the match is in the truncated part
+		text = label + b.printed() // use the full text, because the match is in the truncated part
 	}
 	h, ok := draw.Find(draw.OneLine(text), o.Search.Word)
 	switch {
