@@ -95,7 +95,7 @@ func (b *pstateBody) locate(ctx context.Context, q url.Values) (at browse.Positi
 		}
 		b.Keys = append(b.Keys, key)
 	}
-	if text := strings.TrimSpace(q.Get("key")); text != "" {
+	if text := q.Get("key"); text != "" {
 		at, err = b.find(ctx, text)
 		return at, false, err
 	}
