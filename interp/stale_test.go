@@ -32,7 +32,7 @@ func TestSymbolsAreUpToDate(t *testing.T) {
 			patterns = append(patterns, path)
 		}
 	}
-	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes}, patterns...)
+	pkgs, err := packages.Load(&packages.Config{Mode: packages.LoadTypes | packages.NeedDeps}, patterns...)
 	if err != nil {
 		t.Fatal(err)
 	}

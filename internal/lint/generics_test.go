@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/types"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -66,7 +67,7 @@ func TestGenericsStayHidden(t *testing.T) {
 	t.Parallel()
 	// Pebble does expose generic types, so it proves that the check can fail.
 	const control = "github.com/cockroachdb/pebble/v2"
-	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes},
+	pkgs, err := packages.Load(&packages.Config{Mode: packages.LoadTypes | packages.NeedDeps},
 		module+"storage", module+"engine/value", module+"engine/pstate", control)
 	if err != nil || packages.PrintErrors(pkgs) > 0 {
 		t.Fatal("cannot load the packages:", err)
@@ -99,11 +100,12 @@ func TestPebbleIsCompiledOnce(t *testing.T) {
 	pebbleCode := regexp.MustCompile(`(?m) T github\.com/cockroachdb/.*$`)
 	// Package storage imports Pebble, so it proves that the check can fail.
 	for name, want := range map[string]bool{"storage": true, "engine/depot": false, "engine/pstate": false} {
-		pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedExportFile}, module+name)
-		if err != nil || packages.PrintErrors(pkgs) > 0 {
-			t.Fatalf("cannot compile %s: %v", name, err)
+		archive := filepath.Join(t.TempDir(), "package.a")
+		out, err := exec.CommandContext(t.Context(), "go", "build", "-o", archive, module+name).CombinedOutput()
+		if err != nil {
+			t.Fatalf("cannot compile %s: %v\n%s", name, err, out)
 		}
-		symbols, err := exec.CommandContext(t.Context(), "go", "tool", "nm", pkgs[0].ExportFile).Output()
+		symbols, err := exec.CommandContext(t.Context(), "go", "tool", "nm", archive).Output()
 		if err != nil {
 			t.Fatalf("cannot list the symbols of %s: %v", name, err)
 		}

@@ -39,7 +39,8 @@ func Generate(path string, keep ...string) ([]byte, error) { return generate(pat
 // loadPublic loads the public packages together, because each run of the go command takes about a second.
 var loadPublic = sync.OnceValues(func() ([]*packages.Package, error) {
 	const module = "github.com/ramaworkshop/ramaworkshop/"
-	cfg := &packages.Config{Mode: packages.LoadSyntax | packages.NeedModule}
+	// Dependencies are also read from source, because x/tools cannot read the export data of a later Go.
+	cfg := &packages.Config{Mode: packages.LoadAllSyntax | packages.NeedModule}
 	return packages.Load(cfg, module+"rama/...", module+"exercises/grade")
 })
 
