@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"go/ast"
-	"go/parser"
-	"go/scanner"
 	"go/token"
 	"go/types"
 	"slices"
@@ -172,15 +170,9 @@ func compiled(path, name string) bool {
 
 func (c *checker) parse() []*ast.File {
 	for _, f := range c.files {
-		a, err := parser.ParseFile(c.fset, f.Name, f.Text, parser.SkipObjectResolution)
-		var list scanner.ErrorList
-		if a != nil && c.rejectGenericMethods(a, f.Text) {
-			err = nil
-		}
-		if errors.As(err, &list) {
+		a, list := c.parseFile(f)
+		if !c.rejectGenericMethods(a, f.Text) && len(list) > 0 {
 			c.syntax(f, list)
-		} else if err != nil {
-			c.addAt(token.Position{Filename: f.Name, Line: 1, Column: 1}, Syntax, err.Error())
 		}
 		c.parsed = append(c.parsed, a)
 	}
@@ -233,6 +225,7 @@ func (c *checker) types(files []*ast.File) *lower.Package {
 	}
 	p.Types = c.checkTypes(conf, c.fset, files, p.Info)
 	c.info, c.pkg = p.Info, p.Types
+	c.forgetInvalid()
 	for _, f := range files {
 		c.rejectNewerExpressions(f)
 	}

@@ -440,6 +440,7 @@ func (c *checker) explainNavigatorArguments(call *ast.CallExpr) string {
 	nav, arg := c.text(call.Fun), c.text(call.Args[0])
 	// The type checker skips the arguments of an invalid call. If this fails too, the argument has no type.
 	_ = types.CheckExpr(c.fset, c.pkg, call.Pos(), call.Args[0], c.info)
+	c.forgetInvalid()
 	switch name := c.dslName(call); {
 	case len(call.Args) > 1:
 	case name == "None":

@@ -1,22 +1,53 @@
 package interp
 
 import (
+	"errors"
 	"fmt"
 	"go/ast"
+	"go/parser"
+	"go/scanner"
 	"go/token"
 	"go/types"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 )
 
-// This file rejects the features that Go 1.27 added. It finds them in the syntax tree, because go/types accepts,
+// This file rejects the features of Go 1.27 and later. It finds them in the syntax tree, because go/types accepts,
 // rejects or misdescribes each one depending on the Go version that built the interpreter.
 
 func needsNewerGo(feature, advice string) string {
 	return fmt.Sprintf("%s requires Go 1.27, but workshop programs are written in Go %s; %s",
 		feature, strings.TrimPrefix(goversion.Language, "go"), advice)
+}
+
+// parseFile parses a file. Go 1.28 accepts a literal without a type as any operand, and so takes the body of
+// "if x == {" for one. parseFile reports the error of earlier versions there.
+func (c *checker) parseFile(f File) (*ast.File, scanner.ErrorList) {
+	file, err := parser.ParseFile(c.fset, f.Name, f.Text, parser.SkipObjectResolution)
+	list, _ := errors.AsType[scanner.ErrorList](err) // text in memory causes no other errors
+	ast.PreorderStack(file, nil, func(n ast.Node, stack []ast.Node) bool {
+		if literal, ok := n.(*ast.CompositeLit); ok && literal.Type == nil {
+			switch stack[len(stack)-1].(type) {
+			case *ast.CompositeLit, *ast.KeyValueExpr:
+			default:
+				list.Add(c.fset.Position(n.Pos()), "expected operand, found '{'")
+			}
+		}
+		return true
+	})
+	list.Sort()
+	return file, list
+}
+
+// forgetInvalid removes the expressions that failed to type-check, which go/types records since Go 1.28. Advice relies
+// on such an expression having no type.
+func (c *checker) forgetInvalid() {
+	maps.DeleteFunc(c.info.Types, func(_ ast.Expr, v types.TypeAndValue) bool {
+		return v == types.TypeAndValue{Type: types.Typ[types.Invalid]}
+	})
 }
 
 // rejectGenericMethods reports each method that has type parameters, and returns whether there was one. The parser of

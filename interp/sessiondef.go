@@ -1,11 +1,9 @@
 package interp
 
 import (
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
-	"go/scanner"
 	"go/token"
 	"go/types"
 	"slices"
@@ -319,9 +317,8 @@ func (p piece) checkSyntax(filename string) []Problem {
 	}
 	f := File{Name: filename, Text: []byte(head + "\n" + strings.Repeat(" ", p.col-1) + p.text + end)}
 	c := &checker{fset: token.NewFileSet()}
-	_, err := parser.ParseFile(c.fset, filename, f.Text, parser.SkipObjectResolution)
-	var list scanner.ErrorList
-	if !errors.As(err, &list) {
+	_, list := c.parseFile(f)
+	if len(list) == 0 {
 		return nil
 	}
 	c.syntax(f, list)

@@ -31,3 +31,11 @@ func TestSliceAndMapLiterals(t *testing.T) {
 		}
 	}
 }
+
+func TestBrokenJSONIsNotTakenForGo(t *testing.T) {
+	for _, text := range []string{`{name: "Alice"}`, ` {"a": 1,}`, `{1, 2}`} {
+		if got := cliargs.Argument(text); got != text {
+			t.Errorf("Argument(%q) = %q", text, got)
+		}
+	}
+}

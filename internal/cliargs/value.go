@@ -53,7 +53,8 @@ func Value(text string, loadSource func() (*bundle.Source, error)) (any, error) 
 // so that it can explain a shell's mistakes in JSON.
 func Argument(text string) string {
 	_, err := parser.ParseExpr(text)
-	if err != nil || json.Valid([]byte(text)) || uuid.Validate(text) == nil || goExprStart.MatchString(text) {
+	isGo := err == nil && !strings.HasPrefix(strings.TrimSpace(text), "{") // Go 1.28 parses a literal without a type
+	if !isGo || json.Valid([]byte(text)) || uuid.Validate(text) == nil || goExprStart.MatchString(text) {
 		return text
 	}
 	return "any(" + text + ")"
