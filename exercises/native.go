@@ -18,6 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 	"github.com/ramaworkshop/ramaworkshop/internal/library"
 	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
@@ -79,6 +80,7 @@ func Compile(ctx context.Context, dir string, files map[string][]byte) (program 
 	// The program runs once, without a debugger. Leaving out its debug information makes linking much faster.
 	cmd := sandbox.Apart(exec.CommandContext(ctx, "go", "build", "-ldflags=-w", "-overlay", list, "-o", program, pkg))
 	cmd.Dir = root
+	cmd.Env = append(cmd.Environ(), goFlags(ctx, root)...)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	if err := cmd.Run(); err != nil {
@@ -91,6 +93,16 @@ func Compile(ctx context.Context, dir string, files map[string][]byte) (program 
 		return "", ParseBuildOutput(nameOnly(out.String(), root, dir, pkg), files)
 	}
 	return program, nil
+}
+
+// goFlags returns the environment variable with which the go command compiles the library in root.
+func goFlags(ctx context.Context, root string) []string {
+	out, err := exec.CommandContext(ctx, "go", "-C", root, "env", "GOVERSION", "GOFLAGS").Output()
+	if err != nil {
+		return nil // the build reports why the go command fails
+	}
+	version, flags, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
+	return []string{"GOFLAGS=" + goversion.Flags(version, flags)}
 }
 
 // nameOnly takes away the folders where the files are and where they are laid over. The go command writes a path as

@@ -153,6 +153,8 @@ func doctorGo(ctx context.Context) finding {
 	}
 	if version, _, _ := strings.Cut(d.said, " "); goversion.TooNew(version) {
 		d.advice = "this version is too new for --native; run: " + goversion.Select
+	} else if goversion.NeedsTag(version) {
+		d.advice = "in a linked project, go build, go run and go test need -tags " + goversion.Tag
 	}
 	return d
 }

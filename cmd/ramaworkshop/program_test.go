@@ -5,9 +5,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -54,7 +56,8 @@ func TestOwnProgram(t *testing.T) {
 	run := func(line string) string {
 		cmd := exec.CommandContext(t.Context(), strings.Fields(line)[0], strings.Fields(line)[1:]...)
 		// All dependencies are cached, so the test needs no network.
-		cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOFLAGS=-mod=readonly", "GOPROXY=off", "GOWORK=off")
+		flags := goversion.Flags(runtime.Version(), "-mod=readonly")
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOFLAGS="+flags, "GOPROXY=off", "GOWORK=off")
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", line, err, out)

@@ -7,10 +7,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -44,7 +46,8 @@ func TestServiceGuide(t *testing.T) {
 			line, want, _ := strings.Cut(strings.TrimSpace(step), "\n")
 			line = strings.NewReplacer("localhost:1973", node, "localhost:8080", server).Replace(line)
 			cmd := exec.Command("sh", "-c", line)
-			cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOFLAGS=-mod=readonly", "GOPROXY=off", "GOWORK=off", "no_proxy=*")
+			flags := goversion.Flags(runtime.Version(), "-mod=readonly")
+			cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOFLAGS="+flags, "GOPROXY=off", "GOWORK=off", "no_proxy=*")
 			switch {
 			case strings.HasPrefix(line, "cd "):
 				dir = filepath.Join(dir, line[len("cd "):])

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/internal/torture"
 )
@@ -113,7 +114,7 @@ func TestTortureCatchesBrokenBuild(t *testing.T) {
 		// run may therefore also report a "diverged" violation.
 		{"broken_logcheck", "flip-log", "set", []string{"lost"}, []string{"stale", "diverged"}},
 	}
-	var tags []string
+	tags := goversion.Tags(os.Getenv("GOFLAGS"))
 	for _, c := range cases {
 		tags = append(tags, c.tag)
 	}

@@ -4,7 +4,9 @@ package goversion
 
 // These declarations are invalid on purpose, so that the compiler prints the strings. Pebble's dependency
 // cockroachdb/swiss has the same build constraint, but fails with undefined names.
-var _ int = "ramaworkshop needs Go 1.26 or 1.27. Run this, then try again: go env -w GOTOOLCHAIN=go1.27.3+auto"
+var _ int = "With Go 1.28, add -tags untested_go_version after go run, go install, go build or go test."
+
+var _ int = "With a later Go, run this, then try again: go env -w GOTOOLCHAIN=go1.27.3+auto"
 
 var _ int = "If GOTOOLCHAIN is set in your environment, as in Docker images, change it there instead."
 

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
@@ -159,14 +160,11 @@ func isSourceFile(name string) bool {
 	return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && name[0] != '.' && name[0] != '_'
 }
 
-var (
-	savedFlags = regexp.MustCompile(`(?m)^GOFLAGS=(.*)`)
-	tagsFlag   = regexp.MustCompile(`(?:^|\s)(?:--?tags=(\S*)|["']--?tags=([^"']*))`)
-)
+var savedFlags = regexp.MustCompile(`(?m)^GOFLAGS=(.*)`)
 
 // buildTags returns the build tags that GOFLAGS specifies, either in the environment or in the file that "go env -w"
 // writes. It works even if Go is not installed.
-func buildTags() (tags []string) {
+func buildTags() []string {
 	flags, file := os.Getenv("GOFLAGS"), os.Getenv("GOENV")
 	if dir, err := os.UserConfigDir(); file == "" && err == nil {
 		file = filepath.Join(dir, "go", "env")
@@ -177,8 +175,5 @@ func buildTags() (tags []string) {
 			flags = string(m[1])
 		}
 	}
-	for _, m := range tagsFlag.FindAllStringSubmatch(flags, -1) { // the last -tags flag wins
-		tags = strings.Fields(strings.ReplaceAll(m[1]+m[2], ",", " "))
-	}
-	return tags
+	return goversion.Tags(flags)
 }

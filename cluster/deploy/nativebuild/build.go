@@ -84,7 +84,7 @@ func Build(ctx context.Context, source, platform, tempDir string, log io.Writer)
 	goos, goarch, _ := strings.Cut(platform, "/")
 	// Disable cgo by default, so that the binary does not depend on the nodes' C library.
 	b.env = append(b.env, "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED="+cmp.Or(os.Getenv("CGO_ENABLED"), "0"))
-	settings, err := b.readGoEnv(ctx)
+	settings, err := b.configure(ctx)
 	if err != nil {
 		return "", err
 	}

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 	"github.com/ramaworkshop/ramaworkshop/internal/library"
 )
 
@@ -22,6 +23,13 @@ var errNoModule = errors.New("not in a Go module")
 
 // goEnv holds values from "go env".
 type goEnv struct{ GOMOD, GOWORK, GOFLAGS, GOVERSION string }
+
+// configure reads the go command's settings, and adds the build tag that its version needs to later commands.
+func (b *builder) configure(ctx context.Context) (goEnv, error) {
+	s, err := b.readGoEnv(ctx)
+	b.env = append(b.env, "GOFLAGS="+goversion.Flags(s.GOVERSION, s.GOFLAGS))
+	return s, err
+}
 
 func (b *builder) readGoEnv(ctx context.Context) (s goEnv, err error) {
 	out, err := b.goCommand(ctx, "env", "-json", "GOMOD", "GOWORK", "GOFLAGS", "GOVERSION")

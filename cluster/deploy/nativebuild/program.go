@@ -102,7 +102,7 @@ func (p Program) prepare(ctx context.Context, dir, tempDir string, env ...string
 // provideHarness lets the build import HarnessPackage. It uses the project's own copy of the library if that has the
 // package, and otherwise the source of this command.
 func (b *builder) provideHarness(ctx context.Context) error {
-	settings, err := b.readGoEnv(ctx)
+	settings, err := b.configure(ctx)
 	if err != nil {
 		return err
 	}
