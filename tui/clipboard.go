@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"math"
 	"os/exec"
 	"runtime"
 	"strings"
@@ -19,7 +18,7 @@ func copiedValue(description string, v any) (what, text string) {
 	if !value.Equal(v, value.Unmarked(v)) {
 		description = "a part of " + description
 	}
-	return description, brief.Value(v, math.MaxInt32/2)
+	return description, brief.Value(v, brief.Unlimited)
 }
 
 // copy puts text on the clipboard, and reports what it is. On macOS it also runs pbcopy, because Apple's Terminal

@@ -70,7 +70,7 @@ func (v *homeView) matches(s string) bool {
 // setFilter narrows the list down and goes to the first item that is left, of those with the words in their
 // title when there are any.
 func (v *homeView) setFilter(c *course.Course, s string) {
-	s = draw.Words(s)
+	s = searchPhrase(s)
 	if v.filter == s {
 		return
 	}

@@ -222,7 +222,7 @@ func (v *lessonView) Render(w, h int) []string {
 
 // look marks a word, and goes to where it is next.
 func (v *lessonView) look(word string, r rect) {
-	word = draw.Words(word)
+	word = searchPhrase(word)
 	if word == v.words.Word {
 		return
 	}

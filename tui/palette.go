@@ -24,7 +24,7 @@ func openPalette(from scope.Set) palette {
 // actions returns the actions that match the typed text, in keymap order.
 func (p *palette) actions(k keymap) []*action {
 	var out []*action
-	want := strings.ToLower(draw.Words(p.input.String()))
+	want := strings.ToLower(searchPhrase(p.input.String()))
 	for _, a := range k.listed(p.from) {
 		if a.id == "palette" || strings.HasPrefix(a.id, "move.") {
 			continue

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
@@ -69,8 +70,9 @@ func (m *promptModel) press(key tea.KeyPressMsg) tea.Cmd {
 	m.afterEnter = name == "enter"
 	switch {
 	case completesCRLF:
-	case name == "ctrl+l":
-		return tea.ClearScreen
+	case name == "ctrl+l" && m.stepper == nil:
+		// Outside the alternate screen, ClearScreen erases only the rows of the view.
+		return tea.Sequence(tea.Raw(ansi.CursorHomePosition+ansi.EraseEntireScreen), tea.ClearScreen)
 	case name == "ctrl+z" && m.busy():
 		return m.suspend()
 	case name == "ctrl+c" && m.busy():

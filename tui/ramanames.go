@@ -36,7 +36,7 @@ func (u *window) openNames(word string) {
 	u.lay(&overlay{kind: scope.Names, wide: true})
 	md := &markdown.Renderer{Backticks: u.display.Backticks, Wide: true}
 	u.over.find = func(word string) {
-		word = draw.Words(word)
+		word = searchPhrase(word)
 		u.over.title, u.over.found = namesTitle+" · / to search", word
 		text := markdown.StripTitle(lessons.Names())
 		if word != "" {

@@ -139,7 +139,8 @@ func checkPaneTexts(t *testing.T, texts []string) {
 			h.press("/").paste(typed).press("enter").has("▸  "+q).copies("the value", q).press("esc")
 			h.press("3", "/").paste(typed).has("appended: "+q, "Key("+q+")", "$$p › "+q).press("esc", "2")
 		}
-		h.press("/").paste(q).press("enter", "v").has("$$p[" + q + "]").press("esc")
+		h.press("/").paste(q).press("enter", "v").has("History of $$p[" + q + "]")
+		h.press("/").paste(text).has("History of $$p["+q+"]", "wrote "+q).press("esc", "esc")
 	}
 }
 
@@ -215,6 +216,10 @@ func TestRedraw(t *testing.T) {
 	d := start(t, 80, 24, nil).sees("q quit")
 	_, _ = io.WriteString(d, "\x1b7\x1b[20;5HSTRAY\x1b8")
 	d.press("\x0c").misses("STRAY").sees("q quit")
+
+	d, _ = startPrompt(t, 60, 16)
+	d.sees(">").press("1 + 2", "enter", "f(", "enter", "3").sees("> 1 + 2\n> f(\n.     3")
+	d.press("\x0c").misses("1 + 2").sees("> f(\n.     3")
 }
 
 func TestOpenLineIsWrappedAsTheTerminalMeasures(t *testing.T) {

@@ -3,6 +3,7 @@ package tui
 import (
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
@@ -144,6 +145,13 @@ type filter struct {
 	// find is called when the text changes. When the typing ends, keep or drop is called. keep may be nil.
 	find       func(text string)
 	keep, drop func()
+}
+
+// searchPhrase returns what a search of the course looks for. It ignores line breaks, and the end of a very long text,
+// which would be compared with every lesson after each key.
+func searchPhrase(typed string) string {
+	const maxCells = 1000
+	return draw.Words(brief.Prefix(typed, maxCells))
 }
 
 // typing returns the function that takes pasted text and keys without a binding, or nil.

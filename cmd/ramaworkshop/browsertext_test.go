@@ -41,7 +41,7 @@ func TestBrowserShowsText(t *testing.T) {
 	if err := os.WriteFile(source, []byte(webEchoSource), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "1")
+	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "1", "--set", "k=a  b ")
 	l.expect("", "set-option", "Echo", "*in", "depot.trace.one.in", "1")
 	shows := func(page, text string) {
 		t.Helper()
@@ -65,6 +65,7 @@ func TestBrowserShowsText(t *testing.T) {
 		b.evalNumber(fmt.Sprintf(`{ const f = document.querySelector("[name=key]"); f.value = %s; f.form.submit() }; 0`, typed))
 		b.awaitText("All entries / " + q)
 	}
+	shows("", `"a  b "`)
 	const spaced = `"  no  <b>  key "`
 	shows("/pstates/$$p?key=++no++<b>++key+", "not found on any task: "+spaced)
 	l.expect("!the record is being retried", "append", "Echo", "*bad", spaced)

@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -16,7 +18,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 )
 
 // moduleCommand sets up a command whose first argument names a deployed module. The command runs call(), and prints the
@@ -167,10 +171,20 @@ func pstateOf(c *client.Opened, module, name string) (*pstate.Schema, error) {
 	return nil, cliargs.PState(name, pstateNames(p, nil))
 }
 
-// A printable wraps a value for output. It uses value.Printable for text and value.JSON for JSON.
+// A printable wraps a value for output.
 type printable struct{ v any }
 
-func (p printable) String() string { return value.Printable(p.v) }
+// String quotes a string that a person could misread. A script gets it without quotes, if it is safe to print.
+func (p printable) String() string {
+	if _, isString := p.v.(string); isString && personReads() {
+		return brief.Unquoted(p.v, brief.Unlimited)
+	}
+	return value.Printable(p.v)
+}
+
+var personReads = sync.OnceValue(func() bool {
+	return isScreen(os.Stdout) || os.Getenv(clustercmd.TypedVariable) == "true"
+})
 
 // MarshalJSON implements json.Marshaler.
 func (p printable) MarshalJSON() ([]byte, error) { return json.Marshal(value.JSON(p.v)) }

@@ -3,6 +3,7 @@ package brief
 import (
 	"cmp"
 	"encoding/json"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +19,9 @@ const (
 	// maxLevels is the number of nested collections that are shown in part. It bounds the time spent on a deep value.
 	maxLevels = 8
 )
+
+// Unlimited is a width at which nothing is omitted.
+const Unlimited = math.MaxInt32 / 2
 
 // A Printer prints values on one line. The zero value prints UUIDs in full, and uses no colours.
 type Printer struct {

@@ -41,8 +41,8 @@ func isVisible(r rune, before string) bool {
 }
 
 // needsQuotes matches a string that is empty, has white space that a reader could miss, or looks as if it were quoted,
-// shortened or followed by another value.
-var needsQuotes = regexp.MustCompile(`^$|^["\pZ]|[\pZ…]$|\pZ\pZ|[\n\t]| · `)
+// shortened, followed by another value, or of another type.
+var needsQuotes = regexp.MustCompile(`^$|^["\pZ]|[\pZ…]$|\pZ\pZ|[\n\t]| · |^(nil|true|false|-?[\d.]+)$`)
 
 // Unquoted is like Value, but prints a string without quotes if it cannot be misread that way. For example, it prints
 // Jan 5, but "Jan  5".

@@ -38,10 +38,10 @@ func (q Query) String() string {
 	if key, err := value.ParseExact(q.Text); err == nil {
 		return brief.Value(key, value.Quoted)
 	}
-	if strings.HasPrefix(q.Text, `"`) {
-		return brief.Reveal(brief.Text(q.Text, value.Quoted), nil)
+	if strings.TrimSpace(q.Text) != q.Text {
+		return brief.Value(q.Text, value.Quoted)
 	}
-	return brief.Unquoted(q.Text, value.Quoted)
+	return brief.Reveal(brief.Text(q.Text, value.Quoted), nil)
 }
 
 // A Match is a key that was found.

@@ -136,7 +136,7 @@ func (r *Run) run(ctx context.Context, p *paste) (Outcome, error) {
 		p.Failed = p.Failed || !ok
 		switch {
 		case command != nil:
-			command.BrowseHint = r.o.BrowseHint
+			command.BrowseHint, command.Typed = r.o.BrowseHint, !r.o.Scripted
 			j := &Job{Text: text, Background: syntax.InBackground(text), command: command, paste: p}
 			j.target = r.cluster.Selection().Target
 			if r.ask(ctx, j) || !r.startJob(ctx, j) {

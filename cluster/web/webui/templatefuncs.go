@@ -17,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/bytesize"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -38,6 +39,7 @@ var funcs = template.FuncMap{
 	"count":    func(n any) string { return groupDigits(toInt64(n)) },
 	"ago":      ago,
 	"show":     formatValue,
+	"unquoted": brief.Unquoted,
 	"keyParam": keyParam,
 	"begin":    truncateHTML,
 	// Show a negative duration as 0. A duration can be negative if its start and end were measured by different clocks.

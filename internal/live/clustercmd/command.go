@@ -19,6 +19,8 @@ import (
 type Command struct {
 	// BrowseHint, if set, is added to the error of a select that ends at a subindexed collection.
 	BrowseHint string
+	// Typed is set if a person reads the output, and not a script.
+	Typed bool
 
 	r        *Runner
 	parse    Parser

@@ -2,6 +2,7 @@ package clustercmd
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -56,11 +57,14 @@ func (r *Runner) SetCatalog(c Catalog) {
 	r.catalog = c
 }
 
+// finishedWords matches up to the last white space that is not within a string.
+var finishedWords = regexp.MustCompile(`^(?:(?:"(?:\\.|[^"\\])*"|[^"])*\s)?`)
+
 // Complete returns replacements for text[start:cursor]. Both are byte offsets. It does no I/O.
 func (r *Runner) Complete(parse Parser, text string, cursor int) (start int, found []syntax.Completion) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	start = strings.LastIndexAny(text[:cursor], " \t\n") + 1
+	start = len(finishedWords.FindString(text[:cursor]))
 	words := strings.Fields(strings.TrimPrefix(text[:start], syntax.Program+" "))
 	switch {
 	case !r.selected.Connected && strings.HasPrefix(text[:cursor], "conn") && start == 0:

@@ -9,7 +9,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
@@ -90,6 +92,9 @@ func (c *Command) use(old, module string) bool {
 // BrowseHintVariable is the environment variable that passes Command.BrowseHint to the process of a command.
 const BrowseHintVariable = "RAMAWORKSHOP_BROWSE_HINT"
 
+// TypedVariable passes Command.Typed in the same way.
+const TypedVariable = "RAMAWORKSHOP_PROMPT_TYPED"
+
 // FilesVariable passes Runner.Files in the same way. The process knows which of its arguments are files.
 const FilesVariable = "RAMAWORKSHOP_PROMPT_FILES"
 
@@ -116,11 +121,15 @@ func (c *Command) runProcess(ctx context.Context, args []string, write func(stri
 		t.Address, _, _ = t.Resolve() // the command reports a bad certificate
 	}
 	cmd.Env = append(cmd.Environ(), "RAMAWORKSHOP_CLUSTER="+t.Address, "RAMAWORKSHOP_TLS_DIR="+t.TLSDir,
-		BrowseHintVariable+"="+c.BrowseHint, FilesVariable+"="+r.Files)
+		BrowseHintVariable+"="+c.BrowseHint, FilesVariable+"="+r.Files, TypedVariable+"="+strconv.FormatBool(c.Typed))
 	out := &lineWriter{write: write}
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = out, out, exitTimeout
 	interruptOnCancel(cmd)
 	err = cmd.Run()
+	if errors.Is(err, syscall.E2BIG) {
+		return fmt.Errorf("%s: nothing was sent, because the input is too long for a command line; shorten it, or "+
+			"call the cluster c from Go", args[0])
+	}
 	if len(out.partial) > 0 {
 		write(string(out.partial) + "\n")
 	}

@@ -156,6 +156,18 @@ func TestOmittedNames(t *testing.T) {
 	}
 }
 
+func TestCompleteKeyWithSpaces(t *testing.T) {
+	const path = `Key("a \"  b")`
+	r := connected()
+	r.SetCatalog(Catalog{Program: shop, Paths: map[string][]string{"$$users": {path}}})
+	for n := range len(path) {
+		text := "select $$users " + path[:n]
+		if start, got := r.Complete(withoutFlags, text, len(text)); start != len(text)-n || !slices.Equal(got, completions(path)) {
+			t.Errorf("%q: got %v from %d", text, got, start)
+		}
+	}
+}
+
 func TestComplete(t *testing.T) {
 	r := connected()
 	r.SetCatalog(Catalog{[]string{"M"}, []string{"node1"}, shop, map[string][]string{"$$users": {`Key("a")`}}})

@@ -60,7 +60,7 @@ func (p *plain) command(line string) error {
 		if w.takesKeys && len(fields) > 2 {
 			_, rest, _ := strings.Cut(line, fields[0])
 			_, keys, _ := strings.Cut(rest, fields[1])
-			return w.do([]string{fields[1], keys})
+			return w.do([]string{fields[1], strings.TrimSpace(keys)})
 		}
 		return w.do(fields[1:])
 	}

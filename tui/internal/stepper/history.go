@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -48,8 +49,26 @@ func (t *Travel) HistoryOfRow(m *journal.Module, pstate string, task int, keys [
 }
 
 // HistoryOfKeys is like HistoryOfRow for keys that the user has typed, on any task. The value need not exist.
-func (t *Travel) HistoryOfKeys(m *journal.Module, pstate, keys string) Histories {
-	return t.HistoryOfRow(m, pstate, history.AnyTask, t.parseKeys(keys))
+func (t *Travel) HistoryOfKeys(m *journal.Module, pstate, text string) Histories {
+	p, keys := m.PStates[pstate], t.parseKeys(text)
+	parsedExists := strings.TrimSpace(text) == text && stores(p, keys...)
+	if !parsedExists && stores(p, text) {
+		keys = []any{text} // a string that was pasted without quotes
+	}
+	return t.HistoryOfRow(m, pstate, history.AnyTask, keys)
+}
+
+// stores reports whether any task has a value under some keys.
+func stores(p *journal.PState, keys ...any) bool {
+	if p == nil {
+		return false
+	}
+	for _, partition := range p.Tasks {
+		if _, ok := brief.At(partition, keys...); ok {
+			return true
+		}
+	}
+	return false
 }
 
 // withGaps adds a note if the journal is only a part of the run.
@@ -71,9 +90,15 @@ func (t *Travel) withGaps(hs Histories) Histories {
 	return hs
 }
 
+// maxTypedKeys bounds the time for a pasted text of many words. The rest of such a text counts as one key.
+const maxTypedKeys = 32
+
 // parseKeys splits text at spaces. A key is a quoted string, JSON, a UUID as the panes show it, or else a bare string.
 func (t *Travel) parseKeys(text string) (keys []any) {
 	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
+		if len(keys) == maxTypedKeys {
+			return append(keys, text)
+		}
 		if quoted, err := strconv.QuotedPrefix(text); err == nil {
 			s, _ := strconv.Unquote(quoted)
 			keys, text = append(keys, s), text[len(quoted):]

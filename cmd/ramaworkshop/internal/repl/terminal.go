@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lineinput"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui"
@@ -86,7 +87,9 @@ func (l *lineWriter) endLine() {
 func Run(ctx context.Context, t Terminal, o Options) error {
 	r := &repl{Options: o, term: t}
 	r.Scripted = !r.isInteractive(t.In)
-	if !t.Plain {
+	if t.Plain {
+		r.Notation = brief.Words
+	} else {
 		complete := func(text string, cursor int) (int, []live.Completion) { return r.run.Complete(ctx, text, cursor) }
 		p, ok := tui.OpenPrompt(ctx, tui.PromptOptions{Complete: complete, Typed: r.loadHistory()})
 		if ok {
