@@ -19,7 +19,7 @@ func TestRaftLogsReplay(t *testing.T) {
 	dirs := map[string]string{
 		"second": unpackArchive(t, "second/killed"), "third": unpackArchive(t, "third/killed"), "fourth": metadata,
 	}
-	for _, name := range []string{"fifth", "sixth", "seventh", "eighth"} {
+	for _, name := range []string{"fifth", "sixth", "seventh", "eighth", "ninth"} {
 		dirs[name] = unpackArchive(t, name+"/node")
 		if err := os.Rename(dirs[name]+"/"+name+".json", metadata+"/"+name+".json"); err != nil {
 			t.Fatal(err)
