@@ -137,6 +137,9 @@ func (a *asyncAppend) Answer(v any, err error) {
 	a.finish(v, err, !stored)
 }
 
+// Done lets the scheduler find the request that a caller is waiting for.
+func (a *asyncAppend) Done() <-chan struct{} { return a.answer.Done() }
+
 // GiveUp implements Pending.
 func (a *asyncAppend) GiveUp() { a.Answer(nil, ErrAbandoned) }
 

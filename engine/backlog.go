@@ -84,7 +84,7 @@ func (b *backlog) reserve(ctx context.Context, bytes int64, local bool) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for b.full() {
-		fromModule := sched.Caller() != sched.Outside
+		fromModule := sched.FromModule()
 		if fromModule && local {
 			break // the backlog may not shrink until this caller returns
 		}

@@ -41,6 +41,7 @@ func onTwoWorkers(t *testing.T, define func(*Setup, *Topologies)) (*twoWorkers, 
 }
 
 func (*twoWorkers) RealTime() bool        { return false }
+func (*twoWorkers) RunsCaller() bool      { return false }
 func (*twoWorkers) InjectedFault() bool   { return false }
 func (w *twoWorkers) NowMillis() int64    { return w.now }
 func (w *twoWorkers) Send(m task.Message) { w.inboxes[m.Dest()] = append(w.inboxes[m.Dest()], m) }

@@ -180,6 +180,7 @@ func (n namedReply) Answer(v any, err error) {
 func (s *script) NowMillis() int64 { return s.now }
 
 func (*script) RealTime() bool      { return false }
+func (*script) RunsCaller() bool    { return false }
 func (*script) InjectedFault() bool { return false }
 
 // Wait implements sched.Scheduler.

@@ -63,6 +63,9 @@ type firstAnswer struct {
 	awaited   atomic.Bool
 }
 
+// Done lets the scheduler find the request that a caller is waiting for.
+func (a *firstAnswer) Done() <-chan struct{} { return a.f.Done() }
+
 // Established implements RemoteFeed.
 func (a *firstAnswer) Established() bool { return a.came.Load() && !a.closed.Load() }
 

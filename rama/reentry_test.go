@@ -21,7 +21,9 @@ func launchRunning(t *testing.T, c *Cluster, s Stmt) {
 	must(t, c.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		setup.DeclareDepot("*log", Random, DepotMigration("numbers", func(v any) any { return v.(int64) }))
-		topologies.Stream("s").Source("*in", "*v", s)
+		stream := topologies.Stream("s")
+		stream.DeclarePState("$$p", MapSchema(Long, Long))
+		stream.Source("*in", "*v", s)
 	}), Launch{Tasks: 1}))
 }
 
@@ -72,6 +74,14 @@ var callsThatWait = map[string]func(c *Cluster) error{
 		_, err := c.Depot("M", "*log").AppendAsync(context.Background(), 1).Wait(context.Background())
 		return err
 	},
+	"Select": func(c *Cluster) error {
+		_, err := c.PState("M", "$$p").Select(context.Background(), Key(1))
+		return err
+	},
+	"Proxy": func(c *Cluster) error {
+		_, err := c.PState("M", "$$p").Proxy(context.Background(), []Nav{Key(1)}, nil)
+		return err
+	},
 	"Close": (*Cluster).Close,
 }
 
@@ -92,27 +102,109 @@ func TestTopologyWaitsForItsOwnThread(t *testing.T) {
 	}
 }
 
-// TestTopologyWaitsForOthers makes calls that block a thread, but do not need it.
-func TestTopologyWaitsForOthers(t *testing.T) {
+func TestTopologyWaitsForItsOwnRecord(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := NewCluster()
+		c, own, result := NewCluster(), make(chan *Future, 1), make(chan error, 1)
 		defer c.Close()
-		must(t, c.Launch(t.Context(), Module("Slow", func(setup *Setup, topologies *Topologies) {
-			setup.DeclareDepot("*in", Random)
-			topologies.Stream("s").Source("*in", "*v", Call(func() { time.Sleep(40 * time.Second) }))
-		}), Launch{Tasks: 1}))
-		launchRunning(t, c, Call(func() (Acks, error) { return c.Depot("Slow", "*in").Append(context.Background(), 1) }))
-		time.Sleep(time.Second) // virtual; the watchdog does not see a turn that begins at time 0
-		_, err := c.Depot("M", "*in").Append(t.Context(), 1)
-		must(t, err)
+		launchRunning(t, c, Call(sync.OnceFunc(func() {
+			_, err := (<-own).Wait(context.Background())
+			result <- err
+		})))
+		own <- c.Depot("M", "*in").AppendAsync(t.Context(), 1)
+		if err := <-result; !errors.Is(err, sched.ErrBlocksThread) {
+			t.Errorf("Wait returns %v", err)
+		}
 	})
+}
+
+// twoSided returns a module that runs front for the records of *front, on task 0, and back for those of *back, on
+// task 1.
+func twoSided(name string, front, back Stmt) *ModuleDef {
+	return Module(name, func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*front", PartitionBy(func(any, int) int { return 0 }))
+		setup.DeclareDepot("*back", PartitionBy(func(any, int) int { return 1 }))
+		topologies.Stream("front").Source("*front", "*v", front)
+		topologies.Stream("back").Source("*back", "*v", back)
+	})
+}
+
+// TestTopologyWaitsForOthers makes slow calls that block a thread, but do not need it. Other requests wait for both
+// threads meanwhile.
+func TestTopologyWaitsForOthers(t *testing.T) {
+	for _, test := range []struct {
+		module, call string
+		otherCluster bool
+	}{
+		{"M", "Append", false}, {"Other", "Append", false}, {"M", "Append", true},
+		{"Other", "Update", false}, {"Other", "Destroy", false}, {"M", "Close", true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, c, result := context.Background(), NewCluster(), make(chan error, 1)
+			defer c.Close()
+			target := c
+			if test.otherCluster {
+				target = NewCluster()
+				defer target.Close()
+			}
+			slow := Call(sync.OnceFunc(func() { time.Sleep(time.Hour) })) // virtual
+			callee, back := twoSided(test.module, slow, slow), target.Depot(test.module, "*back")
+			call := sync.OnceFunc(func() {
+				var err error
+				switch test.call {
+				case "Append":
+					_, err = back.Append(ctx, "forwarded")
+				case "Update":
+					err = target.Update(ctx, callee)
+				case "Destroy":
+					err = target.Destroy(ctx, test.module)
+				case "Close":
+					err = target.Close()
+				}
+				result <- err
+			})
+			must(t, c.Launch(ctx, twoSided("M", Call(call), slow), Launch{Tasks: 2, Threads: 2}))
+			if test.otherCluster || test.module != "M" {
+				must(t, target.Launch(ctx, callee, Launch{Tasks: 2, Threads: 2}))
+			}
+			for _, d := range []*Depot{back, c.Depot("M", "*front"), c.Depot("M", "*front")} {
+				go d.Append(ctx, "blocked")
+				synctest.Wait()
+			}
+			if err := <-result; err != nil {
+				t.Errorf("%+v: %v", test, err)
+			}
+		})
+	}
+}
+
+// An update holds back new requests until every thread has stopped, so even a call to another thread cannot finish.
+func TestTopologyCallsItsModuleDuringUpdate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, result := NewCluster(), make(chan error, 1)
+		defer c.Close()
+		m := twoSided("M", Call(sync.OnceFunc(func() {
+			time.Sleep(time.Second) // virtual
+			_, err := c.Depot("M", "*back").Append(context.Background(), 1)
+			result <- err
+		})), Call(func() {}))
+		must(t, c.Launch(t.Context(), m, Launch{Tasks: 2, Threads: 2}))
+		c.Depot("M", "*front").AppendAsync(t.Context(), 1, NoAck)
+		synctest.Wait()
+		must(t, c.Update(t.Context(), m))
+		if err := <-result; !errors.Is(err, sched.ErrBlocksThread) {
+			t.Errorf("Append returns %v", err)
+		}
+	})
+}
+
+// TestTopologiesShareASimulation calls a simulation from real and simulated clusters at once.
+func TestTopologiesShareASimulation(t *testing.T) {
 	simulated := NewCluster(Seed(1))
 	defer simulated.Close()
 	launchRunning(t, simulated, Call(runtime.Gosched))
 	var callers sync.WaitGroup
 	defer callers.Wait()
-	for range 4 {
-		c := NewCluster()
+	for _, c := range []*Cluster{NewCluster(), NewCluster(), NewCluster(Seed(1)), NewCluster(Seed(2))} {
 		launchRunning(t, c, Call(func() (Acks, error) { return simulated.Depot("M", "*in").Append(t.Context(), 1) }))
 		callers.Go(func() {
 			defer c.Close()
@@ -135,6 +227,16 @@ func TestTopologyCallsItsSimulation(t *testing.T) {
 		}
 		must(t, c.Close())
 	}
+}
+
+func TestTopologyClosesItsSimulation(t *testing.T) {
+	c, result := NewCluster(Seed(1)), make(chan error, 1)
+	launchRunning(t, c, Call(sync.OnceFunc(func() { result <- c.Close() })))
+	_, _ = c.Depot("M", "*in").Append(t.Context(), 1) // the cluster may close first
+	if err := <-result; !errors.Is(err, sched.ErrBlocksThread) {
+		t.Errorf("Close returns %v", err)
+	}
+	must(t, c.Close())
 }
 
 func TestCloseInMemoryReportsRefusals(t *testing.T) {

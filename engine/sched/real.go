@@ -19,6 +19,7 @@ type Real struct {
 	Nanos func() int64
 
 	alarm atomic.Pointer[chan struct{}] // see stuckThread
+	loops sync.Map                      // the running *threadLoops, by goroutineID
 }
 
 // NowMillis implements Scheduler.
@@ -42,11 +43,8 @@ func (r *Real) Wait(ctx context.Context, f *task.Future) (any, error) {
 		case <-done:
 			return f.Result()
 		case <-r.stuckThread():
-			if _, limited := ctx.Deadline(); limited || Caller() != TaskThread {
-				continue
-			}
-			if err := AwaitOnThread(ctx, done); err != nil {
-				return nil, err
+			if _, limited := ctx.Deadline(); !limited && r.callerBlocks(done) {
+				return nil, ErrBlocksThread
 			}
 		case <-ctx.Done():
 			select {
@@ -360,6 +358,9 @@ func (w *threadLoop) cancelWait() {
 func (w *threadLoop) loop() {
 	defer w.g.running.Done()
 	defer close(w.over)
+	id := goroutineID()
+	w.g.clock.loops.Store(id, w)
+	defer w.g.clock.loops.Delete(id)
 	w.awake.Lock()
 	if w.g.onHold() {
 		select {

@@ -1,43 +1,40 @@
 package sched
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"reflect"
 	"runtime"
+	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// This file keeps a module's Go function from waiting forever for the thread that runs it. Such a function can use a
-// client that it has captured, with any context, so only the call stack shows where a call comes from.
+// This file ends a call from a module's Go function if the call certainly waits for the thread that runs the function.
+// Any other call must keep waiting, because a failed event is retried, and would then repeat a call that took effect.
+// The function can use a client that it has captured, with any context, so only its goroutine identifies it.
 
-// Origin is the kind of code that a goroutine is running.
-type Origin int
+// ErrBlocksThread ends a call that waits for its own thread.
+var ErrBlocksThread = errors.New("a Go function of a module made this call, and blocks a task thread that the call " +
+	"needs; the call can still take effect after the function returns: use DepotAppend or Select in the dataflow, or " +
+	"call the cluster from a function passed to Async")
 
-// The origins.
-const (
-	Outside    Origin = iota // not the code of a module
-	TaskThread               // a function that blocks its task thread until it returns
-	AsyncCall                // the function of an Async
-)
+// FromModule reports whether the calling goroutine runs the code of a module, in any cluster.
+func FromModule() bool { return activeCalls((*task.Thread).Run, (*task.Thread).Close, runAsync) > 0 }
 
-// origins has the functions that call a module's code, by name.
-var origins = map[string]Origin{
-	funcName((*task.Thread).Run): TaskThread, funcName((*task.Thread).Close): TaskThread, funcName(runAsync): AsyncCall,
-}
+// FromThread is FromModule without the functions of Asyncs.
+func FromThread() bool { return activeCalls((*task.Thread).Run, (*task.Thread).Close) > 0 }
 
-func funcName(f any) string { return runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name() }
-
-// Caller returns the origin of the calling goroutine. It takes microseconds, so call it only before blocking.
-func Caller() Origin {
-	return origins[innermost(func(function string) bool { return origins[function] != Outside })]
-}
-
-// innermost returns the name of the innermost function on the stack that matches, or "".
-func innermost(matches func(function string) bool) string {
+// activeCalls counts the calls of the functions on this goroutine's stack. It takes microseconds, so call it only
+// before blocking.
+func activeCalls(functions ...any) (count int) {
+	var names []string
+	for _, f := range functions {
+		names = append(names, runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name())
+	}
 	pcs := make([]uintptr, 64)
 	n := runtime.Callers(1, pcs)
 	for n == len(pcs) {
@@ -47,33 +44,56 @@ func innermost(matches func(function string) bool) string {
 	frames := runtime.CallersFrames(pcs[:n])
 	for {
 		frame, more := frames.Next()
-		if matches(frame.Function) {
-			return frame.Function
-		} else if !more {
-			return ""
+		if slices.Contains(names, frame.Function) {
+			count++
+		}
+		if !more {
+			return count
 		}
 	}
 }
 
-// ErrBlocksThread ends a call that a task thread has waited for too long.
-var ErrBlocksThread = errors.New("a Go function of a module called the cluster, and blocks its task thread while it " +
-	"waits, so the call cannot finish if it needs that thread: use DepotAppend or Select in the dataflow, or call the " +
-	"cluster from a function passed to Async")
+// goroutineID returns the number in the first line of a stack trace, such as "goroutine 7 [running]:".
+func goroutineID() string {
+	header := make([]byte, 64)
+	return strings.Fields(string(header[:runtime.Stack(header, false)]))[1]
+}
 
-// AwaitOnThread waits for done on behalf of a task thread, for a limited time.
-func AwaitOnThread(ctx context.Context, done <-chan struct{}) error {
-	select {
-	case <-done:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(stuck):
-		return fmt.Errorf("no result after at least %v; the call may still take effect: %w", stuck, ErrBlocksThread)
+// RunsCaller implements Scheduler.
+func (r *Real) RunsCaller() bool {
+	_, ok := r.loops.Load(goroutineID())
+	return ok
+}
+
+// callerBlocks reports whether the request that closes done must wait for the end of the calling goroutine's turn.
+func (r *Real) callerBlocks(done <-chan struct{}) bool {
+	loop, ok := r.loops.Load(goroutineID())
+	if !ok {
+		return false
 	}
+	own := loop.(*threadLoop)
+	isRequest := func(m task.Message) bool {
+		reply, ok := task.ReplyOf(m).(interface{ Done() <-chan struct{} })
+		return ok && reply.Done() == done
+	}
+	// If the module is being updated or closed, the messages that remain are passed on only after every turn has ended.
+	blocked, stopped := slices.ContainsFunc(own.runs, isRequest), false
+	for _, w := range own.g.here {
+		w.mu.Lock()
+		if w == own || w.stopped {
+			blocked = blocked || slices.ContainsFunc(w.in, isRequest)
+		}
+		stopped = stopped || w.stopped
+		w.mu.Unlock()
+	}
+	door := &own.g.door
+	door.mu.Lock()
+	defer door.mu.Unlock()
+	return blocked || stopped && slices.ContainsFunc(door.kept, isRequest)
 }
 
 // stuckThread returns a channel that is closed when the watchdog next finds a blocked thread. Until then, a waiting
-// call need not examine its stack.
+// call need not identify its goroutine.
 func (r *Real) stuckThread() <-chan struct{} {
 	for {
 		if c := r.alarm.Load(); c != nil {
@@ -89,14 +109,49 @@ func (r *Real) raiseAlarm() {
 	}
 }
 
+// busySims lists the simulations of this process that are in Sim.run. A simulation runs on the goroutines of its
+// callers, and calling goroutineID for each turn would cost more than the turn.
+var busySims struct {
+	sync.Mutex
+	list []*Sim
+}
+
+// run runs the events of a turn.
+func (s *Sim) run(th *task.Thread, now int64, ms []task.Message) *storage.Batch {
+	busySims.Lock()
+	busySims.list = append(busySims.list, s)
+	busySims.Unlock()
+	defer func() {
+		busySims.Lock()
+		defer busySims.Unlock()
+		busySims.list = slices.DeleteFunc(busySims.list, func(other *Sim) bool { return other == s })
+	}()
+	return th.Run(now, ms)
+}
+
+// RunsCaller implements Scheduler. A stack does not show which simulation a frame belongs to, so RunsCaller waits until
+// s is between turns, or no other goroutine is running a turn.
+func (s *Sim) RunsCaller() bool {
+	ownTurns := activeCalls((*Sim).run)
+	for ownTurns > 0 {
+		busySims.Lock()
+		busy, allTurns := slices.Contains(busySims.list, s), len(busySims.list)
+		busySims.Unlock()
+		if !busy || allTurns == ownTurns {
+			return busy
+		}
+		time.Sleep(time.Millisecond)
+	}
+	return false
+}
+
 // lockForClient locks the simulation for a client's call. A turn holds the lock, so a call from within a turn panics
 // instead, which fails the event.
 func (s *Sim) lockForClient() {
 	if s.mu.TryLock() {
 		return
 	}
-	turn := funcName((*Sim).turn)
-	if Caller() == TaskThread && innermost(func(function string) bool { return function == turn }) != "" {
+	if s.RunsCaller() {
 		panic("a Go function in dataflow cannot call a simulated cluster, which runs one event at a time: use " +
 			"DepotAppend or Select in the dataflow, or call the cluster from a function passed to Async")
 	}

@@ -22,6 +22,8 @@ type Scheduler interface {
 	RealTime() bool
 	// InjectedFault reports whether a fault of a Plan has occurred, which may explain a timeout.
 	InjectedFault() bool
+	// RunsCaller reports whether the calling goroutine is running a turn of one of this scheduler's threads.
+	RunsCaller() bool
 }
 
 // Pool is the running threads of one module in this process.

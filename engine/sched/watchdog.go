@@ -12,10 +12,6 @@ import (
 // The watchdog prints a warning if a thread runs dataflow code for this long in a single turn.
 const stuck = 10 * time.Second
 
-// A blocked thread with an empty inbox is probably waiting for slow work elsewhere, so its call is ended only after
-// this time. It can still be waiting for its own turn, such as for the ack of the record that it is processing.
-const hopeless = 5 * time.Minute
-
 // ErrEndless is the error from Pool.Leave if dataflow is stuck in a call to a Go function. The only way to stop such a
 // call is to exit the process.
 var ErrEndless = errors.New("a Go function in dataflow has not returned")
@@ -32,16 +28,16 @@ func (g *realPool) lookForStuck() {
 		if warn {
 			w.told = w.turns
 		}
-		needed := len(w.in) > 0 || elapsed >= hopeless
 		w.mu.Unlock()
 		if elapsed < stuck {
 			next = min(next, stuck-elapsed)
-		} else if needed {
+		} else {
 			g.clock.raiseAlarm()
 		}
 		if warn && g.env.Print != nil {
 			busy := w.th.Busy()
-			advice := "Run slow functions with Async. If the function calls the cluster, read with Select instead"
+			advice := "Run slow functions with Async. If the function calls a cluster, the call may be waiting for " +
+				"this thread: use DepotAppend or Select in the dataflow instead, or give the call's context a deadline"
 			if busy.Migrating != "" {
 				advice = "Fix the function and update the module; the migration resumes if its ID is unchanged"
 			}
