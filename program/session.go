@@ -102,7 +102,7 @@ type Answer struct {
 	RealData bool
 	// C describes the variable c. It is nil if the child process did not answer.
 	C *ClusterKind
-	// Assigned is set if the input has stored another *rama.Cluster in c, or nil after trying to open one.
+	// Assigned is set if the input has stored another *rama.Cluster in c, or if c is nil after a failed OpenCluster.
 	Assigned bool
 	// Restarted is set if the child process was replaced, which resets c.
 	Restarted bool

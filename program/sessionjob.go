@@ -85,7 +85,6 @@ type sessionChild struct {
 	typed, realData atomic.Bool
 	readOnly        bool
 	trusted         bool          // see SessionOptions.RealData
-	opens           atomic.Int64  // counts the attempts to open real data
 	unavailable     *rama.Cluster // stands in for the last target that could not be opened
 
 	mu        sync.Mutex
@@ -301,7 +300,7 @@ func (s *sessionChild) run(ctx context.Context, t Input) error {
 	reads := runenv.ObserveReads()
 	s.typed.Store(!t.Automatic)
 	s.SkipDeferred = t.Setup
-	before, cluster, opens := s.modules(), s.cluster(), s.opens.Load()
+	before, cluster := s.modules(), s.cluster()
 	problems, err := s.Run(t.Name, t.Text, func(r interp.Typed) {
 		out.Ran = true
 		if t.Setup {
@@ -321,7 +320,12 @@ func (s *sessionChild) run(ctx context.Context, t Input) error {
 	})
 	s.typed.Store(false)
 	if c, ok := s.Variable("c"); ok && c.Type() == reflect.TypeOf(cluster) {
-		out.Assigned = s.cluster() != cluster || cluster == nil && s.opens.Load() > opens
+		if s.cluster() == nil {
+			out.Assigned = runenv.OpenFailed.Swap(false)
+		} else if s.cluster() != cluster {
+			out.Assigned = true
+			runenv.OpenFailed.Store(false)
+		}
 	}
 	out.Rejected = len(problems) > 0
 	if !t.Setup && !strings.Contains(t.Text, ".Launch(") && !strings.Contains(t.Text, ".Update(") {

@@ -42,7 +42,6 @@ func (s *Session) Freeze(f runenv.Freeze) {
 
 // guardRealData allows only typed inputs to open a real cluster or data on disk, unless the session is trusted.
 func (s *sessionChild) guardRealData(call string) error {
-	s.opens.Add(1)
 	switch {
 	case s.trusted:
 		return nil
@@ -58,8 +57,10 @@ func (s *sessionChild) guardRealData(call string) error {
 
 // connect assigns a cluster to c. A cluster that cannot be opened is no error here, because an input may not use c.
 func (s *sessionChild) connect(to Connection) {
+	inputFailed := runenv.OpenFailed.Swap(false)
 	c, err := s.open(s.ctx, to)
 	if err != nil {
+		runenv.OpenFailed.Store(inputFailed) // this attempt is repeated before each input, and does not count
 		c = rama.NewCluster(runenv.Unavailable{Err: err})
 		s.unavailable = c
 	}

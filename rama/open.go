@@ -25,6 +25,14 @@ import (
 //
 //	cluster, err := OpenCluster(ctx, "localhost:1973")
 func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
+	c, err := openRemote(ctx, addr)
+	if err != nil {
+		runenv.OpenFailed.Store(true)
+	}
+	return c, err
+}
+
+func openRemote(ctx context.Context, addr string) (*Cluster, error) {
 	if err := runenv.OpenRealData("OpenCluster"); err != nil {
 		return nil, fmt.Errorf("open the cluster: %w", err)
 	}

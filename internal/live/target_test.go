@@ -31,12 +31,17 @@ func TestFailedSelectionRefusesCommands(t *testing.T) {
 		"connect a b", "connect --tls", "connect a --tls-dir missing", "connect [::1]:1 x", "connect 'a", "connect a; nodes",
 		`connect("a")`, "connect a & nodes", "ramaworkshop connect a b", "ramaworkshop --dir d connect", "disconnect | x",
 		"modules && connect a b", "modules; connect a b", "modules && use Typo",
-		`c = OpenCluster(ctx, "a:b:c")`, `c, undeclared = OpenCluster(ctx, "a:b:c")`, "var failed *Cluster; c = failed",
+		`c = OpenCluster(ctx, "a:b:c")`, `c, undeclared = OpenCluster(ctx, "a:b:c")`,
+		`c, _ = OpenCluster(ctx, "a:b:c")`, `failed, _ := OpenCluster(ctx, "a:b:c"); c = failed`,
 		"use Typo", "use --module M", `use("M")`, `c = NewCluster(OnDisk(""))`,
 	} {
 		u.enter("connect", failure)
 		check(failure)
 	}
+	u.enter("connect", `failed, _ := OpenCluster(ctx, "a:b:c")`, "c = failed")
+	check("assigning an earlier failure")
+	u.enter("connect", "c = nil", `c, _ = OpenCluster(ctx, "a:b:c")`)
+	check("a failure that leaves c nil")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := u.Enter(ctx, "connect"); err != nil {
@@ -44,6 +49,28 @@ func TestFailedSelectionRefusesCommands(t *testing.T) {
 	}
 	target.Use("M")
 	check("an interrupt and the key m")
+}
+
+func TestNilIsNoFailedSelection(t *testing.T) {
+	t.Parallel()
+	target, started := &clustercmd.Runner{Home: clustercmd.Target{Dir: t.TempDir()}}, 0
+	u := open(t, streamSource, func(o *live.Options) {
+		o.Cluster, o.Scripted, o.Start = target, true, func(*live.Job) { started++ }
+	})
+	for _, inputs := range [][]string{
+		{"c = nil"},
+		{"c.Close(); c = nil"},
+		{"var none *Cluster", "c = none"},
+		{"c = nil", fmt.Sprintf("NewCluster(OnDisk(%q)).Close()", t.TempDir())},
+		{`OpenCluster(ctx, "a:b:c")`, "c = NewCluster()", "connect", "c = nil"},
+	} {
+		u.enter("connect").enter(inputs...)
+		started = 0
+		u.enter("destroy M")
+		if started != 1 {
+			t.Errorf("a command was refused after %q", inputs)
+		}
+	}
 }
 
 func TestFailedSelectionRefusesGo(t *testing.T) {

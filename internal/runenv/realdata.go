@@ -39,6 +39,9 @@ var realDataOpens atomic.Int64
 // RealDataOpens returns how often OpenRealData has given its permission.
 func RealDataOpens() int64 { return realDataOpens.Load() }
 
+// OpenFailed is set when OpenCluster fails. The prompt clears it when its variable c gets another cluster.
+var OpenFailed atomic.Bool
+
 // DenyRealData is the guard of a process that has no permission: OpenCluster fails, and OnDisk is ignored.
 func DenyRealData(call string) error {
 	recorded := Get().Record != nil
