@@ -85,7 +85,7 @@ func TestReleases(t *testing.T) {
 		layoutProbes(newGenerator(*seed), 80), commandProbes(t, newGenerator(*seed), releases[0].source, 30),
 		terminalProbes(newGenerator(*seed)), successionProbes(newGenerator(*seed)),
 		promptProbes(newGenerator(*seed), 60), courseProbes(newGenerator(*seed), 12), explainProbes(),
-		rowProbes(newGenerator(*seed), 100),
+		rowProbes(newGenerator(*seed), 100), slowCallProbes(), clientVariableProbes(),
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()

@@ -4,6 +4,7 @@ package differential
 
 import (
 	"fmt"
+	"os/exec"
 	"strings"
 	"testing"
 )
@@ -58,4 +59,24 @@ func promptProbes(g generator, n int) family {
 		}
 		return all
 	}}
+}
+
+// clientVariableProbes returns scripts that replace the REPL's variable c, and then append with another client.
+func clientVariableProbes() family {
+	scripts := map[string]string{}
+	for i, input := range []string{
+		"", "c = c", "c = NewCluster()", "c = nil", "c.Close()\nc = nil", "var none *Cluster\nc = none",
+	} {
+		module := fmt.Sprint("Variable", i)
+		scripts[module] = deployScript(module, `setup.DeclareDepot("*in", Random)`, launchCommand) +
+			fmt.Sprintf(`ramaworkshop repl --cluster $RAMAWORKSHOP_CLUSTER <<END
+%s
+db, err := OpenCluster(ctx, "$RAMAWORKSHOP_CLUSTER")
+db.Depot(%[2]q, "*in").Append(ctx, "kept")
+END
+copies=$(ramaworkshop export %[2]s '*in' | grep -c kept)
+echo value copies $copies
+`, input, module)
+	}
+	return scriptFamily("client-variable", scripts, (*exec.Cmd).CombinedOutput)
 }
