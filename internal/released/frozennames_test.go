@@ -40,7 +40,7 @@ func TestNamesAreFrozen(t *testing.T) {
 	t.Parallel()
 	first := topLevelNames(readText(t, "testdata/first/names.txt"))
 	frozen := topLevelNames(readText(t, "testdata/fourth/names.txt"))
-	loaded, err := packages.Load(&packages.Config{Mode: packages.NeedTypes}, interp.DSL)
+	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadTypes | packages.NeedDeps}, interp.DSL)
 	if err != nil || packages.PrintErrors(loaded) > 0 {
 		t.Fatal("cannot load the DSL:", err)
 	}

@@ -20,7 +20,7 @@ import (
 func TestJSONFields(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadSyntax}, "../../cmd/ramaworkshop")
+	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadAllSyntax}, "../../cmd/ramaworkshop")
 	if err != nil || packages.PrintErrors(loaded) > 0 {
 		t.Fatal("cannot load the command:", err)
 	}
