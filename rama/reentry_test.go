@@ -229,6 +229,24 @@ func TestTopologyCallsItsSimulation(t *testing.T) {
 	}
 }
 
+func TestTwoSimulationsCallThemselvesAtOnce(t *testing.T) {
+	var inTurn, callers sync.WaitGroup
+	inTurn.Add(2)
+	for range 2 {
+		c := NewCluster(Seed(1))
+		defer c.Close()
+		meet := sync.OnceFunc(func() { inTurn.Done(); inTurn.Wait() })
+		launchRunning(t, c, Call(func() { meet(); _ = callsThatWait["Append"](c) }))
+		callers.Go(func() {
+			_, err := c.Depot("M", "*in").Append(t.Context(), 1)
+			if err == nil || !strings.Contains(err.Error(), "cannot call a simulated cluster") {
+				t.Errorf("Append returns %v", err)
+			}
+		})
+	}
+	callers.Wait()
+}
+
 func TestTopologyClosesItsSimulation(t *testing.T) {
 	c, result := NewCluster(Seed(1)), make(chan error, 1)
 	launchRunning(t, c, Call(sync.OnceFunc(func() { result <- c.Close() })))

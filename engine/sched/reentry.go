@@ -130,17 +130,27 @@ func (s *Sim) run(th *task.Thread, now int64, ms []task.Message) *storage.Batch 
 }
 
 // RunsCaller implements Scheduler. A stack does not show which simulation a frame belongs to, so RunsCaller waits until
-// s is between turns, or no other goroutine is running a turn.
+// s is between turns, or until every running turn waits for a busy simulation, which is a deadlock.
 func (s *Sim) RunsCaller() bool {
 	ownTurns := activeCalls((*Sim).run)
-	for ownTurns > 0 {
-		busySims.Lock()
-		busy, allTurns := slices.Contains(busySims.list, s), len(busySims.list)
-		busySims.Unlock()
-		if !busy || allTurns == ownTurns {
-			return busy
+	if ownTurns == 0 {
+		return false
+	}
+	busySims.Lock()
+	defer busySims.Unlock()
+	s.waitingTurns += ownTurns
+	defer func() { s.waitingTurns -= ownTurns }()
+	for slices.Contains(busySims.list, s) {
+		waiting := 0
+		for _, busy := range busySims.list {
+			waiting += busy.waitingTurns
 		}
+		if waiting == len(busySims.list) {
+			return true
+		}
+		busySims.Unlock()
 		time.Sleep(time.Millisecond)
+		busySims.Lock()
 	}
 	return false
 }
