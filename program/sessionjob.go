@@ -86,6 +86,8 @@ type sessionChild struct {
 	readOnly        bool
 	trusted         bool          // see SessionOptions.RealData
 	unavailable     *rama.Cluster // stands in for the last target that could not be opened
+	// literalTypes caches the results of literalType until a declaration changes.
+	literalTypes map[string]reflect.Type
 
 	mu        sync.Mutex
 	inputName string          // the name of the running input, or ""
@@ -288,6 +290,7 @@ func (s *sessionChild) changes() *sessionChanges {
 	if len(added) == 0 && len(removed) == 0 && !all {
 		return nil
 	}
+	s.literalTypes = map[string]reflect.Type{}
 	return &sessionChanges{added, removed, all}
 }
 

@@ -32,6 +32,8 @@ type Request struct {
 	Wait *Wait
 	// Append appends records of Main.
 	Append []Record
+	// Literal appends a record. If Answer.Ran is not set, nothing has happened.
+	Literal *LiteralAppend
 	// Preview asks for Answer.Matches, and Keys for Answer.Keys.
 	Preview *Preview
 	Keys    *KeysRequest
@@ -122,6 +124,8 @@ func (s *sessionChild) do(ctx context.Context, r Request) error {
 		s.sim.currentFaults().crashLastWriter()
 	case r.Crash != nil:
 		s.sim.currentFaults().injectNext(sched.Stop, *r.Crash)
+	case r.Literal != nil:
+		out.Ran, err = s.appendLiteral(r.Literal)
 	case r.Lose:
 		s.sim.currentFaults().injectNext(sched.Lose, sched.AnyTask)
 	case r.Wait != nil:
@@ -129,7 +133,7 @@ func (s *sessionChild) do(ctx context.Context, r Request) error {
 	default:
 		err = s.appendRecords(r.Append)
 	}
-	if r.Wait != nil || r.Append != nil {
+	if r.Wait != nil || r.Append != nil || out.Ran {
 		s.settle()
 	}
 	return s.sendResult(ctx, out, nil, err)

@@ -169,19 +169,11 @@ func (p *process) parse(text string) (syntax.Command, bool) {
 }
 
 // enter runs an input, and stores its outcome in it. typed is set if the user has just entered it.
-func (p *process) enter(ctx context.Context, in *input, typed bool) (err error) {
-	c, isCommand := p.parse(in.text)
+func (p *process) enter(ctx context.Context, in *input, typed bool) error {
+	c, _ := p.parse(in.text)
 	p.current, p.word, in.start = in, c.Word, p.entries
 	defer func() { p.current, p.word, p.expansion = &input{}, "", expansion{} }()
-	if err := p.declareNames(ctx, in.text); err != nil {
-		return err
-	}
-	var a *program.Answer
-	if isCommand {
-		a, err = p.command(ctx, c, typed)
-	} else {
-		a, err = p.session.RunInput(ctx, program.Input{Text: in.text, Automatic: !typed})
-	}
+	a, err := p.evaluate(ctx, c, typed)
 	if refused, ok := errors.AsType[refusal](err); ok {
 		a, err = &program.Answer{Mistakes: []dataflow.Mistake{{Text: string(refused)}}, Rejected: true}, nil
 	}
@@ -198,6 +190,26 @@ func (p *process) enter(ctx context.Context, in *input, typed bool) (err error) 
 		p.summarize(c, a)
 	}
 	return nil
+}
+
+// evaluate runs the current input. c is the zero value for Go code.
+func (p *process) evaluate(ctx context.Context, c syntax.Command, typed bool) (*program.Answer, error) {
+	if !p.verbose && p.catalog.Simulated { // a replay, which shows no Go code
+		if l := p.literalAppend(ctx, c); l != nil {
+			a, err := p.session.Do(ctx, program.Request{Literal: l})
+			if err != nil || a.Ran || a.Exited {
+				return a, err
+			}
+			p.track(a)
+		}
+	}
+	if err := p.declareNames(ctx, p.current.text); err != nil {
+		return nil, err
+	}
+	if c.Word != "" {
+		return p.command(ctx, c, typed)
+	}
+	return p.session.RunInput(ctx, program.Input{Text: p.current.text, Automatic: !typed})
 }
 
 // A refusal is an error in a short command. The run continues.
