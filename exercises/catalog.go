@@ -38,6 +38,9 @@ type Exercise struct {
 	Commands string
 	// module is the module that exercise.md names, or "".
 	module string
+	app    AppRole
+	// Handler is the record type whose handler the learner writes in this exercise of the to-do app, or "".
+	Handler string
 	// ThirdParty is set for the exercises of Load and Draft. Their code may open real data while it is graded.
 	ThirdParty bool
 

@@ -83,6 +83,7 @@ var floors = map[string]int{
 	"workshop":                     6,
 	"cluster/node":                 7,
 	"internal/answertest":          7,
+	"internal/apptest":             7,
 	"internal/torture":             7,
 	"tui":                          7,
 	"bench":                        7,
