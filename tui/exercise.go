@@ -24,6 +24,7 @@ type exerciseScreen struct {
 	workshop *workshopUI
 	exercise *subject.Exercise
 	app      appDock
+	ending   endingDock
 
 	askedSolution bool // s was pressed while hints were left
 	solution      solutionView
@@ -56,7 +57,7 @@ func (s *exerciseScreen) close() {
 }
 
 func (s *exerciseScreen) arrange(msg tea.Msg) tea.Cmd {
-	return tea.Batch(s.app.open(), s.workbench.arrange(msg), s.app.follow(), s.followSolution())
+	return tea.Batch(s.app.open(), s.followEnding(), s.workbench.arrange(msg), s.app.follow(), s.followSolution())
 }
 
 func (s *exerciseScreen) scope() scope.Set { return cmp.Or(s.app.scope(), s.workbench.scope()) }
@@ -165,7 +166,7 @@ func (s *exerciseScreen) announce(ev grading.Event) {
 		if u.scope()&scope.Exercise == 0 { // where keys go elsewhere
 			u.notice = "✓ passed. Press esc to close this view."
 			hasNext := s.workshop.Course.After(s.exercise.Item, s.workshop.Progress) >= 0
-			if hasNext { // the last continuation gives esc another meaning
+			if hasNext || s.workshop.Course.Ending(s.workshop.Progress) >= 0 { // the last continuation gives esc another meaning
 				u.notice += " " + s.exercise.Continuation()
 			}
 		}

@@ -36,13 +36,16 @@ func (s *exerciseScreen) benchKeys() []*action {
 				if !course.Settled(s.workshop.Progress.Status[e.ID]) && s.exercise.Attempt.Status() != grade.Passed {
 					return "You have not passed this exercise yet. Press S to skip it; you can return to it at any time."
 				}
-				if s.workshop.Course.After(s.exercise.Item, s.workshop.Progress) < 0 {
+				if c, p := s.workshop.Course, s.workshop.Progress; c.After(s.exercise.Item, p) < 0 && c.Ending(p) < 0 {
 					return "You have passed or skipped every exercise. Press b to return to the chapters."
 				}
 				return ""
 			},
 			do: func() tea.Cmd {
-				return s.workshop.openItem(s.workshop.Course.After(s.exercise.Item, s.workshop.Progress))
+				if n := s.workshop.Course.After(s.exercise.Item, s.workshop.Progress); n >= 0 {
+					return s.workshop.openItem(n)
+				}
+				return s.continueEnding()
 			},
 		},
 		s.workshop.previousAction("previous", scope.Exercise, s.exercise.Item),

@@ -74,6 +74,8 @@ type arrangement struct {
 	tiling func(a arrangement, w, h int) tiling
 	// below is how many lines more than two are under the panes.
 	below int
+	// offer has the lines that replace the strip during the ending of a route.
+	offer []string
 	// promptRows is the height of the prompt: 0 if there is none, and 1 while it is closed.
 	promptRows int
 	// pinned is set if the first pane is always visible. In a narrow window, pinnedRows is its height, and the pane of
@@ -111,6 +113,7 @@ func layout(w, h int, a arrangement) frame {
 	if open {
 		stripRows = 1
 	}
+	stripRows = max(stripRows, len(a.offer))
 	f.strip = rect{0, f.prompt.y - stripRows, w, stripRows}
 	if a.pinned && !columns && !a.zoom {
 		return a.belowSample(f)

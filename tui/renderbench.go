@@ -38,7 +38,9 @@ func (b *workbench) renderWith(head string) picture {
 	if r := f.way(); r.h > 0 && b.steps() {
 		lines[r.y] = b.Travel.ProgressBar(r.w)
 	}
-	if f.strip.h == 1 {
+	if b.offer != nil {
+		copy(lines[f.strip.y:], b.offer)
+	} else if f.strip.h == 1 {
 		lines[f.strip.y] = b.prompt.strip(f.strip.w)
 	} else {
 		copy(lines[f.strip.y:], b.strip(f.strip.w))
@@ -50,7 +52,7 @@ func (b *workbench) renderWith(head string) picture {
 			lines[p.y+i] += l
 		}
 	}
-	return picture{lines, cursor, b.promptRows, b.quiz.prediction != nil}
+	return picture{lines, cursor, b.promptRows + len(b.offer), b.quiz.prediction != nil}
 }
 
 // isEmpty reports whether a pane has nothing to show. Beside a pinned text, only the panes in use have something.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -252,6 +254,21 @@ func (f *flags) dirFlag() string {
 		return ""
 	}
 	return " --dir " + cliargs.Quote(f.dir)
+}
+
+// reportRunningNodes reminds a user who quits of the nodes of the workshop folder dir, which may be "".
+func reportRunningNodes(w io.Writer, dir string) {
+	c, err := local.At(dir)
+	if err != nil || dir == "" {
+		return
+	}
+	nodes, _ := c.Nodes() // the cluster commands report an unreadable cluster
+	nodes = slices.DeleteFunc(nodes, func(n *local.Node) bool { return n.PID == 0 })
+	if len(nodes) > 0 {
+		printLine(w, "The local cluster keeps running (%s). To stop it and keep its data, run:",
+			plural.Count(len(nodes), "node"))
+		printLine(w, "  ramaworkshop cluster stop --dir %s", cliargs.Quote(c.Folder()))
+	}
 }
 
 func newClusterStop(f *flags) *cobra.Command {

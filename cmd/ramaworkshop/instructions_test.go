@@ -173,9 +173,6 @@ var instructions = map[string]string{
 		3 => silent for
 		also 7
 		shell ramaworkshop cluster start node2 => TodoAppModule is running`,
-	"exercise:first-update": `
-		open exercise:first-update
-		7 => TodoAppModule is running`,
 	"exercise:busy-task": `
 		shell ramaworkshop deploy --action launch --source 10-deploy/busy-task --tasks 4 --threads 2 --workers 2
 		open exercise:busy-task

@@ -78,6 +78,7 @@ func (f *flags) workbench(cmd *cobra.Command, file string, noMotion bool) error 
 		got, want, err := program.ReplayFinding(ctx, files.First, program.ReviewOptions{Beside: files.Beside}, finding)
 		return &tui.FindingRuns{Finding: finding, Got: got, Want: want, Command: findingCommand(file, n)}, err
 	}
+	defer reportRunningNodes(cmd.OutOrStdout(), workshop.Around(file))
 	return tui.Workbench(ctx, tui.WorkbenchOptions{
 		Project: p, Console: f.consoles(), Lend: lender(ctx), Plain: f.plain, NoMotion: noMotion,
 	})

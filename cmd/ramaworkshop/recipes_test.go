@@ -124,13 +124,7 @@ var clusterRecipes = []recipe{
 	{"lesson:update", `deploy => TodoAppModule`},
 	{"exercise:first-update", `
 		@shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "dave", "Dave"}'
-		select => "name": "Dave"
-		scale
-		kill node2 => Killed node2
-		select => "name": "Dave"
-		@shell ramaworkshop append TodoAppModule '*userDepot' 'EditProfileField{"bob", "location", "Rome"}'
-		@shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "carol", "Carol"}'
-		@shell ramaworkshop cluster up`},
+		select => "name": "Dave"`},
 	{"lesson:watch", `deploy => (?i)monitoring`},
 	{"exercise:busy-task", `
 		launch --source => Reads

@@ -65,6 +65,7 @@ func newRoot() *cobra.Command {
 			folder.Publish()
 			g := program.NewGrader()
 			defer g.Close()
+			defer reportRunningNodes(cmd.OutOrStdout(), folder.Dir)
 			return tui.Run(cmd.Context(), tui.Options{
 				Folder: folder, Grader: g, RunMain: f.runMain, StepMain: f.stepMain, Enough: program.ErrEnough,
 				Lend: lender(cmd.Context()), Console: f.consoles(), Plain: f.plain, NoMotion: noMotion, OfferTour: true,

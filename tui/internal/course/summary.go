@@ -12,6 +12,14 @@ import (
 // closingLesson is the ID of the last lesson of the built-in course.
 const closingLesson = "moving-to-rama"
 
+// Ending returns the exercise in which the failover is offered, or -1 unless the learner has finished the route core.
+func (c *Course) Ending(p *grading.Progress) int {
+	if c.Route == nil || c.Route.ID != lessons.CoreRoute || !c.Over(p) {
+		return -1
+	}
+	return c.Neighbour(len(c.Items), -1)
+}
+
 // Summary returns the Markdown text of the course's final screen: what the learner has completed, and what to do next.
 func (c *Course) Summary(p *grading.Progress) string {
 	skipped := make([]int, len(c.Chapters))
@@ -33,6 +41,11 @@ func (c *Course) Summary(p *grading.Progress) string {
 		}
 	}
 	b.WriteString("\n## Next steps\n\n")
+	if last := c.Ending(p); last >= 0 {
+		fmt.Fprintf(&b, "- To see your app survive the loss of a node, open `%s` and continue from there. "+
+			"`ramaworkshop cluster stop` stops the nodes, and `ramaworkshop cluster down` also deletes their data.\n",
+			c.Items[last].Exercise.ID)
+	}
 	if firstSkipped != "" {
 		fmt.Fprintf(&b, "- Return to the exercises that you skipped. The first is `%s`.\n", firstSkipped)
 	}

@@ -147,6 +147,9 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 	switch a.Result.Verdict.Status {
 	case grade.Passed:
 		p.say(`Exercise complete: %s. Type "next" to continue.`, a.Holding())
+		if p.Course.Ending(p.Progress) >= 0 && p.Course.After(p.item, p.Progress) < 0 {
+			p.say("The route ends with a failover: you can replicate your app and kill a node.")
+		}
 		if p.opened != nil && p.opened.App != nil {
 			p.say(`Type "app" to see your app as its users do.`)
 		}

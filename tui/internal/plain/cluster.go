@@ -21,8 +21,14 @@ type plainCommand struct {
 	done   chan struct{}
 }
 
-// runClusterCommand runs a command of a real cluster. It waits for the command, unless that ends with "&" or is slow.
-func (p *plain) runClusterCommand(j *live.Job) {
+// runClusterCommand runs the cluster command of the last input, if any. It waits for the command until timeout, which
+// may be nil, unless the command ends with "&".
+func (p *plain) runClusterCommand(timeout <-chan time.Time) {
+	j := p.live.job
+	if j == nil {
+		return
+	}
+	p.live.job = nil
 	if p.cluster.output == nil {
 		p.cluster.output = make(chan live.Output)
 	}
@@ -34,7 +40,7 @@ func (p *plain) runClusterCommand(j *live.Job) {
 		j.Run(ctx, func(o live.Output) { output <- o })
 	}()
 	if !j.Background {
-		p.awaitCommand(c, time.After(plainInputLimit))
+		p.awaitCommand(c, timeout)
 	}
 }
 

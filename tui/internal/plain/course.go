@@ -23,6 +23,7 @@ type workshopMode struct {
 	opened    *subject.Exercise   // nil unless the item is an exercise
 	hinted    bool                // the solution was asked for while hints were left
 	announced *exercises.Exercise // the exercise that was named last
+	offered   string              // the command of the ending that "next" runs, or ""
 }
 
 // Workshop presents the course of a learner's folder.
@@ -127,9 +128,12 @@ func (p *workshopMode) next([]string) error {
 			p.say(`You have not passed "%s" yet. Type "check" to grade it, or type "skip" to leave it for later.`, e.Title)
 			return nil
 		}
-		if i = p.Course.After(p.item, p.Progress); i < 0 {
-			p.say("Course complete: you have passed or skipped every exercise.")
-			p.text(p.Course.Summary(p.Progress))
+		i = p.Course.After(p.item, p.Progress)
+		if i < 0 && p.Course.Ending(p.Progress) >= 0 {
+			return p.continueEnding()
+		}
+		if i < 0 {
+			p.summary()
 			return nil
 		}
 	}
@@ -171,8 +175,9 @@ func (p *workshopMode) lesson(args []string) error {
 	return nil
 }
 
-// show opens an item.
-func (p *workshopMode) show(i int) {
+// turnTo opens an item without printing it.
+func (p *workshopMode) turnTo(i int) {
+	p.offered = ""
 	it := p.Course.Items[i]
 	p.item, p.opened, p.subject, p.hinted = i, nil, noProgram(p.Workshop), false
 	if it.Exercise != nil {
@@ -185,6 +190,12 @@ func (p *workshopMode) show(i int) {
 	if p.Course.OnWay(i, p.Progress) {
 		p.moveTo(i)
 	}
+}
+
+// show opens an item.
+func (p *workshopMode) show(i int) {
+	p.turnTo(i)
+	it := p.Course.Items[i]
 	if it.Exercise != nil {
 		_ = p.task(nil)
 		return

@@ -113,6 +113,10 @@ func (p *workshopMode) redo([]string) error {
 }
 
 func (p *workshopMode) skip([]string) error {
+	if p.opened != nil && p.item == p.Course.Ending(p.Progress) {
+		p.summary()
+		return nil
+	}
 	e := p.exercise()
 	switch {
 	case e == nil:

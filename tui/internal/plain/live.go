@@ -200,9 +200,6 @@ func (p *plain) enterLive(text string) (word string) {
 	if !p.followLive(err) {
 		return live.Exit
 	}
-	if j := p.live.job; j != nil {
-		p.live.job = nil
-		p.runClusterCommand(j)
-	}
+	p.runClusterCommand(time.After(plainInputLimit))
 	return outcome.Word
 }

@@ -319,6 +319,15 @@ func (w *worker) interruptCommand() bool {
 	return len(w.commands) > 0
 }
 
+// MayBeRunning reports whether a command of a real cluster is running, or any input has yet to start its command.
+func (w *worker) MayBeRunning(text string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	pending := w.running != "" || slices.ContainsFunc(w.queue, func(j job) bool { return j.isInput })
+	started := slices.ContainsFunc(w.commands, func(c *command) bool { return c.text == text })
+	return !w.Exited() && (pending || started)
+}
+
 // activity describes what is running, in a line each.
 func (w *worker) activity() (lines []string) {
 	w.mu.Lock()

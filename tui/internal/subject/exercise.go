@@ -28,6 +28,7 @@ type Exercise struct {
 	Attempt  *verdictview.Attempt
 	Asked    bool      // the learner has asked for a verdict
 	App      *app.View // nil unless the exercise runs the to-do app
+	InEnding bool      // the screen offers the steps that end the route
 
 	workshop *Workshop
 	display  *Display
@@ -148,6 +149,10 @@ func (x *Exercise) Status() string {
 func (x *Exercise) Continuation() string {
 	c := x.workshop.Course
 	switch n := c.After(x.Item, x.workshop.Progress); {
+	case x.InEnding:
+		return "The next step is shown above the prompt."
+	case n < 0 && c.Ending(x.workshop.Progress) >= 0:
+		return "Press n to replicate your app and kill a node, step by step."
 	case n < 0 && c.AllLessons(x.Item, len(c.Items)):
 		return "This was the last exercise. Press esc to return to the chapters."
 	case n < 0:
