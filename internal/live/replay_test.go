@@ -85,7 +85,7 @@ func TestReplayOfLiteralsEqualsTyping(t *testing.T) {
 		`append *in Item{ID: 01941f29-7c00-7000-8000-000000007115, Text: "a,   b: \"}", N: -3, Value: true}`,
 		`append Item{ID: id7115, N: 010, Value: 5}`, `append Item{Value: id7115}`, `append Item{Value: 1.0}`, `append Item{}`,
 		"own := NewUUID()", `append Item{ID: own, Value: "*x"}`, "own = id7115", `append Item{ID: own, Value: 7}`,
-		"lose", `append Item{ID: id7115, Text: "held"}`, "wait", `append Item{Text: "123456789"}`, `append Item{N: 13}`,
+		"lose", `append Item{ID: id7115, Text: "held"}`, "wait 2m", `append Item{Text: "123456789"}`, `append Item{N: 13}`,
 		"type Item struct{ N int }", `append Item{N: 1}`,
 	}
 	entries := func(u *user) (text string) {
