@@ -153,7 +153,7 @@ func checkPlainTexts(t *testing.T, texts []string) {
 	for _, text := range texts {
 		q := strconv.Quote(text)
 		lines = append(lines, "prompt", "reset", "append "+q, "select Key(Lit("+q+"))", "exit",
-			"pstates", "partitions", "journal 20", "browse $$p "+q, "history $$p "+q)
+			"pstates", "partitions", "journal 20", "browse $$p", "browse $$p "+q, "history $$p "+q)
 	}
 	var out locked
 	in := strings.NewReader(strings.Join(lines, "\n"))
@@ -165,12 +165,15 @@ func checkPlainTexts(t *testing.T, texts []string) {
 	for i, text := range texts {
 		q, got := strconv.Quote(text), parts[i+1]
 		for _, form := range []string{
-			"appended: Q", "$$p at Q: nil to Q", "at Key(Q): Q", "{Q: Q}", "#0: Q, processed", "Q: Q on task",
+			"appended: Q", "$$p at Q: nil to Q", "at Key(Q): Q", "{Q: Q}", "#0: Q, processed",
 			"*v = Q to task", "History of $$p[Q]", "wrote Q",
 		} {
 			if want := strings.ReplaceAll(form, "Q", q); !strings.Contains(got, want) {
 				t.Fatalf("%s is not in\n%s", want, got)
 			}
+		}
+		if strings.Count(got, q+": "+q+" on task")+strings.Count(got, "$$p["+q+"] on task") != 2 { // a long value is opened
+			t.Fatalf("browse has not both listed and found %s:\n%s", q, got)
 		}
 		if strings.ContainsAny(strings.ReplaceAll(got, q, ""), "→›·×") {
 			t.Fatalf("a symbol is outside the string %s:\n%s", q, got)

@@ -40,9 +40,12 @@ func isVisible(r rune, before string) bool {
 	return unicode.IsPrint(r)
 }
 
-// needsQuotes matches a string that is empty, has white space that a reader could miss, or looks as if it were quoted,
-// shortened, followed by another value, or of another type.
-var needsQuotes = regexp.MustCompile(`^$|^["\pZ]|[\pZ…]$|\pZ\pZ|[\n\t]| · |^(nil|true|false|-?[\d.]+)$`)
+// needsQuotes matches the strings that a reader could take for another value.
+var needsQuotes = regexp.MustCompile(strings.Join([]string{
+	`^$|^\pZ|[\pZ\p{Cf}]$|\pZ\pZ|[\n\t]`, // easily missed white space, or a final joiner
+	`^"|…$| · `,                          // seemingly quoted, shortened or followed by another value
+	`^(nil|true|false|-?[\d.]+|[\da-f-]{36}|(#|\w*)[\[{].*[\]}])$`, // seemingly of another type
+}, "|"))
 
 // Unquoted is like Value, but prints a string without quotes if it cannot be misread that way. For example, it prints
 // Jan 5, but "Jan  5".

@@ -12,6 +12,7 @@ func TestUnquoted(t *testing.T) {
 		}
 	}
 	for _, s := range []string{
+		"[1 2]", "Item{}", "山田\u200d",
 		"", "5", "nil", "Jan  5", " a", "a\u3000", "a \u3000b", "a\u00a0b", "a\u200db", "a\n", "a\tb", `"a"`, "a…", "a · b", "\xff", "\ue000",
 	} {
 		if got := Unquoted(s, 40); got != strconv.Quote(s) {

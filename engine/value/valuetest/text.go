@@ -2,6 +2,7 @@ package valuetest
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"pgregory.net/rapid"
@@ -23,7 +24,8 @@ var textParts = []string{
 func text() *rapid.Generator[string] {
 	parts := rapid.SliceOfN(rapid.SampledFrom(textParts), 1, 4)
 	joined := rapid.Map(parts, func(parts []string) string { return strings.Join(parts, "") })
-	return joined.Filter(func(s string) bool { return strings.TrimSpace(s) != "" })
+	const maxQuoted = 28 // so that no view wraps or shortens the string
+	return joined.Filter(func(s string) bool { return strings.TrimSpace(s) != "" && len(strconv.Quote(s)) <= maxQuoted })
 }
 
 // Texts returns strings that together have each kind of character, and then n generated from a seed. No string

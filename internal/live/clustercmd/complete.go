@@ -58,7 +58,7 @@ func (r *Runner) SetCatalog(c Catalog) {
 }
 
 // finishedWords matches up to the last white space that is not within a string.
-var finishedWords = regexp.MustCompile(`^(?:(?:"(?:\\.|[^"\\])*"|[^"])*\s)?`)
+var finishedWords = regexp.MustCompile(`^(?:(?:"(?:\\.|[^"\\])*"|'[^']*'|\x60[^\x60]*\x60|[^"])*\s)?`)
 
 // Complete returns replacements for text[start:cursor]. Both are byte offsets. It does no I/O.
 func (r *Runner) Complete(parse Parser, text string, cursor int) (start int, found []syntax.Completion) {

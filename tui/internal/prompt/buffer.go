@@ -212,7 +212,9 @@ func (b *buffer) edit(key string) bool {
 		b.move(b.right())
 		b.insert(moved)
 	case "alt+enter":
-		b.insert("\n")
+		if !b.oneLine {
+			b.insert("\n")
+		}
 	default:
 		return false
 	}
