@@ -142,9 +142,9 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 	if r.Verdict != nil {
 		a.Cost = r.Verdict.Cost // of an answer that exceeds its budget
 	}
-	a.Measuring = s.Interactive && passed && a.exercise.Workload != nil && a.Cost == nil && !a.stale
+	a.Measuring = s.Interactive && passed && a.exercise.Workload != nil && a.Cost == nil
 	s.emit(a, Event{Kind: Verdict, Same: same, Progress: progress})
-	if a.stale {
+	if a.stale && !passed {
 		s.start(a, a.Files, ByCluster)
 	} else if a.Measuring {
 		s.run(a, func(ctx context.Context) { s.measure(ctx, a, r.Files) })

@@ -262,6 +262,22 @@ func TestClusterChangesDuringAGrading(t *testing.T) {
 	f.expectNothing()
 }
 
+func TestClusterChangesLeaveAPass(t *testing.T) {
+	f := newFixture(t, Config{})
+	f.SetOpen(onCluster)
+	f.watch()
+	f.cluster <- struct{}{}
+	f.expect(onCluster, ClusterChanged, Started)
+	f.cluster <- struct{}{}
+	f.expect(onCluster, ClusterChanged)
+	f.finish(onCluster, grade.Passed)
+	f.cluster <- struct{}{}
+	f.expect(onCluster, ClusterChanged)
+	f.expectNothing()
+	f.Check(onCluster)
+	f.expect(onCluster, Started)
+}
+
 func TestEveryExerciseSavedAtOnce(t *testing.T) {
 	f := newFixture(t, Config{})
 	all := f.Folder.Catalog.Exercises

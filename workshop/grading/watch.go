@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -120,7 +121,8 @@ func (s *Session) restartPolling() {
 }
 
 // clusterChanged grades e again, or the next unfinished exercise if e is nil. A grading that is in progress finishes
-// first, because a busy cluster would otherwise prevent every verdict.
+// first, because a busy cluster would otherwise prevent every verdict. A pass stays, so that the learner can keep
+// using the cluster.
 func (s *Session) clusterChanged(e *exercises.Exercise) {
 	s.folderMu.Lock()
 	defer s.folderMu.Unlock()
@@ -138,7 +140,7 @@ func (s *Session) clusterChanged(e *exercises.Exercise) {
 	known := a.known
 	if a.Grading {
 		a.stale = true
-	} else if known {
+	} else if known && a.Result.Status() != grade.Passed {
 		s.start(a, a.Files, ByCluster)
 	}
 	s.mu.Unlock()
