@@ -10,6 +10,7 @@ import (
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
@@ -153,9 +154,17 @@ func quoted(v any) string {
 	return fmt.Sprint(Value(v))
 }
 
-// noUser fails the check with an explanation of why the user has no profile.
+// noUser fails the check with an explanation of why the user has no profile, or no name in it.
 func (d deployed) noUser(k *grade.C, name string) {
 	command := signUp(name)
+	if d.one("$$profiles", Key(name), View(ops.IsNil)) == false {
+		k.Fail("nameless-profile", "%s has a profile without a name. A user gets such a profile by creating or receiving a "+
+			"list before signing up. Sign up now:%s\nIf your CreateUser handler refuses because the profile exists, set the "+
+			"name:\n  ramaworkshop append TodoAppModule '*userDepot' \\\n    'EditProfileField{%[1]q, \"name\", %[3]q}'\n"+
+			"If that has no effect either, delete the app with its data, and start over:%s%s",
+			name, command, strings.ToUpper(name[:1])+name[1:], destroy, launch)
+		return
+	}
 	users, lists := d.records("*userDepot"), d.records("*listDepot")
 	for _, r := range append(users, lists...) {
 		_, isMap := r.(map[any]any)

@@ -138,6 +138,11 @@ func (p production) aliceSince() time.Time {
 	if millis, ok := got.(int64); ok {
 		return time.UnixMilli(millis)
 	}
+	name, err := p.Cluster.PState(app, "$$profiles").SelectOne(ctx, Key("alice", "name"))
+	p.read("$$profiles", err)
+	if name != nil { // a profile that EditProfileField has repaired has no creation time
+		return time.UnixMilli(0)
+	}
 	return time.Time{}
 }
 

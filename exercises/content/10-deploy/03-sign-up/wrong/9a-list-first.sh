@@ -1,0 +1,2 @@
+# finding: nameless-profile
+ramaworkshop append TodoAppModule '*listDepot' 'CreateList{NewUUID(), "alice", "Trip"}'
