@@ -93,8 +93,10 @@ func (s *liveScreen) previews() (took []float64) {
 
 // appActions shares a list in the App pane, and returns the times from enter until both users see a new item.
 func (s *liveScreen) appActions() (took []float64) {
-	const up, down = "\x1b[A", "\x1b[B"
+	const up, down, right = "\x1b[A", "\x1b[B", "\x1b[C"
 	s.press(escapeKey+"A", "+ sign up")
+	s.press(right+"\r\r", "▸ Bob")
+	s.press(right+"\r\r", "▸ Alice")
 	s.press(down+"\rHome\r", "+ item")
 	s.press(up+up+"\r\r", "Home  alice, bob")
 	s.press(down, "▸   + item")

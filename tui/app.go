@@ -1,12 +1,13 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
@@ -78,7 +79,7 @@ func (d *appDock) follow() tea.Cmd {
 		return func() tea.Cmd {
 			d.reading = false
 			if ran && !b.conn.connected {
-				d.view.Update(s, d.names(), l.state.Stale)
+				d.view.Update(s, l.state)
 			}
 			return nil
 		}
@@ -90,7 +91,7 @@ func (d *appDock) watchCluster(w *clusterWatch, previous *app.Snapshot) {
 	defer c.Close()
 	for w.ctx.Err() == nil {
 		s := app.Read(w.ctx, c, previous)
-		w.send(func() { d.view.Update(s, d.names(), false) })
+		w.send(func() { d.view.Update(s, live.State{Names: d.bench.conn.data.Travel.Keys.Names()}) })
 		previous = s
 		select {
 		case <-w.ctx.Done():
@@ -99,31 +100,41 @@ func (d *appDock) watchCluster(w *clusterWatch, previous *app.Snapshot) {
 	}
 }
 
-// names returns the names that the IDs have in the lanes.
-func (d *appDock) names() *idnames.Table {
-	if c := d.bench.conn; c.connected {
-		return c.data.Travel.Keys.Names()
-	}
-	return d.bench.prompt.live.state.Names
-}
+// enter takes the next step of an action.
+func (d *appDock) enter() tea.Cmd { return d.send(d.view.Enter()) }
 
-// enter takes the next step of an action, the last of which enters its append at the prompt.
-func (d *appDock) enter() tea.Cmd {
-	input := d.view.Enter()
-	if input == "" {
+// send enters the append of an action at the prompt. r is nil before the action's last step.
+func (d *appDock) send(r *prompt.Request) tea.Cmd {
+	if r == nil {
 		d.read = nil // the page may have changed
 		return nil
 	}
 	b := d.bench
-	p, names := b.prompt.live.pane, d.names()
+	p := b.prompt.live.pane
 	if b.conn.connected {
-		p.AcceptNames(names.Clone())
+		p.AcceptNames(b.conn.data.Travel.Keys.Names().Clone())
 		if b.conn.commands.Module() != app.Module {
-			input = "use " + app.Module + "\n" + input
+			r.Text = "use " + app.Module + "\n" + r.Text
 		}
 	}
-	p.EnterFor(&d.actions[d.view.User()], names.Apply(input))
+	r.Sequence = &d.actions[d.view.User()]
+	p.EnterFor(*r)
 	return nil
+}
+
+// click passes a click within the pane to the view.
+func (d *appDock) click(at clickMsg) {
+	p, _ := d.bench.paneAt(at.x, at.y)
+	if in := p.inner(); p.id == pane.App && in.has(at.x, at.y) && d.promptReason() == "" {
+		d.send(d.view.Click(at.x-in.x-1, at.y-in.y)) // drawPane leaves a margin of one cell
+	}
+}
+
+func (d *appDock) promptReason() string {
+	if l := d.bench.prompt.live; l == nil || l.pane.Exited() {
+		return "The app needs the prompt, which is not running. Press 8 to start it."
+	}
+	return ""
 }
 
 // scope returns the scope of the open menu or text field, or 0.
@@ -147,14 +158,26 @@ func (d *appDock) keys() []*action {
 			id: "app.act", keys: []string{"enter"}, in: scope.App, short: "actions", rank: 1,
 			long: "in the App pane: act on the selected row", do: d.enter,
 			why: func() string {
-				if l := d.bench.prompt.live; l == nil || l.pane.Exited() {
-					return "The app needs the prompt, which is not running. Press 8 to start it."
-				}
 				if !d.view.HasActions() {
-					return "There is nothing to act on here."
+					return cmp.Or(d.promptReason(), "There is nothing to act on here.")
 				}
-				return ""
+				return d.promptReason()
 			},
+		},
+		{
+			id: "app.tick", keys: []string{"space"}, in: scope.App, short: "tick", rank: 2,
+			long: "in the App pane: complete or reopen the selected item",
+			do:   func() tea.Cmd { return d.send(d.view.Tick()) },
+			why: func() string {
+				if !d.view.HasBox() {
+					return "Select an item to tick it."
+				}
+				return d.promptReason()
+			},
+		},
+		{
+			id: "app.play", keys: []string{"r"}, in: scope.App,
+			long: "in the App pane: play or pause the run", why: d.bench.noJournal, do: d.bench.play,
 		},
 		{
 			id: "app.user", keys: []string{"right", "left"}, in: scope.App, short: "other user", rank: 2,

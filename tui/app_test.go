@@ -1,11 +1,13 @@
 package tui
 
 import (
+	"fmt"
 	"io"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 )
 
 // TestAppPane brings ShareList to life, with only the twelve keys.
@@ -17,11 +19,38 @@ func TestAppPane(t *testing.T) {
 		d := startLive(t, size[0], size[1]).open("exercise:" + id).sees("A app")
 		d.press(strings.Repeat("\t", 7)).sees("▸ + sign up", "task 3")
 		d.press("right", "enter", "quit", "esc", "enter", "enter").sees("▸ Bob")
-		d.press("left", "down", "enter", "Home 8", "enter").sees("Home 8  alice", "╰")
-		d.press("up", "up", "enter").sees("▸share with bob").press("enter").sees("append *userDepot ShareList", "still empty")
+		d.press("enter", "left", "enter", "enter").sees("! User already exists")
+		d.press("left", "down", "enter").sees("! alice must sign up")
+		d.press("up", "enter", " ", "enter").sees("cannot be blank").press("esc", "enter", "enter").sees("▸ Alice")
+		d.press("down", "enter", "Home 8", "enter").sees("Home 8  alice", "╰")
+		d.press("up", "up", "enter").sees("▸share with bob").press("enter").sees("append ShareList{", "still empty")
 		d.save(id, string(d.exercise(id).Solution)).sees("▸ Home 8  alice, bob", "   Home 8  alice, bob").misses("still empty")
 		d.press("8", "undo", "enter").misses("alice, bob").press("esc").sees("▸ Home 8  alice")
 		d.press("tab", "tab").sees("▸2 Verdict").misses("Home 8").press("q").wait()
+	}
+}
+
+func TestAppSpaceAndClicks(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	for _, c := range []struct{ w, h, boxX int }{{80, 24, 6}, {120, 36, 7}} {
+		click := func(x int) string { return fmt.Sprintf("\x1b[<0;%d;6M\x1b[<0;%[1]d;6m", x) } // on Alice's first item
+		d := startLive(t, c.w, c.h).open("exercise:remove-list").press("A").sees("+ load")
+		d.press("down", "down", "enter").sees("[ ] eggs").press("g").sees("▸ Alice")
+		d.press(click(c.boxX-1)).sees("▸   [ ] eggs").press("space").sees("▸   [x] eggs", `"completed", true}`)
+		d.press("8").sees("append *listDepot EditTodo{ListID: ").press(click(c.boxX)).sees("▸   [ ] eggs")
+		d.press(click(c.boxX + 3)).sees("▸complete")
+	}
+}
+
+func TestAppPaneHeight(t *testing.T) {
+	a := arrangement{panes: []pane.Pane{{ID: pane.App, Beside: pane.Task}}, focus: pane.App, tiling: clusterExerciseTiling}
+	for _, size := range [][2]int{{80, 24}, {120, 24}, {120, 36}, {200, 50}} {
+		for a.promptRows = minAppPromptRows; a.promptRows <= 6; a.promptRows++ {
+			if got := layout(size[0], size[1], a).panes[0].inner().h; got < 12 {
+				t.Errorf("at %v with a prompt of %d rows, the pane has %d rows, want at least 12", size, a.promptRows, got)
+			}
+		}
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 )
 
 // endingDock offers the steps of package ending below the panes of the route's last exercise.
@@ -43,7 +44,7 @@ func (s *exerciseScreen) continueEnding() tea.Cmd {
 			d.checking = false
 			if now.Command == command && s.ctx.Err() == nil && ending.AtHome(s.conn.commands) {
 				d.running = command
-				s.prompt.live.pane.EnterFor(nil, command)
+				s.prompt.live.pane.EnterFor(prompt.Request{Text: command})
 			}
 			return nil
 		}

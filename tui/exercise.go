@@ -56,6 +56,13 @@ func (s *exerciseScreen) close() {
 	s.workshop.Session.SetOpen(nil)
 }
 
+func (s *exerciseScreen) update(msg tea.Msg) tea.Cmd {
+	if at, ok := msg.(clickMsg); ok {
+		s.app.click(at)
+	}
+	return s.workbench.update(msg)
+}
+
 func (s *exerciseScreen) arrange(msg tea.Msg) tea.Cmd {
 	return tea.Batch(s.app.open(), s.followEnding(), s.workbench.arrange(msg), s.app.follow(), s.followSolution())
 }

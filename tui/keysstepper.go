@@ -70,7 +70,7 @@ func (b *workbench) stepperKeys() []*action {
 			func() string { b.Travel.GoToEnd(); return "" }, "$"),
 		b.historyAction(),
 		{
-			id: "play", keys: []string{"r", "space"}, in: scope.Stepper, short: "play", rank: 12,
+			id: "play", keys: []string{"r", "space"}, in: scope.Stepper, except: scope.App, short: "play", rank: 12,
 			long: "play or pause the run", why: b.noJournal,
 			do: func() tea.Cmd { return b.play() },
 		},

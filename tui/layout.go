@@ -34,8 +34,11 @@ const (
 	verdictWidth  = 82
 )
 
-// minAppLanes is the least useful height of the lanes that a narrow window shows below the App pane.
-const minAppLanes = 4
+// A narrow window shows the lanes below the App pane if both get their least useful height.
+const (
+	minAppRows  = 12
+	minAppLanes = 4
+)
 
 // rect is a part of the screen.
 type rect struct{ x, y, w, h int }
@@ -119,7 +122,8 @@ func layout(w, h int, a arrangement) frame {
 		return a.belowSample(f)
 	}
 	top, bottom := 0, f.strip.y
-	if rules {
+	showsApp := a.focus == pane.App && !columns && !a.zoom
+	if rules && !showsApp {
 		bottom--
 		f.rules = append(f.rules, rect{0, bottom, w, 1})
 	}
@@ -138,7 +142,7 @@ func layout(w, h int, a arrangement) frame {
 		top++
 	}
 	f.panes = []placed{{id: a.focus, group: a.paneIDs(), rect: rect{0, top, w, bottom - top}}}
-	if lanes := (bottom - top) / 3; a.focus == pane.App && !a.zoom && lanes >= minAppLanes {
+	if lanes := min((bottom-top)/3, bottom-top-minAppRows-1); showsApp && lanes >= minAppLanes {
 		f.panes[0].h -= lanes + 1
 		f.rules = append(f.rules, rect{0, bottom - lanes - 1, w, 1})
 		f.panes = append(f.panes, placed{id: pane.Partitions, rect: rect{0, bottom - lanes, w, lanes}})

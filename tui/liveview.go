@@ -21,7 +21,7 @@ import (
 const promptTitle = "8 Prompt"
 
 // minAppPromptRows fits the title, and the append of an action with its result.
-const minAppPromptRows = 4
+const minAppPromptRows = 3
 
 // arrange derives the layout and the preview from the state of the prompt. It is called after every update.
 func (d *promptDock) arrange() {
@@ -39,7 +39,7 @@ func (d *promptDock) arrange() {
 	case b.ui.promptReason() != "" || b.quiz.prediction != nil:
 		b.promptRows = 0
 	case d.servesApp() && !d.isFocused():
-		b.promptRows = min(d.height(max(minAppPromptRows, b.ui.h/6)), d.usualRows())
+		b.promptRows = min(d.height(max(minAppPromptRows, b.ui.h/8)), d.usualRows())
 	case d.mode == promptClosed && !b.pinned:
 		b.promptRows = 1
 	default:

@@ -66,7 +66,7 @@ func checkAppTexts(t *testing.T, texts []string) {
 	}
 	isStored := func(name string) {
 		t.Helper()
-		shows("Value: " + strconv.Quote(name) + "}")
+		shows(`"name", ` + strconv.Quote(name) + "}")
 		shows("▸ " + brief.Unquoted(name, 100) + "  ")
 	}
 	d.open("exercise:remove-list").press("A").sees("▸ + sign up").press("enter", "Al", "enter").sees("▸ Al ")

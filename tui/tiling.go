@@ -31,7 +31,8 @@ func stacked(share int, top, bottom tiling) tiling {
 func (a arrangement) stepping() bool { return a.asking || slices.Contains(pane.OfRun, a.focus) }
 
 // boxes chooses the layout for a window of w by h cells. The layout does not depend on the focus or on the contents
-// of the panes, so the panes stay where they are. Texts are on the left, and the run is on the right.
+// of the panes, so the panes stay where they are, except that the App pane may enlarge its box. Texts are on the left,
+// and the run is on the right.
 func (a arrangement) boxes(w, h int) tiling {
 	if a.asking {
 		return sideBySide(textShare(45, w), tabs(pane.Task, pane.Verdict, pane.Partitions, pane.PStates, pane.Journal),
@@ -86,9 +87,12 @@ func textShare(usual, w int) int {
 }
 
 // clusterExerciseTiling gives the cluster a column, and the task room for long commands.
-func clusterExerciseTiling(_ arrangement, w, h int) tiling {
-	left := stacked(42, tabs(pane.Task, pane.Verdict), tabs(pane.OfRun...))
-	if h >= tallHeight {
+func clusterExerciseTiling(a arrangement, w, h int) tiling {
+	texts := tabs(pane.Task, pane.Verdict)
+	left := stacked(42, texts, tabs(pane.OfRun...))
+	if h >= stackedHeight && a.place(texts.tabs).id == pane.App { // the task's box has fewer than minAppRows
+		left.share = 64
+	} else if h >= tallHeight {
 		left = stacked(55, stacked(55, tabs(pane.Task), tabs(pane.Verdict)), tabs(pane.OfRun...))
 	} else if h < stackedHeight {
 		left = tabs(pane.Task, pane.Verdict, pane.Partitions, pane.PStates, pane.Journal, pane.Source)

@@ -18,11 +18,20 @@ func TestAppOnCluster(t *testing.T) {
 		open exercise:sign-up
 		A => cannot read
 		shell ramaworkshop deploy --action launch --source 06-todo-app/remove-list --replication-factor 3 => + sign up
+		enter => name:
+		enter => ▸ Alice
+		enter => ▸edit location
+		←
+		enter => name:
+		enter => ! User already exists
 		shell ramaworkshop append TodoAppModule '*listDepot' 'CreateList{`+list+`, "alice", "Home"}' => Home  alice
 		j => ▸ Home
 		enter => ▸share with bob
 		→ => RemoveList handler is still empty
 		←
+		enter => ! bob must sign up first.
+		shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "bob", "Bob"}' => Bob
+		enter => ▸share with bob
 		enter => Home  alice, bob
 		shell ramaworkshop cluster kill node1
 		j

@@ -105,8 +105,10 @@ func (r *Run) rerun(ctx context.Context, how rerun) (bool, error) {
 	switch {
 	case err != nil:
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
+		r.replayStopped = true
 		r.note("The replay was still at input %d after %v. Enter replay to run it without a limit.", len(p.inputs), how.limit)
 	case ctx.Err() != nil:
+		r.replayStopped = true
 		r.note("The replay was interrupted. Enter replay to start it again.")
 	case p.exited:
 		last := p.inputs[len(p.inputs)-1]
@@ -203,6 +205,7 @@ func (r *Run) Reload(ctx context.Context) error {
 // update replays all inputs on the latest code, and reports what changed after the text intro.
 func (r *Run) update(ctx context.Context, intro string, limit time.Duration) (bool, error) {
 	old := r.p
+	r.replayStopped = false
 	ok, err := r.rerun(ctx, rerun{code: r.latest(ctx), inputs: old.inputs, limit: limit})
 	r.stale = !ok
 	if !ok {

@@ -69,6 +69,8 @@ type Run struct {
 	asked   *Job // the job that waits for confirmation, or nil
 	// stale is set if p does not run the latest code.
 	stale bool
+	// replayStopped is set if a replay of the latest code ran out of time or was interrupted.
+	replayStopped bool
 	// manual is set by "replay off".
 	manual bool
 	// offered is the argument of the last call of Offer, or nil.
@@ -181,6 +183,8 @@ type State struct {
 	Problem string
 	// Stale is set if the run has older code than was last saved.
 	Stale bool
+	// ReplayStopped is set if the run is stale because its replay ran out of time or was interrupted.
+	ReplayStopped bool
 	// HasTasks is set if the run has launched a module.
 	HasTasks bool
 	// Suggestion is a likely next input, or "".
@@ -204,7 +208,7 @@ func (r *Run) State() (State, error) {
 	s := State{
 		Steps: steps, From: int(max(0, p.from-steps.Base)), Version: p.version, Status: p.status(), Problem: p.problem,
 		Stale: r.stale, Suggestion: p.suggestion(), HasTasks: p.hasTasks, Asking: r.asked != nil,
-		Names: p.names.Clone(),
+		Names: p.names.Clone(), ReplayStopped: r.stale && r.replayStopped,
 	}
 	if r.connected() {
 		s.Status, s.Suggestion = r.cluster.Status(r.o.Notation), ""

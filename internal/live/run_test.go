@@ -195,6 +195,9 @@ func TestSlowReplayKeepsTheOldRun(t *testing.T) {
 	t.Parallel()
 	u := open(t, streamSource, func(o *live.Options) { o.ReplayLimit = 50 * time.Millisecond }).enter(`append "zoe"`)
 	u.save(edited("Term(ops.Inc)", "Term(ops.Inc)), Call(func() { for {} }")).sees("Enter replay", "stale").counts(1)
+	if !u.state().ReplayStopped || u.save(edited("ops.Inc", "ops.Missing")).state().ReplayStopped {
+		t.Error("ReplayStopped does not distinguish a slow replay from a compile error")
+	}
 	u.save(edited("ops.Inc", "ops.Dec")).enter("replay").counts(-1)
 }
 

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 
@@ -18,6 +19,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 )
 
 // Module is the name of the to-do module.
@@ -25,37 +28,24 @@ const Module = "TodoAppModule"
 
 var users = [2]string{"alice", "bob"}
 
-// A command is a type of record, with its depot and the exercise in which the learner writes its handler.
-type command struct{ name, fields, depot, exercise string }
+// A command is a type of record, with its depot.
+type command struct{ name, fields, depot string }
 
 var (
-	createUser  = command{"CreateUser", "RegistrationID Username Name", "*userDepot", "create-user"}
-	editProfile = command{"EditProfileField", "Username Field Value", "*userDepot", "edit-profile-field"}
-	createList  = command{"CreateList", "ListID Username Name", "*listDepot", "create-list"}
-	shareList   = command{"ShareList", "Username ListID ToUsername", "*userDepot", "share-list"}
-	addTodo     = command{"AddTodo", "ListID TodoID Content", "*listDepot", "add-todo"}
-	editTodo    = command{"EditTodo", "ListID TodoID Field Value", "*listDepot", "edit-todo"}
-	moveTodo    = command{"MoveTodo", "ListID TodoID Index", "*listDepot", "move-todo"}
-	deleteTodo  = command{"DeleteTodo", "ListID TodoID", "*listDepot", "delete-todo"}
-	removeList  = command{"RemoveList", "ListID Username", "*listDepot", "remove-list"}
+	createUser  = command{"CreateUser", "RegistrationID Username Name", "*userDepot"}
+	editProfile = command{"EditProfileField", "Username Field Value", "*userDepot"}
+	createList  = command{"CreateList", "ListID Username Name", "*listDepot"}
+	shareList   = command{"ShareList", "Username ListID ToUsername", "*userDepot"}
+	addTodo     = command{"AddTodo", "ListID TodoID Content", "*listDepot"}
+	editTodo    = command{"EditTodo", "ListID TodoID Field Value", "*listDepot"}
+	moveTodo    = command{"MoveTodo", "ListID TodoID Index", "*listDepot"}
+	deleteTodo  = command{"DeleteTodo", "ListID TodoID", "*listDepot"}
+	removeList  = command{"RemoveList", "ListID Username", "*listDepot"}
 
 	commands = []command{
 		createUser, editProfile, createList, shareList, addTodo, editTodo, moveTodo, deleteTodo, removeList,
 	}
 )
-
-// laterExercises extend the finished app, or run it on a cluster.
-var laterExercises = []string{
-	"analytics", "my-lists",
-	"launch-the-app", "sign-up", "shopping", "lose-a-node", "first-update", "places", "more-workers",
-	"replicate", "kill-the-leader", "partition-a-node", "replace-a-disk", "back-up",
-}
-
-// RunsIn reports whether an exercise runs the to-do module.
-func RunsIn(e *exercises.Exercise) bool {
-	isHandler := slices.ContainsFunc(commands, func(c command) bool { return c.exercise == e.ID })
-	return !e.ThirdParty && (isHandler || slices.Contains(laterExercises, e.ID))
-}
 
 // emptyNote returns a message if the command's handler is empty, and otherwise "". p may be nil. exercise is the ID
 // of the open exercise.
@@ -63,10 +53,12 @@ func (c command) emptyNote(p *task.Program, exercise string) string {
 	if p == nil || !p.Ignores(c.depot, c.name) {
 		return ""
 	}
-	if exercise == c.exercise {
-		return "The " + c.name + " handler is still empty. Write it and save the file."
+	for _, e := range exercises.All().Exercises {
+		if e.Handler == c.name && e.ID != exercise {
+			return "The " + c.name + " handler is still empty. Write it in the exercise " + e.ID + "."
+		}
 	}
-	return "The " + c.name + " handler is still empty. Write it in the exercise " + c.exercise + "."
+	return "The " + c.name + " handler is still empty. Write it and save the file."
 }
 
 // An action appends a command. args has a value for each field, which may be a typed or a freshID.
@@ -74,6 +66,8 @@ type action struct {
 	label string
 	command
 	args []any
+	// newOwner is the user who gets a list, or "".
+	newOwner string
 }
 
 type (
@@ -83,25 +77,41 @@ type (
 	freshID struct{}
 )
 
-func (c command) action(label string, args ...any) action { return action{label, c, args} }
-
-// input returns the action as an input of the prompt. It names the fields, because the learner declares their order.
-func (a action) input(text string, s *Snapshot) string {
-	fields := strings.Fields(a.fields)
-	for i, arg := range a.args {
-		switch arg := arg.(type) {
-		case typed:
-			fields[i] += fmt.Sprintf(": %q", text)
-		case string:
-			fields[i] += fmt.Sprintf(": %q", arg)
-		case freshID:
-			fields[i] += ": " + s.newID().String()
-		default:
-			fields[i] += fmt.Sprint(": ", arg)
-		}
-	}
-	return "append " + a.depot + " " + a.name + "{" + strings.Join(fields, ", ") + "}"
+func (c command) action(label string, args ...any) action {
+	return action{label: label, command: c, args: args}
 }
+
+// request returns the action as an input of the prompt. The input names the fields, because the learner declares their
+// order.
+func (a action) request(text string, s *Snapshot, names *idnames.Table) *prompt.Request {
+	var fields, short []string
+	for i, field := range strings.Fields(a.fields) {
+		arg := a.args[i]
+		switch arg.(type) {
+		case typed:
+			arg = text
+		case freshID:
+			arg = s.newID()
+		}
+		literal := names.Apply(fmt.Sprint(arg))
+		if text, ok := arg.(string); ok {
+			literal = strconv.Quote(text)
+		}
+		fields = append(fields, field+": "+literal)
+		// A simulation names every ID once it is used, but a cluster only those in the other panes.
+		if id, ok := arg.(uuid.UUID); ok && literal == id.String() && !s.simulated() {
+			literal = "…" + literal[len(literal)-shortIDLength:]
+		}
+		short = append(short, literal)
+	}
+	return &prompt.Request{
+		Text: "append " + a.depot + " " + a.name + "{" + strings.Join(fields, ", ") + "}",
+		Echo: "append " + a.name + "{" + strings.Join(short, ", ") + "}",
+	}
+}
+
+// shortIDLength is the number of final digits that stand for an ID without a name. The first digits are a timestamp.
+const shortIDLength = 4
 
 // idOffset grows with each ID for a simulation. Its steps are tiny beside the gap between two results of NewUUID().
 var idOffset atomic.Uint64

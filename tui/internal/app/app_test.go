@@ -40,20 +40,27 @@ func solution(t *testing.T, id string, oldNew ...string) string {
 // learner uses a View on a simulation.
 type learner struct {
 	View
-	t     *testing.T
-	file  string
-	run   *live.Run
-	state live.State
-	out   strings.Builder
+	t       *testing.T
+	file    string
+	run     *live.Run
+	state   live.State
+	out     strings.Builder
+	observe func(live.Output) // of the running request, or nil
 }
 
-func open(t *testing.T, file string) *learner {
+func open(t *testing.T, file string, beside ...exercises.File) *learner {
 	t.Helper()
 	l := &learner{t: t, file: file}
 	o := live.Options{
-		Simulated: true, Interactive: true, ReplayLimit: time.Hour, Emit: func(o live.Output) { fmt.Fprintln(&l.out, o) },
+		Simulated: true, Interactive: true, ReplayLimit: time.Hour,
+		Emit: func(o live.Output) {
+			fmt.Fprintln(&l.out, o)
+			if l.observe != nil {
+				l.observe(o)
+			}
+		},
 		Read: func() ([]exercises.File, error) {
-			return []exercises.File{{Name: "main.go", Text: []byte(l.file)}}, nil
+			return append([]exercises.File{{Name: "main.go", Text: []byte(l.file)}}, beside...), nil
 		},
 	}
 	o.Files, _ = o.Read()
@@ -86,7 +93,7 @@ func (l *learner) screen() string {
 	if l.state, err = l.run.State(); err != nil {
 		l.t.Fatal(err)
 	}
-	l.Update(snapshot, l.state.Names, l.state.Stale)
+	l.Update(snapshot, l.state)
 	shown := runview.New(runview.Live)
 	shown.Load(runview.LiveTravel(l.state), nil, "")
 	return strings.Join(strings.Fields(ansi.Strip(strings.Join(l.Render(300, 100, shown, false), "\n"))), " ")
@@ -127,12 +134,28 @@ func (l *learner) act(user int, rowText, label, text string) *learner {
 		l.Text = prompt.NewField(text)
 		input = l.Enter()
 	}
-	return l.enter(l.state.Names.Apply(input))
+	return l.send(input)
+}
+
+func (l *learner) send(r *prompt.Request) *learner {
+	l.t.Helper()
+	if r == nil {
+		return l
+	}
+	l.observe = r.Observe
+	defer func() { l.observe = nil }()
+	return l.enter(r.Text)
+}
+
+func (l *learner) signUp() *learner {
+	l.t.Helper()
+	return l.act(alice, "+ sign up", "", "Alice").act(bob, "+ sign up", "", "Bob")
 }
 
 func TestEveryAction(t *testing.T) {
 	l := open(t, solution(t, "analytics", "Username, Name string", "Name, Username string")).sees("nothing counted")
 	l.act(alice, "+ sign up", "", "Al").act(bob, "+ sign up", "", "Bob").act(bob, "Bob", "sign up again", "Eve")
+	l.sees("! User already exists").enter("undo")
 	l.act(alice, "Al", "edit name", "Alice").act(alice, "Alice", "edit location", "Oslo").sees("Alice · Oslo Bob")
 	l.act(alice, "+ list", "", "Home").act(alice, "Home", "share with bob", "").sees("Home alice, bob Home alice, bob")
 	l.act(alice, "+ item", "", "milk").act(bob, "+ item", "", "egg").act(bob, "milk", "complete", "")
@@ -145,7 +168,7 @@ func TestEveryAction(t *testing.T) {
 
 func TestTextStaysText(t *testing.T) {
 	suite.OnlyMedium(t)
-	l := open(t, solution(t, "remove-list")).act(alice, "+ list", "", "Home").sees("Home")
+	l := open(t, solution(t, "remove-list")).signUp().act(alice, "+ list", "", "Home").sees("Home")
 	name := l.state.Names.Names()[0]
 	id, _ := l.state.Names.Lookup(name)
 	for _, text := range []string{
@@ -159,7 +182,7 @@ func TestTextStaysText(t *testing.T) {
 func TestMistakesInTheModule(t *testing.T) {
 	suite.OnlyMedium(t)
 	with := func(oldNew ...string) string { return solution(t, "remove-list", oldNew...) }
-	l := open(t, with()+"}").sees("cannot read", "main.go:").save(solution(t, "create-list"))
+	l := open(t, with()+"}").sees("cannot read", "main.go:").save(solution(t, "create-list")).signUp()
 	l.act(alice, "+ list", "", "Home").act(alice, "+ item", "", "milk").act(alice, "Home", "share with bob", "")
 	l.sees("ShareList handler is still empty", "exercise share-list")
 	l.save(with(`HashPartition("*toUsername"),`, "")).sees("Home alice, bob + list")
@@ -202,7 +225,7 @@ func TestEmptyHandlers(t *testing.T) {
 
 func TestReadsAreBounded(t *testing.T) {
 	suite.OnlyMedium(t)
-	l := open(t, solution(t, "remove-list")).enter(`d := c.Depot("TodoAppModule", "*listDepot")
+	l := open(t, solution(t, "remove-list")).signUp().enter(`d := c.Depot("TodoAppModule", "*listDepot")
 		for range 300 { d.Append(ctx, CreateList{NewUUID(), "alice", "old"}) }
 		big := NewUUID()
 		d.Append(ctx, CreateList{big, "bob", "big"})
@@ -221,7 +244,7 @@ func TestReadsAreBounded(t *testing.T) {
 
 func TestListsAreInOrderOfCreation(t *testing.T) {
 	suite.OnlyMedium(t)
-	l := open(t, solution(t, "remove-list"))
+	l := open(t, solution(t, "remove-list")).signUp()
 	var want []string
 	for i := range 23 {
 		name := fmt.Sprint("list", i)
@@ -250,8 +273,8 @@ func TestEmptyAppOffersLoad(t *testing.T) {
 
 func TestListNames(t *testing.T) {
 	suite.OnlyMedium(t)
-	l := open(t, solution(t, "create-list")).act(alice, "+ list", "", " ")
-	if l.sees("+ load"); l.Text == nil {
+	l := open(t, solution(t, "create-list")).signUp().act(alice, "+ list", "", " ")
+	if l.sees("Alice Bob + list + list"); l.Text == nil {
 		t.Error("a blank name has closed the field")
 	}
 	l.Cancel()
@@ -264,7 +287,7 @@ func TestListNames(t *testing.T) {
 // The journal of a long run loses its start, and is renumbered.
 func TestRetriesAreReportedInALongRun(t *testing.T) {
 	suite.OnlyMedium(t)
-	l := open(t, solution(t, "create-list"))
+	l := open(t, solution(t, "create-list")).signUp()
 	for l.screen(); l.state.Base == 0; l.screen() {
 		l.enter(`for range 300 { c.Depot("TodoAppModule", "*listDepot").Append(ctx, CreateList{NewUUID(), "x", ""}) }`)
 	}
@@ -280,7 +303,7 @@ func TestRetriesAreReportedInALongRun(t *testing.T) {
 
 func TestPendingCrashNamesItsTask(t *testing.T) {
 	suite.OnlyMedium(t)
-	l := open(t, solution(t, "add-todo")).act(alice, "+ list", "", "Home").enter("crash").act(alice, "+ item", "", "milk")
+	l := open(t, solution(t, "add-todo")).signUp().act(alice, "+ list", "", "Home").enter("crash").act(alice, "+ item", "", "milk")
 	if !strings.Contains(l.out.String(), "It will crash task 1.") {
 		t.Error(l.out.String())
 	}
@@ -288,7 +311,7 @@ func TestPendingCrashNamesItsTask(t *testing.T) {
 
 func TestResolvedFailureIsNotReported(t *testing.T) {
 	suite.OnlyMedium(t)
-	l := open(t, solution(t, "create-list")).enter("lose").act(alice, "+ list", "", "Home").enter("wait").sees("Home")
+	l := open(t, solution(t, "create-list")).signUp().enter("lose").act(alice, "+ list", "", "Home").enter("wait").sees("Home")
 	shown := runview.New(runview.Live)
 	shown.Load(runview.LiveTravel(l.state), nil, "")
 	for pos := range shown.Travel.Limit + 1 {
@@ -323,15 +346,53 @@ func TestReadsLeaveTheSimulationAlone(t *testing.T) {
 	}
 }
 
-func TestExercisesExist(t *testing.T) {
-	found := 0
-	for _, e := range exercises.All().Exercises {
-		if RunsIn(e) {
-			found++
+func TestEachCommandHasAnExercise(t *testing.T) {
+	for _, c := range commands {
+		if !slices.ContainsFunc(exercises.All().Exercises, func(e *exercises.Exercise) bool { return e.Handler == c.name }) {
+			t.Errorf("no exercise has the handler %s", c.name)
 		}
 	}
-	if want := len(commands) + len(laterExercises); found != want {
-		t.Errorf("the course has %d of the app's %d exercises", found, want)
+}
+
+func TestNamelessProfileCanBeNamed(t *testing.T) {
+	l := open(t, solution(t, "remove-list", `Key("*username", "createdAtMillis")`, `Key("*username")`))
+	l.enter(`append CreateList{NewUUID(), "bob", "Work"}`).act(bob, "+ sign up", "sign up", "Bob").sees("! User already exists")
+	l.act(bob, "+ sign up", "edit name", "Bob").act(bob, "+ list", "", "Home").sees("Work bob", "Home bob")
+}
+
+func TestExtraFields(t *testing.T) {
+	l := open(t, solution(t, "remove-list", "Completed bool", "Completed bool\nDue string\nTags []string\nRank any"))
+	l.enter("home, milk := NewUUID(), NewUUID()")
+	l.enter(`append CreateList{home, "bob", "Home"}`).enter(`append AddTodo{home, milk, "milk"}`).sees("milk + item")
+	l.enter(`append EditTodo{home, milk, "due", "Jan 5"}`).sees("milk due: Jan 5 + item")
+	l.enter(`append EditTodo{home, milk, "due", "\x1b[2J"}`).enter(`append EditTodo{home, milk, "rank", 0}`)
+	l.sees(`milk due: "\x1b[2J" rank: 0 + item`)
+}
+
+func TestClickInAScrolledSide(t *testing.T) {
+	l := open(t, solution(t, "remove-list")).signUp().act(bob, "+ list", "", "Home")
+	for i := range 9 {
+		l.act(bob, "+ item", "", fmt.Sprint("item", i))
+	}
+	l.sees("item8").SwitchUser()
+	lineOf := func(text string) int {
+		lines := l.Render(80, 6, runview.New(runview.Live), true)
+		return slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, text) })
+	}
+	y := lineOf("item7")
+	l.send(l.Click(45, y))
+	if got := lineOf("item7"); got != y {
+		t.Errorf("the click has moved the item from line %d to %d", y, got)
+	}
+	l.sees("[ ] item6 [x] item7 [ ] item8").selects(bob, "item7")
+}
+
+func TestStoppedReplayIsNamed(t *testing.T) {
+	l := open(t, solution(t, "remove-list")).signUp()
+	l.state.Stale, l.state.ReplayStopped = true, true
+	l.Update(l.snapshot, l.state)
+	if notes := l.notes(runview.New(runview.Live)); len(notes) != 1 || !strings.Contains(notes[0], "Enter replay") {
+		t.Errorf("got %q, want the advice to enter replay", notes)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 )
 
 // row is a line of one user's side.
@@ -23,9 +24,10 @@ type row struct {
 	text    string
 	remark  string // follows the text in plain mode, where the user types the IDs
 	actions []action
-	enter   func() (input string) // replaces the actions
-	suffix  string                // follows the text, which is shortened first
-	wraps   bool                  // the row is whole even if it is not selected
+	enter   func() *prompt.Request // replaces the actions
+	suffix  string                 // follows the text, which is shortened first
+	wraps   bool                   // the row is whole even if it is not selected
+	hasBox  bool                   // the text starts with a checkbox, which the first action toggles
 }
 
 // maxText is the number of cells above which a stored value is shortened.
@@ -55,7 +57,7 @@ func (s *Snapshot) omitted(e entry, page any, depth, n int, noun string) []row {
 	}
 	return []row{{
 		id: fmt.Sprint(e, noun), depth: depth, text: draw.Muted.Render("… " + plural.Count(n, noun) + " not shown"),
-		enter: func() string { s.pages.Store(e, page); return "" },
+		enter: func() *prompt.Request { s.pages.Store(e, page); return nil },
 	}}
 }
 
@@ -84,12 +86,14 @@ func (s *Snapshot) rows(side int, names *idnames.Table) []row {
 	name, location := r.field(nameField), r.field(locationField)
 	signUp := createUser.action("sign up", freshID{}, user, typed{"name", draw.Capitalize(user)})
 	profile := button("", 0, signUp)
+	editName := editProfile.action("edit name", user, "name", edit("name", name))
 	if name != nil {
 		signUp.label = "sign up again"
 		profile.text, profile.actions = show(name), []action{
-			editProfile.action("edit location", user, "location", edit("location", location)),
-			editProfile.action("edit name", user, "name", edit("name", name)), signUp,
+			editProfile.action("edit location", user, "location", edit("location", location)), editName, signUp,
 		}
+	} else if len(r.values) > 0 { // CreateUser may refuse a profile that exists without a name
+		profile.actions = append(profile.actions, editName)
 	}
 	if location != nil {
 		profile.text += draw.Muted.Render(" · ") + show(location)
@@ -106,18 +110,23 @@ func (s *Snapshot) rows(side int, names *idnames.Table) []row {
 			rows = append(rows, problem(0, "The list ID "+brief.Value(v, maxText)+" is not a UUID."))
 		}
 	}
-	rows = append(rows, button("", 0, createList.action("list", freshID{}, user, typed{label: "new list"})))
+	create := createList.action("list", freshID{}, user, typed{label: "new list"})
+	create.newOwner = user
+	rows = append(rows, button("", 0, create))
 	hasData := func(user string) bool { return len(s.reads[entry{profiles, user}].values) > 0 }
 	if s.simulated() && !slices.ContainsFunc(users[:], hasData) && createUser.emptyNote(s.program, "") == "" {
 		text := draw.Muted.Render("+ load the example data of Main")
-		rows = append(rows, row{id: text, text: text, enter: func() string { return "load" }})
+		load := func() *prompt.Request { return &prompt.Request{Text: "load"} }
+		rows = append(rows, row{id: text, text: text, enter: load})
 	}
 	return rows
 }
 
 func (s *Snapshot) listRows(side int, id uuid.UUID, names *idnames.Table) []row {
 	r, user, other, key := s.reads[entry{lists, id}], users[side], users[1-side], id.String()
-	actions := []action{shareList.action("share with "+other, user, id, other), removeList.action("remove", id, user)}
+	share := shareList.action("share with "+other, user, id, other)
+	share.newOwner = other
+	actions := []action{share, removeList.action("remove", id, user)}
 	switch {
 	case len(r.values) > 0:
 	case r.err != nil:
@@ -168,10 +177,23 @@ func itemRow(list uuid.UUID, item any, index, total int, names *idnames.Table) r
 		actions = append(actions, moveTodo.action("move down", list, id, index+1))
 	}
 	actions = append(actions, deleteTodo.action("delete", list, id))
+	extra := extraFields(item)
 	return row{
 		id: list.String() + id.String(), depth: 1, text: box + show(content), actions: actions,
-		remark: " (" + names.Apply(id.String()) + ")",
+		remark: " (" + names.Apply(id.String()) + ")", suffix: extra, wraps: extra != "", hasBox: true,
 	}
+}
+
+// extraFields describes the fields that the learner has added to an item, unless they are empty.
+func extraFields(item any) (text string) {
+	for field := range brief.Elements(item) {
+		isShown := field.Key == "todoID" || field.Key == "content" || field.Key == "completed"
+		isEmpty := field.Value == nil || field.Value == "" || brief.IsEmpty(field.Value)
+		if !isShown && !isEmpty {
+			text += "  " + draw.Muted.Render(show(field.Key)+": "+show(field.Value))
+		}
+	}
+	return text
 }
 
 // activity describes the recent counts of the analytics topology. It returns "" if the module has none.

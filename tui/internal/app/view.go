@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -23,12 +23,20 @@ type View struct {
 	Text *prompt.Field
 
 	snapshot *Snapshot
-	stale    bool
+	state    live.State
 	sides    [2]side
 	side     int
 	menu     []action // nil unless an action is being chosen or typed
 	choice   int
-	last     command // of the latest action
+	last     command  // of the latest action
+	blank    bool     // a blank text was entered in the open field
+	targets  []target // of the last Render
+}
+
+// A target is a part of a line that can be clicked. Where targets overlap, the first one applies.
+type target struct {
+	x, y, w int
+	click   func() *prompt.Request
 }
 
 type side struct {
@@ -36,22 +44,29 @@ type side struct {
 	cursor int
 	// shared is the ID of the row to select when it arrives, or "".
 	shared string
+	// acted is the ID of the row of the user's latest action, or "". refusal returns why that was refused, or "".
+	acted   string
+	refusal func() string
 }
 
-// Update shows a snapshot. names may be nil. stale is set if the module runs older code than was last saved.
-func (v *View) Update(s *Snapshot, names *idnames.Table, stale bool) {
-	v.snapshot, v.stale = s, stale
+// Update shows a snapshot. state is that of the simulation. For a cluster, it has at most the Names.
+func (v *View) Update(s *Snapshot, state live.State) {
+	replayed := state.Version != v.state.Version
+	v.snapshot, v.state = s, state
 	for i, old := range v.sides {
-		rows := s.rows(i, names)
+		rows, now := s.rows(i, state.Names), &v.sides[i]
 		cursor := max(0, min(old.cursor, len(rows)-1))
 		isSelected := func(r row) bool { return len(old.rows) > 0 && r.id == old.rows[old.cursor].id }
 		// A wrong handler can store an ID twice, so the old position takes precedence.
 		if moved := slices.IndexFunc(rows, isSelected); moved >= 0 && !isSelected(rows[cursor]) {
 			cursor = moved
 		}
-		v.sides[i] = side{rows, cursor, old.shared}
+		now.rows, now.cursor = rows, cursor
 		if at := slices.IndexFunc(rows, func(r row) bool { return r.id == old.shared }); at >= 0 {
-			v.sides[i] = side{rows: rows, cursor: at}
+			now.cursor, now.shared = at, ""
+		}
+		if replayed { // the action may have been undone, or have another outcome
+			now.acted = ""
 		}
 	}
 	if s.program == nil {
@@ -85,7 +100,7 @@ func (v *View) SwitchUser() {
 func (v *View) Choosing() bool { return v.menu != nil && v.Text == nil }
 
 // Cancel closes the menu or the text field.
-func (v *View) Cancel() { v.menu, v.Text = nil, nil }
+func (v *View) Cancel() { v.menu, v.Text, v.blank = nil, nil, false }
 
 // HasActions reports whether the selected row has any.
 func (v *View) HasActions() bool {
@@ -93,38 +108,74 @@ func (v *View) HasActions() bool {
 	return len(s.rows) > 0 && (s.rows[s.cursor].actions != nil || s.rows[s.cursor].enter != nil)
 }
 
-// Enter advances from a row that has actions to its menu, to the text field, and to the append, and skips the steps
-// that are not needed. It returns the input for the prompt, or "" before the last step. It may turn a page, which
-// the next snapshot shows.
-func (v *View) Enter() (input string) {
-	if v.menu == nil {
-		s := v.sides[v.side]
-		if enter := s.rows[s.cursor].enter; enter != nil {
-			return enter()
+// HasBox reports whether the selected row is an item.
+func (v *View) HasBox() bool {
+	s := v.sides[v.side]
+	return len(s.rows) > 0 && s.rows[s.cursor].hasBox
+}
+
+// Tick completes or reopens the selected item. No menu may be open.
+func (v *View) Tick() *prompt.Request {
+	v.Enter() // opens the menu at its first action
+	return v.Enter()
+}
+
+// Click handles a click on a cell of the last Render, and returns the input for the prompt, or nil.
+func (v *View) Click(x, y int) *prompt.Request {
+	if v.Text != nil && !v.Text.IsEmpty() { // a stray click must not discard the text
+		return nil
+	}
+	for _, t := range v.targets {
+		if y == t.y && x >= t.x && x < t.x+t.w {
+			return t.click()
 		}
-		v.menu, v.choice = s.rows[s.cursor].actions, 0
+	}
+	v.Cancel()
+	return nil
+}
+
+// Enter advances from a row that has actions to its menu, to the text field, and to the append, and skips the steps
+// that are not needed. It returns the input for the prompt, or nil before the last step. It may turn a page, which
+// the next snapshot shows.
+func (v *View) Enter() *prompt.Request {
+	s := &v.sides[v.side]
+	if v.menu == nil {
+		r := s.rows[s.cursor]
+		if r.enter != nil {
+			return r.enter()
+		}
+		v.menu, v.choice = r.actions, 0
+		s.acted, s.refusal = r.id, func() string { return "" }
 		if len(v.menu) > 1 {
-			return ""
+			return nil
 		}
 	}
 	a, text := v.menu[v.choice], ""
+	if v.snapshot.refusal(a) != "" {
+		s.refusal = func() string { return v.snapshot.refusal(a) } // it disappears with its cause
+		v.Cancel()
+		return nil
+	}
 	if field, ok := a.args[len(a.args)-1].(typed); ok {
 		if v.Text == nil {
 			v.Text = prompt.NewField(field.initial)
 			if a.command == createUser { // the name is not stored yet
 				v.Text = prompt.Suggest(field.initial)
 			}
-			return ""
+			return nil
 		}
 		text = v.Text.String()
-		if strings.TrimSpace(text) == "" && field.label != "location" { // only a location can be cleared
-			return ""
+		v.blank = strings.TrimSpace(text) == "" && field.label != "location" // only a location can be cleared
+		if v.blank {
+			return nil
 		}
 	}
 	v.reveal(a)
 	v.Cancel()
 	v.last = a.command
-	return a.input(text, v.snapshot)
+	request := a.request(text, v.snapshot, v.state.Names)
+	request.Observe = s.awaitRefusal()
+	return request
 }
 
 // reveal makes a later snapshot show the row that an action creates or moves.
@@ -147,6 +198,7 @@ func (v *View) reveal(a action) {
 
 // Render draws the pane in w by h cells. shown is the run in the other panes.
 func (v *View) Render(w, h int, shown *runview.Run, focused bool) []string {
+	v.targets = nil
 	if v.snapshot == nil {
 		return []string{"Waiting for " + Module + "…"}
 	}
@@ -163,15 +215,16 @@ func (v *View) Render(w, h int, shown *runview.Run, focused bool) []string {
 	}
 	below = draw.TruncateLines(below, max(1, h/2), w)
 	if focused && v.menu != nil {
-		below = append(below, v.dialog(w)...)
+		below = append(below, v.dialog(w, h-1))
 	}
 	h = max(2, h-len(below))
-	return append(draw.Beside(v.column(0, w/2, h, focused), v.column(1, w-w/2, h, focused)), below...)
+	return append(draw.Beside(v.column(0, 0, w/2, h, focused), v.column(1, w/2, w-w/2, h, focused)), below...)
 }
 
-// column draws a side in exactly w by h cells.
-func (v *View) column(n, w, h int, focused bool) []string {
+// column draws a side in exactly w by h cells, starting at the column x of the pane.
+func (v *View) column(n, x, w, h int, focused bool) []string {
 	var lines []string
+	var rowAt []int // for each line
 	s, first, last := v.sides[n], 0, 0
 	for i, r := range s.rows {
 		margin, selected := draw.Spaces(2+2*r.depth), focused && n == v.side && i == s.cursor
@@ -181,6 +234,9 @@ func (v *View) column(n, w, h int, focused bool) []string {
 		if selected || r.wraps {
 			text = draw.Wrap(r.text+r.suffix, room)
 		}
+		if r.id == s.acted && s.refusal() != "" {
+			text = append(text, draw.Wrap(draw.Warning.Render("! "+s.refusal()), room)...)
+		}
 		if selected {
 			margin = draw.Current.Render(draw.HereGlyph) + margin[1:]
 		}
@@ -188,33 +244,61 @@ func (v *View) column(n, w, h int, focused bool) []string {
 			first, last = len(lines), len(lines)+len(text)-1
 		}
 		lines = append(lines, draw.Indent(text, margin)...)
+		rowAt = append(rowAt, slices.Repeat([]int{i}, len(text))...)
 	}
 	scroll := &draw.Scroll{}
 	if n == v.side {
 		scroll = &v.Scroll
 	}
-	scroll.FollowRange(first, first, last, len(lines), h-1)
+	scroll.FollowRange(last, first, last, len(lines), h-1)
 	lines = scroll.AddIndicators(draw.Box(scroll.Visible(lines, w, h-1), w, h-1))
 	scroll.Above, scroll.Below = false, false // each side has its own indicators
+	for line := scroll.Top; line < min(len(rowAt), scroll.Top+h-1); line++ {
+		i, y := rowAt[line], 1+line-scroll.Top
+		r := s.rows[i]
+		click := func(then func() *prompt.Request) func() *prompt.Request {
+			return func() *prompt.Request {
+				v.Cancel()
+				v.side, v.Scroll = n, *scroll
+				v.sides[n].cursor, v.sides[n].shared = i, ""
+				return then()
+			}
+		}
+		if r.hasBox && slices.Index(rowAt, i) == line {
+			v.targets = append(v.targets, target{x + 2 + 2*r.depth, y, len("[ ]"), click(v.Tick)})
+		}
+		then := func() *prompt.Request { return nil }
+		selected := focused && n == v.side && i == s.cursor
+		if selected && v.HasActions() {
+			then = v.Enter
+		}
+		v.targets = append(v.targets, target{x, y, w, click(then)})
+	}
 	head := draw.Title.Render(users[n]) + " " + draw.Border.Render(draw.Rule(w-len(users[n])-2))
 	return append([]string{draw.Fit(head, w)}, lines...)
 }
 
-// dialog draws the menu or the text field.
-func (v *View) dialog(w int) []string {
+// dialog draws the menu or the text field, which is the line y of the pane.
+func (v *View) dialog(w, y int) string {
 	if v.Text != nil {
 		args := v.menu[v.choice].args
-		return []string{v.Text.Render(args[len(args)-1].(typed).label+": ", w)}
+		line := v.Text.Render(args[len(args)-1].(typed).label+": ", w)
+		if v.blank && strings.TrimSpace(v.Text.String()) == "" {
+			line += draw.Warning.Render("  ! This cannot be blank.")
+		}
+		return line
 	}
 	line := ""
 	for i, a := range v.menu {
+		label := " " + a.label
 		if i == v.choice {
-			line += draw.Current.Render(draw.HereGlyph+a.label) + "  "
-		} else {
-			line += " " + a.label + "  "
+			label = draw.Current.Render(draw.HereGlyph + a.label)
 		}
+		choose := func() *prompt.Request { v.choice = i; return v.Enter() }
+		v.targets = append(v.targets, target{draw.Width(line), y, draw.Width(label), choose})
+		line += label + " "
 	}
-	return draw.Wrap(strings.TrimRight(line, " "), w)
+	return line
 }
 
 // notes returns the messages about the whole module, and about the handlers of some commands.
@@ -230,7 +314,9 @@ func (v *View) notes(shown *runview.Run, about ...command) (notes []string) {
 		warn("The app cannot read " + Module + ":\n" + s.err.Error())
 	case s.err != nil:
 		warn(Module + ": " + s.err.Error() + ". The data may be outdated.")
-	case v.stale:
+	case v.state.ReplayStopped:
+		warn("The replay has not finished, so the app still runs your previous code. Enter replay at the prompt.")
+	case v.state.Stale:
 		warn("The saved file could not be run, so the app still runs your previous code.")
 	}
 	for _, c := range about {

@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
 )
 
@@ -23,10 +24,10 @@ func (p *workshopMode) app([]string) error {
 	if target, connected := from.Commands.Target(); connected {
 		c := &app.Cluster{Target: target}
 		defer c.Close()
-		view.Update(app.Read(p.ctx, c, nil), nil, false)
+		view.Update(app.Read(p.ctx, c, nil), live.State{})
 		run = p.opened.Recorded() // the failures of the simulation do not apply
 	} else {
-		view.Update(app.Read(p.ctx, app.Simulation(p.live.Peek), nil), state.Names, state.Stale)
+		view.Update(app.Read(p.ctx, app.Simulation(p.live.Peek), nil), state)
 	}
 	for _, line := range view.Lines(run) {
 		p.terminal.say("%s", line) // p.say would name a UUID in the text of an item

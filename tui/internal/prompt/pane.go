@@ -114,15 +114,31 @@ func (p *Pane) Submit() (notice string) {
 	return ""
 }
 
-// EnterFor enters an input on the user's behalf. It can be recalled, and the unsubmitted input stays. On a real
-// cluster, its command waits for the earlier ones of the same sequence.
-func (p *Pane) EnterFor(s *Sequence, text string) {
-	p.editor.remember(text)
+// A Request is an input that another pane enters on the user's behalf. Only Text is required.
+type Request struct {
+	Text string
+	// Echo stands for the last line of Text while the prompt does not have the focus.
+	Echo string
+	// Sequence makes the command of a real cluster wait for the earlier ones.
+	Sequence *Sequence
+	// Observe receives the outputs, on another goroutine.
+	Observe func(live.Output)
+}
+
+func (r Request) observe(o live.Output) {
+	if r.Observe != nil {
+		r.Observe(o)
+	}
+}
+
+// EnterFor enters a request. It can be recalled, and the unsubmitted input stays.
+func (p *Pane) EnterFor(r Request) {
+	p.editor.remember(r.Text)
 	p.scrollUp = 0
 	p.addInput(func(ctx context.Context, c Console) (live.Outcome, error) {
-		p.sequence = s
-		defer func() { p.sequence = nil }()
-		return c.Enter(ctx, text)
+		p.locked(func() { p.request = r })
+		defer p.locked(func() { p.request = Request{} })
+		return c.Enter(ctx, r.Text)
 	})
 }
 

@@ -37,8 +37,9 @@ type transcriptItem struct {
 	live.Output
 	// expansion is what an input stands for, and change the previous version of a result.
 	expansion, change string
-	isFirst           bool // the input is the first use of its command
-	endsGroup         bool // see transcript.mark
+	echo              string // see Request.Echo
+	isFirst           bool   // the input is the first use of its command
+	endsGroup         bool   // see transcript.mark
 	w                 int
 	rows              []string
 }
@@ -60,7 +61,9 @@ const (
 func newTranscript() *transcript { return &transcript{changed: make(chan struct{}, 1)} }
 
 // add appends an input or output to the transcript.
-func (t *transcript) add(s live.Output) {
+func (t *transcript) add(s live.Output) { t.addItem(&transcriptItem{Output: s}) }
+
+func (t *transcript) addItem(s *transcriptItem) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	last := &transcriptItem{}
@@ -79,7 +82,7 @@ func (t *transcript) add(s live.Output) {
 	case s.Kind == live.Changed && last.Kind == live.Value:
 		last.change, last.rows = s.Text, nil
 	default:
-		t.items = append(t.items, &transcriptItem{Output: s})
+		t.items = append(t.items, s)
 	}
 	if len(t.items) > 2*keptItems {
 		t.items = append([]*transcriptItem(nil), t.items[len(t.items)-keptItems:]...)
@@ -213,6 +216,10 @@ func (t *transcript) render(s *transcriptItem, w int) []string {
 	names := t.names
 	switch s.Kind {
 	case live.Input:
+		if s.echo != "" && !t.focused {
+			echo := names.Abbreviate(value.Cut(s.echo, valueview.MaxFormatted))
+			return typedLines(draw.Truncate(brief.Reveal(echo, nil), w-2), w, false)
+		}
 		rows := typedLines(s.Text, w, t.focused)
 		if !s.isFirst && !t.expandAll {
 			return rows

@@ -47,11 +47,11 @@ type worker struct {
 	wake, finished chan struct{}
 	commandsDone   sync.WaitGroup
 	historyFailed  sync.Once
-	sequence       *Sequence // of the running input; only the goroutine of Serve uses it
 
 	mu       sync.Mutex
 	queue    []job
-	running  string // the label of the running job
+	request  Request // of the running input, if any; only the goroutine of Serve changes it
+	running  string  // the label of the running job
 	stop     context.CancelFunc
 	commands []*command
 	printing *command // the command that last added to the transcript
@@ -258,12 +258,16 @@ func (w *worker) addInput(run func(context.Context, Console) (live.Outcome, erro
 // startCommand runs a command of a real cluster beside any others that are not of its sequence.
 func (w *worker) startCommand(j *live.Job) {
 	ctx, cancel := context.WithCancel(w.ctx)
-	running := &command{j.Text, cancel}
+	request := w.request
+	running := &command{cmp.Or(request.Echo, j.Text), cancel}
 	w.locked(func() { w.commands, w.printing = append(w.commands, running), running })
 	holds := j.Holds()
-	w.commandsDone.Go(w.sequence.add(ctx, func() {
+	w.commandsDone.Go(request.Sequence.add(ctx, func() {
 		defer cancel()
-		j.Run(ctx, func(o live.Output) { w.printFor(running, o) })
+		j.Run(ctx, func(o live.Output) {
+			request.observe(o)
+			w.printFor(running, o)
+		})
 		if holds {
 			w.addInput(func(ctx context.Context, c Console) (live.Outcome, error) { return c.Resume(ctx, j) })
 		}
@@ -274,8 +278,14 @@ func (w *worker) startCommand(j *live.Job) {
 
 // print adds the output of the console.
 func (w *worker) print(o live.Output) {
-	w.locked(func() { w.printing = nil })
-	w.transcript.add(o)
+	var request Request
+	w.locked(func() { w.printing, request = nil, w.request })
+	request.observe(o)
+	item := &transcriptItem{Output: o}
+	if o.Kind == live.Input && strings.HasSuffix(request.Text, o.Text) {
+		item.echo = request.Echo
+	}
+	w.transcript.addItem(item)
 }
 
 // printFor adds the output of a command, and names the command if another one has printed in between.

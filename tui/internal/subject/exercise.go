@@ -54,7 +54,7 @@ func NewExercise(w *Workshop, item int, d *Display) *Exercise {
 		base:     newBase(e.Title, Prompt{Source{file, e.Prompt}, w.Folder.Dir, commands}),
 		Exercise: e, Item: item, Attempt: w.Attempt(e), workshop: w, display: d,
 	}
-	if app.RunsIn(e) {
+	if e.App() != "" {
 		x.App = &app.View{Exercise: e.ID}
 	}
 	x.FollowFiles()
