@@ -51,8 +51,8 @@ func (s *exerciseScreen) continueEnding() tea.Cmd {
 	})
 }
 
-// followEnding keeps the step up to date. There is none from a key press until its command has ended and the cluster has
-// been observed again, so a second key press does nothing.
+// followEnding keeps the step up to date. There is none from a key press until its command has ended and the cluster
+// has been observed again, so a second key press does nothing.
 func (s *exerciseScreen) followEnding() tea.Cmd {
 	d := &s.ending
 	if d.running != "" && !s.prompt.live.pane.MayBeRunning(d.running) {

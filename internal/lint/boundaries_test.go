@@ -32,7 +32,7 @@ var tuiLayers = []string{
 	"tui/internal/course", "tui/internal/valueview", "tui/internal/stepper", "tui/internal/inspector",
 	"tui/internal/runview", "tui/internal/prompt", "tui/internal/app", "tui/internal/pane",
 	"tui/internal/costview", "tui/internal/verdictview", "tui/internal/tour", "tui/internal/subject",
-	"tui/internal/clusterview", "tui/internal/classview", "tui/internal/plain", "tui",
+	"tui/internal/clusterview", "tui/internal/classview", "tui/internal/ending", "tui/internal/plain", "tui",
 }
 
 // importGraph maps each package's directory to the imports of its non-test files.
