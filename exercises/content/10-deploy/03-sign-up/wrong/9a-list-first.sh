@@ -1,2 +1,0 @@
-# finding: nameless-profile
-ramaworkshop append TodoAppModule '*listDepot' 'CreateList{NewUUID(), "alice", "Trip"}'
