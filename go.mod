@@ -45,7 +45,7 @@ require (
 	golang.org/x/mod v0.42.0 // edits go.mod and go.work files
 	golang.org/x/sys v0.49.0 // system calls for job control, shared memory and file descriptors
 	golang.org/x/text v0.43.0 // decodes the text encodings that editors and shells write
-	golang.org/x/tools v0.52.0 // reads the export data with which programs are type-checked
+	golang.org/x/tools v0.52.0 // reads the export data with which programs are type-checked; edits the imports of merged files
 	google.golang.org/genproto v0.0.0-20240213162025-012b6fc9bca9 // not compiled: see internal/lint/pinned.go
 	google.golang.org/grpc v1.85.0 // RPCs and streams between a cluster's processes
 	mvdan.cc/sh/v3 v3.14.1 // splits the command in EDITOR into words

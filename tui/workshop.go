@@ -112,7 +112,7 @@ func (w *workshopUI) handle(ev grading.Event) (cmd tea.Cmd) {
 	switch {
 	case ev.Kind == grading.Saved && !ev.Same:
 		u.notice = ""
-	case ev.Kind == grading.Replaced:
+	case ev.Kind == grading.Replaced, ev.Note != "":
 		u.notice = ev.Note
 	case ev.Kind == grading.Started:
 		cmd = w.countSeconds(a)

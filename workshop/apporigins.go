@@ -7,54 +7,92 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/workshop/internal/handlers"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
 
-// Origins returns a Markdown sentence on whose handlers the file has, for each exercise that continues or launches the
-// to-do app. It compares the current files with the stored answers that passed, so it also holds after an undo.
+// appSources is the parsed record of an exercise of the app. answer and base are nil unless it is passed.
+type appSources struct {
+	*exercises.Exercise
+	file, answer, base *merge.Source
+}
+
+// Origins returns Markdown sentences on whose handlers the file has and on the changes that it lacks, for each exercise
+// that continues or launches the to-do app. It compares the current files with the stored answers that passed, so it
+// also holds after an undo.
 func (f *Folder) Origins() map[string]string {
-	if f.Catalog != exercises.All() {
-		return nil
+	origins, passes := map[string]string{}, f.appPasses()
+	var gaps map[string]appGaps
+	f.readState(gapsFile, &gaps)
+	var chain []appSources
+	var launched string
+	for _, e := range f.appChain() {
+		parse := func(role string, p program) *merge.Source { return f.parsed.Parse(role+e.ID, p.files()...) }
+		own, _ := f.program(e) // grading reports a file that cannot be read or parsed
+		s, start := appSources{Exercise: e, file: parse("file ", own)}, parse("start ", f.start(e))
+		if pass, ok := passes[e.ID]; ok {
+			s.answer, s.base = parse("answer ", programOf(pass.Answer.Files)), parse("built on ", programOf(pass.Answer.Base))
+		}
+		earlier := chain
+		if chain = append(chain, s); len(earlier) == 0 {
+			continue
+		}
+		late := slices.DeleteFunc(merge.Changes(parse("base ", f.base(e, own)), start), func(label string) bool {
+			return s.file == nil || s.file.Code(label) == start.Code(label)
+		})
+		missing := f.describeMissing(s.file, earlier, slices.Concat(late, gaps[e.ID].Labels))
+		if missing != "" && len(gaps[e.ID].Labels) == 0 {
+			missing += " A reset of `" + e.ID + "` does that too, but removes your other changes to its file."
+		}
+		if ids := gaps[e.ID].BuiltIn; s.answer == nil && len(ids) > 0 {
+			missing += fmt.Sprintf(" The course's code for `%s` could not be merged with yours in full. It is in "+
+				"`.ramaworkshop/%s`.", strings.Join(ids, "`, `"), builtInFile(e))
+		}
+		subject := "The earlier handlers in this file"
+		if extendsApp(e) {
+			subject = "The handlers in this file"
+		}
+		origins[e.ID] = strings.TrimSpace(f.describeHandlers(subject, chain, len(earlier), start) + missing)
+		if e.Handler != "" {
+			subject = "The handlers in `" + filepath.ToSlash(filepath.Dir(f.Rel(e))) + "`"
+			launched = strings.TrimSpace(f.describeHandlers(subject, chain, len(chain), start) + missing)
+		}
 	}
-	passed := f.passedApps()
-	describe := func(subject, id string, count int) string {
-		e := f.Catalog.Find(id)
-		p, _ := f.program(e) // grading reports a file that cannot be read or parsed
-		s := f.parsed.Parse(id, p.files()...)
-		return describeHandlers(subject, s, e, count, passed) + f.adviseOnLateHandlers(s, e, passed[:count])
-	}
-	launched := filepath.ToSlash(filepath.Dir(f.Rel(f.Catalog.Find(finishedApp))))
-	origins := map[string]string{
-		analyticsApp:     describe("The handlers in this file", analyticsApp, len(appHandlers)),
-		"launch-the-app": describe("The handlers in `"+launched+"`", finishedApp, len(appHandlers)),
-	}
-	for i, id := range appChain[1:] {
-		origins[id] = describe("The earlier handlers in this file", id, min(i+1, len(appHandlers)))
+	for _, e := range f.Catalog.Exercises {
+		if e.App() == exercises.LaunchesApp {
+			origins[e.ID] = launched
+		}
 	}
 	return origins
 }
 
-// describeHandlers states the origins of the first count handlers of s, the learner's files for e. It returns "" if it
-// finds none of them.
-func describeHandlers(
-	subject string, s *handlers.Source, e *exercises.Exercise, count int, passed []*handlers.Source,
-) string {
+// describeHandlers states the origins of the handlers of the first n exercises, in the file of the last exercise of
+// chain. It returns "" if it finds none of them.
+func (f *Folder) describeHandlers(subject string, chain []appSources, n int, start *merge.Source) string {
 	var origins []string
-	names := map[string][]string{}
-	for i, h := range appHandlers[:count] {
-		code, origin := s.Code(h), "edited or of unknown origin"
-		has := func(other *handlers.Source) bool { return other.Code(h) == code }
+	names, count, last := map[string][]string{}, 0, chain[len(chain)-1]
+	builtIn := f.parsed.Parse("built-in "+last.ID, program{main: last.Start}.files()...)
+	for i, e := range chain[:n] {
+		h := e.Handler
+		if h == "" {
+			break
+		}
+		count++
+		code, origin := last.file.Handler(h), "edited or of unknown origin"
+		passedWith := func(other appSources) bool { return other.answer.Handler(h) == code }
+		reference := f.parsed.Parse("solution "+e.ID, program{main: e.Solution}.files()...)
 		switch {
 		case code == "":
 			continue
-		case has(emptyApp()):
+		case !last.file.Handles(h):
 			origin = "still empty"
-		case has(referenceApp()) && !has(passed[i]):
+		case reference.Handler(h) == code && !passedWith(e):
 			origin = "from the reference solution"
-		case passed[i] != nil && slices.ContainsFunc(passed[i:], has):
+		case slices.ContainsFunc(chain[:i], passedWith), e.answer != nil && slices.ContainsFunc(chain[i:], passedWith):
 			origin = "from your own answers"
-		case has(parseMain(e.Start)): // the solution of first-update changes a handler
+		case builtIn.Handler(h) == code: // the solution of first-update changes a handler
 			origin = "from the reference solution"
+		case start.Handler(h) == code:
+			origin = "carried over from earlier exercises"
 		}
 		if names[origin] == nil {
 			origins = append(origins, origin)
@@ -72,28 +110,31 @@ func describeHandlers(
 	return fmt.Sprintf("%s are %s.", subject, strings.Join(origins, ", and "))
 }
 
-// adviseOnLateHandlers says how to bring in the passed handlers for which s, the learner's files for e, still has the
-// reference solution's. It returns "" if there are none.
-func (f *Folder) adviseOnLateHandlers(s *handlers.Source, e *exercises.Exercise, passed []*handlers.Source) string {
-	var late []string
-	resetHelps := true
-	for i, answer := range passed {
-		h := appHandlers[i]
-		own, reference := answer.Code(h), referenceApp().Code(h)
-		if own == "" || own == reference || s.Code(h) != reference || appChain[i] == e.ID {
+// describeMissing names the earlier answers that changed the code with one of the labels, if file has other code there.
+func (f *Folder) describeMissing(file *merge.Source, earlier []appSources, labels []string) string {
+	var places []string
+	named := map[string]bool{}
+	for _, e := range earlier {
+		var names []string
+		for _, label := range merge.Changes(e.base, e.answer) {
+			if code := e.answer.Code(label); slices.Contains(labels, label) && code != file.Code(label) && !named[label+code] {
+				names, named[label+code] = append(names, "`"+label+"`"), true
+			}
+		}
+		if names == nil {
 			continue
 		}
-		late = append(late, fmt.Sprintf("`%s` from the exercise `%s`", h, appChain[i]))
-		resetHelps = resetHelps && f.parsed.Parse("start of "+e.ID, f.start(e).files()...).Code(h) == own
+		path := filepath.ToSlash(filepath.Dir(f.Rel(e.Exercise)))
+		if !e.file.Equal(e.answer) {
+			path = ".ramaworkshop/history/" + e.ID
+		}
+		places = append(places, fmt.Sprintf("%s in `%s/`", strings.Join(names, ", "), path))
 	}
-	if late == nil {
+	if places == nil {
 		return ""
 	}
-	advice := " To use your own code, copy " + strings.Join(late, " and ") + "."
-	if resetHelps {
-		advice += " A reset of `" + e.ID + "` does that too, but removes your other changes to its file."
-	}
-	return advice
+	return " The file differs from your passed version of " + strings.Join(places, ", and of ") +
+		". Copy the changes that you want."
 }
 
 // WithOrigin inserts a sentence from Origins, which may be empty, below the title of a task.

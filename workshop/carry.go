@@ -1,8 +1,8 @@
 package workshop
 
 import (
-	"errors"
 	"os"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
@@ -10,7 +10,7 @@ import (
 // These directories hold start files by exercise ID. An assembled start takes precedence.
 const (
 	carriedStarts   = "starts"    // the answer that passed the exercise that this one continues
-	assembledStarts = "assembled" // the result of assembleApps, where that differs
+	assembledStarts = "assembled" // the result of MergeApp, where that differs
 )
 
 func (f *Folder) storedStart(dir, id string) (program, bool) {
@@ -23,6 +23,11 @@ func (f *Folder) storedStart(dir, id string) (program, bool) {
 
 // carry makes the files that passed e the start of the exercises that continue it.
 func (f *Folder) carry(e *exercises.Exercise, p program) error {
+	if hasApp(e) {
+		if err := f.recordPass(e, p); err != nil {
+			return err
+		}
+	}
 	for _, next := range f.Catalog.Exercises {
 		if next.Continues != e.ID {
 			continue
@@ -34,23 +39,7 @@ func (f *Folder) carry(e *exercises.Exercise, p program) error {
 			return err
 		}
 	}
-	if !hasApp(e) {
-		return nil
-	}
-	return f.carryApp()
-}
-
-// carryApp brings the start files of the to-do app up to date with the passed answers.
-func (f *Folder) carryApp() (err error) {
-	if f.Catalog != exercises.All() {
-		return nil
-	}
-	for id, p := range f.assembleApps() {
-		if e := f.Catalog.Find(id); !f.start(e).equal(p) {
-			err = errors.Join(err, f.setStart(assembledStarts, e, p))
-		}
-	}
-	return err
+	return nil
 }
 
 // setStart stores the start files of an exercise in dir. They replace the learner's files at once, unless the learner
@@ -61,20 +50,40 @@ func (f *Folder) setStart(dir string, e *exercises.Exercise, p program) error {
 		return err
 	}
 	own, err := f.replaceable(e)
-	edited := err != nil || isDangling(f.File(e)) || own.main != nil && !own.equal(f.start(e))
-	assembled := assembledStarts + "/" + e.ID
-	for _, old := range []string{dir + "/" + e.ID, assembled, assembled + ".go"} {
-		if err := os.RemoveAll(f.state(old)); err != nil {
+	start, record := f.start(e), progress.Record(e.ID)
+	base := f.base(e, own)
+	edited := err != nil || isDangling(f.File(e)) || own.main != nil && !own.isBetween(base, start)
+	if own.equal(start) { // after a crash below, the files must still count as unedited
+		if err := f.setBase(e, start.files()); err != nil {
 			return err
 		}
 	}
-	if _, err := store(f.state(dir), e.ID, p); err != nil {
-		return err
+	if dir == carriedStarts || !start.equal(p) {
+		assembled := assembledStarts + "/" + e.ID
+		for _, old := range []string{dir + "/" + e.ID, assembled, assembled + ".go"} {
+			if err := os.RemoveAll(f.state(old)); err != nil {
+				return err
+			}
+		}
+		if _, err := store(f.state(dir), e.ID, p); err != nil {
+			return err
+		}
 	}
-	record := progress.Record(e.ID)
 	passedHere := record.PassedAt != nil && record.Graded != "" // an imported pass has no files
-	if edited || passedHere || own.equal(p) {
+	if edited || passedHere || own.equal(p) || len(f.inTheWay(e, own.beside, p)) > 0 {
 		return nil
 	}
 	return f.put(e, p)
+}
+
+// isBetween reports whether p is from, to, or what a put of to leaves of from if it is interrupted.
+func (p program) isBetween(from, to program) bool {
+	for _, file := range p.files() {
+		if !slices.ContainsFunc(slices.Concat(from.files(), to.files()), file.Equal) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(from.beside, func(file exercises.File) bool {
+		return hasFile(to.beside, file.Name) && !hasFile(p.beside, file.Name)
+	})
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
-	"github.com/ramaworkshop/ramaworkshop/workshop/internal/handlers"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
 
 // Folder is a learner's folder.
@@ -35,7 +35,7 @@ type Folder struct {
 	Created bool
 
 	publisher publisher
-	parsed    handlers.Cache
+	parsed    merge.Cache
 }
 
 // DefaultDir is where the folder is when nobody says otherwise. It is ~/ramaworkshop, or ~/my-ramaworkshop if a clone
@@ -281,6 +281,9 @@ func (f *Folder) begin(e *exercises.Exercise) error {
 			return err
 		}
 	}
+	if !f.Created && start.equal(f.start(e)) {
+		return f.setBase(e, start.files())
+	}
 	return nil
 }
 
@@ -334,7 +337,7 @@ func (f *Folder) Beside(e *exercises.Exercise) ([]exercises.File, error) {
 }
 
 // Start returns what a learner begins an exercise with: its start file, or, where it continues
-// another one, the learner's own file as it passed there. For the to-do app, see assembleApps.
+// another one, the learner's own file as it passed there. For the to-do app, see CarryApp.
 func (f *Folder) Start(e *exercises.Exercise) []byte { return f.start(e).main }
 
 func (f *Folder) start(e *exercises.Exercise) program {

@@ -82,8 +82,10 @@ func (f *Folder) prune(e *exercises.Exercise, vs []string) error {
 		if slices.Contains(r.Undo, v) || slices.Contains(r.Redo, v) {
 			continue
 		}
-		if err := errors.Join(os.RemoveAll(f.version(e, v+linksSuffix)), os.RemoveAll(f.version(e, v))); err != nil {
-			return err
+		for _, suffix := range []string{linksSuffix, baseSuffix, ""} {
+			if err := os.RemoveAll(f.version(e, v+suffix)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -164,6 +166,7 @@ func (f *Folder) step(e *exercises.Exercise, now string, from, to *[]string) (pr
 	}
 	p, err := stored(f.version(e, next))
 	p.links = f.keptLinks(e, next)
+	f.readState(versionBaseFile(e, next), &p.base)
 	return p, err
 }
 
@@ -180,6 +183,9 @@ func (f *Folder) exchange(e *exercises.Exercise, choose func(r *Record, now stri
 			if now, _, err = f.keep(e, old); err == nil {
 				err = f.keepLinks(e, now, old)
 			}
+			if err == nil && hasApp(e) {
+				err = f.writeState(versionBaseFile(e, now), f.base(e, old).files())
+			}
 		}
 		if err != nil {
 			return explain(f.Dir, err)
@@ -191,6 +197,9 @@ func (f *Folder) exchange(e *exercises.Exercise, choose func(r *Record, now stri
 		})
 		if err != nil {
 			return err
+		}
+		if err := os.RemoveAll(f.state(baseFile(e))); err != nil { // a crash must not leave the base of other files
+			return explain(f.Dir, err)
 		}
 		return explain(f.Dir, f.put(e, next))
 	})

@@ -2,6 +2,7 @@ package workshop
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
 
 // program is a learner's answer to an exercise: main.go and the other files of its package.
@@ -19,6 +21,27 @@ type program struct {
 	beside []exercises.File
 	// links has the targets of the files that were symbolic links, by name. Only an undo or a redo sets it.
 	links map[string]string
+	// base has the start files on which the program was built, if they are known. Only an undo or a redo sets it.
+	base []exercises.File
+}
+
+// programOf is the inverse of program.files.
+func programOf(files []exercises.File) (p program) {
+	for _, file := range files {
+		if file.Name == "main.go" {
+			p.main = file.Text
+		} else {
+			p.beside = append(p.beside, file)
+		}
+	}
+	slices.SortFunc(p.beside, func(a, b exercises.File) int { return strings.Compare(a.Name, b.Name) })
+	return p
+}
+
+func (p program) source() *merge.Source { return merge.Parse(p.files()...) }
+
+func hasFile(files []exercises.File, name string) bool {
+	return slices.ContainsFunc(files, func(file exercises.File) bool { return file.Name == name })
 }
 
 func (p program) files() []exercises.File {
@@ -101,12 +124,33 @@ func (f *Folder) replaceable(e *exercises.Exercise) (program, error) {
 	return p, err
 }
 
+// inTheWay returns the paths that p needs and that hold something other than the files of the answer, such as a file
+// that a build constraint excludes.
+func (f *Folder) inTheWay(e *exercises.Exercise, answer []exercises.File, p program) (paths []string) {
+	for _, file := range p.beside {
+		if path := filepath.Join(filepath.Dir(f.File(e)), file.Name); !hasFile(answer, file.Name) && !absent(path) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
 // put replaces the learner's files for an exercise with p.
 func (f *Folder) put(e *exercises.Exercise, p program) error {
 	path := f.File(e)
 	old, err := exercises.Beside(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
+	}
+	for _, other := range f.inTheWay(e, old, p) {
+		backup := other + ".bak"
+		for exists(backup) {
+			backup += ".bak"
+		}
+		if err := durable.Rename(other, backup); err != nil {
+			return err
+		}
+		f.note(fmt.Sprintf("%s was renamed to %s, because the exercise needs a file of that name.", other, backup))
 	}
 	for _, file := range p.files() {
 		to := filepath.Join(filepath.Dir(path), file.Name)
@@ -118,14 +162,19 @@ func (f *Folder) put(e *exercises.Exercise, p program) error {
 		}
 	}
 	for _, file := range old {
-		if !slices.ContainsFunc(p.beside, func(new exercises.File) bool { return new.Name == file.Name }) {
+		if !hasFile(p.beside, file.Name) {
 			if err := os.Remove(filepath.Join(filepath.Dir(path), file.Name)); err != nil {
 				return err
 			}
 		}
 	}
 	if isDangling(path) { // it led to one of the removed files
-		return writeFile(path, p.main)
+		if err := writeFile(path, p.main); err != nil {
+			return err
+		}
 	}
-	return nil
+	if p.equal(f.start(e)) {
+		p.base = p.files()
+	}
+	return f.setBase(e, p.base)
 }

@@ -23,11 +23,6 @@ func (f *Folder) setSkipped(skip, reopen []*exercises.Exercise) error {
 		for _, e := range reopen {
 			p.Record(e.ID).Skipped = false
 		}
-		if slices.ContainsFunc(skip, hasApp) { // earlier releases carried a pass only to the next exercise
-			if err := f.skipUnwritable("Your handlers were not copied to later exercises", f.carryApp()); err != nil {
-				return err
-			}
-		}
 		return f.save(p)
 	})
 }

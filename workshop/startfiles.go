@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -88,7 +89,7 @@ func (f *Folder) refreshLocked() error {
 			`the new start file, run "ramaworkshop reset %s". You can reverse the reset with the "undo" `+
 			"command.", strings.Join(edited, ", "), edited[0]))
 	}
-	if err := f.carryApp(); err != nil {
+	if err := os.RemoveAll(f.state(gapsFile)); err != nil { // CarryApp merges the new start files
 		return err
 	}
 	b, _ := json.Marshal(known) // plain fields cannot fail to encode

@@ -1,40 +1,22 @@
 package workshop
 
 import (
+	"context"
+	"errors"
+	"maps"
+	"reflect"
 	"slices"
-	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/workshop/internal/handlers"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
-
-// appChain lists the built-in exercises that pass the to-do app on, each to the next. The first ones write appHandlers.
-var (
-	appChain = []string{
-		"create-user", "edit-profile-field", "create-list", "share-list", "add-todo", "edit-todo", "move-todo",
-		"delete-todo", finishedApp, "first-update", "places",
-	}
-	appHandlers = []string{
-		"CreateUser", "EditProfileField", "CreateList", "ShareList", "AddTodo", "EditTodo", "MoveTodo", "DeleteTodo",
-		"RemoveList",
-	}
-)
-
-const (
-	finishedApp  = "remove-list"
-	analyticsApp = "analytics" // has its own start file, which receives the learner's handlers
-)
-
-var (
-	emptyApp     = sync.OnceValue(func() *handlers.Source { return parseMain(exercises.All().Find(appChain[0]).Start) })
-	referenceApp = sync.OnceValue(func() *handlers.Source { return parseMain(exercises.All().Find(finishedApp).Solution) })
-)
-
-func parseMain(text []byte) *handlers.Source { return handlers.Parse(program{main: text}.files()...) }
 
 // hasApp reports whether an exercise's file is the to-do app.
-func hasApp(e *exercises.Exercise) bool {
-	return !e.ThirdParty && (e.ID == analyticsApp || slices.Contains(appChain, e.ID))
+func hasApp(e *exercises.Exercise) bool { return e.App() == exercises.EditsApp }
+
+// appChain returns the exercises that pass the to-do app on, each to the next. The first ones write its handlers.
+func (f *Folder) appChain() []*exercises.Exercise {
+	return slices.DeleteFunc(slices.Clone(f.Catalog.Exercises), func(e *exercises.Exercise) bool { return !hasApp(e) })
 }
 
 // Seeds reports whether a pass of e can change the start files of another exercise.
@@ -43,59 +25,169 @@ func Seeds(e, other *exercises.Exercise) bool {
 }
 
 // IsSeeded reports whether a pass of another exercise can change the start files of e.
-func IsSeeded(e *exercises.Exercise) bool {
-	return e.Continues != "" || hasApp(e) && e.ID == analyticsApp
+func IsSeeded(e *exercises.Exercise) bool { return e.Continues != "" || extendsApp(e) }
+
+// extendsApp reports whether an exercise has its own start file, which adds to the preceding solution. Later exercises
+// get that addition only if the exercise is passed.
+func extendsApp(e *exercises.Exercise) bool { return hasApp(e) && e.Continues == "" && e.Handler == "" }
+
+// NotCarried is the format of the notice for an error of CarryApp.
+const NotCarried = "Your app was not carried over to all later exercises: %v. The next start of ramaworkshop retries it."
+
+// CarryApp brings the start files of the to-do app up to date with the passed answers, unless they are. Call it after
+// Open, and after reporting a pass. g checks that each merged app launches.
+func (f *Folder) CarryApp(ctx context.Context, g exercises.Grader) error {
+	install, err := f.MergeApp(ctx, g)
+	if install == nil {
+		return err
+	}
+	return install()
 }
 
-// passedApps returns the stored answer that passed each exercise of appChain but the last, or nil where there is none.
-func (f *Folder) passedApps() []*handlers.Source {
-	passed := make([]*handlers.Source, len(appChain)-1)
-	for i, next := range appChain[1:] {
-		if p, ok := f.storedStart(carriedStarts, next); ok {
-			passed[i] = f.parsed.Parse("carried to "+next, p.files()...)
+// MergeApp is the slow part of CarryApp. It only reads the folder, and may run concurrently with other methods. The
+// result writes the files, and is nil if there is nothing to do.
+func (f *Folder) MergeApp(ctx context.Context, g exercises.Grader) (install func() error, err error) {
+	if exists(f.state(gapsFile)) || isReadOnly(f.state("history")) {
+		return nil, nil
+	}
+	chain, recorded := f.appChain(), f.appPasses()
+	passes := maps.Clone(recorded)
+	for _, e := range chain {
+		if _, ok := passes[e.ID]; !ok && extendsApp(e) {
+			err = errors.Join(err, f.recoverPass(ctx, g, e, passes))
 		}
 	}
-	return passed
+	if err != nil || len(passes) == 0 {
+		return nil, err
+	}
+	m := &appMerger{ctx: ctx, grader: g, app: program{main: chain[0].Start}}
+	starts, gaps, rebased := map[string]program{}, map[string]appGaps{}, map[string]appPass{}
+	for i, e := range chain {
+		before := *m
+		if extendsApp(e) {
+			m.addBuiltIn(e, chain[i-1].Solution, e.Start)
+		}
+		starts[e.ID], gaps[e.ID] = m.app, m.gaps
+		switch pass, ok := passes[e.ID]; {
+		case i == len(chain)-1:
+		case ok:
+			rebased[e.ID] = m.addAnswer(e, pass)
+		case extendsApp(e):
+			m.app, m.gaps, m.incomplete = before.app, before.gaps, before.incomplete
+		default:
+			m.addBuiltIn(e, e.Start, e.Solution)
+		}
+		if m.err != nil {
+			return nil, m.err
+		}
+	}
+	write := func() (err error) {
+		if !reflect.DeepEqual(recorded, f.appPasses()) { // whoever stored the newer pass carries it
+			return nil
+		}
+		for _, e := range chain[1:] {
+			err = errors.Join(err, f.setStart(assembledStarts, e, starts[e.ID]))
+			if pass, ok := rebased[e.ID]; ok {
+				err = errors.Join(err, f.writeState(passFile(e), pass))
+			}
+			if len(gaps[e.ID].BuiltIn) > 0 {
+				err = errors.Join(err, writeChanged(f.state(builtInFile(e)), e.Start))
+			}
+		}
+		if err := f.skipUnwritable("Your app was not copied to all later exercises", err); err != nil {
+			return err
+		}
+		return f.writeState(gapsFile, gaps)
+	}
+	return func() error { return f.locked(write) }, nil
 }
 
-// assembleApps returns the start files of the exercises that follow a passed one, by ID. Each has the closest passed
-// answer before it, with the reference solution's handlers for the exercises in between.
-func (f *Folder) assembleApps() map[string]program {
-	starts, reference := map[string]program{}, referenceApp()
-	set := func(id string, s *handlers.Source) { starts[id] = program{main: s.Files[0].Text, beside: s.Files[1:]} }
-	var app *handlers.Source
-	// withOwn replaces the reference solution's handlers, among the first n of s, with those of app.
-	withOwn := func(s *handlers.Source, n int) *handlers.Source {
-		for _, h := range appHandlers[:n] {
-			if s.Code(h) == reference.Code(h) {
-				s = s.With(h, app, reference)
-			}
-		}
-		return s
-	}
-	for i, passed := range f.passedApps() {
-		switch {
-		case passed != nil: // the learner may have returned to an earlier exercise since
-			app = withOwn(passed, min(i, len(appHandlers)))
-		case app == nil:
-			continue
-		case i < len(appHandlers):
-			h := appHandlers[i]
-			app = app.With(h, reference, reference)
-			if app.Code(h) == reference.Code(h) {
-				break
-			}
-			// The learner's file has no place for the handler.
-			rebuilt := withOwn(parseMain(f.Catalog.Find(appChain[i+1]).Start), i)
-			isLost := func(earlier string) bool { return rebuilt.Code(earlier) != app.Code(earlier) }
-			if !slices.ContainsFunc(appHandlers[:i], isLost) {
-				app = rebuilt
-			}
-		}
-		set(appChain[i+1], app)
-		if appChain[i] == finishedApp {
-			set(analyticsApp, withOwn(parseMain(f.Catalog.Find(analyticsApp).Start), len(appHandlers)))
-		}
-	}
-	return starts
+// appMerger takes the learner's app through the exercises.
+type appMerger struct {
+	ctx    context.Context
+	grader exercises.Grader
+	err    error // of the grader
+
+	app        program
+	gaps       appGaps
+	incomplete bool // app lacks an entire built-in change
 }
+
+// addBuiltIn applies the change between two of the course's files.
+func (m *appMerger) addBuiltIn(e *exercises.Exercise, from, to []byte) {
+	base, theirs := program{main: from}, program{main: to}
+	if m.app.equal(base) {
+		m.app = theirs
+		return
+	}
+	app, conflicts, ok := m.merge(base.source(), m.app, theirs)
+	if e.Handler != "" && !app.source().Handles(e.Handler) {
+		// The learner may have deleted something that the handler needs. An empty base restores all deleted parts.
+		app, _, _ = m.merge(merge.Parse(), m.app, theirs)
+		conflicts, ok = nil, app.source().Handles(e.Handler)
+	}
+	if ok {
+		m.app = app
+	}
+	if !ok || len(conflicts) > 0 {
+		m.gaps.BuiltIn = append(slices.Clip(m.gaps.BuiltIn), e.ID)
+		m.incomplete = m.incomplete || !ok && (e.Handler != "" || extendsApp(e))
+	}
+}
+
+// addAnswer continues with a passed answer, and applies the changes that its start files have had since. It returns
+// the pass with the result.
+func (m *appMerger) addAnswer(e *exercises.Exercise, pass appPass) appPass {
+	base, app := programOf(pass.Merged.Base).source(), programOf(pass.Merged.Files)
+	var conflicts []string
+	ok := false
+	if !m.incomplete { // the merge would remove the built-in change from the answer
+		app, conflicts, ok = m.merge(base, app, m.app)
+	}
+	if !ok {
+		conflicts = merge.Changes(base, m.app.source())
+	} else if len(conflicts) == 0 {
+		pass.Merged = appVersion{Base: m.app.files(), Files: app.files()}
+	}
+	if m.incomplete || app.equal(programOf(pass.Answer.Files)) { // the app has passed as it is
+		m.gaps.BuiltIn = nil
+	}
+	m.gaps.BuiltIn = slices.DeleteFunc(slices.Clone(m.gaps.BuiltIn), func(id string) bool { return id == e.ID })
+	m.app, m.gaps.Labels, m.incomplete = app, slices.Concat(m.gaps.Labels, conflicts), false
+	return pass
+}
+
+// merge returns ours and false if the merged app does not launch.
+func (m *appMerger) merge(base *merge.Source, ours, theirs program) (app program, conflicts []string, ok bool) {
+	own, other := ours.source(), theirs.source()
+	if base.Equal(other) {
+		return ours, nil, true
+	}
+	merged, conflicts := merge.Merge(base, own, other)
+	if merged == nil {
+		return ours, nil, false
+	} else if merged.Equal(own) {
+		return ours, conflicts, true
+	}
+	app = programOf(merged.Files)
+	v, err := m.grader.Grade(m.ctx, launchCheck, app.main, exercises.Options{Beside: app.beside})
+	if err != nil || v.Status != Passed {
+		m.err = errors.Join(m.err, err)
+		return ours, nil, false
+	}
+	return app, conflicts, true
+}
+
+var launchCheck = &exercises.Exercise{ID: "launch", Grader: []byte(`package main
+
+import (
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+func Grade(t *grade.T) {
+	t.Check("the app launches", func(k *grade.C) {
+		k.NoError(t.Cluster().Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
+	})
+}
+`)}

@@ -109,6 +109,7 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 		fmt.Fprintln(w, "You have passed or skipped every exercise. Use --all to grade them again.")
 		return nil
 	}
+	defer carryApp(cmd, folder)
 	vs := []*exercises.Verdict{}
 	worst := 0
 	var unrecorded error

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -45,7 +46,17 @@ func (f *flags) open(cmd *cobra.Command, args ...string) (*workshop.Folder, erro
 		fmt.Fprintf(w, "Created the workshop folder %s.\n", folder.Dir)
 	}
 	folder.Tell(func(note string) { fmt.Fprintln(w, note) })
+	carryApp(cmd, folder)
 	return folder, nil
+}
+
+// carryApp finishes carrying the to-do app to the later exercises. A failure does not stop the command.
+func carryApp(cmd *cobra.Command, folder *workshop.Folder) {
+	g := program.NewGrader()
+	defer g.Close()
+	if err := folder.CarryApp(cmd.Context(), g); err != nil && cmd.Context().Err() == nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), workshop.NotCarried+"\n", err)
+	}
 }
 
 // course returns the course of the workshop folder, or the built-in course if there is no folder.

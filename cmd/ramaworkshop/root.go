@@ -63,6 +63,8 @@ func newRoot() *cobra.Command {
 			}
 			f.opened = folder
 			folder.Publish()
+			carryApp(cmd, folder)
+			defer carryApp(cmd, folder) // quitting cancels the merge of the last pass
 			g := program.NewGrader()
 			defer g.Close()
 			defer reportRunningNodes(cmd.OutOrStdout(), folder.Dir)

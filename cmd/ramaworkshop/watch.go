@@ -69,6 +69,8 @@ func watch(
 			} else if ev.Kind == grading.Verdict {
 				line.clear()
 				printResult(w, folder, ev, plainly)
+			} else if ev.Note != "" {
+				fmt.Fprintln(w, ev.Note)
 			}
 		}
 	}

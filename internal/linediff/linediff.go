@@ -1,4 +1,4 @@
-// Package linediff compares two texts line by line.
+// Package linediff compares and merges texts line by line.
 package linediff
 
 // Edit is a line of a difference: kept (' '), only in the first text ('-') or only in the second

@@ -28,6 +28,7 @@ func TestAssembledApps(t *testing.T) {
 	}
 	dir := unpackArchive(t, "ninth/workshop") + "/workshop"
 	f, p := openWorkshop(t, dir)
+	check(f.CarryApp(t.Context(), grader(t)))
 	for id, want := range map[string]grade.Status{
 		"create-user": workshop.Passed, "edit-profile-field": workshop.Skipped, "create-list": workshop.Passed,
 		"share-list": workshop.NotStarted, "remove-list": workshop.NotStarted, "analytics": workshop.NotStarted,
@@ -97,6 +98,7 @@ func TestAssembledApps(t *testing.T) {
 	main = []byte(strings.ReplaceAll(string(main), `HashPartition("*toUsername")`, `HashPartition("*to" + "Username")`))
 	check(os.WriteFile(f.File(next), main, 0o644))
 	check(f.Graded(next, main, workshop.Passed, beside...))
+	check(f.CarryApp(t.Context(), grader(t)))
 	has("remove-list", createUser, secondFile, createList, `"*to" + "Username"`)
 	has("edit-todo", draft)
 }

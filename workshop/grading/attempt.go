@@ -6,7 +6,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // attempt is the session's record of one exercise. Session.mu guards it.
@@ -132,11 +131,8 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	passed, same := r.Status() == grade.Passed, r.sameVerdict(a.Result)
-	for _, next := range s.Folder.Catalog.Exercises {
-		if passed && workshop.Seeds(a.exercise, next) && !s.Folder.Changed(next) {
-			seeded := s.attempt(next)
-			seeded.answered, seeded.accessed = false, time.Now() // the watcher may have seen only a part of the copy
-		}
+	if passed {
+		s.markSeeded(a.exercise)
 	}
 	a.Grading, a.Search, a.Result, a.Cost = false, "", r, nil
 	if r.Verdict != nil {
@@ -144,6 +140,9 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 	}
 	a.Measuring = s.Interactive && passed && a.exercise.Workload != nil && a.Cost == nil
 	s.emit(a, Event{Kind: Verdict, Same: same, Progress: progress})
+	if passed && a.exercise.App() == exercises.EditsApp {
+		s.carry(a)
+	}
 	if a.stale && !passed {
 		s.start(a, a.Files, ByCluster)
 	} else if a.Measuring {

@@ -20,6 +20,7 @@ const (
 	Searching                  // State.Search has changed
 	Verdict                    // State.Result has changed, and is stored
 	Cost                       // the measurement of a passed answer has ended
+	Carried                    // a passed app was merged into the later exercises
 )
 
 // Cause is the reason for a grading.
@@ -56,9 +57,9 @@ type Event struct {
 	// Same is set in a Saved event if the session had already read this version, so that no grading follows. It is set in
 	// a Verdict event if the status and the checks equal those of the previous verdict.
 	Same bool
-	// Progress is the folder's progress after a Verdict or Replaced event of an interactive session, or else nil.
+	// Progress is the folder's progress after a Verdict, Replaced or Carried event of an interactive session, or else nil.
 	Progress *Progress
-	Note     string // in a Replaced event, the text that the change returned
+	Note     string // in a Replaced event, the text that the change returned; in a Carried event, any error
 }
 
 // Redundant reports whether the event is a verdict that nobody asked for and that says nothing new.

@@ -48,6 +48,8 @@ type Session struct {
 	open        *exercises.Exercise
 	watch       *watch             // nil unless the folder is watched
 	stopPolling context.CancelFunc // nil unless the cluster is polled
+
+	stopCarrying context.CancelFunc // nil until an app has passed
 }
 
 // NewSession returns a session that works until ctx ends or Close is called.

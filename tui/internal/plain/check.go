@@ -68,6 +68,10 @@ func (p *workshopMode) sayEvent(ev grading.Event) {
 		}
 	case grading.Verdict:
 		p.graded(ev, a)
+	case grading.Carried:
+		if p.take(ev.Progress); ev.Note != "" {
+			p.say("%s", ev.Note)
+		}
 	case grading.Cost:
 		if ev.Cost != nil {
 			p.announce(ev.Exercise)

@@ -1,0 +1,201 @@
+package released
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/apptest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+// solution returns the reference solution of an exercise, with pairs of old and new text replaced.
+func (l *appLearner) solution(i int, oldnew ...string) string {
+	return strings.NewReplacer(oldnew...).Replace(string(l.chain[i].Solution))
+}
+
+func (l *appLearner) has(i int, want bool, text string) {
+	l.Helper()
+	if strings.Contains(l.all(i), text) != want {
+		l.Fatalf("%s has %s: got %t\n%s", l.chain[i].ID, text, !want, l.all(i))
+	}
+}
+
+func (l *appLearner) says(id, pattern string) {
+	l.Helper()
+	if got := l.folder.Origins()[id]; !regexp.MustCompile(pattern).MatchString(got) {
+		l.Errorf("%s says %q, want %q", id, got, pattern)
+	}
+}
+
+func helperFile(code string) exercises.File {
+	return exercises.File{Name: "util.go", Text: []byte("package main\n\n" + code + "\n")}
+}
+
+func TestOtherAppsReachFirstUpdate(t *testing.T) {
+	suite.OnlyMedium(t)
+	for _, app := range apptest.All(t) {
+		for _, last := range suite.Size([]int{4}, []int{0, 1, 2, 3, 4, 5, 6, 7, removeList}) {
+			l := newAppLearner(t, "new")
+			l.Log(app.Name, "up to", l.chain[last].ID)
+			l.pass(last, l.upTo(last, app), app.Beside...)
+			l.has(firstUpdate, false, "$$telemetry")
+			l.pass(analytics, apptest.SolveAnalytics(l.main(analytics)))
+			l.mustPass(firstUpdate, l.chain[analytics])
+			l.mustPass(firstUpdate, l.chain[removeList])
+			for line := range strings.Lines(l.upTo(last, app)) {
+				if !strings.Contains(line, "On(") {
+					l.has(places, true, line)
+				}
+			}
+		}
+	}
+}
+
+func TestRightAnswersReachAnalytics(t *testing.T) {
+	suite.OnlyLong(t)
+	for i, e := range newAppLearner(t, "new").chain[:analytics] {
+		for _, answer := range e.Right() {
+			t.Run(e.ID+"/"+answer.Name, func(t *testing.T) {
+				l := newAppLearner(t, "new")
+				l.pass(i, string(answer.Text))
+				l.pass(analytics, apptest.SolveAnalytics(l.main(analytics)))
+				l.mustPass(firstUpdate, l.chain[analytics])
+				l.mustPass(firstUpdate, e)
+				l.says("first-update", `^[^.]*\.$`)
+			})
+		}
+	}
+}
+
+func TestSkippedHandlersAreSupplied(t *testing.T) {
+	suite.OnlyMedium(t)
+	for name, edit := range map[string][2]string{
+		"no clause":         {`\t\tOn\(RemoveList\{\}.*\n`, ""},
+		"no type":           {`(?s)\t\tOn\(RemoveList\{\}.*?\n|RemoveList struct \{.*?\}|RemoveList\{\w.*?\},`, ""},
+		"renamed parameter": {`topologies`, "ts"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newAppLearner(t, "new")
+			l.pass(7, regexp.MustCompile(edit[0]).ReplaceAllString(l.solution(7, "*since", "*mine"), edit[1]))
+			for _, text := range []string{"*mine", "*left", "$$telemetry"} {
+				l.has(analytics, true, text)
+			}
+			l.mustLaunch(analytics)
+		})
+	}
+}
+
+func TestDeletedLineStaysDeleted(t *testing.T) {
+	l := newAppLearner(t, "new")
+	l.pass(7, l.solution(7, "AckReturn(", `ops.Println("DEBUG"),`+"\nAckReturn("))
+	l.has(places, true, "DEBUG")
+	l.pass(removeList, l.solution(removeList))
+	l.has(places, false, "DEBUG")
+}
+
+func TestMergeThatDoesNotLaunch(t *testing.T) {
+	l := newAppLearner(t, "new")
+	l.pass(removeList, l.solution(removeList, "AckReturn(", `ops.Println("*since"),`+"\nAckReturn("))
+	l.pass(7, l.solution(7, "*size", "*count"))
+	l.pass(7, l.solution(7, "*size", "*count", "*since", "*mine"))
+	l.mustLaunch(firstUpdate)
+	l.has(firstUpdate, true, "*count")
+	l.has(firstUpdate, false, "*mine")
+	l.says("first-update", "version of `CreateUser` in `06-todo-app/delete-todo/`. Copy the changes that you want.$")
+}
+
+func TestBuiltInChangeThatDoesNotLaunch(t *testing.T) {
+	l := newAppLearner(t, "new")
+	l.pass(removeList, l.solution(removeList, `"*listDepot"`, `"*lists"`))
+	l.mustLaunch(analytics)
+	l.says("analytics", "code for `analytics` could not be merged .* `.ramaworkshop/app/analytics.go`")
+	_, err := os.Stat(filepath.Join(l.folder.Dir, ".ramaworkshop/app/analytics.go"))
+	l.must(err)
+}
+
+func TestTaskNamesALateChange(t *testing.T) {
+	l := newAppLearner(t, "new")
+	l.says("places", `are from the reference solution\.$`)
+	l.says("launch-the-app", "still empty .`RemoveList`")
+	l.write(removeList, l.solution(removeList))
+	l.pass(7, l.solution(7, "Completed bool", "Completed bool\nDue string"))
+	const late = "`TodoItem` in `06-todo-app/delete-todo/`.* A reset of `remove-list`"
+	l.says("launch-the-app", late)
+	l.must(l.folder.Reset(l.chain[removeList]))
+	l.says("remove-list", `^[^.]*\.$`)
+	l.must(l.folder.Undo(l.chain[removeList]))
+	l.says("remove-list", late)
+	l.pass(removeList, l.main(removeList))
+	l.has(firstUpdate, true, "Due ")
+}
+
+func TestPassedStartFileIsKept(t *testing.T) {
+	l := newAppLearner(t, "new")
+	l.record(0, l.solution(1)+"// mine\n")
+	l.record(1, l.main(1))
+	l.pass(0, l.solution(0))
+	l.has(1, true, "// mine")
+	l.mustPass(2, l.chain[1])
+}
+
+func TestIgnoredFileIsKept(t *testing.T) {
+	const draft = "//go:build ignore\n\npackage main // my draft\n"
+	l := newAppLearner(t, "new")
+	isIn := func(name string) {
+		if text, err := os.ReadFile(l.path(analytics, name)); string(text) != draft {
+			t.Errorf("%s is %q, %v", name, text, err)
+		}
+	}
+	l.must(os.WriteFile(l.path(analytics, "util.go"), []byte(draft), 0o644))
+	l.pass(removeList, l.solution(removeList), helperFile("func util() {}"))
+	isIn("util.go")
+	l.says("analytics", "`util`")
+	l.must(l.folder.Reset(l.chain[analytics]))
+	isIn("util.go.bak")
+}
+
+func TestCarryingKeepsALink(t *testing.T) {
+	l, target := newAppLearner(t, "new"), filepath.Join(t.TempDir(), "app.go")
+	l.must(os.Rename(l.path(analytics, "main.go"), target))
+	if err := os.Symlink(target, l.path(analytics, "main.go")); err != nil {
+		t.Skip(err)
+	}
+	l.pass(removeList, l.solution(removeList, "*left", "*mine"))
+	if text, err := os.ReadFile(target); !strings.Contains(string(text), "*mine") {
+		t.Errorf("the target is %q, %v", text, err)
+	}
+}
+
+// TestInterruptedCarrying takes back the last writes for one exercise, as if the process had crashed before them.
+func TestInterruptedCarrying(t *testing.T) {
+	suite.OnlyMedium(t)
+	writes := []string{
+		".ramaworkshop/assembled/analytics", "07-microbatches/analytics/main.go", "07-microbatches/analytics/util.go",
+		".ramaworkshop/app/analytics.base", ".ramaworkshop/app/gaps.json",
+	}
+	for done := range writes {
+		l, before := newAppLearner(t, "new"), t.TempDir()
+		l.pass(removeList, l.solution(removeList)+"var _ = first\n", helperFile("func first() {}"))
+		l.record(removeList, l.solution(removeList)+"var _ = second\n", helperFile("func second() {}"))
+		l.must(os.CopyFS(before, os.DirFS(l.folder.Dir)))
+		l.carry()
+		want := l.all(analytics)
+		for _, name := range writes[done:] {
+			l.must(os.RemoveAll(filepath.Join(l.folder.Dir, name)))
+			if old, err := os.ReadFile(filepath.Join(before, name)); err == nil { // the directory is removed before it is written
+				l.must(os.WriteFile(filepath.Join(l.folder.Dir, name), old, 0o644))
+			}
+		}
+		var err error
+		l.folder, err = workshop.Open(l.folder.Dir)
+		l.must(err)
+		l.carry()
+		l.has(analytics, true, want)
+		l.has(analytics, true, "func second")
+	}
+}

@@ -1,0 +1,128 @@
+package workshop
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+)
+
+// This file stores what the merges of the to-do app need.
+
+const (
+	// gapsFile holds the appGaps by exercise ID. It is missing while the start files are out of date.
+	gapsFile = "app/gaps.json"
+	// baseSuffix ends the name of a file that holds the start files on which a version was built.
+	baseSuffix = ".base"
+)
+
+func baseFile(e *exercises.Exercise) string { return "app/" + e.ID + baseSuffix }
+func passFile(e *exercises.Exercise) string { return "app/" + e.ID + ".pass" }
+
+func versionBaseFile(e *exercises.Exercise, version string) string {
+	return "history/" + e.ID + "/" + version + baseSuffix
+}
+
+// builtInFile is a copy of an exercise's built-in start file. It is written if the learner's app lacks a part of it.
+func builtInFile(e *exercises.Exercise) string { return "app/" + e.ID + ".go" }
+
+// appGaps lists the changes that could not be merged into a start file.
+type appGaps struct {
+	Labels  []string // of the learner's code; see merge.Source.Code
+	BuiltIn []string // exercise IDs
+}
+
+// appVersion is a version of the app, with the start files on which it was built.
+type appVersion struct{ Base, Files []exercises.File }
+
+// appPass is the latest pass of an exercise. Merged also has the later changes to earlier answers, so that a conflict
+// does not take back what was carried before.
+type appPass struct{ Answer, Merged appVersion }
+
+func newPass(base, answer program) appPass {
+	version := appVersion{base.files(), answer.files()}
+	return appPass{version, version}
+}
+
+func (f *Folder) readState(name string, into any) bool {
+	b, err := f.Kept(name)
+	return err == nil && json.Unmarshal(b, into) == nil
+}
+
+func (f *Folder) writeState(name string, value any) error {
+	b, _ := json.Marshal(value) // plain fields cannot fail to encode
+	return writeChanged(f.state(name), b)
+}
+
+// base returns the start files on which own, the learner's files for e, were built. Without a record, it returns the
+// built-in start file, against which none of the learner's code counts as deleted.
+func (f *Folder) base(e *exercises.Exercise, own program) program {
+	var files []exercises.File
+	if start := f.start(e); own.equal(start) || !hasApp(e) {
+		return start
+	} else if f.readState(baseFile(e), &files) {
+		return programOf(files)
+	}
+	return program{main: e.Start}
+}
+
+func (f *Folder) setBase(e *exercises.Exercise, files []exercises.File) error {
+	if !hasApp(e) || files == nil {
+		return nil
+	}
+	return f.writeState(baseFile(e), files)
+}
+
+// recordPass stores an answer for MergeApp.
+func (f *Folder) recordPass(e *exercises.Exercise, answer program) error {
+	var old appPass
+	base := f.base(e, answer)
+	if f.readState(passFile(e), &old) && answer.equal(programOf(old.Answer.Files)) &&
+		base.equal(programOf(old.Answer.Base)) {
+		return nil
+	}
+	if err := os.RemoveAll(f.state(gapsFile)); err != nil {
+		return err
+	}
+	return f.writeState(passFile(e), newPass(base, answer))
+}
+
+// appPasses returns the passes of the app's exercises by ID.
+func (f *Folder) appPasses() map[string]appPass {
+	passes := map[string]appPass{}
+	for _, e := range f.appChain() {
+		var pass appPass
+		if f.readState(passFile(e), &pass) {
+			passes[e.ID] = pass
+		}
+		// Releases up to v0.9.0 kept an answer only as the start of the next exercise.
+		answer, ok := f.storedStart(carriedStarts, e.ID)
+		if ok && e.Continues != "" && !answer.equal(programOf(passes[e.Continues].Answer.Files)) {
+			passes[e.Continues] = newPass(program{main: f.Catalog.Find(e.Continues).Start}, answer)
+		}
+	}
+	return passes
+}
+
+// recoverPass adds the latest version that passes e to passes. Releases up to v0.9.0 kept the answer to an exercise
+// that no other continues only in its history, among the failed versions.
+func (f *Folder) recoverPass(
+	ctx context.Context, g exercises.Grader, e *exercises.Exercise, passes map[string]appPass,
+) error {
+	if p, err := f.readProgress(); err != nil || p.Record(e.ID).PassedAt == nil {
+		return nil // Progress reports the error
+	}
+	versions, err := f.versions(e)
+	for _, name := range slices.Backward(versions) {
+		answer, _ := stored(f.version(e, name)) // a damaged version fails
+		if v, err := g.Grade(ctx, e, answer.main, exercises.Options{Beside: answer.beside}); err != nil {
+			return err
+		} else if v.Status == Passed {
+			passes[e.ID] = newPass(program{main: e.Start}, answer)
+			break
+		}
+	}
+	return err
+}

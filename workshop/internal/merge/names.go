@@ -1,0 +1,192 @@
+package merge
+
+import (
+	"bytes"
+	"go/ast"
+	"go/format"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ast/astutil"
+)
+
+// renameInfix joins the name of a helper and that of its user, as in cleanForAddTodo.
+const renameInfix = "For"
+
+// alignLocals applies one side's renaming of a parameter of the module function to the other versions, so that a new
+// statement fits.
+func (m *merger) alignLocals() {
+	for key := range m.base.parts {
+		b, o, t := m.base.parts[key].parameters(), m.ours.parts[key].parameters(), m.theirs.parts[key].parameters()
+		for i := range min(len(b), len(o), len(t)) {
+			name := o[i]
+			if name == b[i] {
+				name = t[i]
+			}
+			m.base = m.base.renamed(key, b[i], name)
+			m.ours = m.ours.renamed(key, o[i], name)
+			m.theirs = m.theirs.renamed(key, t[i], name)
+		}
+	}
+}
+
+// parameters returns the parameter names of the module function, if p declares a module.
+func (p *part) parameters() (names []string) {
+	if p == nil || !strings.Contains(p.code, "* Topologies ") {
+		return nil
+	}
+	for n := range ast.Preorder(p.node) {
+		if f, ok := n.(*ast.FuncType); ok {
+			for _, field := range f.Params.List {
+				names = append(names, nameOf(field))
+			}
+			break
+		}
+	}
+	return names
+}
+
+// newUses returns the package-level names that a side's part uses, and did not use in the base.
+func (m *merger) newUses(side *Source, key string) []string {
+	b := m.base.parts[key]
+	return slices.DeleteFunc(side.uses(side.parts[key]), func(name string) bool {
+		return name == key || b != nil && strings.Contains(" "+b.code, " "+name+" ")
+	})
+}
+
+// keepHelpers keeps the declarations that one side has begun to use, and the other has deleted.
+func (m *merger) keepHelpers(side, other *Source) {
+	for key := range side.parts {
+		for _, name := range m.newUses(side, key) {
+			if other.parts[name] == nil && m.base.parts[name] != nil {
+				m.base.forget(name)
+				m.keepHelpers(side, other)
+			}
+		}
+	}
+}
+
+// separateHelpers renames the helpers that their side has begun to use, if the name means something else on our side.
+func (m *merger) separateHelpers() {
+	for _, key := range slices.Sorted(maps.Keys(m.theirs.parts)) {
+		o, user := m.ours.parts[key], m.theirs.parts[key].label
+		if o != nil && !o.isEmptyHandler() && m.changedByUs(key) || !token.IsIdentifier(user) {
+			continue
+		}
+		for _, name := range m.newUses(m.theirs, key) {
+			if m.clashes(name, map[string]bool{}) {
+				words := strings.Split(user, renameInfix)
+				m.base.forget(name)
+				m.theirs = m.theirs.renamed("", name, name+renameInfix+words[len(words)-1])
+				m.separateHelpers()
+				return
+			}
+		}
+	}
+}
+
+// clashes reports whether their code cannot use our declaration of a name.
+func (m *merger) clashes(name string, seen map[string]bool) bool {
+	b, o, t := m.base.parts[name], m.ours.parts[name], m.theirs.parts[name]
+	if o == nil || seen[name] || t.separator != "" { // a struct keeps its name, because records are stored under it
+		return false
+	}
+	seen[name] = true
+	if b != nil {
+		return o.signature() != b.signature() && o.signature() != t.signature()
+	}
+	return tokens(o.head) != tokens(t.head) ||
+		slices.ContainsFunc(m.theirs.uses(t), func(used string) bool { return m.clashes(used, seen) })
+}
+
+// signature returns the parameter types of a function.
+func (p *part) signature() (list string) {
+	if f, ok := p.node.(*ast.FuncDecl); ok {
+		for _, field := range f.Type.Params.List {
+			list += strings.Repeat(types.ExprString(field.Type)+",", len(field.Names))
+		}
+	}
+	return list
+}
+
+// uses returns the package-level names in a part.
+func (s *Source) uses(p *part) []string {
+	return slices.DeleteFunc(strings.Fields(p.code), func(word string) bool {
+		return word == "_" || !token.IsIdentifier(word) || s.parts[word] == nil
+	})
+}
+
+func (s *Source) forget(key string) {
+	maps.DeleteFunc(s.parts, func(k string, p *part) bool { return k == key || p.parent == key })
+}
+
+// renamed returns s with an identifier renamed inside the part with a key.
+func (s *Source) renamed(key, from, to string) *Source {
+	if from == to || s.parts[key] == nil {
+		return s
+	}
+	files := slices.Clone(s.Files)
+	for i, file := range files {
+		shift, scope := 0, s.parts[key].node
+		ast.PreorderStack(s.parts[file.Name].node, nil, func(n ast.Node, outer []ast.Node) bool {
+			if id, ok := n.(*ast.Ident); ok && id.Name == from && (scope == nil || slices.Contains(outer, scope)) {
+				at, text := offset(id.Pos())+shift, files[i].Text
+				files[i].Text = slices.Concat(text[:at], []byte(to), text[at+len(from):])
+				shift += len(to) - len(from)
+			}
+			return true
+		})
+	}
+	return Parse(files...)
+}
+
+// tidy removes a file's unused imports, and adds those imports of the sources that it needs. It formats the file if
+// that changes an import, or if all sources are formatted.
+func tidy(text string, sources ...*Source) ([]byte, error) {
+	fset := token.NewFileSet()
+	tree, err := parser.ParseFile(fset, "", text, parser.ParseComments)
+	if err != nil {
+		return nil, err
+	}
+	candidates, reformat := slices.Clone(tree.Imports), true
+	for _, s := range sources {
+		for _, file := range s.Files {
+			candidates = append(candidates, s.parts[file.Name].node.(*ast.File).Imports...)
+			formatted, _ := format.Source(file.Text) // it was parsed before
+			reformat = reformat && bytes.Equal(formatted, file.Text)
+		}
+	}
+	seen := map[string]bool{".": true, "_": true}
+	for _, spec := range candidates {
+		name, alias := importName(spec), ""
+		if spec.Name != nil {
+			alias = name
+		}
+		switch {
+		case seen[name]:
+		case slices.ContainsFunc(tree.Unresolved, func(id *ast.Ident) bool { return id.Name == name }):
+			reformat = astutil.AddNamedImport(fset, tree, alias, nameOf(spec.Path)) || reformat
+		default:
+			reformat = astutil.DeleteNamedImport(fset, tree, alias, nameOf(spec.Path)) || reformat
+		}
+		seen[name] = true
+	}
+	if !reformat {
+		return []byte(text), nil
+	}
+	var out bytes.Buffer
+	err = format.Node(&out, fset, tree)
+	return out.Bytes(), err
+}
+
+func importName(spec *ast.ImportSpec) string {
+	if spec.Name != nil {
+		return spec.Name.Name
+	}
+	return path.Base(strings.TrimSuffix(nameOf(spec.Path), "/v2"))
+}
