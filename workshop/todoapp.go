@@ -32,7 +32,7 @@ func IsSeeded(e *exercises.Exercise) bool { return e.Continues != "" || extendsA
 func extendsApp(e *exercises.Exercise) bool { return hasApp(e) && e.Continues == "" && e.Handler == "" }
 
 // NotCarried is the format of the notice for an error of CarryApp.
-const NotCarried = "Your app was not carried over to all later exercises: %v. The next start of ramaworkshop retries it."
+const NotCarried = "Your app was not copied to all later exercises: %v. The next start of ramaworkshop retries it."
 
 // CarryApp brings the start files of the to-do app up to date with the passed answers, unless they are. Call it after
 // Open, and after reporting a pass. g checks that each merged app launches.

@@ -23,7 +23,7 @@ func SolveAnalytics(main string) string {
 
 // SolveFirstUpdate gives new users a location.
 func SolveFirstUpdate(main string) string {
-	const inMap, inPath = `"registrationID": "*`, `Path(Key("registrationID")`
+	const inMap, inPath = `"registrationID": "*`, `Path(Key("name")`
 	return strings.NewReplacer(
 		inMap, `"location": "somewhere", `+inMap,
 		inPath, `Path(Key("location"), TermVal("somewhere")),`+"\n"+inPath,

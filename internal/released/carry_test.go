@@ -4,10 +4,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/apptest"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -56,7 +58,19 @@ func TestOtherAppsReachFirstUpdate(t *testing.T) {
 	}
 }
 
-func TestRightAnswersReachAnalytics(t *testing.T) {
+// lacksOnlyACluster checks that the files of a cluster exercise pass the checks that need no cluster.
+func (l *appLearner) lacksOnlyACluster(i int) {
+	o := exercises.Options{Folder: l.folder.Dir, Timeout: suite.Patience}
+	v, err := grader(l.T).Grade(l.Context(), l.chain[i], []byte(l.main(i)), o)
+	l.must(err)
+	first := slices.IndexFunc(v.Checks, func(c grade.Check) bool { return c.Status != workshop.Passed })
+	if first < 1 || v.Checks[first].Code != "no-cluster" {
+		l.Errorf("%s: %s %+v", l.chain[i].ID, v.Reason, v.Checks[max(first, 0):])
+	}
+}
+
+// Some of the right answers have the older CreateUser, without a registration ID.
+func TestRightAnswersReachDeploy(t *testing.T) {
 	suite.OnlyLong(t)
 	for i, e := range newAppLearner(t, "new").chain[:analytics] {
 		for _, answer := range e.Right() {
@@ -67,6 +81,10 @@ func TestRightAnswersReachAnalytics(t *testing.T) {
 				l.mustPass(firstUpdate, l.chain[analytics])
 				l.mustPass(firstUpdate, e)
 				l.says("first-update", `^[^.]*\.$`)
+				l.pass(firstUpdate, apptest.SolveFirstUpdate(l.main(firstUpdate)))
+				l.lacksOnlyACluster(firstUpdate)
+				l.write(places, apptest.SolvePlaces(l.main(places)))
+				l.lacksOnlyACluster(places)
 			})
 		}
 	}

@@ -305,7 +305,9 @@ func (m *carryModel) verify() {
 // verifyOrigin checks what the task of exercise i says about the handler of exercise h.
 func (m *carryModel) verifyOrigin(i, h int, task string) {
 	name := m.chain[h].Handler
-	says := func(origin string) bool { return regexp.MustCompile(origin + `(\.| \([^)]*` + name + `)`).MatchString(task) }
+	says := func(origin string) bool {
+		return regexp.MustCompile(origin + `(\.| \([^)]*` + name + `)`).MatchString(task)
+	}
 	words := func(text string) []string {
 		whole, _ := clause(text, name)
 		return strings.Fields(strings.ReplaceAll(whole, "For"+name, "")) // a helper may have been renamed

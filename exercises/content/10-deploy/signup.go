@@ -22,12 +22,15 @@ func stillSignsUp(t *grade.T) (ok bool) {
 		t.NoError("profiles can be read", err)
 		return got
 	}
-	create := CreateUser{RegistrationID: NewUUID(), Username: "grace", Name: "Grace"}
+	create := newUser(NewUUID(), "grace", "Grace")
 	responses := L{do(create)}
 	first := read("location")
 	do(EditProfileField{Username: "grace", Field: "location", Value: "Rome"})
 	edited := read("location")
-	responses = append(responses, do(create), do(CreateUser{RegistrationID: NewUUID(), Username: "grace", Name: "Eve"}))
+	responses = append(responses, do(create), do(newUser(NewUUID(), "grace", "Eve")))
+	if grade.Field(create, "registrationID") == nil { // such an app cannot recognize a retry
+		responses[1] = nil
+	}
 	got := M{
 		"responses": responses, "name": read("name"), "location": read("location"),
 		"has a default location": first != nil, "has a creation time": read("createdAtMillis") != nil,
@@ -44,4 +47,13 @@ func stillSignsUp(t *grade.T) (ok bool) {
 		}
 	})
 	return ok
+}
+
+// newUser returns a CreateUser. In an app from an early release, that type has no registration ID.
+func newUser(registration UUIDValue, username, name string) any {
+	command := CreateUser{Username: username, Name: name}
+	if with, err := TransformIn(command, Must("registrationID"), TermVal(registration)); err == nil {
+		return with
+	}
+	return command
 }

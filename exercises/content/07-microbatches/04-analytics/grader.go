@@ -32,7 +32,7 @@ func Grade(t *grade.T) {
 			return
 		}
 		home, work, milk, eggs, bread := id(1), id(2), id(3), id(4), id(5)
-		a.users(CreateUser{id(6), "alice", "Alice"}, CreateUser{id(7), "bob", "Bob"})
+		a.users(newUser(id(6), "alice", "Alice"), newUser(id(7), "bob", "Bob"))
 		a.lists(stop, CreateList{home, "alice", "home"}, CreateList{work, "bob", "work"}, AddTodo{home, milk, "milk"},
 			AddTodo{home, eggs, "eggs"}, MoveTodo{home, eggs, 0}, AddTodo{work, bread, "bread"}, MoveTodo{home, milk, 0})
 		// Check that a second microbatch in the same minute adds to the counts.
@@ -434,4 +434,13 @@ var remedies = []grade.Advice{
 	{Code: "hop-before-invoke", Text: "Put the hop after Invoke instead."},
 	{Code: "no-whole-number", Text: "Use ops.Quot, which discards the remainder."},
 	{Code: "no-types", Text: "Nest another M in the template."},
+}
+
+// newUser returns a CreateUser. In an app from an early release, that type has no registration ID.
+func newUser(registration UUIDValue, username, name string) any {
+	command := CreateUser{Username: username, Name: name}
+	if with, err := TransformIn(command, Must("registrationID"), TermVal(registration)); err == nil {
+		return with
+	}
+	return command
 }

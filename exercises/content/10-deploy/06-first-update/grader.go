@@ -68,7 +68,7 @@ func Grade(t *grade.T) {
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
-	_, err := c.Depot(app, "*userDepot").Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "dave", Name: "Dave"})
+	_, err := c.Depot(app, "*userDepot").Append(t.Context(), newUser(NewUUID(), "dave", "Dave"))
 	t.NoError("users can sign up", err)
 	got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("dave", "location"))
 	if err != nil {
@@ -88,13 +88,13 @@ func handles(t *grade.T) bool {
 // keepsLocation checks that a second CreateUser does not reset the location that a user has set.
 func keepsLocation(t *grade.T, c *Cluster) (ok bool) {
 	users := c.Depot(app, "*userDepot")
-	create := CreateUser{RegistrationID: NewUUID(), Username: "erin", Name: "Erin"}
+	create := newUser(NewUUID(), "erin", "Erin")
 	for _, command := range []any{create, EditProfileField{Username: "erin", Field: "location", Value: "Rome"}} {
 		_, err := users.Append(t.Context(), command)
 		t.NoError("users can sign up", err)
 	}
 	t.Check("your file has the new handler", func(k *grade.C) {
-		for _, again := range []CreateUser{create, {RegistrationID: NewUUID(), Username: "erin", Name: "Mallory"}} {
+		for _, again := range []any{create, newUser(NewUUID(), "erin", "Mallory")} {
 			_, err := users.Append(t.Context(), again)
 			k.NoError(err)
 			got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("erin", "location"))

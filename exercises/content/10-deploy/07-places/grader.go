@@ -70,7 +70,7 @@ func Grade(t *grade.T) {
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
-	_, err := c.Depot(app, "*userDepot").Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "dave", Name: "Dave"})
+	_, err := c.Depot(app, "*userDepot").Append(t.Context(), newUser(NewUUID(), "dave", "Dave"))
 	if err != nil {
 		t.Diagnose("writes-a-text", "In your file, signing up now fails. The CreateUser handler still writes a string, but "+
 			`the schema requires a place, as in TermVal(M{"city": "somewhere"}).`)
@@ -97,7 +97,7 @@ func edits(t *grade.T) (ok bool) {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
 	users := c.Depot(app, "*userDepot")
-	_, err := users.Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "bob", Name: "Bob"})
+	_, err := users.Append(t.Context(), newUser(NewUUID(), "bob", "Bob"))
 	t.NoError("users can sign up", err)
 	bergen := M{"city": "Bergen", "country": "Norway"}
 	t.Check("profiles can be edited", func(k *grade.C) {
@@ -154,7 +154,7 @@ func rejectsOtherKeys(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 1}))
 	users := c.Depot(app, "*userDepot")
-	_, err := users.Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "bob", Name: "Bob"})
+	_, err := users.Append(t.Context(), newUser(NewUUID(), "bob", "Bob"))
 	t.NoError("users can sign up", err)
 	// Ignore the error. The key "cty" is misspelled on purpose, and the learner's handler may either drop that key or
 	// fail.
