@@ -22,7 +22,7 @@ type appSources struct {
 func (f *Folder) Origins() map[string]string {
 	origins, passes := map[string]string{}, f.appPasses()
 	var gaps map[string]appGaps
-	f.readState(gapsFile, &gaps)
+	readState(f, gapsFile, &gaps)
 	var chain []appSources
 	var launched string
 	for _, e := range f.appChain() {
@@ -112,6 +112,9 @@ func (f *Folder) describeHandlers(subject string, chain []appSources, n int, sta
 
 // describeMissing names the earlier answers that changed the code with one of the labels, if file has other code there.
 func (f *Folder) describeMissing(file *merge.Source, earlier []appSources, labels []string) string {
+	if len(labels) == 0 {
+		return ""
+	}
 	var places []string
 	named := map[string]bool{}
 	for _, e := range earlier {

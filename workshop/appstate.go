@@ -1,6 +1,7 @@
 package workshop
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"os"
@@ -46,9 +47,22 @@ func newPass(base, answer program) appPass {
 	return appPass{version, version}
 }
 
-func (f *Folder) readState(name string, into any) bool {
-	b, err := f.Kept(name)
-	return err == nil && json.Unmarshal(b, into) == nil
+// readState decodes a file of writeState. The result is shared, because Origins reads these files after each verdict.
+func readState[T any](f *Folder, name string, into *T) bool {
+	type entry struct {
+		text  []byte
+		value T
+	}
+	text, err := f.Kept(name)
+	if cached, ok := f.decoded.Load(name); ok && bytes.Equal(cached.(entry).text, text) {
+		*into = cached.(entry).value
+		return true
+	}
+	if err != nil || json.Unmarshal(text, into) != nil {
+		return false
+	}
+	f.decoded.Store(name, entry{text, *into})
+	return true
 }
 
 func (f *Folder) writeState(name string, value any) error {
@@ -62,7 +76,7 @@ func (f *Folder) base(e *exercises.Exercise, own program) program {
 	var files []exercises.File
 	if start := f.start(e); own.equal(start) || !hasApp(e) {
 		return start
-	} else if f.readState(baseFile(e), &files) {
+	} else if readState(f, baseFile(e), &files) {
 		return programOf(files)
 	}
 	return program{main: e.Start}
@@ -79,7 +93,7 @@ func (f *Folder) setBase(e *exercises.Exercise, files []exercises.File) error {
 func (f *Folder) recordPass(e *exercises.Exercise, answer program) error {
 	var old appPass
 	base := f.base(e, answer)
-	if f.readState(passFile(e), &old) && answer.equal(programOf(old.Answer.Files)) &&
+	if readState(f, passFile(e), &old) && answer.equal(programOf(old.Answer.Files)) &&
 		base.equal(programOf(old.Answer.Base)) {
 		return nil
 	}
@@ -94,7 +108,7 @@ func (f *Folder) appPasses() map[string]appPass {
 	passes := map[string]appPass{}
 	for _, e := range f.appChain() {
 		var pass appPass
-		if f.readState(passFile(e), &pass) {
+		if readState(f, passFile(e), &pass) {
 			passes[e.ID] = pass
 		}
 		// Releases up to v0.9.0 kept an answer only as the start of the next exercise.

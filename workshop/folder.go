@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/rogpeppe/go-internal/robustio"
 
@@ -36,6 +37,7 @@ type Folder struct {
 
 	publisher publisher
 	parsed    merge.Cache
+	decoded   sync.Map // see readState
 }
 
 // DefaultDir is where the folder is when nobody says otherwise. It is ~/ramaworkshop, or ~/my-ramaworkshop if a clone

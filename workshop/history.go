@@ -166,7 +166,7 @@ func (f *Folder) step(e *exercises.Exercise, now string, from, to *[]string) (pr
 	}
 	p, err := stored(f.version(e, next))
 	p.links = f.keptLinks(e, next)
-	f.readState(versionBaseFile(e, next), &p.base)
+	readState(f, versionBaseFile(e, next), &p.base)
 	return p, err
 }
 

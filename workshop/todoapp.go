@@ -141,8 +141,15 @@ func (m *appMerger) addAnswer(e *exercises.Exercise, pass appPass) appPass {
 	base, app := programOf(pass.Merged.Base).source(), programOf(pass.Merged.Files)
 	var conflicts []string
 	ok := false
-	if !m.incomplete { // the merge would remove the built-in change from the answer
-		app, conflicts, ok = m.merge(base, app, m.app)
+	switch {
+	case m.app.equal(programOf(pass.Merged.Base)):
+		ok = true
+	case !m.incomplete: // otherwise, the merge would remove the built-in change from the answer
+		// The answer comes first, because a helper that an earlier merge has renamed would look like a change.
+		app, conflicts, ok = m.merge(programOf(pass.Answer.Base).source(), programOf(pass.Answer.Files), m.app)
+		if !ok || len(conflicts) > 0 {
+			app, conflicts, ok = m.merge(base, programOf(pass.Merged.Files), m.app)
+		}
 	}
 	if !ok {
 		conflicts = merge.Changes(base, m.app.source())

@@ -71,23 +71,37 @@ func (m *merger) keepHelpers(side, other *Source) {
 	}
 }
 
-// separateHelpers renames the helpers that their side has begun to use, if the name means something else on our side.
+// separateHelpers renames their helpers whose names mean something else on our side.
 func (m *merger) separateHelpers() {
-	for _, key := range slices.Sorted(maps.Keys(m.theirs.parts)) {
-		o, user := m.ours.parts[key], m.theirs.parts[key].label
-		if o != nil && !o.isEmptyHandler() && m.changedByUs(key) || !token.IsIdentifier(user) {
-			continue
+	for name, suffix := m.nextClash(); name != ""; name, suffix = m.nextClash() {
+		m.base.forget(name)
+		for m.theirs.parts[name+suffix] != nil {
+			suffix += suffix
 		}
+		m.theirs = m.theirs.renamed("", name, name+suffix)
+	}
+}
+
+// nextClash returns a helper that their side has added or begun to use and that needs a suffix, or "".
+func (m *merger) nextClash() (name, suffix string) {
+	keys, used := slices.Sorted(maps.Keys(m.theirs.parts)), map[string]bool{"_": true, "init": true, "main": true}
+	for _, key := range keys {
+		o, user := m.ours.parts[key], m.theirs.parts[key].label
+		isTaken := (o == nil || o.isEmptyHandler() || !m.changedByUs(key)) && token.IsIdentifier(user)
 		for _, name := range m.newUses(m.theirs, key) {
-			if m.clashes(name, map[string]bool{}) {
+			if used[name] = true; isTaken && m.clashes(name, map[string]bool{}) {
 				words := strings.Split(user, renameInfix)
-				m.base.forget(name)
-				m.theirs = m.theirs.renamed("", name, name+renameInfix+words[len(words)-1])
-				m.separateHelpers()
-				return
+				return name, renameInfix + words[len(words)-1]
 			}
 		}
 	}
+	for _, name := range keys {
+		isHelper := token.IsIdentifier(name) && !token.IsExported(name)
+		if isHelper && !used[name] && m.base.parts[name] == nil && m.clashes(name, map[string]bool{}) {
+			return name, "Unused"
+		}
+	}
+	return "", ""
 }
 
 // clashes reports whether their code cannot use our declaration of a name.
@@ -135,7 +149,7 @@ func (s *Source) renamed(key, from, to string) *Source {
 		shift, scope := 0, s.parts[key].node
 		ast.PreorderStack(s.parts[file.Name].node, nil, func(n ast.Node, outer []ast.Node) bool {
 			if id, ok := n.(*ast.Ident); ok && id.Name == from && (scope == nil || slices.Contains(outer, scope)) {
-				at, text := offset(id.Pos())+shift, files[i].Text
+				at, text := offset(id.Pos())+shift, withoutCR(files[i].Text)
 				files[i].Text = slices.Concat(text[:at], []byte(to), text[at+len(from):])
 				shift += len(to) - len(from)
 			}

@@ -4,6 +4,7 @@
 package merge
 
 import (
+	"bytes"
 	"cmp"
 	"go/ast"
 	"go/parser"
@@ -41,18 +42,19 @@ type part struct {
 
 // Parse returns nil if a file has a syntax error.
 func Parse(files ...exercises.File) *Source {
-	s := &Source{parts: map[string]*part{"": {}}, codes: map[string]string{}}
+	s := &Source{Files: files, parts: map[string]*part{"": {}}, codes: map[string]string{}}
 	for _, file := range files {
-		text := strings.ReplaceAll(string(file.Text), "\r\n", "\n")
+		text := string(withoutCR(file.Text))
 		tree, err := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution)
 		if err != nil {
 			return nil
 		}
-		s.Files = append(s.Files, exercises.File{Name: file.Name, Text: []byte(text)})
 		s.add(file.Name, &part{node: tree, label: file.Name}, text, 0, len(text))
 	}
 	return s
 }
+
+func withoutCR(text []byte) []byte { return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")) }
 
 // Equal reports whether both sources exist and have the same files.
 func (s *Source) Equal(other *Source) bool {
@@ -64,8 +66,12 @@ type Cache struct{ latest sync.Map }
 
 // Parse is like the function Parse, but reuses any cached Source of the same files.
 func (c *Cache) Parse(key string, files ...exercises.File) (s *Source) {
+	wanted := &Source{Files: files}
+	if cached, ok := c.latest.Load(key); ok && wanted.Equal(cached.(*Source)) {
+		return cached.(*Source)
+	}
 	for _, cached := range c.latest.Range {
-		if other := cached.(*Source); other.Equal(&Source{Files: files}) {
+		if other := cached.(*Source); wanted.Equal(other) {
 			s = other
 		}
 	}
