@@ -63,6 +63,14 @@ var App = Module("App", func(setup *Setup, ts *Topologies) {
 		"needed but deleted":  {base: version{decls: one}, ours: version{decls: one, body: "Call(f)"}, want: one},
 		"changed and deleted": {base: version{decls: one}, ours: version{decls: two}, want: two, conflicts: "f"},
 		"deleted and changed": {base: version{decls: one}, theirs: version{decls: two}, want: "}) package", conflicts: "f"},
+		"name clash in a handler that both change": {
+			base: version{body: "Let(1),\nLet(2),\nLet(3)"}, ours: version{body: "Let(4),\nLet(2),\nLet(3)", decls: one},
+			theirs: version{body: "Let(1),\nLet(2),\nCall(f)", decls: two}, want: "Let(4), Let(2), Call(fForT)",
+		},
+		"helper of a handler in conflict": {
+			base: version{body: "Call(f)", decls: one}, ours: version{body: "Let(f)", decls: one},
+			theirs: version{body: "Let(1)"}, want: one, conflicts: "T",
+		},
 		"schema keys on one line": {
 			base: version{decls: `var k = FixedKeys{"a": Long}`}, ours: version{decls: `var k = FixedKeys{"a": Long, "b": Long}`},
 			theirs: version{decls: `var k = FixedKeys{"a": String, "c": Long}`}, want: `{"a": String, "c": Long, "b": Long}`,

@@ -51,18 +51,17 @@ func (p *part) parameters() (names []string) {
 	return names
 }
 
-// newUses returns the package-level names that a side's part uses, and did not use in the base.
-func (m *merger) newUses(side *Source, key string) []string {
-	b := m.base.parts[key]
-	return slices.DeleteFunc(side.uses(side.parts[key]), func(name string) bool {
-		return name == key || b != nil && strings.Contains(" "+b.code, " "+name+" ")
-	})
+func (p *part) mentions(name string) bool {
+	return p != nil && strings.Contains(" "+p.code, " "+name+" ")
 }
 
-// keepHelpers keeps the declarations that one side has begun to use, and the other has deleted.
+// keepHelpers keeps the declarations that one side's changed code uses, and that the other side has deleted.
 func (m *merger) keepHelpers(side, other *Source) {
-	for key := range side.parts {
-		for _, name := range m.newUses(side, key) {
+	for key, p := range side.parts {
+		if b := m.base.parts[key]; b != nil && (b.code == p.code || other.parts[key] == nil) {
+			continue
+		}
+		for _, name := range side.uses(p) {
 			if other.parts[name] == nil && m.base.parts[name] != nil {
 				m.base.forget(name)
 				m.keepHelpers(side, other)
@@ -87,9 +86,11 @@ func (m *merger) nextClash() (name, suffix string) {
 	keys, used := slices.Sorted(maps.Keys(m.theirs.parts)), map[string]bool{"_": true, "init": true, "main": true}
 	for _, key := range keys {
 		o, user := m.ours.parts[key], m.theirs.parts[key].label
-		isTaken := (o == nil || o.isEmptyHandler() || !m.changedByUs(key)) && token.IsIdentifier(user)
-		for _, name := range m.newUses(m.theirs, key) {
-			if used[name] = true; isTaken && m.clashes(name, map[string]bool{}) {
+		for _, name := range m.theirs.uses(m.theirs.parts[key]) {
+			if name == key || m.base.parts[key].mentions(name) {
+				continue
+			}
+			if used[name] = true; !o.mentions(name) && token.IsIdentifier(user) && m.clashes(name, map[string]bool{}) {
 				words := strings.Split(user, renameInfix)
 				return name, renameInfix + words[len(words)-1]
 			}
