@@ -57,7 +57,10 @@ func livePanes(ctx context.Context) (f Figure, err error) {
 	inputs = append(inputs, s.appendUsers(101, 1005)...)
 	f.PeerValue, f.Value = median(inputs[4:15]), median(inputs[994:])
 	within("preview with 10,000 entries", s.previews(), 50)
-	within("an action in both views of the app", s.appActions(), 100)
+	within("an action in both views of the app", s.appActions(11), 100)
+	s.press("reset\r", "Removed ")
+	s.appActions(248)
+	within("save to 500 replayed actions of the App pane", saves.measure("500 inputs replayed"), 1000)
 	within("opening a failed check", saves.openFailure(), 500)
 	s.press(escapeKey+escapeKey, "exercises passed")
 	within("first frame of a sample", s.samples(), 300)
@@ -91,20 +94,27 @@ func (s *liveScreen) previews() (took []float64) {
 	return took
 }
 
-// appActions shares a list in the App pane, and returns the times from enter until both users see a new item.
-func (s *liveScreen) appActions() (took []float64) {
+// appActions shares a list in the App pane, which takes four actions. It then adds and ticks some items, and returns
+// the times from enter until both users see a new one.
+func (s *liveScreen) appActions(items int) (took []float64) {
 	const up, down, right = "\x1b[A", "\x1b[B", "\x1b[C"
 	s.press(escapeKey+"A", "+ sign up")
-	s.press(right+"\r\r", "▸ Bob")
-	s.press(right+"\r\r", "▸ Alice")
+	s.press(right+"g\r\r", "▸ Bob")
+	s.press(right+"g\r\r", "▸ Alice")
 	s.press(down+"\rHome\r", "+ item")
 	s.press(up+up+"\r\r", "Home  alice, bob")
 	s.press(down, "▸   + item")
-	for n := range 11 {
-		item := fmt.Sprintf("item%02d", n)
+	for n := range items {
+		item := fmt.Sprintf("item%03d", n)
 		s.press("\r"+item, "new item: "+item)
-		const columnWidth = 28
-		took = append(took, s.press("\r", fmt.Sprintf("%-*s[ ] %s", columnWidth, "[ ] "+item, item)))
+		const columnWidth, visibleItems = 28, 11
+		shown := "[ ] " + item
+		if items <= visibleItems { // the other user's side does not scroll
+			shown = fmt.Sprintf("%-*s%[2]s", columnWidth, shown)
+		}
+		took = append(took, s.press("\r", shown))
+		s.press(up+" ", "[x] "+item)
+		s.press(down, "▸   + item")
 	}
 	s.press("8", "▸8 Prompt")
 	return took

@@ -14,14 +14,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// BenchmarkReplay replays inputs like those of the App pane: lists of 24 items, each of which is completed.
+// BenchmarkReplay replays inputs like those of the App pane: lists of items, each of which is completed.
 func BenchmarkReplay(b *testing.B) {
 	text, err := os.ReadFile("../../exercises/content/06-todo-app/09-remove-list/solution.go")
 	if err != nil {
 		b.Fatal(err)
 	}
-	for _, actions := range []int{0, 500, 5000} {
-		b.Run(fmt.Sprint("actions=", actions), func(b *testing.B) {
+	for _, size := range []struct{ lists, items int }{{10, 24}, {100, 24}, {1, 249}} {
+		b.Run(fmt.Sprintf("lists=%d/items=%d", size.lists, size.items), func(b *testing.B) {
 			run, err := live.Open(b.Context(), live.Options{
 				Files: []exercises.File{{Name: "main.go", Text: text}}, Simulated: true, Emit: func(o live.Output) {
 					if o.Kind == live.Problem || o.Kind == live.Error {
@@ -39,11 +39,11 @@ func BenchmarkReplay(b *testing.B) {
 					b.Fatal(err)
 				}
 			}
-			for range actions / 50 {
+			for range size.lists {
 				list := uuid.New()
 				enter(`append *listDepot CreateList{ListID: %v, Username: "alice", Name: "Home"}`, list)
 				enter(`append *userDepot ShareList{Username: "alice", ListID: %v, ToUsername: "bob"}`, list)
-				for range 24 {
+				for range size.items {
 					item := uuid.New()
 					enter(`append *listDepot AddTodo{ListID: %v, TodoID: %v, Content: "milk"}`, list, item)
 					enter(`append *listDepot EditTodo{ListID: %v, TodoID: %v, Field: "completed", Value: true}`, list, item)
