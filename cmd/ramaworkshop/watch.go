@@ -38,6 +38,7 @@ func newWatch(f *flags) *cobra.Command {
 			if err := g.Warm(); err != nil {
 				return err
 			}
+			defer reportRunningNodes(cmd.ErrOrStderr(), folder.Dir)
 			return watch(cmd.Context(), cmd.OutOrStdout(), f.plain, folder, g, only)
 		},
 	}

@@ -315,7 +315,7 @@ func (v *View) notes(shown *runview.Run, about ...command) (notes []string) {
 	case s.err != nil:
 		warn(Module + ": " + s.err.Error() + ". The data may be outdated.")
 	case v.state.ReplayStopped:
-		warn("The replay has not finished, so the app still runs your previous code. Enter replay at the prompt.")
+		warn("The replay was stopped, so the app still runs your previous code. Enter replay at the prompt.")
 	case v.state.Stale:
 		warn("The saved file could not be run, so the app still runs your previous code.")
 	}

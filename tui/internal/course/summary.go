@@ -42,8 +42,8 @@ func (c *Course) Summary(p *grading.Progress) string {
 	}
 	b.WriteString("\n## Next steps\n\n")
 	if last := c.Ending(p); last >= 0 {
-		fmt.Fprintf(&b, "- To see your app survive the loss of a node, open `%s` and continue from there. "+
-			"`ramaworkshop cluster stop` stops the nodes, and `ramaworkshop cluster down` also deletes their data.\n",
+		fmt.Fprintf(&b, "- If you have not seen your app survive the loss of a node, open `%s` and continue from "+
+			"there. `ramaworkshop cluster stop` stops the nodes, and `ramaworkshop cluster down` also deletes their data.\n",
 			c.Items[last].Exercise.ID)
 	}
 	if firstSkipped != "" {

@@ -32,7 +32,7 @@ type Step struct {
 	Text    string // describes the cluster
 	Command string // an input of the prompt, or "" if there is none to offer
 	Waiting bool   // the cluster is expected to change by itself
-	Done    bool   // no node is running
+	Done    bool   // there is nothing more to offer
 }
 
 // state is an observation of a local cluster.
@@ -105,15 +105,16 @@ func (s *state) next() Step {
 		Text:    "Before the failover, the cluster needs three or more nodes, all running.",
 		Command: fmt.Sprint("cluster up --nodes ", max(factor, len(s.nodes))),
 	}
+	hasFailedOver := slices.ContainsFunc(s.faults, killedLeader)
 	switch {
-	case len(dead) == len(s.nodes):
+	case len(s.nodes) == 0, len(dead) == len(s.nodes) && hasFailedOver:
 		return Step{Text: `No node is running. "cluster up" starts the cluster.`, Done: true}
 	case len(dead) > 1, len(s.nodes) < factor:
 		return start
 	case s.err != nil:
 		return Step{Text: "Waiting for the cluster: " + s.err.Error(), Waiting: true}
 	case s.module == nil:
-		return Step{Text: app.Module + " is not deployed, so it cannot fail over.", Command: Stop}
+		return Step{Text: app.Module + " is not deployed, so it cannot fail over.", Done: true}
 	}
 	replicated := s.module.Now().Replication >= factor
 	switch {
@@ -149,9 +150,12 @@ func isBehind(g status.Group) bool {
 // killedAsLeader reports whether a node has been down since it was killed while it led one of the app's workers.
 func (s *state) killedAsLeader(node string) bool {
 	return slices.ContainsFunc(s.faults, func(f local.Fault) bool {
-		stillDown := f.Kind == local.Killed && f.Node == node && f.Restarted.IsZero()
-		return stillDown && slices.Contains(f.Served, app.Module)
+		return killedLeader(f) && f.Node == node && f.Restarted.IsZero()
 	})
+}
+
+func killedLeader(f local.Fault) bool {
+	return f.Kind == local.Killed && slices.Contains(f.Served, app.Module)
 }
 
 func (s *state) afterKill(node string) Step {

@@ -31,6 +31,7 @@ func TestNext(t *testing.T) {
 		s.nodes[1].PID = 0
 		s.faults = []local.Fault{{Kind: local.Killed, Node: "node2", Served: []string{app.Module}}}
 	}
+	stop := func(s *state) { s.nodes[0].PID, s.nodes[1].PID, s.nodes[2].PID = 0, 0, 0 }
 	unreplicate := func(s *state) { s.module.Now().Replication, s.groups = 1, nil }
 	for _, c := range []struct {
 		name, want string
@@ -53,8 +54,9 @@ func TestNext(t *testing.T) {
 		{"one node", up, func(s *state) { s.nodes = s.nodes[:1] }},
 		{"paused", "cluster resume node3", func(s *state) { s.nodes[2].Paused = true }},
 		{"partitioned", "cluster heal node1", func(s *state) { s.nodes[0].Cut = true }},
-		{"no app", Stop, func(s *state) { s.module = nil }},
-		{"stopped", "done", func(s *state) { s.nodes = []*local.Node{{Name: "node1"}} }},
+		{"no app", "done", func(s *state) { s.module = nil }},
+		{"stopped too early", up, stop},
+		{"stopped", "done", func(s *state) { kill(s); stop(s) }},
 	} {
 		s := healthy()
 		c.change(s)
