@@ -89,6 +89,9 @@ func (f *Folder) MergeApp(ctx context.Context, g exercises.Grader) (install func
 			err = errors.Join(err, f.setStart(assembledStarts, e, starts[e.ID]))
 			if pass, ok := rebased[e.ID]; ok {
 				err = errors.Join(err, f.writeState(passFile(e), pass))
+				if own, _ := f.program(e); own.equal(programOf(pass.Answer.Files)) { // see addAnswer
+					err = errors.Join(err, f.setBase(e, pass.Answer.Base))
+				}
 			}
 			if len(gaps[e.ID].BuiltIn) > 0 {
 				err = errors.Join(err, writeChanged(f.state(builtInFile(e)), e.Start))
@@ -155,6 +158,9 @@ func (m *appMerger) addAnswer(e *exercises.Exercise, pass appPass) appPass {
 		conflicts = merge.Changes(base, m.app.source())
 	} else if len(conflicts) == 0 {
 		pass.Merged = appVersion{Base: m.app.files(), Files: app.files()}
+		if app.equal(programOf(pass.Answer.Files)) { // the answer had all changes, so it counts as built on them
+			pass.Answer = pass.Merged
+		}
 	}
 	if m.incomplete || app.equal(programOf(pass.Answer.Files)) { // the app has passed as it is
 		m.gaps.BuiltIn = nil

@@ -116,6 +116,16 @@ func TestDeletedLineStaysDeleted(t *testing.T) {
 	l.has(places, false, "DEBUG")
 }
 
+func TestDeletionAfterAnUpgradeIsCarried(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := newAppLearner(t, "ninth")
+	l.carry()
+	l.pass(0, l.solution(0))
+	l.pass(2, l.main(2))
+	l.has(places, false, "Call(isFree")
+	l.has(places, true, "*founder")
+}
+
 func TestMergeThatDoesNotLaunch(t *testing.T) {
 	l := newAppLearner(t, "new")
 	l.pass(removeList, l.solution(removeList, "AckReturn(", `ops.Println("*since"),`+"\nAckReturn("))
