@@ -317,6 +317,11 @@ func (m *carryModel) verifyOrigin(i, h int, task string) {
 	isLatest := slices.ContainsFunc(m.marks[h], func(mark string) bool {
 		return strings.Contains(mark, "*mark") && strings.Contains(m.main(i), mark)
 	})
+	// The draft in an older folder has no recorded base, so its pass keeps this call even if create-user has deleted it.
+	const call = "Call(isFree"
+	if h == 0 && i > 5 && m.marks[5] != nil && strings.Contains(m.main(i), call) && !slices.Contains(m.marks[0], call) {
+		isLatest = false
+	}
 	if says("still empty") || says("from the reference solution") && !isReference ||
 		isReference && m.marks[h] == nil && !says("from the reference solution") ||
 		isLatest && !m.contested[h] && i != places && !says("from your own answers") {
