@@ -36,16 +36,18 @@ func (f *Folder) Origins() map[string]string {
 		if chain = append(chain, s); len(earlier) == 0 {
 			continue
 		}
-		late := slices.DeleteFunc(merge.Changes(parse("base ", f.base(e, own)), start), func(label string) bool {
+		base := parse("base ", f.base(e, own))
+		late := slices.DeleteFunc(merge.Changes(base, start), func(label string) bool {
 			return s.file == nil || s.file.Code(label) == start.Code(label)
 		})
-		missing := f.describeMissing(s.file, earlier, slices.Concat(late, gaps[e.ID].Labels))
+		missing := f.describeMissing(s.file, base, earlier, slices.Concat(late, gaps[e.ID].Labels))
 		if missing != "" && len(gaps[e.ID].Labels) == 0 {
 			missing += " A reset of `" + e.ID + "` does that too, but removes your other changes to its file."
 		}
 		if ids := gaps[e.ID].BuiltIn; s.answer == nil && len(ids) > 0 {
-			missing += fmt.Sprintf(" The course's code for `%s` could not be merged with yours in full. It is in "+
-				"`.ramaworkshop/%s`.", strings.Join(ids, "`, `"), builtInFile(e))
+			labels := slices.Compact(slices.Sorted(slices.Values(gaps[e.ID].BuiltInLabels)))
+			missing += fmt.Sprintf(" The course's code for `%s` could not be merged with yours in `%s`. It is in "+
+				"`.ramaworkshop/%s`.", strings.Join(ids, "`, `"), strings.Join(labels, "`, `"), builtInFile(e))
 		}
 		subject := "The earlier handlers in this file"
 		if extendsApp(e) {
@@ -110,8 +112,9 @@ func (f *Folder) describeHandlers(subject string, chain []appSources, n int, sta
 	return fmt.Sprintf("%s are %s.", subject, strings.Join(origins, ", and "))
 }
 
-// describeMissing names the earlier answers that changed the code with one of the labels, if file has other code there.
-func (f *Folder) describeMissing(file *merge.Source, earlier []appSources, labels []string) string {
+// describeMissing names the earlier answers that changed the code with one of the labels, if neither file nor its base
+// has their version.
+func (f *Folder) describeMissing(file, base *merge.Source, earlier []appSources, labels []string) string {
 	if len(labels) == 0 {
 		return ""
 	}
@@ -120,7 +123,9 @@ func (f *Folder) describeMissing(file *merge.Source, earlier []appSources, label
 	for _, e := range earlier {
 		var names []string
 		for _, label := range merge.Changes(e.base, e.answer) {
-			if code := e.answer.Code(label); slices.Contains(labels, label) && code != file.Code(label) && !named[label+code] {
+			code := e.answer.Code(label)
+			isMissing := code != file.Code(label) && code != base.Code(label)
+			if isMissing && slices.Contains(labels, label) && !named[label+code] {
 				names, named[label+code] = append(names, "`"+label+"`"), true
 			}
 		}

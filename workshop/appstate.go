@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
@@ -31,8 +32,9 @@ func builtInFile(e *exercises.Exercise) string { return "app/" + e.ID + ".go" }
 
 // appGaps lists the changes that could not be merged into a start file.
 type appGaps struct {
-	Labels  []string // of the learner's code; see merge.Source.Code
-	BuiltIn []string // exercise IDs
+	Labels        []string // of the learner's code; see merge.Source.Code
+	BuiltIn       []string // exercise IDs
+	BuiltInLabels []string // of the code of those exercises
 }
 
 // appVersion is a version of the app, with the start files on which it was built.
@@ -114,10 +116,36 @@ func (f *Folder) appPasses() map[string]appPass {
 		// Releases up to v0.9.0 kept an answer only as the start of the next exercise.
 		answer, ok := f.storedStart(carriedStarts, e.ID)
 		if ok && e.Continues != "" && !answer.equal(programOf(passes[e.Continues].Answer.Files)) {
-			passes[e.Continues] = newPass(program{main: f.Catalog.Find(e.Continues).Start}, answer)
+			passes[e.Continues] = newPass(f.olderBase(f.Catalog.Find(e.Continues), e, answer), answer)
 		}
 	}
 	return passes
+}
+
+// olderBase returns the base of an answer to e that a release up to v0.9.0 has stored as the start of next. That is the
+// preceding answer if the learner has worked in order, and otherwise the built-in start file.
+func (f *Folder) olderBase(e, next *exercises.Exercise, answer program) program {
+	builtIn := program{main: e.Start}
+	preceding, ok := f.storedStart(carriedStarts, e.ID)
+	if !ok || f.carriedAt(e).After(f.carriedAt(next)) {
+		return builtIn
+	}
+	own, earlier, reference := answer.source(), preceding.source(), builtIn.source()
+	h := f.Catalog.Find(e.Continues).Handler
+	if code := reference.Handler(h); own.Handler(h) == code && earlier.Handler(h) != code {
+		return builtIn // the answer may have been begun before the preceding one passed
+	}
+	return preceding
+}
+
+// carriedAt returns the time at which the carried start of an exercise was stored.
+func (f *Folder) carriedAt(e *exercises.Exercise) time.Time {
+	for _, name := range []string{e.ID, e.ID + ".go"} {
+		if info, err := os.Stat(f.state(carriedStarts + "/" + name)); err == nil {
+			return info.ModTime()
+		}
+	}
+	return time.Time{}
 }
 
 // recoverPass adds the latest version that passes e to passes. Releases up to v0.9.0 kept the answer to an exercise

@@ -79,6 +79,15 @@ var App = Module("App", func(setup *Setup, ts *Topologies) {
 			base: version{body: "Let(1),\nLet(2),\nLet(3)"}, ours: version{body: "Let(4),\r\n  Let(2),\r\nLet(3)"},
 			theirs: version{body: "Let(1),\nLet(2),\nLet(5)"}, want: "Let(4), Let(2), Let(5)",
 		},
+		"added next to a deleted line": {
+			base: version{body: "Let(1),\nLet(2),\nLet(3)"}, ours: version{body: "Let(1),\nLet(3)"},
+			theirs: version{body: "Let(1),\nLet(2),\nLet(4),\nLet(3)"}, want: "Let(1), Let(4), Let(3)",
+		},
+		"clashing name as a selector": {
+			ours:   version{decls: "func Clean() {}"},
+			theirs: version{imports: `import "path"`, body: "Call(Clean)", decls: `func Clean() string { return path.Clean("") }`},
+			want:   "func CleanForT() string { return path.Clean(",
+		},
 		"same line": {
 			base: version{body: "Let(1)"}, ours: version{body: "Let(2)"}, theirs: version{body: "Let(3)"}, want: "Let(2)", conflicts: "T",
 		},

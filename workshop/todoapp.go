@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
 
@@ -60,20 +61,22 @@ func (f *Folder) MergeApp(ctx context.Context, g exercises.Grader) (install func
 	if err != nil || len(passes) == 0 {
 		return nil, err
 	}
-	m := &appMerger{ctx: ctx, grader: g, app: program{main: chain[0].Start}}
+	m := &appMerger{ctx: ctx, grader: g, appState: appState{app: program{main: chain[0].Start}}}
 	starts, gaps, rebased := map[string]program{}, map[string]appGaps{}, map[string]appPass{}
 	for i, e := range chain {
-		before := *m
+		before := m.appState
 		if extendsApp(e) {
 			m.addBuiltIn(e, chain[i-1].Solution, e.Start)
 		}
 		starts[e.ID], gaps[e.ID] = m.app, m.gaps
 		switch pass, ok := passes[e.ID]; {
 		case i == len(chain)-1:
+		case ok && extendsApp(e):
+			rebased[e.ID] = m.addExtension(e, pass, before, chain[i-1].Solution)
 		case ok:
 			rebased[e.ID] = m.addAnswer(e, pass)
 		case extendsApp(e):
-			m.app, m.gaps, m.incomplete = before.app, before.gaps, before.incomplete
+			m.appState = before
 		default:
 			m.addBuiltIn(e, e.Start, e.Solution)
 		}
@@ -110,7 +113,11 @@ type appMerger struct {
 	ctx    context.Context
 	grader exercises.Grader
 	err    error // of the grader
+	appState
+}
 
+// appState is the app at one point between the exercises.
+type appState struct {
 	app        program
 	gaps       appGaps
 	incomplete bool // app lacks an entire built-in change
@@ -129,10 +136,20 @@ func (m *appMerger) addBuiltIn(e *exercises.Exercise, from, to []byte) {
 		app, _, _ = m.merge(merge.Parse(), m.app, theirs)
 		conflicts, ok = nil, app.source().Handles(e.Handler)
 	}
+	if slices.Contains(conflicts, e.Handler) { // the learner has begun the handler in an earlier exercise
+		if m.passes(e, app) {
+			conflicts = nil
+		} else if supplied, _, launches := m.merge(base.source(), theirs, m.app); launches && m.passes(e, supplied) {
+			app, conflicts = supplied, nil
+		}
+	}
 	if ok {
 		m.app = app
+	} else {
+		conflicts = merge.Changes(base.source(), theirs.source())
 	}
-	if !ok || len(conflicts) > 0 {
+	if len(conflicts) > 0 {
+		m.gaps.BuiltInLabels = slices.Concat(m.gaps.BuiltInLabels, conflicts)
 		m.gaps.BuiltIn = append(slices.Clip(m.gaps.BuiltIn), e.ID)
 		m.incomplete = m.incomplete || !ok && (e.Handler != "" || extendsApp(e))
 	}
@@ -163,11 +180,40 @@ func (m *appMerger) addAnswer(e *exercises.Exercise, pass appPass) appPass {
 		}
 	}
 	if m.incomplete || app.equal(programOf(pass.Answer.Files)) { // the app has passed as it is
-		m.gaps.BuiltIn = nil
+		m.gaps.BuiltIn, m.gaps.BuiltInLabels = nil, nil
 	}
 	m.gaps.BuiltIn = slices.DeleteFunc(slices.Clone(m.gaps.BuiltIn), func(id string) bool { return id == e.ID })
 	m.app, m.gaps.Labels, m.incomplete = app, slices.Concat(m.gaps.Labels, conflicts), false
 	return pass
+}
+
+// addExtension is addAnswer for an exercise that extends the app. The learner deploys the app without the extension
+// first, so that version, which is before, wins a conflict. reference is its counterpart in the course.
+func (m *appMerger) addExtension(e *exercises.Exercise, pass appPass, before appState, reference []byte) appPass {
+	start, base := m.appState, programOf(pass.Answer.Base).source()
+	answer := programOf(pass.Answer.Files)
+	changes := merge.Changes(base, answer.source())
+	if start.incomplete { // the answer may be built on the course's file
+		base = program{main: reference}.source()
+	} else if merged := m.addAnswer(e, pass); len(m.gaps.Labels) == len(start.gaps.Labels) {
+		return merged
+	}
+	m.appState = before
+	if app, conflicts, ok := m.merge(base, start.app, answer); ok {
+		m.app, changes = app, conflicts
+	}
+	m.gaps.Labels = slices.Concat(m.gaps.Labels, changes)
+	return pass
+}
+
+// passes grades an app. If there is no verdict, it sets m.err, so that the carrying is retried.
+func (m *appMerger) passes(e *exercises.Exercise, app program) bool {
+	v, err := m.grader.Grade(m.ctx, e, app.main, exercises.Options{Beside: app.beside})
+	if err == nil && v.Status == grade.CouldNotJudge {
+		err = errors.New(v.Reason)
+	}
+	m.err = errors.Join(m.err, err)
+	return err == nil && v.Status == Passed
 }
 
 // merge returns ours and false if the merged app does not launch.
@@ -183,9 +229,7 @@ func (m *appMerger) merge(base *merge.Source, ours, theirs program) (app program
 		return ours, conflicts, true
 	}
 	app = programOf(merged.Files)
-	v, err := m.grader.Grade(m.ctx, launchCheck, app.main, exercises.Options{Beside: app.beside})
-	if err != nil || v.Status != Passed {
-		m.err = errors.Join(m.err, err)
+	if !m.passes(launchCheck, app) {
 		return ours, nil, false
 	}
 	return app, conflicts, true

@@ -9,7 +9,8 @@ import (
 const maxMergeLines = 2000
 
 // Merge applies the changes between base and theirs to ours. Indentation is no change. It returns ours and false if
-// the sides change the same or adjacent lines differently, or if a text is too long.
+// the sides change the same or adjacent lines differently, or if a text is too long. Lines that one side adds next to
+// those that the other deletes are kept.
 func Merge(base, ours, theirs string) (string, bool) {
 	b, o, t := strings.Split(base, "\n"), strings.Split(ours, "\n"), strings.Split(theirs, "\n")
 	if max(len(b), len(o), len(t)) > maxMergeLines {
@@ -29,7 +30,11 @@ func Merge(base, ours, theirs string) (string, bool) {
 		case same(o[fromO:j], b[fromB:i]):
 			out = append(out, t[fromT:k]...)
 		default:
-			return ours, false
+			added, ok := around(slices.Concat(o[fromO:j], t[fromT:k]), b[fromB:i])
+			if deleted := fromO == j || fromT == k; !ok || !deleted {
+				return ours, false
+			}
+			out = append(out, added...)
 		}
 		if j < len(o) {
 			out = append(out, o[j])
@@ -37,6 +42,17 @@ func Merge(base, ours, theirs string) (string, bool) {
 		fromB, fromO, fromT = i+1, j+1, k+1
 	}
 	return strings.Join(out, "\n"), true
+}
+
+// around returns the lines before and after an occurrence of inner, and whether there is one.
+func around(lines, inner []string) ([]string, bool) {
+	all, wanted := trimmed(lines), trimmed(inner)
+	for from, to := 0, len(inner); to <= len(lines); from, to = from+1, to+1 {
+		if slices.Equal(all[from:to], wanted) {
+			return slices.Concat(lines[:from], lines[to:]), true
+		}
+	}
+	return nil, false
 }
 
 // kept returns the index in b of each line of a, or -1, followed by len(b).

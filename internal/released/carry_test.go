@@ -96,6 +96,9 @@ func TestSkippedHandlersAreSupplied(t *testing.T) {
 		"no clause":         {`\t\tOn\(RemoveList\{\}.*\n`, ""},
 		"no type":           {`(?s)\t\tOn\(RemoveList\{\}.*?\n|RemoveList struct \{.*?\}|RemoveList\{\w.*?\},`, ""},
 		"renamed parameter": {`topologies`, "ts"},
+		"named function":    {`(?s)func(\(setup \*Setup.*?\n)\}\)\n`, "define)\n\nfunc define$1}\n"},
+		"own microbatch":    {`\n\}\)\n`, "\nmb := topologies.Microbatch(\"audit\")\nmb.Source(\"*userDepot\", \"%b\")$0"},
+		"stub":              {`(On\(RemoveList\{\}.*)\),`, `$1, ops.Println("later")),`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newAppLearner(t, "new")
@@ -144,6 +147,33 @@ func TestBuiltInChangeThatDoesNotLaunch(t *testing.T) {
 	l.says("analytics", "code for `analytics` could not be merged .* `.ramaworkshop/app/analytics.go`")
 	_, err := os.Stat(filepath.Join(l.folder.Dir, ".ramaworkshop/app/analytics.go"))
 	l.must(err)
+}
+
+// The app that the learner deploys first must not lose anything through an answer to analytics.
+func TestDeployedAppWinsOverAnalytics(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := newAppLearner(t, "new")
+	l.pass(removeList, l.solution(removeList, `"*listDepot"`, `"*lists"`))
+	l.pass(analytics, l.solution(analytics))
+	l.has(firstUpdate, true, `"*lists"`)
+	l.says("first-update", "07-microbatches/analytics/")
+
+	l = newAppLearner(t, "new")
+	l.pass(analytics, l.solution(analytics, "*left", "*older"))
+	l.pass(removeList, l.solution(removeList, "*left", "*newer"))
+	l.has(firstUpdate, true, "*newer")
+	l.mustPass(firstUpdate, l.chain[analytics])
+	l.says("first-update", "`RemoveList` in `07-microbatches/analytics/`")
+}
+
+func TestUpgradeKeepsALineDeleted(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := newAppLearner(t, "new")
+	l.record(7, l.solution(7, "AckReturn(", `ops.Println("DEBUG"),`+"\nAckReturn("))
+	l.record(removeList, l.solution(removeList))
+	l.must(os.RemoveAll(filepath.Join(l.folder.Dir, ".ramaworkshop/app"))) // v0.9.0 had no such records
+	l.carry()
+	l.has(firstUpdate, false, "DEBUG")
 }
 
 func TestTaskNamesALateChange(t *testing.T) {

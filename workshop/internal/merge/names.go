@@ -18,37 +18,50 @@ import (
 // renameInfix joins the name of a helper and that of its user, as in cleanForAddTodo.
 const renameInfix = "For"
 
-// alignLocals applies one side's renaming of a parameter of the module function to the other versions, so that a new
-// statement fits.
+// alignLocals makes new statements fit the module function. It applies one side's renaming of a parameter to the other
+// versions, and renames their new variables whose names we use for something else.
 func (m *merger) alignLocals() {
-	for key := range m.base.parts {
-		b, o, t := m.base.parts[key].parameters(), m.ours.parts[key].parameters(), m.theirs.parts[key].parameters()
-		for i := range min(len(b), len(o), len(t)) {
-			name := o[i]
-			if name == b[i] {
-				name = t[i]
-			}
-			m.base = m.base.renamed(key, b[i], name)
-			m.ours = m.ours.renamed(key, o[i], name)
-			m.theirs = m.theirs.renamed(key, t[i], name)
+	b, o, t := m.base.parameters(), m.ours.parameters(), m.theirs.parameters()
+	if b == nil || o == nil || t == nil {
+		return
+	}
+	rename := func(s *Source, from, to string) *Source { return s.renamed(s.parts[bodyKey].parent, from, to) }
+	for i, name := range o {
+		if name == b[i] {
+			name = t[i]
+		}
+		m.base, m.ours, m.theirs = rename(m.base, b[i], name), rename(m.ours, o[i], name), rename(m.theirs, t[i], name)
+	}
+	own := m.ours.locals()
+	for name, key := range m.theirs.locals() {
+		isNew := m.base.parts[key] == nil && m.ours.parts[key] == nil
+		if isNew && own[name] != "" && m.base.locals()[name] == "" {
+			m.theirs = rename(m.theirs, name, name+"2")
 		}
 	}
 }
 
-// parameters returns the parameter names of the module function, if p declares a module.
-func (p *part) parameters() (names []string) {
-	if p == nil || !strings.Contains(p.code, "* Topologies ") {
-		return nil
-	}
-	for n := range ast.Preorder(p.node) {
-		if f, ok := n.(*ast.FuncType); ok {
-			for _, field := range f.Params.List {
-				names = append(names, nameOf(field))
+// parameters returns the parameter names of the module function, or nil if there is none.
+func (s *Source) parameters() []string {
+	if body := s.parts[bodyKey]; body != nil {
+		for n := range ast.Preorder(s.parts[body.parent].node) {
+			if f, ok := n.(*ast.FuncType); ok && moduleParameters(f) != nil {
+				return moduleParameters(f)
 			}
-			break
 		}
 	}
-	return names
+	return nil
+}
+
+// locals maps the variables of the module function to the keys of the statements that declare them.
+func (s *Source) locals() map[string]string {
+	keys := map[string]string{}
+	for _, key := range s.parts[bodyKey].children {
+		if assignment, ok := s.parts[key].node.(*ast.AssignStmt); ok && assignment.Tok == token.DEFINE {
+			keys[nameOf(assignment)] = key
+		}
+	}
+	return keys
 }
 
 func (p *part) mentions(name string) bool {
@@ -150,6 +163,9 @@ func (s *Source) renamed(key, from, to string) *Source {
 		shift, scope := 0, s.parts[key].node
 		ast.PreorderStack(s.parts[file.Name].node, nil, func(n ast.Node, outer []ast.Node) bool {
 			if id, ok := n.(*ast.Ident); ok && id.Name == from && (scope == nil || slices.Contains(outer, scope)) {
+				if selector, ok := outer[len(outer)-1].(*ast.SelectorExpr); ok && selector.Sel == id {
+					return true
+				}
 				at, text := offset(id.Pos())+shift, withoutCR(files[i].Text)
 				files[i].Text = slices.Concat(text[:at], []byte(to), text[at+len(from):])
 				shift += len(to) - len(from)

@@ -126,8 +126,16 @@ func firstList(node ast.Node) (start token.Pos, elements []ast.Node, separator s
 			if t, ok := n.Type.(*ast.StructType); ok {
 				return t.Fields.Opening + 1, nodes(t.Fields.List), "\n"
 			}
+		case *ast.FuncDecl:
+			if moduleParameters(n.Type) != nil && n.Body != nil {
+				return n.Body.Pos(), []ast.Node{n.Body}, ""
+			}
+		case *ast.FuncLit:
+			if moduleParameters(n.Type) != nil {
+				return n.Body.Pos(), []ast.Node{n.Body}, ""
+			}
 		case *ast.BlockStmt:
-			if findCall(n, "Source", "On") != nil {
+			if n == node || findCall(n, "Source", "On") != nil {
 				return n.Lbrace + 1, nodes(n.List), "\n"
 			}
 		case *ast.CompositeLit:
@@ -170,6 +178,9 @@ func identify(node ast.Node, parentKey string, parent *part) (key, label string)
 			return handlerKey(nameOf(n.Args[0])), nameOf(n.Args[0])
 		}
 	case ast.Stmt:
+		if parent.separator == "" { // no other statement is outside a list
+			return bodyKey, parent.label
+		}
 		if call := findCall(n, "DeclareDepot", "DeclarePState", "Stream", "Microbatch", "Source"); call != nil {
 			name = nameOf(call.Args[0])
 			key = nameOf(call) + " " + name
@@ -180,6 +191,18 @@ func identify(node ast.Node, parentKey string, parent *part) (key, label string)
 		}
 	}
 	return parentKey + "/" + name, parent.label
+}
+
+// bodyKey is the key of the module function's body, whether that function is a literal or has a name.
+const bodyKey = "module body"
+
+// moduleParameters returns the parameter names of a module function, or nil for another function.
+func moduleParameters(f *ast.FuncType) []string {
+	list := f.Params.List
+	if len(list) != 2 || nameOf(list[0].Type) != "Setup" || nameOf(list[1].Type) != "Topologies" {
+		return nil
+	}
+	return []string{nameOf(list[0]), nameOf(list[1])}
 }
 
 func handlerKey(name string) string { return "On " + name }
