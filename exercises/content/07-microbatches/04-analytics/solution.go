@@ -206,8 +206,20 @@ func Main(ctx context.Context) error {
 			fmt.Println(Value(command), "got", Value(acks["core"]))
 		}
 	}
-	// Ten of these commands go to *listDepot.
-	if err := c.WaitForMicrobatch(ctx, "TodoAppModule", "analytics", 10); err != nil {
+	// Wait for every record of *listDepot.
+	counted, listRecords := c.Depot("TodoAppModule", "*listDepot"), 0
+	depotInfo, err := counted.Info(ctx)
+	if err != nil {
+		return err
+	}
+	for partition := range depotInfo.Partitions {
+		info, err := counted.PartitionInfo(ctx, partition)
+		if err != nil {
+			return err
+		}
+		listRecords += int(info.End)
+	}
+	if err := c.WaitForMicrobatch(ctx, "TodoAppModule", "analytics", listRecords); err != nil {
 		return err
 	}
 	show := func(pstate string, path ...Nav) string {
