@@ -156,7 +156,10 @@ func (s *exerciseScreen) fileKeys() []*action {
 			do: func() tea.Cmd {
 				e := s.exercise.Exercise
 				return s.workshop.change(func(f *workshop.Folder) error { return f.Skip(e) },
-					s.ui.notify("Skipped. You can return to it later. "+s.exercise.Continuation()))
+					func() tea.Cmd { // the skip may have finished the route
+						s.ui.notice = "Skipped. You can return to it later. " + s.exercise.Continuation()
+						return nil
+					})
 			},
 		},
 	}
