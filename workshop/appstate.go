@@ -116,18 +116,18 @@ func (f *Folder) appPasses() map[string]appPass {
 		// Releases up to v0.9.0 kept an answer only as the start of the next exercise.
 		answer, ok := f.storedStart(carriedStarts, e.ID)
 		if ok && e.Continues != "" && !answer.equal(programOf(passes[e.Continues].Answer.Files)) {
-			passes[e.Continues] = newPass(f.olderBase(f.Catalog.Find(e.Continues), e, answer), answer)
+			passes[e.Continues] = newPass(f.olderBase(f.Catalog.Find(e.Continues), answer), answer)
 		}
 	}
 	return passes
 }
 
-// olderBase returns the base of an answer to e that a release up to v0.9.0 has stored as the start of next. That is the
-// preceding answer if the learner has worked in order, and otherwise the built-in start file.
-func (f *Folder) olderBase(e, next *exercises.Exercise, answer program) program {
+// olderBase returns the base of an answer to e that a release up to v0.9.0 has stored. That is the preceding
+// answer if the learner has worked in order, and otherwise the built-in start file.
+func (f *Folder) olderBase(e *exercises.Exercise, answer program) program {
 	builtIn := program{main: e.Start}
 	preceding, ok := f.storedStart(carriedStarts, e.ID)
-	if !ok || f.carriedAt(e).After(f.carriedAt(next)) {
+	if !ok || !f.passedOnceBefore(e) {
 		return builtIn
 	}
 	own, earlier, reference := answer.source(), preceding.source(), builtIn.source()
@@ -138,14 +138,21 @@ func (f *Folder) olderBase(e, next *exercises.Exercise, answer program) program 
 	return preceding
 }
 
-// carriedAt returns the time at which the carried start of an exercise was stored.
-func (f *Folder) carriedAt(e *exercises.Exercise) time.Time {
-	for _, name := range []string{e.ID, e.ID + ".go"} {
-		if info, err := os.Stat(f.state(carriedStarts + "/" + name)); err == nil {
-			return info.ModTime()
-		}
+// passedOnceBefore reports whether the carried start of e comes from the first pass of the preceding exercise, and e was
+// passed after that. If the folder was copied without its modification times, the result is false.
+func (f *Folder) passedOnceBefore(e *exercises.Exercise) bool {
+	p, err := f.readProgress()
+	if err != nil {
+		return false
 	}
-	return time.Time{}
+	preceding, own := p.Record(e.Continues).PassedAt, p.Record(e.ID).PassedAt
+	if preceding == nil || own == nil || preceding.After(*own) {
+		return false
+	}
+	return slices.ContainsFunc([]string{e.ID, e.ID + ".go"}, func(name string) bool {
+		info, err := os.Stat(f.state(carriedStarts + "/" + name))
+		return err == nil && !info.ModTime().Truncate(time.Second).After(*preceding) // a pass is recorded in seconds
+	})
 }
 
 // recoverPass adds the latest version that passes e to passes. Releases up to v0.9.0 kept the answer to an exercise
@@ -162,7 +169,7 @@ func (f *Folder) recoverPass(
 		if v, err := g.Grade(ctx, e, answer.main, exercises.Options{Beside: answer.beside}); err != nil {
 			return err
 		} else if v.Status == Passed {
-			passes[e.ID] = newPass(program{main: e.Start}, answer)
+			passes[e.ID] = newPass(program{main: e.Start}.withMainOf(answer), answer) // its Main was not the learner's
 			break
 		}
 	}

@@ -1,6 +1,7 @@
 package workshop
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"maps"
@@ -131,6 +132,10 @@ func (m *appMerger) addBuiltIn(e *exercises.Exercise, from, to []byte) {
 		return
 	}
 	app, conflicts, ok := m.merge(base.source(), m.app, theirs)
+	if !ok { // the learner's Main may lack a variable that the new lines use
+		app, conflicts, ok = m.merge(base.withMainOf(theirs).source(), m.app, theirs)
+		conflicts = append(conflicts, "Main")
+	}
 	if e.Handler != "" && !app.source().Handles(e.Handler) {
 		// The learner may have deleted something that the handler needs. An empty base restores all deleted parts.
 		app, _, _ = m.merge(merge.Parse(), m.app, theirs)
@@ -141,6 +146,7 @@ func (m *appMerger) addBuiltIn(e *exercises.Exercise, from, to []byte) {
 			conflicts = nil
 		} else if supplied, _, launches := m.merge(base.source(), theirs, m.app); launches && m.passes(e, supplied) {
 			app, conflicts = supplied, nil
+			m.gaps.Labels = append(slices.Clip(m.gaps.Labels), e.Handler)
 		}
 	}
 	if ok {
@@ -153,6 +159,13 @@ func (m *appMerger) addBuiltIn(e *exercises.Exercise, from, to []byte) {
 		m.gaps.BuiltIn = append(slices.Clip(m.gaps.BuiltIn), e.ID)
 		m.incomplete = m.incomplete || !ok && (e.Handler != "" || extendsApp(e))
 	}
+}
+
+// withMainOf returns a built-in file with the function Main of another program. With that as its base, a merge ignores
+// the other program's changes to Main.
+func (p program) withMainOf(other program) program {
+	own, replacement := p.source().Function("Main"), other.source().Function("Main")
+	return program{main: bytes.Replace(p.main, []byte(own), []byte(replacement), 1)}
 }
 
 // addAnswer continues with a passed answer, and applies the changes that its start files have had since. It returns

@@ -98,6 +98,8 @@ func TestSkippedHandlersAreSupplied(t *testing.T) {
 		"renamed parameter": {`topologies`, "ts"},
 		"named function":    {`(?s)func(\(setup \*Setup.*?\n)\}\)\n`, "define)\n\nfunc define$1}\n"},
 		"own microbatch":    {`\n\}\)\n`, "\nmb := topologies.Microbatch(\"audit\")\nmb.Source(\"*userDepot\", \"%b\")$0"},
+		"second module":     {`var TodoAppModule`, "var Scratch = Module(\"Scratch\", func(*Setup, *Topologies) {})\n\n$0"},
+		"other Main":        {`\bctx\b`, "background"},
 		"stub":              {`(On\(RemoveList\{\}.*)\),`, `$1, ops.Println("later")),`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -106,7 +108,8 @@ func TestSkippedHandlersAreSupplied(t *testing.T) {
 			for _, text := range []string{"*mine", "*left", "$$telemetry"} {
 				l.has(analytics, true, text)
 			}
-			l.mustLaunch(analytics)
+			l.write(analytics, apptest.SolveAnalytics(l.main(analytics)))
+			l.mustPass(analytics, l.chain[analytics])
 		})
 	}
 }

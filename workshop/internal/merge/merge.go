@@ -25,7 +25,9 @@ func Merge(base, ours, theirs *Source) (result *Source, conflicts []string) {
 		return nil, nil
 	}
 	m := &merger{base: base, ours: ours, theirs: theirs, written: map[string]bool{"": true}}
-	m.alignLocals()
+	for key := range base.modules {
+		m.alignLocals(key)
+	}
 	m.base = &Source{parts: maps.Clone(m.base.parts)}
 	m.separateHelpers()
 	m.keepHelpers(m.ours, m.theirs)

@@ -18,52 +18,6 @@ import (
 // renameInfix joins the name of a helper and that of its user, as in cleanForAddTodo.
 const renameInfix = "For"
 
-// alignLocals makes new statements fit the module function. It applies one side's renaming of a parameter to the other
-// versions, and renames their new variables whose names we use for something else.
-func (m *merger) alignLocals() {
-	b, o, t := m.base.parameters(), m.ours.parameters(), m.theirs.parameters()
-	if b == nil || o == nil || t == nil {
-		return
-	}
-	rename := func(s *Source, from, to string) *Source { return s.renamed(s.parts[bodyKey].parent, from, to) }
-	for i, name := range o {
-		if name == b[i] {
-			name = t[i]
-		}
-		m.base, m.ours, m.theirs = rename(m.base, b[i], name), rename(m.ours, o[i], name), rename(m.theirs, t[i], name)
-	}
-	own := m.ours.locals()
-	for name, key := range m.theirs.locals() {
-		isNew := m.base.parts[key] == nil && m.ours.parts[key] == nil
-		if isNew && own[name] != "" && m.base.locals()[name] == "" {
-			m.theirs = rename(m.theirs, name, name+"2")
-		}
-	}
-}
-
-// parameters returns the parameter names of the module function, or nil if there is none.
-func (s *Source) parameters() []string {
-	if body := s.parts[bodyKey]; body != nil {
-		for n := range ast.Preorder(s.parts[body.parent].node) {
-			if f, ok := n.(*ast.FuncType); ok && moduleParameters(f) != nil {
-				return moduleParameters(f)
-			}
-		}
-	}
-	return nil
-}
-
-// locals maps the variables of the module function to the keys of the statements that declare them.
-func (s *Source) locals() map[string]string {
-	keys := map[string]string{}
-	for _, key := range s.parts[bodyKey].children {
-		if assignment, ok := s.parts[key].node.(*ast.AssignStmt); ok && assignment.Tok == token.DEFINE {
-			keys[nameOf(assignment)] = key
-		}
-	}
-	return keys
-}
-
 func (p *part) mentions(name string) bool {
 	return p != nil && strings.Contains(" "+p.code, " "+name+" ")
 }

@@ -25,6 +25,8 @@ type Source struct {
 
 	parts map[string]*part  // by key; the part "" has the files as its children
 	codes map[string]string // see Code
+	// modules has the function of each module, by the key of its body.
+	modules map[string]*ast.FuncLit
 }
 
 // A part is a file, or an element of a list in another part. Its text is lead, head, the children, tail and trail.
@@ -43,13 +45,18 @@ type part struct {
 // Parse returns nil if a file has a syntax error.
 func Parse(files ...exercises.File) *Source {
 	s := &Source{Files: files, parts: map[string]*part{"": {}}, codes: map[string]string{}}
+	var trees []*ast.File
 	for _, file := range files {
-		text := string(withoutCR(file.Text))
-		tree, err := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution)
+		tree, err := parser.ParseFile(token.NewFileSet(), "", string(withoutCR(file.Text)), parser.SkipObjectResolution)
 		if err != nil {
 			return nil
 		}
-		s.add(file.Name, &part{node: tree, label: file.Name}, text, 0, len(text))
+		trees = append(trees, tree)
+	}
+	s.modules = moduleFunctions(trees)
+	for i, file := range files {
+		text := string(withoutCR(file.Text))
+		s.add(file.Name, &part{node: trees[i], label: file.Name}, text, 0, len(text))
 	}
 	return s
 }
@@ -91,7 +98,7 @@ func (s *Source) add(key string, p *part, text string, from, to int) {
 	}
 	s.parts[key] = p
 	s.parts[p.parent].children = append(s.parts[p.parent].children, key)
-	start, elements, separator := firstList(p.node)
+	start, elements, separator := s.firstList(p.node)
 	at := offset(start)
 	p.head, p.separator = text[from:at], separator
 	for _, n := range elements {
@@ -102,7 +109,10 @@ func (s *Source) add(key string, p *part, text string, from, to int) {
 		}
 		var childKey string
 		childKey, child.label = identify(n, key, p)
-		s.add(childKey, child, text, offset(n.Pos()), offset(n.End()))
+		if s.bodyKey(n) != "" {
+			child.label = p.label
+		}
+		s.add(cmp.Or(s.bodyKey(n), childKey), child, text, offset(n.Pos()), offset(n.End()))
 	}
 	p.tail = text[at:to]
 	p.code = tokens(p.lead + p.head + "\n" + p.tail + p.trail)
@@ -113,7 +123,7 @@ func (s *Source) add(key string, p *part, text string, from, to int) {
 }
 
 // firstList finds the list in a node whose elements are merged by name. If there is none, start is the node's end.
-func firstList(node ast.Node) (start token.Pos, elements []ast.Node, separator string) {
+func (s *Source) firstList(node ast.Node) (start token.Pos, elements []ast.Node, separator string) {
 	for n := range ast.Preorder(node) {
 		switch n := n.(type) {
 		case *ast.File:
@@ -126,16 +136,11 @@ func firstList(node ast.Node) (start token.Pos, elements []ast.Node, separator s
 			if t, ok := n.Type.(*ast.StructType); ok {
 				return t.Fields.Opening + 1, nodes(t.Fields.List), "\n"
 			}
-		case *ast.FuncDecl:
-			if moduleParameters(n.Type) != nil && n.Body != nil {
-				return n.Body.Pos(), []ast.Node{n.Body}, ""
-			}
-		case *ast.FuncLit:
-			if moduleParameters(n.Type) != nil {
-				return n.Body.Pos(), []ast.Node{n.Body}, ""
-			}
 		case *ast.BlockStmt:
-			if n == node || findCall(n, "Source", "On") != nil {
+			if n != node && s.bodyKey(n) != "" {
+				return n.Pos(), []ast.Node{n}, ""
+			}
+			if s.bodyKey(n) != "" || findCall(n, "Source", "On") != nil {
 				return n.Lbrace + 1, nodes(n.List), "\n"
 			}
 		case *ast.CompositeLit:
@@ -178,9 +183,6 @@ func identify(node ast.Node, parentKey string, parent *part) (key, label string)
 			return handlerKey(nameOf(n.Args[0])), nameOf(n.Args[0])
 		}
 	case ast.Stmt:
-		if parent.separator == "" { // no other statement is outside a list
-			return bodyKey, parent.label
-		}
 		if call := findCall(n, "DeclareDepot", "DeclarePState", "Stream", "Microbatch", "Source"); call != nil {
 			name = nameOf(call.Args[0])
 			key = nameOf(call) + " " + name
@@ -191,18 +193,6 @@ func identify(node ast.Node, parentKey string, parent *part) (key, label string)
 		}
 	}
 	return parentKey + "/" + name, parent.label
-}
-
-// bodyKey is the key of the module function's body, whether that function is a literal or has a name.
-const bodyKey = "module body"
-
-// moduleParameters returns the parameter names of a module function, or nil for another function.
-func moduleParameters(f *ast.FuncType) []string {
-	list := f.Params.List
-	if len(list) != 2 || nameOf(list[0].Type) != "Setup" || nameOf(list[1].Type) != "Topologies" {
-		return nil
-	}
-	return []string{nameOf(list[0]), nameOf(list[1])}
 }
 
 func handlerKey(name string) string { return "On " + name }
@@ -247,6 +237,14 @@ func (s *Source) Handler(name string) string {
 		return ""
 	}
 	return s.parts[handlerKey(name)].handler
+}
+
+// Function returns the text of a function that has no handlers, or "".
+func (s *Source) Function(name string) string {
+	if s == nil || s.parts[name] == nil || s.parts[name].children != nil {
+		return ""
+	}
+	return s.parts[name].head
 }
 
 // Handles reports whether s has a handler with at least one statement.
