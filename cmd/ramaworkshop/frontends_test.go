@@ -492,13 +492,12 @@ func TestFrontEndsAgree(t *testing.T) {
 			}
 		}},
 		{"the cluster changes during a grading, and stops", onClusterID, func(r *workshopRun) {
-			r.pending[onClusterID] = r.changeCluster(passes, true)
-			stopped := answer{onClusterID, fails, r.saves + 1, false}
+			r.pending[onClusterID] = r.changeCluster(fails, true) // a pass would not be graded again
+			stopped := answer{onClusterID, passes, r.saves + 1, false}
 			r.grader.locked(func() { r.grader.cluster = stopped })
 			r.must(os.RemoveAll(filepath.Join(r.folder.Dir, ".cluster")))
-			// The pass is replaced too soon to be sure of seeing it, so verify checks it.
+			// The first verdict is replaced too soon to be sure of seeing it, so verify checks it.
 			r.grader.locked(func() { close(r.grader.releases[r.saves]) })
-			r.passed[onClusterID] = r.pending[onClusterID]
 			r.reported[onClusterID] = []answer{r.pending[onClusterID]}
 			clear(r.pending)
 			r.expect(stopped)

@@ -133,7 +133,11 @@ var clusterRecipes = []recipe{
 		modules => TodoAppModule
 		@shell ramaworkshop destroy TodoAppModule && ramaworkshop destroy Reads
 		deploy => TodoAppModule`},
-	{"exercise:lose-a-node", `append CreateUser => processed`},
+	{"exercise:lose-a-node", `
+		cluster up => node3
+		scale => TodoAppModule
+		append CreateUser => processed
+		@shell ramaworkshop scale --module TodoAppModule --replication-factor 3`},
 	{"exercise:kill-the-leader", `
 		kill node1 => Killed node1
 		@shell ramaworkshop cluster up`},

@@ -19,7 +19,7 @@ func newWatch(f *flags) *cobra.Command {
 		Use: "watch [ID]", Short: "Grade exercises whenever you save them", Args: cobra.MaximumNArgs(1),
 		Long: "Watch the workshop folder, and grade each exercise when you save it. Results are\nprinted as lines of text, " +
 			"without the full-screen UI. If you give an exercise's\nID, only that exercise is watched. Press Ctrl+C to " +
-			"stop.\n\nAn exercise that uses the local cluster is also graded when the cluster changes.",
+			"stop.\n\nAn exercise that uses the local cluster is also graded when the cluster changes,\nuntil it passes.",
 		Example:           "  ramaworkshop watch mend-the-counts",
 		ValidArgsFunction: f.completeExercises,
 		RunE: func(cmd *cobra.Command, args []string) error {
