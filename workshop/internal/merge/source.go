@@ -89,7 +89,7 @@ func (c *Cache) Parse(key string, files ...exercises.File) (s *Source) {
 	return s
 }
 
-var elementEnd = regexp.MustCompile(`^[ \t]*[,;]?([ \t]*//.*)?`)
+var elementEnd = regexp.MustCompile(`^(?:[ \t]*[,;])?([ \t]*//.*)?`)
 
 // add stores p, whose node is text[from:to], and the parts in it.
 func (s *Source) add(key string, p *part, text string, from, to int) {
