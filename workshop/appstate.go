@@ -138,8 +138,8 @@ func (f *Folder) olderBase(e *exercises.Exercise, answer program) program {
 	return preceding
 }
 
-// passedOnceBefore reports whether the carried start of e comes from the first pass of the preceding exercise, and e was
-// passed after that. If the folder was copied without its modification times, the result is false.
+// passedOnceBefore reports whether the carried start of e comes from the first pass of the preceding exercise, and e
+// was passed after that. If the folder was copied without its modification times, the result is false.
 func (f *Folder) passedOnceBefore(e *exercises.Exercise) bool {
 	p, err := f.readProgress()
 	if err != nil {
