@@ -1,6 +1,7 @@
 package exercises
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"go/ast"
@@ -59,7 +60,7 @@ func (p Proof) Check(ctx context.Context, g Grader, c *Catalog) (bad int, err er
 	try := func(e *Exercise, file string, text []byte, judge func(v *Verdict) string) error {
 		v, err := g.Grade(ctx, e, text, p.Options)
 		if err == nil {
-			report(ProofResult{Exercise: e.ID, File: file, Verdict: v, Problem: judge(v)})
+			report(ProofResult{Exercise: e.ID, File: file, Verdict: v, Problem: cmp.Or(judge(v), v.Reason)})
 		}
 		return err
 	}

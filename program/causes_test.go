@@ -141,7 +141,7 @@ var variants = []variant{{
 }, {
 	exercise: "polls", name: "lower-case key", imports: "strings",
 	replace:  []string{`Key("*poll", "*by")`, `Key(Call(strings.ToLower, "*poll"), "*by")`},
-	wantText: "may share a key",
+	wantText: "no count is stored",
 }, {
 	exercise: "share-list", name: "stops unless the sharer is an owner",
 	replace:  []string{`SetElem("*toUsername")`, `SetElem("*username")`},

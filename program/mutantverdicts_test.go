@@ -172,7 +172,7 @@ func decidingStep(trace grade.Trace) (statement traceview.Step, record string) {
 		}
 		record += s.Text + "\n"
 		if s.Deciding {
-			return s, record
+			return s, record + s.Source
 		}
 	}
 	return traceview.Step{}, ""

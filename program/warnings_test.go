@@ -66,7 +66,7 @@ func TestMisspelledFieldOfTestPState(t *testing.T) {
 	defer p.Close()
 	reads := runenv.ObserveReads()
 	_, err := p.Select(rama.Key("alice", "nmae"))
-	missing, _ := reads.Stop(false)
+	missing := reads.Stop(false)
 	if err != nil || len(missing) != 1 || !strings.Contains(missing[0].Text, `did you mean "name"`) {
 		t.Errorf("got %v, %v", missing, err)
 	}

@@ -167,7 +167,7 @@ func TestCouldNotJudge(t *testing.T) {
 		"panic": "the grader failed: a mistake in the grader", "error": "context deadline exceeded",
 		"unsure": "the grader checked nothing",
 	} {
-		d.save(countsID, "// grader: "+ask+"\n").sees("? could not be graded", "This is not your fault", want)
+		d.save(countsID, "// grader: "+ask+"\n").sees("? could not be graded", "This does not count", want)
 	}
 	if p, _ := d.folder.Progress(); p.Record(countsID).Attempts != 0 {
 		t.Errorf("%d attempts were counted", p.Record(countsID).Attempts)

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
@@ -29,7 +30,7 @@ func verdictText(w io.Writer, file, path string, v *exercises.Verdict, plainly b
 	}[v.Status]
 	fmt.Fprintf(&b, "%s %s: %s (%d ms)\n", tui.StatusGlyph(v.Status), v.ID, word, v.DurationMS)
 	if v.Reason != "" {
-		fmt.Fprintf(&b, "  This is not a problem with your code:\n      %s\n", wrapped(v.Reason))
+		fmt.Fprintf(&b, "  Grading did not finish:\n      %s\n", wrapped(v.Reason))
 	}
 	for _, note := range v.Omitted {
 		fmt.Fprintf(&b, "  %s\n", note)

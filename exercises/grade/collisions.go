@@ -69,11 +69,9 @@ func explainCollision(o outcome) outcome {
 var decrementOfNil = regexp.MustCompile(`(\bDec\b.*); if the value can be missing, default it to 0:.* an expression`)
 
 // withoutDefaultAdvice rewrites the engine's error message for decrementing a missing count. The engine suggests
-// defaulting to 0, but that would only produce a count of -1. The new message asks the learner to find out why the
-// count is missing.
+// defaulting to 0, but that would only produce a count of -1.
 func withoutDefaultAdvice(finding string) string {
-	return decrementOfNil.ReplaceAllString(finding, "$1; no count is stored at this key, so check why your code "+
-		"expects one: for example, two different records may share a key in another PState")
+	return decrementOfNil.ReplaceAllString(finding, "$1; no count is stored at this key")
 }
 
 // A writeSite identifies one key in a statement that writes to a PState. "at" is the statement's source position.

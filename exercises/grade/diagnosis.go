@@ -13,52 +13,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// Advice is a remedy for a finding. A wrong state can have several causes, so a remedy is shown only if it fits the
-// statements that produced that state. It is omitted after a probable slip, such as a variable without its *.
-type Advice struct {
-	// Code is that of the finding, and Text the sentences to add to it.
-	Code, Text string
-	// Unless names a statement or a navigator, such as "Filter". The advice is omitted if a suspected line has it already.
-	Unless string
-	// Guess omits the advice if there are suspected lines, or if the run has shown a cause. Use it for "Check that ...".
-	Guess bool
-	// InMemory marks a finding about state in a Go variable, which "state-in-memory" must not replace.
-	InMemory bool
-}
-
-// Advise registers the remedies for some findings, before or after they occur.
-func (t *T) Advise(advice ...Advice) {
-	if answer.advice == nil {
-		answer.advice = map[string]Advice{}
-	}
-	for _, a := range advice {
-		answer.advice[a.Code] = a
-	}
-}
-
-func (c Check) isDueToSlip(why history.Explanation) bool {
-	return c.slipAt != "" && !why.Excludes(c.slipAt)
-}
-
-// addAdvice completes the findings. why explains the first of them.
-func (o outcome) addAdvice(why history.Explanation) {
-	first := o.failure()
-	for i, c := range o.Checks {
-		a := answer.advice[c.Code]
-		superseded := first.isDueToSlip(why) || a.Guess && (first.hasCause || len(why.Suspects) > 0)
-		followed := a.Unless != "" && why.Uses(a.Unless)
-		switch {
-		case a.Text == "" || c.Status != NotYet || why.IsCutShort():
-		case c.Code == first.Code && (superseded || followed):
-		case !strings.HasSuffix(c.Finding, "."): // after an error or a list of records
-			o.Checks[i].Finding += "\n" + a.Text
-		default:
-			o.Checks[i].Finding += " " + a.Text
-		}
-		o.Checks[i].hasCause, o.Checks[i].slipAt = false, "" // so that a Check equals its copy from JSON
-	}
-}
-
 // observeCode records what an explanation needs besides the journal, until stop is called.
 func (t *T) observeCode() (stop func()) {
 	if !t.journal.TellsSteps() {
@@ -74,13 +28,13 @@ func (t *T) observeCode() (stop func()) {
 // diagnose explains the first failed check. It adds a warning about an empty read only if that may have led to the
 // wrong value.
 func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, history.Explanation) {
-	warnings := emptyReads(ctx, grader, o, &graded)
+	reads := observeReads(ctx, grader, o, &graded)
 	graded, why := graded.withHistory(o)
 	failed := graded.failure()
 	if failed.isDueToSlip(why) { // which also explains the empty reads
 		return graded, why
 	}
-	for _, w := range warnings {
+	for _, w := range reads.reasons(why) {
 		if !why.Excludes(w.At) && !why.IsCutShort() {
 			at := cmp.Or(w.At, failed.At)
 			if why.IsOnWrongTask() { // the read may be only the victim
@@ -120,6 +74,7 @@ func (o outcome) addTrace(why history.Explanation, sources map[string][]byte) {
 	trace := Trace(why.Trace(history.TraceOptions{Caret: c.At, Finding: c.Finding})).WithCode(sources)
 	if len(trace) > 0 {
 		c.Trace = &trace
+		o.dropRepeatedAdvice(trace)
 	}
 }
 

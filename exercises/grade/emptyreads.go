@@ -9,12 +9,14 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// emptyReads repeats a failed run up to its first failed check, and returns the reasons why a read found nothing.
+// observeReads repeats a failed run up to its first failed check, and returns its reads, or nil.
 // Only the repetition is observed, so a correct answer pays nothing.
-func emptyReads(ctx context.Context, grader func(t *T), o Options, graded *outcome) (reasons []dataflow.Mistake) {
+func observeReads(ctx context.Context, grader func(t *T), o Options, graded *outcome) *observedReads {
 	failed := graded.failure()
 	if o.FailFast || graded.memory.requests == 0 || failed.Faults != "" || failed.History != "" {
 		return nil
@@ -32,14 +34,37 @@ func emptyReads(ctx context.Context, grader func(t *T), o Options, graded *outco
 	o.Seeds, o.Journal = []uint64{graded.Seed}, func([]*journal.Entry) {} // record the steps of paths
 	reads := runenv.ObserveReads()
 	again := runSeed(ctx, grader, graded.Seed, o, &memory{brief: true})
-	missing, misplaced := reads.Stop(true)
+	missing := reads.Stop(true)
 	if ctx.Err() != nil || again.failure().Name != failed.Name {
 		return nil
 	}
 	graded.evidence = cmp.Or(graded.evidence, again.evidence) // the graded run may not have recorded decisions
-	for i, m := range slices.Concat(missing, misplaced) {
+	return &observedReads{reads, missing}
+}
+
+type observedReads struct {
+	*runenv.Reads
+	missing []dataflow.Mistake
+}
+
+// reasons explains why reads found nothing. Of a statement that led to the wrong value, it describes that execution.
+func (r *observedReads) reasons(why history.Explanation) (reasons []dataflow.Mistake) {
+	if r == nil {
+		return nil
+	}
+	accesses := map[string]*journal.Entry{}
+	misplaced := r.Misplaced(func(at string, key any, task int) bool {
+		if _, known := accesses[at]; !known {
+			accesses[at] = why.AccessAt(at)
+		}
+		if e := accesses[at]; e != nil {
+			return e.Task == task && value.Equal(e.Path[0], key)
+		}
+		return true
+	})
+	for i, m := range slices.Concat(r.missing, misplaced) {
 		// A client's path has no position, but may be the learner's. Graders explain their own misrouted selects.
-		if own(m.At) || m.At == "" && i < len(missing) {
+		if own(m.At) || m.At == "" && i < len(r.missing) {
 			if !strings.HasSuffix(m.Text, "?") {
 				m.Text += "."
 			}

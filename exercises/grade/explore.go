@@ -209,7 +209,7 @@ func (x *exploration) run(tr *sched.Trial) error {
 	}
 	x.alwaysRecord = x.alwaysRecord || t.trial.wantedJournal
 	for _, c := range t.checks {
-		x.parent.record(c)
+		x.parent.record(c, nil)
 	}
 	return nil
 }
@@ -239,6 +239,9 @@ func (x *exploration) runOnce(tr *sched.Trial, record bool) *T {
 	return t
 }
 
+// faultsLabel starts the part of a finding that describes the faults.
+const faultsLabel = "\nFaults injected: "
+
 // rerunExplanation explains the fault "rerun" to the learner. It is appended to the message of a check that fails under
 // that fault.
 const rerunExplanation = "In a rerun, a stream topology processes records again that it had already finished. " +
@@ -261,19 +264,19 @@ func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 		t.stop(failed.trial.abortReason)
 	}
 	t.journal, t.fold, t.evidence = failed.journal, nil, failed.evidence
-	t.labeled = failed.labeled
+	t.labeled, t.defect = failed.labeled, failed.defect
 	entries := t.recorded()
 	first := slices.IndexFunc(entries, func(e *journal.Entry) bool { return e.Kind == journal.Fault })
 	for _, c := range checks {
 		if c.Status == Passed {
-			t.record(c)
+			t.record(c, nil)
 			continue
 		}
 		if passedBefore {
 			c.Finding = withoutDefaultAdvice(c.Finding)
 		}
 		if c.Faults = failed.Faults(); c.Faults != "" && !strings.Contains(c.Finding, c.Faults) {
-			c.Finding += "\nFaults injected: " + c.Faults + "."
+			c.Finding += faultsLabel + c.Faults + "."
 		}
 		if failed.Reran() {
 			c.Finding += "\n" + rerunExplanation

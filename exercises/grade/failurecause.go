@@ -10,8 +10,12 @@ import (
 // withReason prepends the latest unresolved topology failure, if any, to a finding (a message for the learner).
 //
 // The second result is the source position "at". If empty, it defaults to the learner's statement that failed.
-func (t *T) withReason(finding, at string) (string, string) {
-	e, why := t.unresolvedFailure()
+func (t *T) withReason(finding, at string, span *Span) (string, string) {
+	entries := t.recorded()
+	if span != nil && span.journal == t.journal { // a later failure belongs to another input
+		entries = entries[:span.to]
+	}
+	e, why := unresolvedFailure(entries)
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {
 		return finding, at
 	}
@@ -26,7 +30,7 @@ func (t *T) withReason(finding, at string) (string, string) {
 
 // unresolvedFailure finds and describes the latest topology failure that no retry has fixed. It looks for errors in the
 // learner's code and for abandoned records, back to the last launch.
-func (t *T) unresolvedFailure() (e *journal.Entry, why string) {
+func unresolvedFailure(entries []*journal.Entry) (e *journal.Entry, why string) {
 	type record struct {
 		depot     string
 		partition int
@@ -36,7 +40,6 @@ func (t *T) unresolvedFailure() (e *journal.Entry, why string) {
 	// attempts are ignored.
 	superseded := map[string]bool{}
 	done := map[record]bool{}
-	entries := t.recorded()
 	for i := len(entries) - 1; i >= 0; i-- {
 		e := entries[i]
 		r := record{e.Object, e.Partition, e.Offset}

@@ -113,7 +113,7 @@ func (o outcome) withHistory(options Options) (_ outcome, why history.Explanatio
 			q.Recent = max(e.span.from, min(q.Recent, e.lastInput()))
 		}
 		if !e.quiet {
-			q.Pointed = ""
+			q.Pointed, q.Unfocused = "", !e.compared && e.span.to == 0
 			why = x.Explain(e.code, *q)
 		}
 		return o, why
@@ -210,10 +210,8 @@ func (e *evidence) histories(
 	if e.place != nil {
 		return ofValue(*e.place), true
 	}
-	for _, entry := range slices.Backward(e.entries[e.span.from:]) {
-		if entry.Kind == journal.Error && entry.At == c.At && own(c.At) {
-			return of(entry.ID), true
-		}
+	if failure := e.errorOf(c); failure != nil {
+		return of(failure.ID), true
 	}
 	read, certain := e.observation(max(input, e.span.from), o.Focus)
 	switch {
@@ -229,9 +227,24 @@ func (e *evidence) histories(
 		o.Until, q.Select = read.ID, read.ID
 		return ofValue(e.narrow(read, &o)), certain
 	case read.Kind == journal.Answer && !returned(read, e.got): // the check is about a part of the result
-		o.Focus = append(e.namedRow(read), o.Focus...)
+		row := e.namedRow(read)
+		o.Focus, q.Elements = slices.Concat(row, o.Focus), slices.Concat(row, q.Elements)
 	}
 	return of(read.ID), certain
+}
+
+// errorOf returns the last error at a check's position, or nil. It prefers one that the finding quotes.
+func (e *evidence) errorOf(c Check) (last *journal.Entry) {
+	for _, entry := range slices.Backward(e.entries[e.span.from:]) {
+		if entry.Kind != journal.Error || entry.At != c.At || !own(c.At) {
+			continue
+		}
+		if strings.Contains(c.Finding, entry.Text) {
+			return entry
+		}
+		last = cmp.Or(last, entry)
+	}
+	return last
 }
 
 // testedPState returns the bounds of the entries of the TestPState that the check is about, or zeros if they are

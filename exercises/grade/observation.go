@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -127,15 +128,16 @@ func (e *evidence) readOfPart() *journal.Entry {
 // namedRow returns a string or ID that a query has bound and that the finding names, other than its arguments, or nil.
 func (e *evidence) namedRow(answer *journal.Entry) []any {
 	names, named := e.idNames(), []any(nil)
-	words := strings.FieldsFunc(names.Apply(e.finding), func(r rune) bool { return strings.ContainsRune(" .,()\n", r) })
+	finding := words(names.Apply(e.finding))
 	for _, entry := range slices.Backward(e.entries[:answer.ID]) {
 		if entry.Kind == journal.Ask && entry.Cause == 0 {
 			named = slices.DeleteFunc(named, func(v any) bool { return slices.ContainsFunc(entry.Vals, equalTo(v)) })
 			break
 		}
 		for _, v := range entry.Vals {
-			isName := value.KindOf(v) == value.KindString || value.KindOf(v) == value.KindUUID
-			if entry.Kind == journal.Bind && isName && slices.Contains(words, names.Apply(value.Brief(v))) {
+			isQuoted := value.KindOf(v) == value.KindString && strings.Contains(e.finding, value.Brief(v))
+			isNamedID := value.KindOf(v) == value.KindUUID && strings.Contains(finding, words(names.Apply(value.Brief(v))))
+			if entry.Kind == journal.Bind && (isQuoted || isNamedID) {
 				named = append(named, v)
 			}
 		}
@@ -159,7 +161,20 @@ func (e *evidence) isNamed(read *journal.Entry) bool {
 			break
 		}
 	}
-	return len(keys) > 0 && strings.Contains(e.finding, e.shorten(value.Text(keys[0])))
+	if len(keys) == 0 {
+		return false
+	}
+	key := e.shorten(value.Text(keys[0]))
+	if len(key) <= 1 { // "a" is also an article
+		return strings.Contains(e.finding, value.String(keys[0]))
+	}
+	return strings.Contains(words(e.finding), words(key))
+}
+
+// words replaces the punctuation of a text with spaces, and adds one at each end.
+func words(text string) string {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	return " " + strings.Join(strings.FieldsFunc(text, isSeparator), " ") + " "
 }
 
 func equalTo(v any) func(any) bool { return func(w any) bool { return value.Equal(v, w) } }

@@ -17,7 +17,7 @@ const (
 	Passed Status = "passed"
 	// NotYet says that it is not right yet.
 	NotYet Status = "not-yet"
-	// CouldNotJudge says that it was not judged, which is never the learner's fault.
+	// CouldNotJudge says that grading stopped before any check had failed.
 	CouldNotJudge Status = "could-not-judge"
 )
 
@@ -79,7 +79,7 @@ type Result struct {
 	Checks []Check `json:"checks"`
 	// Seed is the seed of the run that the checks are of: the first that failed, else the first.
 	Seed uint64 `json:"seed"`
-	// Reason says why it could not be judged.
+	// Reason says why it could not be judged, or why the grader did not finish after a check had failed.
 	Reason   string        `json:"reason,omitempty"`
 	Duration time.Duration `json:"-"`
 	// Cost is the cost report of an answer that has passed or that exceeds its budget, or nil.

@@ -26,6 +26,8 @@ type T struct {
 	code     *history.Code // nil unless the journal has decisions
 	clusters []*rama.Cluster
 	checks   []Check
+	checking *C     // the check that is running, or nil
+	defect   string // describes a panic of the grader after a failed check
 	finding  *finding
 	slips    slips
 	evidence *evidence         // nil until a check fails
@@ -136,7 +138,17 @@ func (t *T) DiagnoseAt(at string, event int64, code, format string, args ...any)
 // which holds when all of them do.
 func (t *T) Check(name string, f func(c *C)) {
 	c := &C{t: t, check: Check{Name: name, Status: Passed}}
+	t.checking = c
 	f(c)
+	t.checking = nil
+	t.finish(c)
+	if t.options.FailFast && c.check.Status == NotYet {
+		t.stop("")
+	}
+}
+
+// finish records a check, with the diagnosis and the evidence that belong to it.
+func (t *T) finish(c *C) {
 	if d := t.finding; c.check.Status == NotYet && d != nil && c.check.Code == "" {
 		c.check.Code, c.check.Finding, c.check.Event = d.code, d.text, d.event
 		if d.at != "" {
@@ -147,13 +159,11 @@ func (t *T) Check(name string, f func(c *C)) {
 		t.call = Call{}
 	}
 	t.noteEvidence(c)
-	t.record(c.check)
-	if t.options.FailFast && c.check.Status == NotYet {
-		t.stop("")
-	}
+	t.record(c.check, c.span)
 }
 
-func (t *T) record(c Check) {
+// record adds a check to the result. span is the part of the run that it is about, or nil.
+func (t *T) record(c Check, span *Span) {
 	if c.Status == NotYet && t.memory != nil {
 		t.memory.failed = true
 	}
@@ -161,7 +171,7 @@ func (t *T) record(c Check) {
 		t.labelFailure(c.Name)
 		c = t.withNames(c)
 		observed := c.Finding
-		c.Finding, c.At = t.withReason(c.Finding, c.At)
+		c.Finding, c.At = t.withReason(c.Finding, c.At, span)
 		t.slips.before(&c, t.failedAt(c.At))
 		c.hasCause = c.hasCause || c.Finding != observed
 	}
@@ -359,6 +369,8 @@ func runSeed(ctx context.Context, grader func(t *T), seed uint64, o Options, m *
 		r.Status = CouldNotJudge
 	case len(t.checks) == 0:
 		r.Status, r.Reason = CouldNotJudge, "the grader did not run any checks"
+	default:
+		r.Reason = t.defect
 	}
 	if t.replayed != nil {
 		return outcome{r, t.replayed, m, t.evidence}
@@ -387,10 +399,22 @@ func (t *T) panicked(r any, o Options) (reason string) {
 		text, at, inGrader = o.Explain(r)
 	}
 	if inGrader {
-		return "the grader failed: " + text
+		return t.graderPanicked("the grader failed: " + text)
 	}
 	c := Check{Name: "it runs", Status: NotYet, Code: "panic", At: at, Finding: "Your code panicked: " + text}
 	t.slips.before(&c, own(at))
 	t.checks = append(t.checks, c)
 	return ""
+}
+
+// graderPanicked keeps a check that has already failed. Without one, it returns the reason for not judging.
+func (t *T) graderPanicked(text string) (reason string) {
+	if c := t.checking; c != nil && c.check.Status == NotYet {
+		t.finish(c)
+	}
+	if statusOf(t.checks) == NotYet {
+		t.defect = text
+		return ""
+	}
+	return text + "\nIf you have changed the given code, restore it. Otherwise, report this to the course's author."
 }

@@ -171,7 +171,7 @@ func classifyVerdict(v *exercises.Verdict) Result {
 	}
 	r := Result{Outcome: Killed, Code: failed.Code, Detail: cmp.Or(v.Reason, failed.Finding)}
 	switch {
-	case v.Status == grade.CouldNotJudge:
+	case v.Status == grade.CouldNotJudge || v.Reason != "":
 		r.Outcome = GraderDefect
 	case failed.Code == "compile" || failed.Code == "definition":
 		r.Outcome = Invalid

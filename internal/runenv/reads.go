@@ -73,9 +73,9 @@ func ObserveReads() *Reads {
 	return r
 }
 
-// Stop ends the observation, and returns the explanations. If the run failed, they include keys that no map had even if
-// nothing suggests a misspelling.
-func (r *Reads) Stop(failed bool) (missing, misplaced []dataflow.Mistake) {
+// Stop ends the observation, and explains the missing keys. If the run failed, they include keys that no map had even
+// if nothing suggests a misspelling.
+func (r *Reads) Stop(failed bool) (missing []dataflow.Mistake) {
 	task.OnVisit.Store(nil)
 	value.OnLookup.Store(nil)
 	r.mu.Lock()
@@ -86,19 +86,28 @@ func (r *Reads) Stop(failed bool) (missing, misplaced []dataflow.Mistake) {
 			missing = append(missing, dataflow.Mistake{At: l.at, Text: text})
 		}
 	}
+	return missing
+}
+
+// Misplaced explains the first read of each PState that looked for a key on the wrong task. It considers only the reads
+// for which matters returns true. Call it after Stop.
+func (r *Reads) Misplaced(matters func(at string, key any, task int) bool) (misplaced []dataflow.Mistake) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	explained := map[pstateID]bool{}
 	for _, m := range r.misses {
-		if !explained[m.pstateID] && r.isMistake(m) {
+		if !explained[m.pstateID] && r.isMistake(m) && matters(m.at, m.key, m.task) {
 			explained[m.pstateID] = true
 			misplaced = append(misplaced, dataflow.Mistake{At: m.at, Text: m.String()})
 		}
 	}
-	return missing, misplaced
+	return misplaced
 }
 
 // Warn ends the observation, and adds its explanations to Warnings.
 func (r *Reads) Warn(failed bool) {
-	for _, m := range slices.Concat(r.Stop(failed)) {
+	all := func(string, any, int) bool { return true }
+	for _, m := range slices.Concat(r.Stop(failed), r.Misplaced(all)) {
 		warn(m)
 	}
 }

@@ -43,6 +43,9 @@ func (c *chain) mark(e *journal.Entry, relevance float64, r remark) {
 // markMisplaced handles a write that a read on another task has missed. read is nil for a client. The access that ran
 // on the task of its key is taken to be correct.
 func (c *chain) markMisplaced(write, read *journal.Entry, p Place, relevance float64) {
+	if read != nil && c.isKeptPerTask(write, read, p) {
+		return
+	}
 	home := value.TaskOf(p.Keys[0], max(1, c.tasks[p.Module]))
 	if read == nil || write.Task != home {
 		text := fmt.Sprintf("written on task %d, but read on task %d", write.Task, p.Task)
@@ -52,6 +55,16 @@ func (c *chain) markMisplaced(write, read *journal.Entry, p Place, relevance flo
 		text := fmt.Sprintf("read on task %d, but written on task %d", p.Task, write.Task)
 		c.markTask(read, c.relevance[read], text)
 	}
+}
+
+// isKeptPerTask reports whether the tasks of a write and a read each have their own value under a key that does not
+// come from the record. An example is the queue of a scheduler.
+func (c *chain) isKeptPerTask(write, read *journal.Entry, p Place) bool {
+	if isName(p.Keys[0]) && contains(c.trail(write.ID).record, p.Keys[:1]) {
+		return false
+	}
+	c.spend(int(read.ID) / 8)
+	return slices.ContainsFunc(c.entries[:read.ID], func(e *journal.Entry) bool { return p.isWrittenBy(e) && p.isOn(e) })
 }
 
 // markTask marks a statement that ran on the wrong task, and the partitioner or the depot that chose the task.

@@ -29,6 +29,8 @@ type Question struct {
 	// Recent is the last entry that a passed check has covered. If nothing leads to the wrong value, the trace shows the
 	// statements that ran after it.
 	Recent int64
+	// Unfocused is set if it is unknown which value is wrong. The trace then singles out no statement.
+	Unfocused bool
 	// Elements has an element that only the actual or only the wanted collection has.
 	Elements []any
 	// Sources, if set, has the text of the reader's files by name.
@@ -86,6 +88,9 @@ func (x *Index) Explain(code *Code, q Question) Explanation {
 	c.groupAttempts()
 	c.code = code.program()
 	c.readFlow(code.log)
+	if len(q.Places) == 1 && len(q.Elements) == 0 {
+		c.Elements = c.innerKeyInRecords(q.Places[0])
+	}
 	for _, p := range q.Places {
 		c.Fields = slices.Concat(c.Fields, p.Keys)
 		c.followValue(p, nil, q.Until, 1)
@@ -135,6 +140,20 @@ func (e Explanation) IsOnWrongTask() bool { return e.Lesson == lessonOnTasks }
 
 // Includes reports whether the statement at a position is on the chain.
 func (e Explanation) Includes(at string) bool { return e.Complete && e.chain.includes(at) }
+
+// AccessAt returns the read or write of the statement at a position that is nearest to the wrong value, or nil.
+func (e Explanation) AccessAt(at string) *journal.Entry {
+	if !e.Complete {
+		return nil
+	}
+	accesses := lists.Filter(slices.Collect(maps.Keys(e.chain.relevance)), func(entry *journal.Entry) bool {
+		return entry.At == at && len(entry.Path) > 0
+	})
+	if len(accesses) == 0 {
+		return nil
+	}
+	return slices.MinFunc(accesses, e.chain.compare)
+}
 
 // Excludes reports whether the statement at a position is known to have no bearing on the wrong value.
 func (e Explanation) Excludes(at string) bool {

@@ -61,7 +61,7 @@ func (e Explanation) Trace(o TraceOptions) []Step {
 			nested: map[*journal.Entry][]Step{}, listed: map[string]bool{}, rows: selection{},
 		}
 		t.choose(t.collect())
-		return t.steps()
+		return t.withReason(t.steps())
 	})
 }
 
@@ -229,7 +229,7 @@ func (t *tracer) failingTrails(ranked []*journal.Entry) map[*trail]bool {
 
 // withoutOtherRows keeps, of each statement that has emitted the key or element in question once, only that row.
 func (t *tracer) withoutOtherRows(ranked []*journal.Entry) []*journal.Entry {
-	named, names := selection{}, lists.Filter(t.Elements, isName)
+	named, names := selection{}, lists.Filter(slices.Concat(t.Elements, t.subjectKey()), isName)
 	for _, e := range ranked {
 		if !t.failing[t.owner[e]] || e.Kind != journal.Bind || !hasAny(e.Vals, names) {
 			continue
@@ -242,40 +242,6 @@ func (t *tracer) withoutOtherRows(ranked []*journal.Entry) []*journal.Entry {
 	return lists.Filter(ranked, func(e *journal.Entry) bool {
 		isFact := t.levelOf(e) == fact || e.Kind == journal.Write && involves(e, names)
 		return isFact || len(named.conflicts(t.originOf(e).row)) == 0
-	})
-}
-
-// decidingEntry returns the entry with the caret, or the one that the finding is about. Otherwise it returns the
-// statement that computed a query's result, or that last wrote the wrong value or stopped its record.
-func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
-	ranked = lists.Filter(ranked, func(e *journal.Entry) bool { return !t.isHeading(e) })
-	for _, at := range []string{t.Caret, t.Pointed} {
-		onLine := lists.Filter(ranked, func(e *journal.Entry) bool {
-			return isAt(e, at) && (at == t.Caret || t.failing[t.owner[e]])
-		})
-		if len(onLine) > 0 {
-			return onLine[max(0, slices.IndexFunc(onLine, func(e *journal.Entry) bool { return positionOf(e) == at }))]
-		}
-	}
-	ends := []journal.Kind{
-		journal.Write, journal.Unchanged, journal.Stop, journal.Error, journal.AckReturn, journal.Select,
-	}
-	candidates := lists.Filter(ranked, func(e *journal.Entry) bool {
-		r := t.owner[e]
-		isOfQuery := r != nil && r.start.Kind == journal.Ask && e.Kind == journal.Bind && t.decides(e)
-		return t.failing[r] && (slices.Contains(ends, e.Kind) || e.Why == "Emit" || t.diverted[e] || isOfQuery)
-	})
-	if len(candidates) == 0 {
-		return cmp.Or(ranked...)
-	}
-	writesField := func(e *journal.Entry) int { // a TestPState has no chain
-		if len(t.relevance) == 0 && hasAny(e.Path, t.Fields) {
-			return 1
-		}
-		return 0
-	}
-	return slices.MaxFunc(candidates, func(a, b *journal.Entry) int {
-		return cmp.Or(cmp.Compare(t.relevance[a], t.relevance[b]), writesField(a)-writesField(b), t.inOrder(a, b))
 	})
 }
 

@@ -126,8 +126,8 @@ func runChecks(ctx context.Context, p Program, result *Report, macros replay.Mac
 	}
 	reads := runenv.ObserveReads()
 	rec := record(ctx, &p, 0)
-	warnings, _ := reads.Stop(rec.err != nil) // checkTasks reports keys on the wrong task, with a replay
-	if !p.Compiled {                          // a test binary also has the warnings of other tests
+	warnings := reads.Stop(rec.err != nil) // checkTasks reports keys on the wrong task, with a replay
+	if !p.Compiled {                       // a test binary also has the warnings of other tests
 		warnings = append(runenv.ProbableMistakes(), warnings...)
 	}
 	for _, w := range warnings {

@@ -29,7 +29,7 @@ type page struct {
 }
 
 // Styled is Rows with colours.
-func Styled(t []Step, width int, style Style) []string {
+func Styled(t []Step, width int, style Style, advice ...string) []string {
 	p, files := &page{Style: style}, map[string]bool{}
 	for _, s := range t {
 		if file, line, _ := splitPosition(s.At); s.At != "" {
@@ -41,15 +41,26 @@ func Styled(t []Step, width int, style Style) []string {
 	}
 	p.room = width - p.digits - brief.Cells("▸  │ ")
 	lead, owner, rest := Trace(t).split()
+	if lead != nil && lead[0].Reason != "" {
+		p.caption(lead[0].Reason+":", width)
+	}
 	if lead != nil {
 		p.deciding(lead[0], owner)
 		p.steps(lead[1:], lead[0].Depth)
 	}
-	if lead != nil && rest != nil {
-		p.rows = append(p.rows, "", p.Muted(restTitle))
+	p.rows = append(p.rows, advice...)
+	if len(rest) > 0 {
+		p.rows = append(p.rows, "")
+		p.caption(rest.title(), width)
 	}
 	p.steps(rest, 1)
 	return p.rows
+}
+
+func (p *page) caption(text string, width int) {
+	for _, row := range wrap(text, width) {
+		p.rows = append(p.rows, p.Muted(row))
+	}
 }
 
 // add adds the rows of a step. bar separates them from the line number.
@@ -105,8 +116,12 @@ func (p *page) deciding(s Step, owner string) {
 	if source == "" { // as in a compiled test
 		rows, notes = notes, nil
 	}
-	p.add(s, p.Accent(" │ "), rows)
-	bar := p.Accent(" ╰ ")
+	frame := p.Accent
+	if s.Reason != "" { // there is no evidence against the statement
+		frame = p.Muted
+	}
+	p.add(s, frame(" │ "), rows)
+	bar := frame(" ╰ ")
 	for _, note := range notes {
 		p.add(Step{}, bar, []string{note})
 		bar = "   "

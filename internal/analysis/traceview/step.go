@@ -24,6 +24,9 @@ type Step struct {
 	// Deciding is set for at most one statement: the one with the caret, or else the one that last wrote the wrong value
 	// or at which the record stopped. The deeper steps that follow it are the lines of the Go functions that it called.
 	Deciding bool `json:"deciding,omitempty"`
+	// Reason says why a deciding statement without a caret is shown. In a trace without a deciding statement, the
+	// first step can have a Reason that applies to all steps.
+	Reason string `json:"reason,omitempty"`
 	// DeadEnd is set if the path of the statement reached nothing.
 	DeadEnd DeadEnd `json:"deadEnd,omitzero"`
 }

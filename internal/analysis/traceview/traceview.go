@@ -20,11 +20,11 @@ func (t Trace) HasCaret() bool {
 }
 
 // Rows lays the trace out for a terminal of some width, starting with the deciding statement. If the lines are in
-// several files, a row names the file wherever it changes.
-func (t Trace) Rows(width int) []string {
+// several files, a row names the file wherever it changes. The rows of advice precede the other steps.
+func (t Trace) Rows(width int, advice ...string) []string {
 	plain := func(text ...string) string { return text[0] }
 	lines := func(code string) []string { return strings.Split(code, "\n") }
-	return Styled(t, width, Style{Code: lines, Muted: plain, Accent: plain})
+	return Styled(t, width, Style{Code: lines, Muted: plain, Accent: plain}, advice...)
 }
 
 // Shows reports whether a trace points out the statement at a position, which then needs no excerpt.
@@ -32,8 +32,8 @@ func Shows(t []Step, at string) bool {
 	return slices.ContainsFunc(t, func(s Step) bool { return s.Marked || s.Deciding && s.At == at })
 }
 
-// restTitle separates the deciding statement from the other steps.
-const restTitle = "Trace:"
+// title introduces the steps other than the deciding statement.
+func (t Trace) title() string { return cmp.Or(t[0].Reason, "Trace") + ":" }
 
 // split returns the deciding statement with the lines of its Go functions, and the trace with a reference in their
 // place. If the trace has several records or attempts, owner names that of the statement.
@@ -84,7 +84,7 @@ func outcome(s Step) string {
 }
 
 // Spoken returns the content of Rows for screen readers, without columns, wrapping or underlining.
-func Spoken(t []Step) (lines []string) {
+func Spoken(t []Step, advice ...string) (lines []string) {
 	say := func(steps Trace) {
 		for _, s := range steps {
 			source := strings.Split(cmp.Or(s.Source, s.Code), "\n")
@@ -103,8 +103,12 @@ func Spoken(t []Step) (lines []string) {
 	if owner != "" {
 		lines = append(lines, value.Escape(owner))
 	}
-	if lead != nil && rest != nil {
-		lines = append(lines, restTitle)
+	if lead != nil && lead[0].Reason != "" {
+		lines = slices.Insert(lines, 0, lead[0].Reason+":")
+	}
+	lines = append(lines, advice...)
+	if len(rest) > 0 {
+		lines = append(lines, value.Escape(rest.title()))
 	}
 	say(rest)
 	return lines

@@ -142,7 +142,7 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 		return
 	}
 	if a.Result.Err != nil {
-		p.say("Your file could not be graded. This is not your fault and does not count against you. %v", a.Result.Err)
+		p.say("Your file could not be graded. This does not count against you. %v", a.Result.Err)
 		return
 	}
 	for _, note := range a.Result.Verdict.Omitted {
@@ -159,7 +159,7 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 		}
 		return
 	case grade.CouldNotJudge:
-		p.say("Your file could not be graded. This is not your fault and does not count against you. %s",
+		p.say("Your file could not be graded. This does not count against you. %s",
 			a.Result.Verdict.Reason)
 	default:
 		outcome := a.Holding()

@@ -1,6 +1,7 @@
 package verdictview
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -26,15 +27,10 @@ type checkText struct {
 	inWords bool
 }
 
-// lines returns the first sentence of the finding, the faults, want and got, the position, the trace, and the rest of
-// the finding.
+// lines returns the first sentence of the finding, the faults, want and got, the position, the deciding statement, the
+// rest of the finding, and the trace.
 func (c checkText) lines() []string {
-	var trace []string
-	if c.Trace != nil && c.inWords {
-		trace = traceview.Spoken(*c.Trace)
-	} else if c.Trace != nil {
-		trace = TraceLines(*c.Trace, c.width)
-	}
+	trace := *cmp.Or(c.Trace, &grade.Trace{})
 	if c.tracesPosition() {
 		c.position = c.position[:min(1, len(c.position))]
 	}
@@ -46,10 +42,11 @@ func (c checkText) lines() []string {
 		faults := "\nFaults injected: " + c.Faults + "."
 		first, rest = first+faults, strings.TrimPrefix(strings.Replace("\n"+rest, faults, "", 1), "\n")
 	}
-	if rest != "" && len(trace) > 0 && !c.inWords {
-		trace = append(trace, "")
+	head := slices.Concat(c.paragraph(first), c.comparison, c.position)
+	if c.inWords {
+		return append(head, traceview.Spoken(trace, c.paragraph(rest)...)...)
 	}
-	return slices.Concat(c.paragraph(first), c.comparison, c.position, trace, c.paragraph(rest))
+	return append(head, TraceLines(trace, c.width, c.paragraph(rest)...)...)
 }
 
 // tracesPosition reports whether the trace takes the place of an excerpt.
@@ -65,10 +62,10 @@ func (c checkText) paragraph(text string) []string {
 	return draw.Wrap(draw.Sanitize(text), c.width)
 }
 
-// TraceLines draws a trace in w cells.
-func TraceLines(t grade.Trace, w int) []string {
+// TraceLines draws a trace in w cells, with the rows of advice after its deciding statement.
+func TraceLines(t grade.Trace, w int, advice ...string) []string {
 	style := traceview.Style{Code: draw.HighlightGo, Muted: draw.Muted.Render, Accent: draw.Changed.Render}
-	return traceview.Styled(t, w, style)
+	return traceview.Styled(t, w, style, advice...)
 }
 
 // PrintedCheck returns the indented lines that follow the name of a failed check on a terminal of some columns.

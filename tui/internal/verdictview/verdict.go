@@ -160,7 +160,7 @@ func outcome(a *Attempt, goOn string) string {
 	case a.Status() == grade.Passed:
 		return strings.TrimSpace(goOn + " You can keep experimenting: the exercise stays passed.")
 	case a.Status() == grade.CouldNotJudge:
-		say := "Your file could not be graded. This is not your fault and does not count against you.\n"
+		say := "Your file could not be graded. This does not count against you.\n"
 		if a.Result.Err != nil {
 			return say + draw.Sanitize(a.Result.Err.Error())
 		}

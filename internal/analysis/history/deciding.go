@@ -1,0 +1,153 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+)
+
+// This file chooses the statement that precedes a trace, and says why it is shown.
+
+// decidingEntry returns the entry with the caret, or the one that the finding is about. Otherwise it returns the
+// statement that computed a query's result, or that last wrote the wrong value or stopped its record. It returns nil
+// if no statement ran for the key in question.
+func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
+	ranked = lists.Filter(ranked, func(e *journal.Entry) bool { return !t.isHeading(e) })
+	ofSubject := lists.Filter(ranked, t.concernsSubject)
+	failing := lists.Filter(ofSubject, func(e *journal.Entry) bool { return t.failing[t.owner[e]] })
+	if e := cmp.Or(entryAt(ofSubject, t.Caret), entryAt(ranked, t.Caret), entryAt(failing, t.Pointed)); e != nil {
+		return e
+	}
+	if t.Unfocused {
+		return nil
+	}
+	ends := []journal.Kind{
+		journal.Write, journal.Unchanged, journal.Stop, journal.Error, journal.AckReturn, journal.Select,
+	}
+	candidates := lists.Filter(failing, func(e *journal.Entry) bool {
+		computes := t.isOfQuery(e) && e.Kind == journal.Bind && t.decides(e)
+		return slices.Contains(ends, e.Kind) || e.Why == "Emit" || t.diverted[e] || computes
+	})
+	if len(candidates) == 0 {
+		return cmp.Or(failing...)
+	}
+	hasWrongPart := func(e *journal.Entry) int { // a TestPState and a Run have no chain
+		if len(t.relevance) == 0 && (hasAny(e.Path, t.Fields) || hasAny(e.Vals, t.Elements)) {
+			return 1
+		}
+		return 0
+	}
+	return slices.MaxFunc(candidates, func(a, b *journal.Entry) int {
+		return cmp.Or(cmp.Compare(t.relevance[a], t.relevance[b]), hasWrongPart(a)-hasWrongPart(b), t.inOrder(a, b))
+	})
+}
+
+// entryAt returns the first entry at a position, or else the first on its line, or nil.
+func entryAt(entries []*journal.Entry, at string) *journal.Entry {
+	onLine := lists.Filter(entries, func(e *journal.Entry) bool { return isAt(e, at) })
+	exact := lists.Filter(onLine, func(e *journal.Entry) bool { return positionOf(e) == at })
+	return cmp.Or(slices.Concat(exact, onLine)...)
+}
+
+func (t *tracer) isOfQuery(e *journal.Entry) bool {
+	return t.owner[e] != nil && t.owner[e].start.Kind == journal.Ask
+}
+
+// subjectKey returns the first key of the wrong value. It is empty unless the question is about one key.
+func (c *chain) subjectKey() []any {
+	if len(c.Places) != 1 {
+		return nil
+	}
+	return c.Places[0].Keys[:min(1, len(c.Places[0].Keys))]
+}
+
+// innerKeyInRecords returns the last key of a nested place if it comes from the records, as the title does in
+// $$loans["alice"]["Emma"]. The result is empty for the name of a field.
+func (c *chain) innerKeyInRecords(p Place) []any {
+	if len(p.Keys) < 2 {
+		return nil
+	}
+	key := lists.Filter(p.Keys[len(p.Keys)-1:], isName)
+	isBound := func(e *journal.Entry) bool { return e.Kind == journal.Bind && hasAny(e.Vals, key) }
+	if !slices.ContainsFunc(c.entries[:c.Until], isBound) {
+		return nil
+	}
+	return key
+}
+
+// concernsSubject reports whether an entry ran for a record or a row that has the key or the element in question.
+func (t *tracer) concernsSubject(e *journal.Entry) bool {
+	r, key := t.owner[e], t.subjectKey()
+	switch {
+	case r == nil || len(key) == 0 || t.Places[0].isWrittenBy(e) || involves(e, key):
+		return true
+	case isAt(e, t.Pointed) && len(e.Path) > 0 && strings.Contains(t.Finding, t.format(e.Path[0])):
+		return true // the finding is about a write to the wrong key
+	case contains(r.record, key) || contains(r.record, lists.Filter(t.Elements, isName)):
+		return true
+	}
+	// A tick or a microbatch has rows for many keys.
+	return t.relevance[e] > 0 && slices.ContainsFunc(t.preceding(e), func(p *journal.Entry) bool {
+		return p.Kind == journal.Bind && hasAny(p.Vals, key)
+	})
+}
+
+// reasonFor returns the sentence that introduces the deciding statement if it has no caret.
+func (t *tracer) reasonFor(e *journal.Entry) string {
+	isWrongValue := slices.ContainsFunc(t.Places, func(p Place) bool { return p.isWrittenBy(e) && p.isOn(e) })
+	switch {
+	case e.Kind == journal.Error:
+		return "This statement failed"
+	case e == t.lastWrite:
+		return "This statement last wrote the value"
+	case isWrongValue:
+		return "This statement wrote to the value"
+	case e.Kind == journal.Stop:
+		return "This statement emitted nothing"
+	case e.Kind == journal.Unchanged:
+		return "This statement changed nothing"
+	case isChoice(e):
+		return "This statement chose the branch"
+	case e.Kind == journal.AckReturn:
+		return "This statement set the ack return"
+	case e.Kind == journal.Select:
+		return "This path read the value"
+	case t.bindsResult(e):
+		return "This statement produced the result"
+	case t.isOfQuery(e):
+		return "The query ran this statement"
+	case e.Kind == journal.Write && len(t.Places) > 0:
+		return "This write ran, but not to the checked value"
+	}
+	return "This statement ran before the check"
+}
+
+// bindsResult reports whether an entry has bound the value that its query returned.
+func (t *tracer) bindsResult(e *journal.Entry) bool {
+	return e.Kind == journal.Bind && slices.ContainsFunc(t.Results, func(id int64) bool {
+		answer := t.Entry(id)
+		isOwnAnswer := answer.Kind == journal.Answer && t.trail(id) == t.owner[e]
+		return isOwnAnswer && len(e.Vals) == 1 && value.Equal(e.Vals[0], answer.New)
+	})
+}
+
+// withReason says why the deciding statement is shown, or why there is none.
+func (t *tracer) withReason(steps []Step) []Step {
+	key := t.subjectKey()
+	mayHaveKey := func(e *journal.Entry) bool {
+		r := t.owner[e]
+		return len(key) == 0 || r == nil || mentions(r, r.entries, key)
+	}
+	i := slices.IndexFunc(steps, func(s Step) bool { return s.Deciding })
+	switch {
+	case i >= 0 && !Trace(steps).HasCaret():
+		steps[i].Reason = t.reasonFor(t.deciding)
+	case i < 0 && len(steps) > 0 && !slices.ContainsFunc(t.shown, mayHaveKey):
+		steps[0].Reason = "Trace of records that do not contain " + t.format(key[0])
+	}
+	return steps
+}
