@@ -33,7 +33,8 @@ func (f *Folder) Origins() map[string]string {
 			s.answer, s.base = parse("answer ", programOf(pass.Answer.Files)), parse("built on ", programOf(pass.Answer.Base))
 		}
 		earlier := chain
-		if chain = append(chain, s); len(earlier) == 0 {
+		chain = append(chain, s)
+		if len(earlier) == 0 {
 			continue
 		}
 		base := parse("base ", f.base(e, own))

@@ -69,7 +69,8 @@ func (p *workshopMode) sayEvent(ev grading.Event) {
 	case grading.Verdict:
 		p.graded(ev, a)
 	case grading.Carried:
-		if p.take(ev.Progress); ev.Note != "" {
+		p.take(ev.Progress)
+		if ev.Note != "" {
 			p.say("%s", ev.Note)
 		}
 	case grading.Cost:

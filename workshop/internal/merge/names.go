@@ -57,7 +57,8 @@ func (m *merger) nextClash() (name, suffix string) {
 			if name == key || m.base.parts[key].mentions(name) {
 				continue
 			}
-			if used[name] = true; !o.mentions(name) && token.IsIdentifier(user) && m.clashes(name, map[string]bool{}) {
+			used[name] = true
+			if !o.mentions(name) && token.IsIdentifier(user) && m.clashes(name, map[string]bool{}) {
 				words := strings.Split(user, renameInfix)
 				return name, renameInfix + words[len(words)-1]
 			}

@@ -103,7 +103,8 @@ func (s *Source) add(key string, p *part, text string, from, to int) {
 	p.head, p.separator = text[from:at], separator
 	for _, n := range elements {
 		child := &part{node: n, parent: key, lead: text[at:offset(n.Pos())]}
-		if at = offset(n.End()); separator != "" {
+		at = offset(n.End())
+		if separator != "" {
 			end := elementEnd.FindStringSubmatch(text[at:])
 			at, child.trail = at+len(end[0]), end[1]
 		}
