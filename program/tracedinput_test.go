@@ -25,7 +25,7 @@ func TestTraceIsOfTheCheckedInput(t *testing.T) {
 		{"four-queries", "All, Pred(isNumber)", "Pred(isNumber), All", "[9 3 6]", "Your path selects nothing."},
 		{"four-queries", "v.(int64)", "v.(int)", "9, 3, 6", "v.(int)"},
 		{"four-queries", "Pred(isNumber)", "Pred(isNumber), PredLt(1000)", "selected [0 0 2 4", "another value"},
-		{"fib", `ops.Minus("*n", 2)`, `ops.Minus("*n", 3)`, "4 in *calls", "only up to fib(3)"},
+		{"fib", `ops.Minus("*n", 2)`, `ops.Minus("*n", 3)`, "4 in *calls", "starts with [1 1 2 3 4 6]"},
 		{"explode-map", `ops.Seq("*m")`, `ops.Next(ops.Seq("*m"))`, `{"a": 1, "b": 2, "c": 3} in *maps`, ""},
 		{"arithmetic", "ops.Minus(", "ops.Plus(", "L{1, 2} in *calls", ""},
 		{"route-selects", "Key(key), NilToVal(0)", "Key(key)", "", "never seen"},

@@ -69,7 +69,7 @@ func (p printing) judge(printed []string, hints printingHints) (code, why string
 	case plain(strings.Join(predicted, " ")) == plain(strings.Join(printed, " ")):
 		return "lines-in-one", at + " The words and their order are correct, but each printed line must be a separate " +
 			`string: {"first line", "second line"}.`
-	case strings.Contains(strings.Join(predicted, " "), "*"):
+	case strings.Contains(at, "*"):
 		return "name-for-value", at + " When a variable is passed as an argument, its value is printed, not its name."
 	}
 	for _, m := range p.mistakes {

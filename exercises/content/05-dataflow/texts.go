@@ -18,15 +18,14 @@ func shown(v any) any {
 	return Value(v)
 }
 
-var quotedWord = regexp.MustCompile(`^"(\w+)"$`)
+var quotedName = regexp.MustCompile(`^"[a-zA-Z]\w*"$`)
 
-// signMissing explains an error in which an operation got a string instead of a number. The usual cause is a variable
-// name without its * prefix, such as "n" for "*n". For any other error, signMissing returns "".
+// signMissing explains an error in which an operation rejected a string that looks like a name, such as "n" for "*n".
+// For any other error, signMissing returns "".
 func signMissing(err error) string {
-	m := quotedWord.FindStringSubmatch(grade.Inspect(err).Value)
-	if m == nil {
+	name := grade.Inspect(err, "wrong-type").Value
+	if !quotedName.MatchString(name) {
 		return ""
 	}
-	return `An operation expected a number but got the string "` + m[1] + `". A ` +
-		"variable name needs its * prefix. Error: " + err.Error()
+	return "Without a * prefix, " + name + " is a string, not a variable. Error: " + err.Error()
 }

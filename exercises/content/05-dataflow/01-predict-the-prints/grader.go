@@ -36,14 +36,11 @@ var programA = printing{
 	predicted: PrintsA,
 	mistakes: []mispredicted{
 		{[]string{"waiting", "gone", "heard 1", "heard 2"}, "operation-first",
-			"Your prediction assumes that Knock finishes before its caller continues. In fact, at each Emit, the caller runs " +
-				"the statements that follow the call. Only then does Knock move to its next statement."},
+			"At each Emit, the caller runs the statements that follow the call. Only then does Knock continue."},
 		{[]string{"heard 1", "heard 2", "waiting", "gone"}, "emits-first",
-			"Your prediction assumes that Knock emits twice and then prints. Its statements run in order, so it prints " +
-				"between the two emits."},
+			"The statements of Knock run in order, so it prints between the two emits."},
 		{[]string{"heard 1"}, "emit-is-no-return",
-			"Your prediction treats Emit as a return. When the caller's statements have finished, Knock resumes after the " +
-				"Emit."},
+			"Emit is not a return. When the caller's statements have finished, Knock resumes after the Emit."},
 		{[]string{"heard 1", "waiting", "heard 2"}, "goes-on-after-the-last",
 			"An operation resumes even after its last emit, and runs its remaining statements. Emit has to be the last " +
 				"statement only in a RamaFn."},
@@ -58,11 +55,9 @@ var programB = printing{
 		{[]string{"heard 1", "waiting", "heard 2", "gone", "going to the door"}, "only-the-statement",
 			"Each time the nested call emits, the statement that contains the call runs, and so do all later statements."},
 		{[]string{"waiting", "gone", "heard 2", "going to the door"}, "last-value-counts",
-			"Your prediction assumes that the nested call returns only its last value. The call emits instead of returning, " +
-				"and the enclosing statement runs once for each emit."},
+			"The nested call emits instead of returning, and the enclosing statement runs immediately for each emit."},
 		{[]string{"heard 1", "going to the door", "waiting", "gone"}, "first-value-counts",
-			"Your prediction assumes that the nested call returns only its first value. The call emits a second time, and the " +
-				"enclosing statement runs again."},
+			"The nested call emits a second time, and the enclosing statement runs again."},
 	},
 }
 
@@ -75,12 +70,10 @@ var programC = printing{
 	predicted: PrintsC,
 	mistakes: []mispredicted{
 		{[]string{"one heads", "one tails", "two heads", "two tails"}, "statement-by-statement",
-			"Your prediction assumes that each statement finishes all of its emits before the next statement starts. " +
-				"Execution is depth first: when the first call emits, all later statements run, including the second call. Only " +
+			"Execution is depth first: when the first call emits, all later statements run, including the second call. Only " +
 				"then does the first call emit again."},
 		{[]string{"one heads", "two heads", "one tails", "two tails"}, "in-step",
-			"Your prediction assumes that the two calls take turns. In fact, each time the first call emits, the second call " +
-				"runs from the beginning and emits twice."},
+			"Each time the first call emits, the second call runs from the beginning and emits twice."},
 		{[]string{"one heads", "one tails", "two heads", "two tails", "two heads", "two tails"}, "all-ones-first",
 			"The second call does emit four times in total, but it starts before the first call has finished. Each time the " +
 				"first call emits, the later statements run immediately."},
@@ -100,8 +93,7 @@ var programD = printing{
 		{[]string{"apples 0", "apples 1", "apples 2", "pears 0", "plums 0", "plums 1"}, "stops-before",
 			"ops.Range(0, 2) emits 0 and 1. It excludes its upper bound."},
 		{[]string{"apples 2", "pears 0", "plums 1"}, "ranges-are-emits",
-			"Your prediction lists the values that Stock emits. However, ops.Range runs between Stock and ops.Println, and " +
-				"ops.Println prints the numbers that ops.Range emits. For example, ops.Range(0, 2) emits 0 and then 1."},
+			"ops.Println prints the numbers that ops.Range emits. For example, ops.Range(0, 2) emits 0 and then 1."},
 	},
 }
 
@@ -111,13 +103,12 @@ var programE = printing{
 	predicted: PrintsE,
 	mistakes: []mispredicted{
 		{[]string{"open for bell", "waiting", "gone", "open for 1", "open for 2"}, "inner-one-first",
-			"Your prediction assumes that Visit waits for Knock to finish. In fact, each time Knock emits, Visit emits too, " +
-				"and Visit's caller runs its remaining statements. Only then does Knock resume."},
+			"Each time Knock emits, Visit emits too, and Visit's caller runs its remaining statements. Only then does " +
+				"Knock resume."},
 		{[]string{"open for bell"}, "bell-is-no-return",
 			`Visit does not end at its first emit. After the caller has handled "bell", Visit resumes and calls Knock.`},
 		{[]string{"open for bell", "open for 1", "open for 2", "waiting", "gone"}, "emits-pass-by",
-			`The line "waiting" comes earlier than you predicted. Knock prints it as soon as the caller has handled the ` +
-				"first emit, before the second emit."},
+			`Knock prints "waiting" as soon as the caller has handled the first emit, before the second emit.`},
 		{[]string{"open for bell", "open for 1", "waiting"}, "second-emit-too",
 			"Knock emits a second time. Each time Knock emits a value, the operation Visit emits that value to its own caller."},
 	},

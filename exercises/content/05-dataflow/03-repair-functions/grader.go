@@ -54,12 +54,11 @@ func Grade(t *grade.T) {
 			if m.code == "" {
 				return
 			}
-			k.During(f.failing().span)
+			c := f.failing()
+			k.During(c.span)
 			k.FailAt(m.at, 0, m.code, "%s", m.why)
-			for _, c := range f.calls {
-				if fn != nil && c.err == nil {
-					k.Equal(c.got, c.want, "%s emitted the wrong value for the arguments %v.", f.name, Value(c.args))
-				}
+			if fn != nil && c.err == nil {
+				k.Equal(c.got, c.want, "")
 			}
 		})
 	}
@@ -89,19 +88,16 @@ func refused(name string, err error) mistake {
 	var ue *UnboundVarError
 	switch {
 	case errors.As(err, &ue):
-		return mistake{"not-bound-there", "In " + name + ", " + ue.Name + " is used before it is bound. Statements run " +
-			"from top to bottom, so bind a variable before you use it.", ue.At}
+		return mistake{"not-bound-there", name + " was rejected: " + ue.Error(), ue.At}
 	case !errors.As(err, &de):
 		return mistake{"panic", name + " could not be defined: " + err.Error(), ""}
 	case grade.HasCode(err, "never-emits"):
-		return mistake{"never-emits", name + " computes a value but never emits it, so its caller would never get a " +
-			"result. Pass the result to Emit.", de.At}
+		return mistake{"never-emits", name + " never emits, so its caller would never get a result.", de.At}
 	case grade.HasCode(err, "emits-twice"):
-		return mistake{"emits-twice", "One branch of " + name + " emits twice. The statements after a conditional run " +
-			"whether or not its condition is true. Each branch must emit exactly once.", de.At}
+		return mistake{"emits-twice", "One branch of " + name + " emits twice. A function must emit exactly once.", de.At}
 	case grade.HasCode(err, "statement-after-emit"):
 		return mistake{"works-after-emit", name + " has a statement after its emit. The emit must be a function's last " +
-			"action, so move this statement before the Emit.", de.At}
+			"action.", de.At}
 	}
 	return mistake{"refused", name + " was rejected: " + de.Reason, de.At}
 }
@@ -135,12 +131,9 @@ func callAll(t *grade.T, fn *Fn, f *function) {
 	}
 }
 
-// failing returns the first call that failed, or else the first with a wrong result, or else the first.
+// failing returns the first call that failed or had a wrong result, or else the first call.
 func (f function) failing() call {
-	i := slices.IndexFunc(f.calls, func(c call) bool { return c.err != nil })
-	if i < 0 {
-		i = slices.IndexFunc(f.calls, func(c call) bool { return !Equal(c.got, c.want) })
-	}
+	i := slices.IndexFunc(f.calls, func(c call) bool { return c.err != nil || !Equal(c.got, c.want) })
 	return f.calls[max(0, i)]
 }
 
@@ -202,13 +195,11 @@ func areaMistake(f function) mistake {
 	isNil := f.emits(func(call) any { return nil })
 	switch {
 	case isNil && printed:
-		return mistake{code: "emits-what-println-returns", why: "Area emits nil. A statement that prints has no result " +
-			"to emit. Pass the area to Emit instead."}
+		return mistake{code: "emits-what-println-returns", why: "Area prints a line, but emits nil instead of the area."}
 	case isNil:
-		return mistake{code: "empty-emit", why: "The caller of Area gets nil. Pass the area to Emit."}
+		return mistake{code: "empty-emit", why: "The caller of Area gets nil instead of the area."}
 	case f.emits(func(c call) any { return c.args[0] }):
-		return mistake{code: "emits-a-parameter", why: "Area emits its first argument instead of the product. An Emit with " +
-			"two variables emits two values, and the caller binds only the first one. In Rama itself, such a call is an error."}
+		return mistake{code: "emits-a-parameter", why: "The caller of Area gets the width instead of the area."}
 	case f.emits(func(c call) any { return sum(c.args) }):
 		return mistake{code: "area-added", why: "Area emits the sum of the width and height instead of their product."}
 	case f.emits(func(call) any { return "area" }):
@@ -220,15 +211,11 @@ func areaMistake(f function) mistake {
 func priceMistake(f function) mistake {
 	switch {
 	case f.emits(func(call) any { return 12 }):
-		return mistake{code: "everyone-pays-12", why: "Price always emits 12, even for members. It needs two branches, " +
-			"each with its own Emit."}
+		return mistake{code: "everyone-pays-12", why: "Price always emits 12, even for members."}
 	case f.emits(func(c call) any { return fmt.Sprint(c.want) }):
-		return mistake{code: "price-in-quotes", why: `Price emits the string "8" or "12". To emit a number, remove the ` +
-			"quotes."}
+		return mistake{code: "price-in-quotes", why: "Price emits a string instead of a number."}
 	case f.emits(func(call) any { return 8 }):
-		return mistake{code: "everyone-pays-8", why: `Price always emits 8. It must test the variable "*member". ` +
-			"Without the *, that name is a string, which always counts as true. Price needs two branches, each with its " +
-			"own Emit."}
+		return mistake{code: "everyone-pays-8", why: "Price always emits 8, even for non-members."}
 	case f.emits(func(c call) any { return 20 - c.want.(int) }):
 		return mistake{code: "prices-turned", why: "The prices are swapped: your code charges members 12 and everyone " +
 			`else 8. The price must be 8 when "*member" is true.`}
@@ -247,19 +234,16 @@ func greetingMistake(f function) mistake {
 	isNil := f.emits(func(call) any { return nil })
 	switch {
 	case isNil && f.calls[0].printed != "":
-		return mistake{code: "emits-the-print", why: "Greeting emits nil. A statement that prints has no result to " +
-			"emit. Print in a separate statement, then emit the greeting."}
+		return mistake{code: "emits-the-print", why: "Greeting prints a line, but emits nil instead of the greeting."}
 	case f.right() && f.calls[0].printed == "":
-		return mistake{code: "prints-nothing", why: "Greeting emits the correct string but prints nothing. Keep the print " +
-			"statement; its only problem was that it came after the Emit."}
+		return mistake{code: "prints-nothing", why: "Greeting emits the correct string but prints nothing."}
 	case f.emits(func(call) any { return "text" }):
 		return mistake{code: "text-for-variable", why: `Greeting emits the string "text" for every name. ` +
 			`A variable name needs its * prefix.`}
 	case f.emits(func(c call) any { return c.args[0] }):
-		return mistake{code: "emits-the-name", why: "Greeting emits only the name. The full greeting is in *text."}
+		return mistake{code: "emits-the-name", why: "Greeting emits only the name instead of the whole greeting."}
 	case f.right() && strings.Contains(f.calls[0].printed, "name"):
-		return mistake{code: "prints-the-word", why: "Greeting emits the correct string, but " + printed + ". To print a " +
-			`variable's value, pass the variable as a separate argument: ops.Println("greeted", "*name").`}
+		return mistake{code: "prints-the-word", why: "Greeting emits the correct string, but " + printed + "."}
 	case f.right() && printed != "":
 		return mistake{code: "prints-something-else", why: "Greeting emits the correct string, but " + printed + "."}
 	}

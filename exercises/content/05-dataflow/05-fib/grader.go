@@ -3,6 +3,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -16,7 +17,9 @@ func Grade(t *grade.T) {
 	for i, n := range inputs {
 		got[i], errs[i] = Fib.Invoke(n)
 	}
-	diagnose(t, inputs, got, errs)
+	if errors.Join(errs...) == nil {
+		diagnose(t, got)
+	}
 	right := true
 	for i, n := range inputs {
 		right = right && errs[i] == nil && Equal(got[i], fibOf(n))
@@ -31,15 +34,17 @@ func Grade(t *grade.T) {
 	}
 	recorded := false
 	for i, n := range inputs {
-		t.Check(fmt.Sprintf("fib(%d)", n), func(k *grade.C) {
-			if !recorded && errs[i] == nil && !Equal(got[i], fibOf(n)) {
+		name := fmt.Sprintf("fib(%d)", n)
+		if errs[i] != nil {
+			diagnoseError(t, n, errs[i], errs[1] == nil)
+			t.NoError(name, errs[i])
+		}
+		t.Check(name, func(k *grade.C) {
+			if !recorded && !Equal(got[i], fibOf(n)) {
 				k.During(recordAgain(t, n, got[i]))
 				recorded = true
 			}
-			k.NoError(errs[i])
-			if errs[i] == nil {
-				k.Equal(got[i], fibOf(n), "fib(%d) is %s.", n, because(n))
-			}
+			k.Equal(got[i], fibOf(n), "fib(%d) is %s.", n, because(n))
 		})
 	}
 }
@@ -99,123 +104,53 @@ func because(n int) string {
 	return fmt.Sprintf("fib(%d) + fib(%d), %d + %d", n-1, n-2, fibOf(n-1), fibOf(n-2))
 }
 
-// mistake is a way to get it wrong, by what comes of it.
-type mistake struct {
-	code, why string
-	value     func(n int) int
+// otherSequences are the wrong sequences that the grader recognizes by their first results. The first match counts.
+var otherSequences = []struct {
+	code  string
+	start L
+}{
+	{"unanswered", L{1, 2, 3, 4, 5, 6}},
+	{"begins-with-0", L{0, 1, 1, 2, 3, 5}},
+	{"twice-the-same", L{1, 1, 2, 4, 8, 16}},
+	{"adds-n", L{1, 1, 3, 6, 10, 15}},
+	{"two-is-1", L{1, 1, 1, 2, 3, 5}},
+	{"without-the-call", L{1, 1, 1, 3, 5, 7}},
+	{"always-1", L{1, 1, 1, 1, 1, 1}},
+	{"one-early", L{1, 2, 3, 5}},
+	{"other-neighbours", L{1, 1, 2, 3}},
 }
 
-var mistakes = []mistake{
-	{"unanswered", "Fib still emits n + 1.", func(n int) int { return n + 1 }},
-	{"begins-with-0", "Fib emits 0 for n = 0, but this sequence starts with 1, 1. A base case that emits *n is wrong " +
-		"when *n is 0.",
-		func(n int) int {
-			a, b := 0, 1
-			for ; n > 0; n-- {
-				a, b = b, a+b
-			}
-			return a
-		}},
-	{"twice-the-same", "Each of your results is twice the previous one. One recursive call must use n − 1, and the " +
-		"other n − 2.",
-		func(n int) int {
-			out := 1
-			for ; n > 1; n-- {
-				out *= 2
-			}
-			return out
-		}},
-	{"adds-n", "Fib adds *n to fib(n − 1), but it must add the two previous results. Call Self twice.",
-		func(n int) int {
-			if n < 2 {
-				return 1
-			}
-			return n * (n + 1) / 2
-		}},
-	{"two-is-1", "Fib emits 1 for n = 2, but fib(2) is 2, so all later results are shifted by one position. Only 0 and " +
-		`1 should be base cases. A condition such as ops.Le("*n", 2) wrongly makes 2 a base case too.`,
-		func(n int) int {
-			if n < 2 {
-				return 1
-			}
-			return fibOf(n - 1)
-		}},
-	{"without-the-call", "Fib adds the numbers n − 1 and n − 2 instead of their Fibonacci values. Use Self(n − 1) to " +
-		"compute fib(n − 1).",
-		func(n int) int {
-			if n < 2 {
-				return 1
-			}
-			return 2*n - 3
-		}},
-	{"always-1", "Fib emits 1 for every input. Either it emits fib(n − 1) without adding fib(n − 2), or it multiplies " +
-		"those two results instead of adding them.",
-		func(n int) int { return 1 }},
+// diagnose describes the sequence of results. The first six are those for 0 to 5.
+func diagnose(t *grade.T, got L) {
+	want := L{1, 1, 2, 3, 5, 8}
+	if Equal(got[:6], want) {
+		t.Diagnose("only-the-first", "The results for 0 to 5 are correct, but not all later ones are.")
+	}
+	for _, s := range otherSequences {
+		if Equal(got[:len(s.start)], s.start) {
+			t.Diagnose(s.code, "Your sequence starts with %v; expected %v. The first two results must be 1, and each later "+
+				"one must be the sum of the two before it.", Value(got[:6]), Value(want))
+		}
+	}
 }
 
-func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
-	endless := 0
-	for _, err := range errs {
-		if grade.HasCode(err, "too-deep") {
-			endless++
-		}
-	}
-	switch {
-	case endless == len(inputs):
-		t.Diagnose("never-ends", "Fib recurses forever on every input. It must check for the base case first: 0 and 1 need "+
-			"no recursive call.")
-		return
-	case endless > 0 && errs[0] == nil && errs[1] != nil:
-		t.Diagnose("one-is-not-known", "Fib terminates for 0 but not for 1. Make 1 a base case too.")
-		return
-	case endless > 0 && errs[1] == nil && errs[0] != nil:
-		t.Diagnose("zero-is-not-known", "Fib terminates for 1 but not for 0. Make 0 a base case too.")
-		return
-	case endless > 0 && errs[0] == nil && errs[1] == nil:
-		t.Diagnose("never-smaller", "Fib terminates for 0 and 1 but not for larger numbers. Each recursive call must use a "+
-			"smaller number than the current call.")
-		return
-	}
-	for _, err := range errs {
-		if grade.HasCode(err, "missing-emit") {
-			t.Diagnose("a-way-without", "For some input, no branch matches and Fib finishes without emitting. A function must "+
-				"always end with an Emit, so add an Else or a Default for the remaining cases. Error: %v", err)
-			return
-		}
-		if grade.HasCode(err, "wrong-type", "ops.Le") || signMissing(err) != "" {
-			t.Diagnose("text-is-no-variable", `An operation expected a number but got a string. Without `+
-				`the * prefix, "n" is a one-letter string, not a variable. Error: %v`, err)
-			return
-		}
-		if grade.Inspect(err, "wrong-type").Got == "nil" {
-			t.Diagnose("adds-nil", "Fib computes with nil. Every call must emit a number, and the base case must emit 1. "+
-				"Error: %v", err)
-			return
-		}
-		if err != nil {
-			return
-		}
-	}
-	for _, m := range mistakes {
-		same := true
-		for i, n := range inputs {
-			same = same && Equal(got[i], m.value(n))
-		}
-		if same {
-			t.Diagnose(m.code, "%s", m.why)
-			return
-		}
-	}
-	if Equal(got[:4], L{1, 2, 3, 5}) {
-		t.Diagnose("one-early", "The results are shifted by one position. Both fib(0) and fib(1) must be base cases with "+
-			`the result 1. A condition such as ops.Lt("*n", 1) makes only 0 a base case.`)
-	}
-	if Equal(got[:4], L{1, 1, 2, 3}) && !Equal(got[:5], L{1, 1, 2, 3, 5}) {
-		t.Diagnose("other-neighbours", "The results are correct only up to fib(3). Each result must be the sum of the "+
-			`results for n − 1 and n − 2. To compute n − 2, use ops.Minus("*n", 2).`)
-	}
-	if Equal(got[:6], L{1, 1, 2, 3, 5, 8}) {
-		t.Diagnose("only-the-first", "The first few results are correct, but later ones are not. Use the same rule for "+
-			"every number other than 0 and 1.")
+// diagnoseError explains the error of fib(n). oneEnds is set if fib(1) has a result.
+func diagnoseError(t *grade.T, n int, err error, oneEnds bool) {
+	const baseCase = "The recursion does not end for fib(%d), which must emit 1 without a recursive call."
+	switch endless := grade.HasCode(err, "too-deep"); {
+	case endless && n == 0 && oneEnds:
+		t.Diagnose("zero-is-not-known", baseCase, n)
+	case endless && n == 0:
+		t.Diagnose("never-ends", baseCase, n)
+	case endless && n == 1:
+		t.Diagnose("one-is-not-known", baseCase, n)
+	case endless:
+		t.Diagnose("never-smaller", "The recursion does not end for fib(%d). Every chain of calls must reach 0 or 1.", n)
+	case grade.HasCode(err, "missing-emit"):
+		t.Diagnose("a-way-without", "During fib(%d), a call finished without emitting. Error: %v", n, err)
+	case signMissing(err) != "":
+		t.Diagnose("text-is-no-variable", "%s", signMissing(err))
+	case grade.Inspect(err, "wrong-type").Got == "nil":
+		t.Diagnose("adds-nil", "During fib(%d), an operation got nil. Error: %v", n, err)
 	}
 }

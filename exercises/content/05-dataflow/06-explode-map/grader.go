@@ -50,10 +50,14 @@ func Grade(t *grade.T) {
 		if a.m != nil {
 			name = fmt.Sprint("entries of ", Value(a.m))
 		}
+		if grade.HasCode(a.err, "second-continue") {
+			t.Diagnose("two-continues", "Continue runs more than once in one iteration. Error: %v", a.err)
+		}
 		t.Check(name, func(k *grade.C) {
 			k.During(a.span)
 			if len(a.got) > most {
-				k.True(false, "ExplodeMap never stops emitting.")
+				k.Fail(endlessCode(a), "ExplodeMap was stopped after more than %d emits; expected %d. The first five were %v.",
+					most, len(a.want), Value(a.got[:5]))
 				return
 			}
 			k.NoError(a.err)
@@ -84,9 +88,8 @@ func ask(t *grade.T, answers []answer) []answer {
 	c := t.Cluster()
 	if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
 		if grade.HasCode(err, "too-many-outputs") {
-			t.Diagnose("a-pair-is-one-value", "ExplodeMap emits one value at a time, but its caller binds two variables, the "+
-				"key and the value. An entry is a single value: a list with two elements. Destructure it and pass both parts to "+
-				"Emit.")
+			t.Diagnose("a-pair-is-one-value", "An Out binds more variables than there are emitted values. An entry is a "+
+				"single value, a list with two elements, but ExplodeMap must emit two values. Error: %v", err)
 		}
 		t.NoError("ExplodeMap can be called with a map", err)
 	}
@@ -124,58 +127,43 @@ func all(answers []answer, f func(want L) L) bool {
 	return true
 }
 
-func diagnose(t *grade.T, answers []answer) {
-	three, failed := answers[0], answers[len(answers)-1].err
-	text := ""
-	if failed != nil {
-		text = failed.Error()
-	}
+// endlessCode classifies an answer that does not stop emitting.
+func endlessCode(a answer) string {
 	switch {
-	case strings.Contains(text, errEndless.Error()) && len(three.got) > 3 && Equal(three.got[:3], three.want):
-		t.Diagnose("never-empty", "After the last entry, ExplodeMap keeps emitting nil as both key and value. If you "+
-			"use ops.Rest, replace it with ops.Next. After the last entry, ops.Rest returns an empty list, which counts "+
-			"as true; ops.Next returns nil. Also check that the variable in the If has its * prefix. Without the prefix, "+
-			"the name is a string, which counts as true.")
-	case strings.Contains(text, errEndless.Error()) && !Equal(three.got[1], three.got[0]):
-		t.Diagnose("other-entries", "ExplodeMap never stops emitting; its second emit is %v. "+
-			"Pass the remaining entries to Continue. To get them, apply ops.Next to the loop variable. Check that the "+
-			"variable's name has its * prefix.", Value(three.got[1]))
-	case strings.Contains(text, errEndless.Error()):
-		t.Diagnose("endless", "ExplodeMap emits the same entry forever. Continue sets the next value of the loop variable, "+
-			"so pass only the remaining entries to Continue.")
-	case grade.HasCode(failed, "second-continue"):
-		t.Diagnose("two-continues", "Continue runs more than once in one iteration. Each iteration of the loop should "+
-			"handle only one entry. Error: %s", text)
-	case failed != nil:
+	case Equal(a.got[:len(a.want)], a.want):
+		return "never-empty"
+	case Equal(a.got[1], a.got[0]):
+		return "endless"
+	}
+	return "other-entries"
+}
+
+// diagnose describes a pattern that all answers have.
+func diagnose(t *grade.T, answers []answer) {
+	switch {
 	case all(answers, func(L) L { return L{} }) && strings.Contains(t.Printed(), "not yet:"):
 		t.Diagnose("unanswered", "ExplodeMap still only prints the map and does not emit.")
 	case all(answers, func(L) L { return L{} }):
-		t.Diagnose("nothing-comes-out", "ExplodeMap emits nothing to its caller. An Emit inside a Loop passes its values "+
-			"only to the statements after the loop. To pass them on to the caller, add a second Emit after the loop.")
+		t.Diagnose("nothing-comes-out", "ExplodeMap emits nothing to its caller.")
 	case all(answers, names):
 		t.Diagnose("names-for-values", `ExplodeMap emits the strings "key" and "value" for every entry. `+
 			`A variable name needs its * prefix.`)
 	case all(answers, func(want L) L { return want[:min(1, len(want))] }):
-		t.Diagnose("one-turn", "ExplodeMap emits only the first entry. After the Emit, call Continue with the remaining "+
-			"entries.")
+		t.Diagnose("one-turn", "ExplodeMap emits only the first entry.")
 	case all(answers, func(want L) L { return want[min(1, len(want)):] }):
-		t.Diagnose("first-left-out", "The first entry is missing. Use ops.Next only in the Continue.")
+		t.Diagnose("first-left-out", "The first entry is missing.")
 	case all(answers, func(want L) L { return want[:max(0, len(want)-1)] }):
-		t.Diagnose("last-left-out", "The last entry is missing. Emit the current entry even if it is the last one.")
+		t.Diagnose("last-left-out", "The last entry is missing.")
 	case all(answers, turned):
 		t.Diagnose("value-first", "ExplodeMap emits the value before the key. An entry is a [key value] pair.")
 	case all(answers, backwards):
-		t.Diagnose("backwards", "ExplodeMap emits the entries in reverse order. Emit them in key order, as ops.Seq returns "+
-			"them.")
+		t.Diagnose("backwards", "ExplodeMap emits the entries in reverse order instead of key order.")
 	case all(answers, func(want L) L { return append(append(L{}, want...), L{nil, nil}) }):
-		t.Diagnose("one-too-many", "ExplodeMap emits one extra time at the end, with nil as both key and value, even "+
-			"for an empty map. Before you take the first entry, check that at least one entry remains.")
-	case Equal(answers[3].got, L{L{nil, nil}}):
-		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil as both key and value. Before you take the "+
-			"first entry, check that at least one entry remains.")
+		t.Diagnose("one-too-many", "ExplodeMap emits one extra time at the end, with nil as both key and value.")
+	case all(answers, nilIfEmpty):
+		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil as both key and value. It must not emit.")
 	case all(answers, twice):
-		t.Diagnose("each-twice", "ExplodeMap emits each entry twice. It needs only two Emit statements: one inside the "+
-			"loop and one after the loop.")
+		t.Diagnose("each-twice", "ExplodeMap emits each entry twice.")
 	}
 }
 
@@ -186,6 +174,13 @@ func names(want L) L {
 		out = append(out, L{"key", "value"})
 	}
 	return out
+}
+
+func nilIfEmpty(want L) L {
+	if len(want) == 0 {
+		return L{L{nil, nil}}
+	}
+	return want
 }
 
 func turned(want L) L {

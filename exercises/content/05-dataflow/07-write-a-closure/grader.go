@@ -147,10 +147,10 @@ func tell(t *grade.T, name string, calls []call, m mistake) {
 	}
 }
 
-// failed returns the first error of the calls, or nil.
+// failed returns the error of the first call that went wrong, or nil if that call only emitted wrong values.
 func failed(calls []call) error {
 	for _, c := range calls {
-		if c.err != nil {
+		if c.err != nil || !Equal(c.got, c.want) {
 			return c.err
 		}
 	}
@@ -174,8 +174,8 @@ func lineMistake(calls []call) mistake {
 	}
 	switch {
 	case grade.HasCode(err, "not-callable"):
-		return mistake{"emits-a-value", "Line emits a plain value, but its caller expects a function that it can call. " +
-			`Emit the function itself, "%line", instead of its result.`}
+		return mistake{"emits-a-value", "A value that is not a function was invoked. Line must emit a function. Error: " +
+			err.Error()}
 	case grade.HasCode(err, "wrong-argument-count", "%line"):
 		return mistake{"asks-again", "The function that Line emits must take only one parameter, x. It does not need " +
 			"parameters for *a and *b, because it captures those variables from Line. Error: " + err.Error()}
@@ -184,19 +184,17 @@ func lineMistake(calls []call) mistake {
 	case is(func(a, b, x int) int { return x }):
 		return mistake{"line-unanswered", "Line emits a function, but that function still emits x unchanged."}
 	case is(func(a, b, x int) int { return b*x + a }):
-		return mistake{"a-and-b-turned", "*a and *b are swapped. The function must compute a·x + b."}
+		return mistake{"a-and-b-turned", "Your function computes b·x + a instead of a·x + b."}
 	case is(func(a, b, x int) int { return a * x }):
 		return mistake{"without-b", "Your function computes a·x and does not add b. Both *a and *b are in scope in its body."}
 	case is(func(a, b, x int) int { return x*x + b }):
-		return mistake{"parameter-hides", "Your function computes x·x + b. If the inner function's parameter has the " +
-			"same name as a parameter of Line, it shadows that one, and you must rename it."}
+		return mistake{"parameter-hides", "Your function computes x·x + b instead of a·x + b."}
 	case is(func(a, b, x int) int { return a*x - b }):
 		return mistake{"b-taken-off", "Your function computes a·x − b. Add b instead of subtracting it."}
 	case is(func(a, b, x int) int { return a + x + b }):
 		return mistake{"all-added", "Your function computes a + x + b. Multiply x by a before you add b."}
 	case is(func(a, b, x int) int { return 2*x + 1 }):
-		return mistake{"always-one-line", "Your function always computes 2·x + 1, regardless of Line's arguments. Use *a " +
-			"and *b."}
+		return mistake{"always-one-line", "Your function always computes 2·x + 1, regardless of Line's arguments."}
 	case is(func(a, b, x int) int { return a * (x + b) }):
 		return mistake{"nested-too-deep", "Your function computes a·(x + b). Nest the product inside the sum instead."}
 	}
@@ -217,23 +215,19 @@ func multiplesMistake(calls []call) mistake {
 	}
 	switch {
 	case grade.HasCode(err, "second-emit"), grade.HasCode(err, "missing-emit"):
-		return mistake{"function-for-operation", "Multiples emits a function, but a function must emit exactly once. Make " +
-			"Multiples emit an operation instead, because an operation can emit any number of times. Define the operation " +
-			"with LocalOp. Error: " + err.Error()}
+		return mistake{"function-for-operation", "A function must emit exactly once. Only an operation, which LocalOp " +
+			"defines, can emit any number of times. Error: " + err.Error()}
 	case is(func(step, n int) L { return L{n} }):
 		return mistake{"multiples-unanswered", "Multiples emits an operation, but that operation still emits n unchanged."}
 	case is(func(step, n int) L { return multiples(0, n, 1) }):
-		return mistake{"without-step", "Your operation emits the numbers from 0 to n − 1, but does not multiply them by " +
-			"*step. The operation can use *step, because a closure captures the variables of the enclosing function."}
+		return mistake{"without-step", "Your operation emits the numbers from 0 to n − 1 instead of multiples of step."}
 	case is(func(step, n int) L { return multiples(0, step*n, 1) }):
-		return mistake{"every-number", "Your operation emits every number below step·n, but it should emit only n values. " +
-			"Iterate from 0 to n − 1, and multiply each number by *step."}
+		return mistake{"every-number", "Your operation emits every number below step·n, but it should emit only n values."}
 	case is(func(step, n int) L { return multiples(1, n+1, step) }), is(func(step, n int) L { return multiples(1, n, step) }):
 		return mistake{"without-zero", "The first value that the operation emits is 1·step, but it should be 0·step, which " +
 			"is 0."}
 	case is(func(step, n int) L { return multiples(0, n+1, step) }):
-		return mistake{"one-too-many", "Your operation emits n + 1 values instead of n. The last multiple should be (n − " +
-			"1)·step. ops.Range excludes its upper bound, so use *n as that bound."}
+		return mistake{"one-too-many", "Your operation emits n + 1 values instead of n."}
 	case is(func(step, n int) L { return L{multiples(0, n, step)} }):
 		return mistake{"one-list", "Your operation emits all the multiples as a single list. Emit each one separately."}
 	case is(func(step, n int) L { return times(n, step*n) }), is(func(step, n int) L { return times(n, step) }),
@@ -241,7 +235,7 @@ func multiplesMistake(calls []call) mistake {
 		return mistake{"same-each-time", "Your operation emits the correct number of times, but it always emits the " +
 			"same value. Compute each value from the number of the iteration."}
 	case is(func(step, n int) L { return multiples(0, 3, step) }):
-		return mistake{"always-three", "Your operation always emits three multiples. Use *n for the number of multiples."}
+		return mistake{"always-three", "Your operation always emits three multiples."}
 	case is(func(step, n int) L {
 		out := L{}
 		for i := 0; i < n; i++ {
@@ -276,24 +270,17 @@ func bothMistake(calls []call) mistake {
 	case signMissing(err) != "":
 		return mistake{"text-is-no-variable", signMissing(err)}
 	case grade.HasCode(err, "wrong-type"):
-		return mistake{"function-for-value", "One of the functions expects a number, but its argument was a function. " +
-			`"%first" is the function itself. To get the function's result for *x, use Invoke("%first", "*x"). Error: ` +
-			err.Error()}
+		return mistake{"function-for-value", "Each of the two functions must get a number. Error: " + err.Error()}
 	case is(func(x int) int { return x }):
 		return mistake{"both-unanswered", "The function Both emits a closure, but that closure still emits x unchanged."}
 	case is(func(x int) int { return x*10 + 1 }):
-		return mistake{"second-first", "The functions are applied in the wrong order. When one Invoke is nested inside " +
-			"another, the inner one runs before the outer one. The inner Invoke must therefore call the function in the " +
-			"variable %first."}
+		return mistake{"second-first", "The functions are applied in the wrong order. Apply %first, and then %second."}
 	case is(func(x int) int { return x + 1 }):
-		return mistake{"first-only", "Your closure calls only the function in the variable %first. Pass its result to the " +
-			"function in the variable %second."}
+		return mistake{"first-only", "Your closure emits first(x) instead of second(first(x))."}
 	case is(func(x int) int { return x * 10 }):
-		return mistake{"second-only", "Your closure calls only the function in the variable %second. Pass x to the " +
-			"function in the variable %first, and then pass the result to the function in the variable %second."}
+		return mistake{"second-only", "Your closure emits second(x) instead of second(first(x))."}
 	case is(func(x int) int { return x + 2 }):
-		return mistake{"first-twice", "Your closure calls the function in the variable %first twice, and never calls the " +
-			"function in the variable %second."}
+		return mistake{"first-twice", "Your closure emits first(first(x)) instead of second(first(x))."}
 	}
 	return mistake{}
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -107,20 +108,19 @@ func gradeSwap(t *grade.T) {
 		m = mistake{"parameter-in-quotes", `After Swap, a variable contains the string "a" or "b". The Go parameters named ` +
 			"a and b hold the names of the variables to swap. Use those parameters without quotes."}
 	case Equal(got, L{"r", n}) && (grade.HasCode(err2, "unbound", "*left") || Equal(twice, L{1, 2, n})):
-		m = mistake{"always-left-and-right", "Swap always swaps *left and *right, regardless of its arguments. Use the Go " +
-			"parameters named a and b, which hold the names of the variables to swap."}
+		m = mistake{"always-left-and-right", "Swap works for *left and *right, but not for other variables. The Go " +
+			"parameters named a and b hold the names of the variables to swap."}
 	case Equal(got, L{"r", "r"}), Equal(got, L{n, n}):
-		m = mistake{"no-third-place", "After your Swap, both variables have the same value. Before you overwrite a " +
-			"variable, save its value in a temporary variable."}
+		m = mistake{"no-third-place", "After your Swap, both variables have the same value."}
+	case !Equal(got, L{"r", n}): // the check shows the values
 	case len(changed) > 0 && strings.Contains(changed[0], "__"):
 		m = mistake{"same-temporary", sameName("Swap", changed[0])}
 	case len(changed) > 0:
 		m = mistake{"takes-a-name", "Swap swaps the values, but it also overwrites the caller's " +
 			"variable " + strings.Join(changed, ", ") +
 			". Use GenVar to generate a unique name."}
-	case Equal(got, L{"r", n}) && (err2 != nil || !Equal(twice, L{2, n, 1})):
-		m = mistake{"only-once", "The first Swap in a program works, but the second does not. Each Swap must bind its " +
-			"temporary variable again."}
+	case err2 != nil:
+		m = mistake{"only-once", "A program that uses Swap twice failed: " + err2.Error()}
 	}
 	t.Check("Swap", func(k *grade.C) {
 		k.During(span)
@@ -133,7 +133,10 @@ func gradeSwap(t *grade.T) {
 		if err == nil {
 			k.Equal(got, L{"r", n}, "*left and *right have the wrong values after Swap.")
 		}
-		if err == nil && err2 == nil {
+		if m.code != "" {
+			return // the other programs would add values that the finding is not about
+		}
+		if err2 == nil {
 			k.During(spanOfTwice)
 			k.Equal(twice, L{2, n, 1}, "The grader swapped the first two of three variables, and then the last two. The "+
 				"resulting values are wrong.")
@@ -141,7 +144,11 @@ func gradeSwap(t *grade.T) {
 		for _, pair := range []L{{nil, 1}, {1, nil}, {false, L{}}, {L{1, 2}, false}, {0, 0}} {
 			got, _, span, err := around(t, L{"*p", "*q"}, Let(pair).Out(Elems("*p", "*q")), Swap("*p", "*q"), Swap("*p", "*p"))
 			k.During(span)
-			if k.NoError(err); !Equal(got, L{pair[1], pair[0]}) {
+			if err != nil {
+				k.NoError(err)
+				return
+			}
+			if !Equal(got, L{pair[1], pair[0]}) {
 				k.Fail("other-values", "The grader swapped two variables with the values %v, and then swapped the first with "+
 					"itself. The resulting values are wrong.", Value(pair))
 				k.Equal(got, L{pair[1], pair[0]}, "")
@@ -168,7 +175,7 @@ func gradeAverage(t *grade.T) {
 		{"zeros, fractions and negative numbers", L{0, -1.5, 6, 0, 0.25, -1.5, 2, 1, 3, 4, 5, 0.75}, 19.0 / 12},
 	}
 	trials[2].want = quotient(4+2*n, 3)
-	wrong := mistake{}
+	firstCode := "" // later failures share it, but describe their own list
 	for _, tr := range trials {
 		var got []any
 		var changed []string
@@ -184,36 +191,32 @@ func gradeAverage(t *grade.T) {
 			}
 		}
 		m := averageMistake(tr, got, changed, err)
-		// One thing at a time: the first mistake stands for those behind it.
-		if wrong.code == "" {
-			wrong = m
-		} else if m.code != "" {
-			m = wrong
-		}
+		firstCode = cmp.Or(firstCode, m.code)
 		t.Check("Average of "+tr.name, func(k *grade.C) {
 			k.During(span)
 			if m.code != "" {
-				k.Fail(m.code, "%s", m.why)
+				k.Fail(firstCode, "%s", m.why)
 			}
 			if err == nil && len(got) == 1 {
 				k.Equal(got[0], tr.want, "Expected the average of the numbers in the list.")
 			}
 		})
 	}
+	var span grade.Span
 	calls := 0
 	count := func() any { calls++; return L{2, 4} }
 	macro, err := averageOf(Call(count))
 	if err == nil {
-		_, _, _, err = around(t, L{"*answer"}, macro)
+		_, _, span, err = around(t, L{"*answer"}, macro)
 	}
 	if err != nil || calls == 0 {
 		return
 	}
 	t.Check("Average evaluates its list only once", func(k *grade.C) {
+		k.During(span)
 		if calls > 1 {
 			k.Fail("worked-out-twice", "Your macro evaluates the list %d times. A macro copies its argument into every place "+
-				"where the argument is used. So if the argument is a call and the macro uses it twice, the call runs twice. "+
-				"Bind the argument to a variable first, and then use that variable.", calls)
+				"where the argument is used, so a call that is used twice runs twice.", calls)
 		}
 	})
 }
@@ -235,21 +238,17 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 	switch {
 	case errors.Is(err, errInGo):
 		return mistake{"computed-in-go", "Given " + tr.name + ", Average panics. A macro runs once, when the program is " +
-			`defined. At that point, "*list" is only a name and has no numbers yet. Compute the average in the statements ` +
-			"that the macro returns, because those statements run for each record. (" + err.Error() + ")"}
+			"defined, so variables have no values yet. (" + err.Error() + ")"}
 	case grade.HasCode(err, "unbound", "*answer"):
-		return mistake{"binds-another", "Average does not bind the caller's output variable. The caller passes the name of " +
-			"that variable in the Go parameter named out, so use Out(out)."}
-	case grade.HasCode(err, "unbound"),
-		grade.Inspect(err, "wrong-type").Got == "String",
-		err != nil && strings.Contains(err.Error(), fmt.Sprint(mine)):
-		return mistake{"name-for-value", "Given " + tr.name + ", Average uses a string or one of the caller's variables " +
-			"instead of its argument. To refer to the argument, use the Go parameter named list, without quotes. " +
-			"Error: " + err.Error()}
+		return mistake{"binds-another", "The caller's output variable is not bound. Its name is in the Go parameter " +
+			"named out. Error: " + err.Error()}
+	case err != nil && strings.Contains(err.Error(), fmt.Sprint(mine)):
+		return mistake{"name-for-value", fmt.Sprintf("Given %s, Average reads an unrelated variable of its caller, which "+
+			"holds %d. Error: %v", tr.name, mine, err)}
 	case err != nil:
 		return mistake{"average-fails", "A program that calls Average with " + tr.name + " failed: " + err.Error()}
 	case Equal(got, L{0}):
-		return mistake{"average-unanswered", "Average of " + tr.name + " is still 0."}
+		return mistake{"average-unanswered", "Average of " + tr.name + " is 0."}
 	case Equal(got, L{tr.want}) && len(changed) > 0 && strings.Contains(changed[0], "__"):
 		return mistake{"average-same-temporary", sameName("Average", changed[0])}
 	case Equal(got, L{tr.want}) && len(changed) > 0:
@@ -261,19 +260,16 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 	}
 	f, isDouble := tr.want.(float64)
 	if isDouble && Equal(got, L{int(f)}) {
-		return mistake{"whole-numbers", "The average of " + tr.name + " was truncated to an integer. Use ops.Div, which " +
-			"keeps the fractional part."}
+		return mistake{"whole-numbers", "The average of " + tr.name + " must keep its fractional part."}
 	}
 	if want, ok := double(tr.want); ok && len(got) == 1 && want != 1 && sameNumber(got[0], 1/want) {
-		return mistake{"count-by-sum", "Average divides the count by the sum, instead of the sum by the count. ops.Div " +
-			"divides its first argument by its second."}
+		return mistake{"count-by-sum", "The result equals the count divided by the sum, instead of the sum by the count."}
 	}
 	if sum, ok := double(sumOf(tr)); ok && len(got) == 1 && !sameNumber(sum/3, tr.want) && sameNumber(got[0], sum/3) {
-		return mistake{"always-by-3", "Given " + tr.name + ", Average divides the sum by 3, regardless of the list's " +
-			"length. Use ops.Count to get the length."}
+		return mistake{"always-by-3", "Given " + tr.name + ", the result equals the sum divided by 3, not by the count."}
 	}
-	if Equal(got, L{sumOf(tr)}) {
-		return mistake{"a-sum", "Average computes only the sum. Divide it by the number of elements."}
+	if sameNumber(got[0], sumOf(tr)) {
+		return mistake{"a-sum", "The result equals the sum of the numbers instead of their average."}
 	}
 	return mistake{}
 }

@@ -21,7 +21,7 @@ func Grade(t *grade.T) {
 		err := o.c.Launch(t.Context(), Mail, Launch{Tasks: o.tasks, Threads: 2})
 		o.explain(err)
 		t.NoError("the module launches", err)
-		o.written, o.put, o.sent = len(t.Writes("$$inbox")), len(t.Records("*members")), len(t.Records("*mails"))
+		o.written, o.put = len(t.Writes("$$inbox")), len(t.Records("*members"))
 		o.members, o.mails = map[string][]string{}, map[string]L{}
 		someone := "carol"
 		// Use a different member on the second cluster (o.written > 0). A module that wrongly keeps members in a Go
@@ -185,8 +185,7 @@ type office struct {
 	// These fields count the journal entries of earlier tests, so that the current test can skip them:
 	//  - written: writes to $$inbox
 	//  - put: records in *members
-	//  - sent: records in *mails
-	written, put, sent int
+	written, put int
 }
 
 var people = []string{"alice", "bob", "carol", "dave", "erin"}
@@ -325,9 +324,8 @@ func (o *office) look(what, text string) bool {
 		for _, w := range o.t.Writes("$$inbox")[o.written:] {
 			if len(w.Path) > 0 && len(o.members[fmt.Sprint(w.Path[0])]) > 0 {
 				right = false
-				k.FailAt(w.At, w.Event, "groups-too", "%s, every recipient has the message. But the message is also in the inbox "+
-					"of %v, which is a group. Deliver only to people. Any recipient that has no members is a "+
-					"person.", what, w.Path[0])
+				k.FailAt(w.At, w.Event, "groups-too", "%s, every recipient has the message, but the module also wrote to the "+
+					"inbox of %v, which is a group. Only people have inboxes.", what, w.Path[0])
 			}
 		}
 	})
@@ -361,37 +359,32 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	d := func(w grade.Write, code, text string, args ...any) {
 		o.t.DiagnoseAt(w.At, w.Event, code, what+", "+text, args...)
 	}
-	if o.t.DiagnoseSign() {
+	if o.t.DiagnoseSign("all", "members") { // a group, and a likely field name
 		return
 	}
-	// o.nested is set in the test of deeply nested groups. That test runs only after shallow groups have passed, so the
-	// depth must be the cause of the failure.
-	if o.nested {
-		o.t.Diagnose("fixed-depth", "%s, erin did not receive the message. Groups can be nested to any depth, so treat "+
-			"each member as a possible group.", what)
+	missing := len(got) < len(want)
+	if o.nested && missing && person == "erin" {
+		o.t.Diagnose("fixed-depth", "%s, erin is missing a message. Groups can be nested to any depth.", what)
 		return
 	}
-	writes := o.t.Writes("$$inbox")[o.written:]
+	writes, reads := o.t.Writes("$$inbox")[o.written:], o.t.Reads("$$inbox")
 	for _, w := range writes {
-		if len(w.Path) == 0 {
+		if len(w.Path) == 0 || !missing {
 			continue
 		}
-		name := fmt.Sprint(w.Path[0])
-		home := grade.TaskOf(name, o.tasks)
+		const toGroup = "%s is missing a message. The module wrote to the inbox of %s, which is a group."
+		name, home := fmt.Sprint(w.Path[0]), reads[len(reads)-1].Task
 		switch {
 		case len(o.members[name]) > 0 && o.landed(name) >= 0:
-			d(w, "members-elsewhere", "the message is in the inbox of %s, which is a group. Your code stored a member of this "+
-				"group on task %d, where the member's record was appended. But the members are looked up on task %d, because "+
-				"the group's name hashes to that task.", name,
-				o.landed(name), home)
+			d(w, "members-elsewhere", toGroup+" The group was stored on task %d, but its name hashes to task %d.",
+				person, name, o.landed(name), grade.TaskOf(name, o.tasks))
 			return
 		case len(o.members[name]) > 0:
-			d(w, "group-as-person", "the message is in the inbox of %s, which is a group.", name)
+			d(w, "group-as-person", toGroup, person, name)
 			return
-		case w.Task != home:
-			d(w, "inbox-elsewhere", "the message for %s was written on task %d. Clients read an inbox from the task that the "+
-				"person's name hashes to.",
-				name, w.Task)
+		case name == person && w.Task != home:
+			d(w, "inbox-elsewhere", "the inbox of %s was written on task %d, but clients read it on task %d.",
+				name, w.Task, home)
 			return
 		}
 	}
@@ -412,43 +405,34 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 		}
 	}
 	switch {
-	case stranger != "" && o.written > 0:
-		d(last, "members-outside", "%s has the message %q but is not in any group that the message was sent to. This "+
-			"person was a member only in an earlier run on a different cluster. Check whether your code keeps the members "+
-			"in a Go variable. A Go variable is lost when the process exits, and other machines cannot read "+
-			"it.", person, stranger)
+	case stranger != "" && o.written > 0 && person == "carol":
+		d(last, "members-outside", "carol has the message %q, but she was a member only on an earlier cluster. The "+
+			"module has kept that membership outside its PStates, where a crash would lose it.", stranger)
 	case stranger != "":
-		d(last, "not-a-member", "%s has the message %q but is not in any group that the message was sent "+
-			"to.", person, stranger)
+		d(last, "not-a-member", "the inbox of %s has %q, which is not the text of a message to them.", person, stranger)
 	case replaced:
 		d(last, "mails-replaced", "%s has only the most recent message. Earlier messages must be kept.", person)
-	case o.t.Faults() != "" && len(got) < len(want) && o.t.Retried():
-		d(last, "retry-skips", "%s did not receive the message. The delivery was interrupted, and the retry did not "+
-			"complete it. A retry must deliver to everyone who does not have the message yet.", person)
-	case o.t.Faults() != "" && len(got) < len(want):
-		d(last, "mail-lost", "%s did not receive the message. The delivery was interrupted and never retried.", person)
+	case o.t.Faults() != "" && missing && o.t.Retried():
+		d(last, "retry-skips", "%s did not receive the message, although it was retried. A retry must deliver to "+
+			"everyone who does not have the message yet.", person)
+	case o.t.Faults() != "" && missing:
+		d(last, "mail-lost", "%s did not receive the message, and it was not retried after the fault.", person)
 	case len(writes) == 0:
 		d(last, "not-delivered", "nothing was written to $$inbox.")
 	case len(got) > len(want):
-		d(last, "mail-twice", "%s has a duplicate message, delivered either through several groups or by a retry.", person)
+		d(last, "mail-twice", "%s has a duplicate message.", person)
 	default:
-		d(last, "left-out", "%s did not receive the message.",
-			person)
+		d(last, "left-out", "%s is missing a message.", person)
 	}
 }
 
-// The landed method detects a module that stores a member without first hopping to the group's task. It returns the
-// wrong task on which the member ended up, or -1 if it finds no such mistake.
+// landed returns a task on which a group was stored although its name hashes to another, or -1.
 func (o *office) landed(group string) int {
-	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
-	for _, h := range o.t.Hops() {
-		if Equal(h.Key, group) && h.Event > members[0].Event && h.Event < mail.Event {
-			return -1
-		}
-	}
-	for _, r := range members {
-		if Equal(grade.Field(r.Value, "group"), group) && r.Task != grade.TaskOf(group, o.tasks) {
-			return r.Task
+	since := o.t.Records("*members")[o.put].Event
+	for _, w := range o.t.Writes("") {
+		ofGroup := w.PState != "$$inbox" && len(w.Path) > 0 && Equal(w.Path[0], group)
+		if ofGroup && w.Event > since && w.Task != grade.TaskOf(group, o.tasks) {
+			return w.Task
 		}
 	}
 	return -1
@@ -459,9 +443,8 @@ func (o *office) explain(err error) {
 	for _, e := range []struct{ cause, code, text string }{
 		{"no-module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Mail".`},
-		{"no-pstate", "no-pstate", "The module has no PState named $$inbox. In a topology, declare a PState with " +
-			"exactly that name."},
-		{"no-depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
+		{"no-pstate", "no-pstate", "The module does not have this PState."},
+		{"no-depot", "no-depot", "The module does not have this depot."},
 	} {
 		if grade.HasCode(err, e.cause) {
 			o.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
@@ -470,14 +453,9 @@ func (o *office) explain(err error) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "groups-on-one-task", Text: "Store each group on the task that its name hashes to. A Global PState or " +
-		"GlobalPartition() puts everything on task 0."},
-	{Code: "fixed-depth", Text: "Use a Loop that continues with each member."},
+	{Code: "groups-on-one-task", Text: "Store each group on the task that its name hashes to."},
 	{Code: "members-elsewhere", Text: "Store the members on the group's task."},
-	{Code: "group-as-person", Text: "Before you deliver to a recipient, check whether the recipient has members. Do " +
-		"that check on the task that the recipient's name hashes to. A member can itself be a group, at any depth."},
 	{Code: "members-outside", InMemory: true, Text: "Store the members in a PState."},
-	{Code: "mail-lost", Text: "Keep the source's default options, so that a failed record is retried."},
 	{Code: "mail-twice", Text: "Make the write idempotent: adding a message that is already in the inbox must change " +
 		"nothing."},
 }
