@@ -83,12 +83,12 @@ func (r *run) edges() {
 	r.do(ShareList{"alice", home, "Alice"})
 	r.do(RemoveList{home, "alice"})
 	r.do(RemoveList{home, "Alice"})
-	r.do(AddTodo{home, r.id("first"), "milk"})
+	r.do(AddTodo{home, r.id("milk"), "milk"})
 	r.do(CreateList{home, "bob", "New"})
 }
 
 func (r *run) itemEdges(home, twin UUIDValue) {
-	first, second, blank := r.id("first"), r.id("second"), r.id("blank")
+	first, second, blank := r.id("milk"), r.id("more milk"), r.id("blank item")
 	for _, command := range []any{
 		AddTodo{home, first, "milk"}, AddTodo{home, second, "milk"}, AddTodo{home, blank, ""}, AddTodo{home, blank, ""},
 		AddTodo{twin, first, "milk"}, AddTodo{home, first, "oat milk"},
@@ -98,7 +98,7 @@ func (r *run) itemEdges(home, twin UUIDValue) {
 		EditTodo{home, second, "completed", false}, EditTodo{home, first, "completed", false},
 		MoveTodo{home, first, 2}, MoveTodo{home, blank, 0}, EditTodo{home, blank, "completed", true},
 		DeleteTodo{home, first}, EditTodo{home, first, "content", "milk"}, DeleteTodo{home, blank},
-		DeleteTodo{home, second}, DeleteTodo{home, second}, MoveTodo{home, second, 0}, AddTodo{home, r.id("new"), " Tea "},
+		DeleteTodo{home, second}, DeleteTodo{home, second}, MoveTodo{home, second, 0}, AddTodo{home, r.id("tea"), " Tea "},
 	} {
 		r.do(command)
 	}
@@ -121,7 +121,7 @@ func (r *run) large(list UUIDValue) {
 	}
 	r.way = once
 	for _, command := range []any{
-		CreateList{r.id("last"), "bob", "List"}, ShareList{"user 9", list, "bob"},
+		CreateList{r.id("list 12"), "bob", "List"}, ShareList{"user 9", list, "bob"},
 		AddTodo{list, item(0), "item"}, AddTodo{list, item(23), "item"}, EditTodo{list, item(22), "completed", true},
 		MoveTodo{list, item(1), 23}, MoveTodo{list, item(22), 1}, DeleteTodo{list, item(23)}, RemoveList{list, "user 9"},
 	} {
@@ -225,7 +225,7 @@ func existingLists(t *grade.T, level int) {
 		}
 		return r.id(name)
 	}
-	shared, left := load("shared", "alice", "bob"), load("left", "bob")
+	kitchen, office := load("kitchen", "alice", "bob"), load("office", "bob")
 	if r.c.Update(t.Context(), TodoAppModule) != nil {
 		// The update fails if the learner has changed the schema of $$lists. The exercise allows such a change, so skip
 		// this scenario.
@@ -235,17 +235,17 @@ func existingLists(t *grade.T, level int) {
 	r.signUp("bob signup", "bob", "Bob")
 	r.way = once
 	r.note = " (a retry: the first attempt did not update the profile, and the list has since gained an owner and an item)"
-	r.do(CreateList{shared, "alice", "shared"})
+	r.do(CreateList{kitchen, "alice", "kitchen"})
 	r.note = " (a resend: alice has since left the list)"
-	r.do(CreateList{left, "alice", "left"})
+	r.do(CreateList{office, "alice", "office"})
 	if level >= 4 {
 		r.note = " (a retry: the first attempt made bob an owner but did not update his profile, and alice has since " +
 			"left the list)"
-		r.want.users["bob"].lists["left"] = true
-		r.do(ShareList{"alice", left, "bob"})
+		r.want.users["bob"].lists["office"] = true
+		r.do(ShareList{"alice", office, "bob"})
 	}
 	r.note = " (a resend: the item has since been edited and completed)"
-	r.do(AddTodo{shared, milk, "milk"})
+	r.do(AddTodo{kitchen, milk, "milk"})
 }
 
 // details describes one field of a command, for use in an error message. An example result is ` with the name "Home"`.

@@ -72,8 +72,7 @@ func unexpected(f fault) (code, text string) {
 // sharerHasLeft explains a retry of ShareList that stops because the sharer is no longer an owner.
 const sharerHasLeft = "is missing a list that bob owns. When alice shared the list, the first attempt made bob an " +
 	"owner but did not update his profile. Then alice removed herself as an owner. The retry did not update his " +
-	"profile either. The profile update must not depend on whether alice is still an owner. After the statement that " +
-	"adds the new owner, check whether *toUsername is an owner of the list. If so, update that user's profile."
+	"profile either. The profile update must not depend on whether alice is still an owner."
 
 func lacksListOfBob(f fault) bool {
 	got, _ := f.got.(Set)
@@ -174,14 +173,8 @@ func (r *run) explainElsewhere(f fault) (code, text string) {
 		return "list-elsewhere", fmt.Sprintf("is in the wrong partition. The list's ID hashes to task %d, so clients and "+
 			"other commands look for the list there.", r.home(f.pstate, f.key))
 	}
-	text = fmt.Sprintf("is in the wrong partition. The username hashes to task %d, so clients and other commands look "+
-		"for the profile there. ", r.home(f.pstate, f.key))
-	switch r.handler {
-	case "CreateUser", "EditProfileField":
-		return "profile-elsewhere", text + "The depot is partitioned by username, so the event already starts on the right " +
-			"task."
-	}
-	return "profile-elsewhere", text + "The write's key and the last partitioner before it must be the same username."
+	return "profile-elsewhere", fmt.Sprintf("is in the wrong partition. The key hashes to task %d, so clients and "+
+		"other commands look for the profile there.", r.home(f.pstate, f.key))
 }
 
 func (r *run) explainSurplus(f fault) (code, text string) {
@@ -190,7 +183,7 @@ func (r *run) explainSurplus(f fault) (code, text string) {
 		return "ghost-user", "exists, but that user was never created. A write through the Key navigator creates the " +
 			"key if it is missing."
 	case r.handler == "RemoveList":
-		return "empty-list-stays", "still exists but has no owners, so no one will ever remove it."
+		return "empty-list-stays", "exists, although no one should own that list now."
 	}
 	return "ghost-list", "exists, but that list was never created. A write through the Key navigator creates the " +
 		"key if it is missing."
@@ -230,22 +223,21 @@ func (r *run) explainUser(f fault) (code, text string) {
 	c := r.command.(EditProfileField)
 	switch {
 	case f.field == c.Field:
-		return "nothing-written", "does not have the new value. If the user exists, set the field whether or not it " +
-			"already has a value."
+		return "nothing-written", "does not have the new value."
 	case Equal(f.got, c.Value):
-		return "another-field", fmt.Sprintf("has changed, but the command edits the field %q. The field name is in the "+
-			"variable *field, which you can pass to Key.", c.Field)
+		return "another-field", fmt.Sprintf("has changed, but the command edits the field %q.", c.Field)
 	case f.got != nil:
 		return unexpected(f)
 	}
-	return "profile-replaced", "is missing. Write only the edited field, because a write of the whole profile " +
-		"replaces the other fields."
+	return "profile-replaced", "is missing, although the command edits another field."
 }
 
 func (r *run) explainList(f fault) (code, text string) {
 	got, _ := f.got.(Set)
 	want, _ := f.want.(Set)
 	switch {
+	case f.field != "owners" && f.field != "lists":
+		return unexpected(f)
 	case r.handler == "CreateList" && f.field == "owners" && len(got) == 0:
 		return "no-owner", "is empty. The user who creates a list is its first owner."
 	case r.handler == "CreateList" && f.field == "owners":
@@ -253,17 +245,15 @@ func (r *run) explainList(f fault) (code, text string) {
 	case r.handler == "RemoveList" && f.field == "owners" && len(got) > len(want):
 		return "owner-stays", "still contains the user who removed the list."
 	case r.handler == "RemoveList" && f.field == "owners":
-		return "others-removed", "has lost other owners too."
+		return "others-removed", "has lost an owner who did not remove the list."
 	case r.handler == "RemoveList" && len(got) < len(want):
-		return "lists-removed", "has lost other lists too."
+		return "lists-removed", "has lost a list that the user still owns."
 	case (r.way == interrupted2 || r.way == interrupted3 || r.way == searched) && f.field == "lists" && r.t.Retried():
-		return "retry-stops-early", "is inconsistent with the list. The first attempt was interrupted before it updated " +
-			"the profile, and the retry did not update the profile either."
+		return "retry-stops-early", "is inconsistent with the list, although the command was retried."
 	case r.handler == "RemoveList":
 		return "still-in-profile", "still contains the list, although the user is no longer an owner."
 	case f.field == "owners" && len(got) > len(want):
-		return "stranger-shares", "has a new owner, added by a user who does not own the list. On the list's task, add an " +
-			`owner only if *username is in the list's "owners".`
+		return "stranger-shares", "has a new owner, added by a user who does not own the list."
 	case f.field == "owners" && len(got) < len(want) && missesOld(got, r.command):
 		return "owners-replaced", "contains only the newest owner."
 	case f.field == "owners":
@@ -282,9 +272,8 @@ func (r *run) explainShared() (code, text string) {
 		return "something-else", "has more elements than expected."
 	}
 	if r.want.lists[r.names[c.ListID]] == nil {
-		return "missing-list-shared", "contains a list that does not exist. The list had been deleted, but it was " +
-			"still in the profile of the user who sent ShareList. That can happen while a list is being removed. " +
-			"Your handler continued as if the list existed, but it must stop if the list is missing."
+		return "missing-list-shared", "contains a list that does not exist. The sender's profile can still name a " +
+			"deleted list, so ShareList must do nothing if the list is missing."
 	}
 	return "stranger-shares", "contains a list that should not have been shared. The user who sent ShareList does not " +
 		"own the list."

@@ -46,8 +46,7 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 			"command if it gets no response, and the topology retries a failed record. The item's ID is the same in every "+
 			"attempt.", id)
 	case count(got, id) == 0 && len(got) == len(want):
-		return "another-id", "include an item whose ID is not the one in the record. If the handler generates the ID, the " +
-			"client does not know that ID. Each retry also generates a new ID and adds another item."
+		return "another-id", "include an item whose ID is not the one in the record."
 	case count(got, id) == 0 && len(got) == len(want)-1 && r.hasContent(f.got, c.Content):
 		return "same-content", "do not include the new item, which has the same content as an existing one. Duplicate " +
 			"content is allowed: two items are the same only if their IDs are equal."
@@ -98,7 +97,7 @@ func (r *run) explainEdit(c EditTodo, f fault, got, want []string) (code, text s
 	switch {
 	case wrongField != "":
 		return "another-field", fmt.Sprintf("include an item whose field %q has changed, but the command edits the field "+
-			"%q. The field name is in the variable *field.", wrongField, c.Field)
+			"%q.", wrongField, c.Field)
 	case own && wrong == 1 && f.unchanged:
 		return "nothing-written", "do not show the edit: the item is unchanged."
 	case own && wrong == 1 && r.resent:
@@ -107,7 +106,7 @@ func (r *run) explainEdit(c EditTodo, f fault, got, want []string) (code, text s
 	case own && wrong == 1:
 		return unexpected(f)
 	case wrong > 1 && !own:
-		return "all-edited", "have all changed. Edit only the item with the command's todoID."
+		return "all-edited", "show edits to other items. Edit only the item with the command's todoID."
 	}
 	return "another-item", "show an edit to the wrong item. Find the item by its todoID."
 }
@@ -128,14 +127,13 @@ func (r *run) explainMove(c MoveTodo, got, want []string) (code, text string) {
 			"last valid index is %d.", len(want), len(want)-1)
 	case c.Index > len(want):
 		return "out-of-bounds", fmt.Sprintf("have changed, but the list has length %d, so index %d is out of range. The "+
-			"handler should ignore this command. Check the index first. If you use IndexedVals, it replaces an "+
-			"out-of-range index with the nearest valid one.", len(want), c.Index)
+			"handler should ignore this command.", len(want), c.Index)
 	case count(want, id) == 0:
 		return "another-item", "have changed, but the item to move is not in the list, so the handler should ignore this " +
 			"command."
 	case len(got) > c.Index && got[c.Index] != id:
 		return "not-moved", fmt.Sprintf("do not have the moved item at index %d.", c.Index)
 	}
-	return "others-moved", "have the moved item at the right index, but the other items are out of order. They must " +
-		"keep their relative order."
+	return "others-moved", "have the moved item at the right index, but the list differs in another way. The other " +
+		"items must keep their order, and all items must keep their values."
 }

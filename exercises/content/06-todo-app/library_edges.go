@@ -40,8 +40,7 @@ func (d *desk) contested() (ok bool) {
 			d.t.Check(name, func(k *grade.C) {
 				k.Fail("borrowed-at-once", "alice, bob and carol borrowed %q concurrently. Exactly one of them must get the "+
 					`book, and the others must get the response "lent". The readers who did not get "lent" are %v, and $$books `+
-					"has %v as the reader. Other events can run at every partitioner, so check and write $$books in one event.",
-					book, winners, Value(who))
+					"has %v as the reader.", book, winners, Value(who))
 			})
 			return false
 		}
@@ -51,14 +50,8 @@ func (d *desk) contested() (ok bool) {
 		}
 		d.atOnce(200*time.Millisecond, commands...)
 	}
-	wrong := d.disagreement(books...)
-	d.t.Check(name, func(k *grade.C) {
-		if wrong != "" {
-			k.Fail("inconsistent-overlap", "Several readers borrowed and returned the same books concurrently, without "+
-				"faults. Afterwards, %s.", wrong)
-		}
-	})
-	return wrong == ""
+	return d.agree(name, d.disagreement(books...), "inconsistent-overlap",
+		"Several readers borrowed and returned the same books concurrently, without faults.")
 }
 
 // atOnce appends commands concurrently over a slow network, and returns their responses. gap is the delay between two
@@ -99,15 +92,9 @@ func (d *desk) lateRetries() (ok bool) {
 			}
 		}
 		d.t.Settle()
-		wrong := d.disagreement(book)
-		d.t.Check("books and readers are consistent after a crash", func(k *grade.C) {
-			if wrong != "" {
-				k.Fail("late-retry", "carol borrowed and returned a book, and then bob borrowed it. A crash interrupted %v, "+
-					"and the later commands were appended before its retry. Afterwards, %s. A retry must complete the remaining "+
-					"steps, even if someone else has the book by then.", Value(commands[i%2]), wrong)
-			}
-		})
-		if wrong != "" {
+		scenario := fmt.Sprintf("carol borrowed and returned a book, and then bob borrowed it. A crash interrupted "+
+			"the %s, and the later commands did not wait for its retry.", []string{"first Borrow", "Return"}[i%2])
+		if !d.agree("books and readers are consistent after a crash", d.disagreement(book), "late-retry", scenario) {
 			return false
 		}
 	}
@@ -175,13 +162,8 @@ func (d *desk) exchanges() {
 		d.t.Settle()
 		d.atOnce(time.Duration(1+i%8)*250*time.Millisecond, Return{old, reader}, Borrow{next, reader})
 		wrong := d.disagreement(old, next)
-		d.t.Check("books and readers are consistent when commands overlap", func(k *grade.C) {
-			if wrong != "" {
-				k.Fail("inconsistent-exchange", "A reader returned one book and borrowed another concurrently, without "+
-					"faults. Afterwards, %s.", wrong)
-			}
-		})
-		if wrong != "" {
+		const scenario = "A reader returned one book and borrowed another concurrently, without faults."
+		if !d.agree("books and readers are consistent when commands overlap", wrong, "inconsistent-exchange", scenario) {
 			return
 		}
 	}

@@ -20,7 +20,7 @@ func (r *run) races() {
 	for _, user := range []string{"alice", "bob", "carol"} {
 		r.registerTwice(user)
 	}
-	home, work, fresh := r.id("home"), r.id("work"), r.id("fresh")
+	home, work, garden := r.id("home"), r.id("work"), r.id("garden")
 	milk, eggs, bread := r.id("milk"), r.id("eggs"), r.id("bread")
 	r.together(EditProfileField{"alice", "location", "Oslo"}, EditProfileField{"alice", "name", "Alice Jones"})
 	r.together(CreateList{home, "alice", "At home"}, CreateList{work, "alice", "At work"})
@@ -31,7 +31,7 @@ func (r *run) races() {
 	r.together(MoveTodo{home, bread, 0}, EditTodo{home, bread, "content", "rye bread"})
 	r.together(DeleteTodo{home, milk}, DeleteTodo{home, eggs})
 	r.together(RemoveList{home, "alice"}, RemoveList{home, "bob"}, RemoveList{home, "carol"})
-	r.together(RemoveList{fresh, "alice"}, CreateList{fresh, "bob", "Fresh"})
+	r.together(RemoveList{garden, "alice"}, CreateList{garden, "bob", "Fresh"})
 }
 
 // appendAll appends records concurrently over a slow network. The appends start r.gap apart, without waiting for

@@ -137,7 +137,7 @@ func (r *run) id(name string) UUIDValue {
 
 // story is what is checked of each handler, the same with every seed.
 func (r *run) story() {
-	home, work, gone := r.id("home"), r.id("work"), r.id("gone")
+	home, work, unknown := r.id("home"), r.id("work"), r.id("unknown list")
 	r.signUp("alice signup", "alice", "Alice Smith")
 	r.signUp("bob signup", "bob", "Bob")
 	r.signUp("somebody signup", "alice", "Somebody else")
@@ -152,42 +152,42 @@ func (r *run) story() {
 	r.signUp("another Alice signup", "alice", "Alice Smith")
 	r.do(CreateList{home, "alice", "At home"})
 	r.do(CreateList{work, "alice", "At work"})
-	r.do(CreateList{r.id("bobs"), "bob", "Of Bob"})
+	r.do(CreateList{r.id("garage"), "bob", "Of Bob"})
 	if r.way == again { // what a list made over again does is told by its own maker first
 		r.do(CreateList{home, "carol", "At home"})
 	}
 	r.do(ShareList{"alice", home, "bob"})
 	r.do(ShareList{"bob", work, "carol"})
 	r.do(ShareList{"bob", home, "carol"})
-	r.do(ShareList{"alice", r.id("nothing"), "carol"})
+	r.do(ShareList{"alice", r.id("missing list"), "carol"})
 	if r.level >= 4 {
-		r.do(EditProfileField{"dave", "lists", Set{gone}})
-		r.do(ShareList{"dave", gone, "carol"})
+		r.do(EditProfileField{"dave", "lists", Set{unknown}})
+		r.do(ShareList{"dave", unknown, "carol"})
 	}
 	for _, item := range []string{"milk", "eggs", "bread"} {
 		r.do(AddTodo{home, r.id(item), item})
 	}
 	r.do(AddTodo{home, r.id("more milk"), "milk"})
-	r.do(AddTodo{gone, r.id("lost"), "lost"})
+	r.do(AddTodo{unknown, r.id("unknown item"), "lost"})
 	r.do(EditTodo{home, r.id("eggs"), "completed", true})
 	r.do(EditTodo{home, r.id("bread"), "content", "rye bread"})
-	r.do(EditTodo{home, r.id("lost"), "content", "found"})
-	r.do(EditTodo{gone, r.id("lost"), "content", "found"})
+	r.do(EditTodo{home, r.id("unknown item"), "content", "found"})
+	r.do(EditTodo{unknown, r.id("unknown item"), "content", "found"})
 	for _, i := range []int{0, 2, 2, 9, 4, -1, 3} {
 		r.do(MoveTodo{home, r.id("bread"), i})
 	}
-	r.do(MoveTodo{home, r.id("lost"), 0})
-	r.do(MoveTodo{gone, r.id("lost"), 0})
+	r.do(MoveTodo{home, r.id("unknown item"), 0})
+	r.do(MoveTodo{unknown, r.id("unknown item"), 0})
 	r.do(MoveTodo{work, r.id("milk"), 0})
 	r.do(DeleteTodo{home, r.id("eggs")})
-	r.do(DeleteTodo{home, r.id("lost")})
-	r.do(DeleteTodo{gone, r.id("lost")})
+	r.do(DeleteTodo{home, r.id("unknown item")})
+	r.do(DeleteTodo{unknown, r.id("unknown item")})
 	r.do(ShareList{"nobody", home, "dave"})
 	r.do(RemoveList{work, "bob"})
 	r.do(RemoveList{work, "nobody"})
 	r.do(RemoveList{home, "bob"})
 	r.do(RemoveList{work, "alice"})
-	r.do(RemoveList{gone, "alice"})
+	r.do(RemoveList{unknown, "alice"})
 	r.do(RemoveList{home, "alice"})
 	r.do(CreateList{home, "alice", "At home"})
 	r.do(RemoveList{home, "carol"})
@@ -218,8 +218,8 @@ func (r *run) bobIsOwner() bool {
 // chance is a story that the seed decides, with every way of delivery.
 func (r *run) chance(seed int) {
 	users := []string{"alice", "bob", "carol"}
-	lists := []string{"red", "green", "blue"}
-	items := []string{"one", "two", "three", "four", "five"}
+	lists := []string{"school", "kitchen", "garden"}
+	items := []string{"apples", "beans", "cheese", "lemons", "rice"}
 	for _, u := range users {
 		r.signUp(u+" signup", u, u)
 	}
@@ -446,24 +446,13 @@ var remedies = []grade.Advice{
 	{Code: "todo-twice", Unless: "NotSelected", Text: "Use NotSelected to add the item only if no existing item has " +
 		"that ID."},
 	{Code: "another-id", Text: "Use the ID that the client generated."},
-	{Code: "only-first", Text: "The test for a duplicate must match only an item with the new item's ID. Use " +
-		`Key("todoID") to navigate to each item's ID, and then PredEq("*todoID") to compare that ID with the one in ` +
-		"the record."},
-	{Code: "item-twice", Text: "To move the item instead of copying it, use IndexedVals, which visits each item as an " +
-		"[index item] pair. Find the item's pair, and set its index to the new position."},
-	{Code: "below-the-first", Text: "Check the index against the lower bound as well as the upper bound."},
-	{Code: "out-of-bounds", Unless: "Filter", Text: "Use Filter, which continues only if its argument is true."},
 	{Code: "registered-over", Text: "If the profile already exists, write nothing."},
-	{Code: "registration-refused", Text: "Store the registrationID in the profile. Return the error only if the " +
-		"command's registrationID differs from the stored one."},
+	{Code: "registration-refused", Text: "Return the error only if another registrationID created the profile."},
 	{Code: "ack-for-new", Text: "Return a value only if the user already exists."},
 	{Code: "other-time", Text: "Store ops.NowMillis() unchanged."},
-	{Code: "not-retried", Text: "Check the source's Retry option. By default, a source retries a record whose " +
-		"processing was interrupted."},
 	{Code: "no-time", Text: "Set it to the creation time, ops.NowMillis()."},
 	{Code: "time-not-millis", Text: "Use ops.NowMillis()."},
 	{Code: "time-changed", Text: "If the user already exists, write nothing."},
-	{Code: "list-reset", Text: "To check that, add Pred(ops.IsNil) to the path."},
 	{Code: "not-an-owner", Text: "Before you hop to the profile's task, check that the user is an owner."},
 	{Code: "empty-list-stays", Text: "Delete the list when its last owner leaves."},
 	{Code: "profile-removed", Text: `Remove only this one list from the profile's "lists".`},
@@ -472,7 +461,5 @@ var remedies = []grade.Advice{
 	{Code: "profile-replaced", Text: "Navigate to the field, and replace only its value."},
 	{Code: "others-removed", Text: "Remove only the user who sent the command."},
 	{Code: "retry-stops-early", Text: "A retry must skip the completed steps and run the remaining steps."},
-	{Code: "still-in-profile", Text: "Update the profile too. The profile is on a different task from the list."},
-	{Code: "not-in-profile", Text: "Update both the list and the profile, each on its own task."},
 	{Code: "time-of-definition", Text: "Use ops.NowMillis() to get the time of the event."},
 }

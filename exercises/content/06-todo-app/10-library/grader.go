@@ -4,6 +4,8 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -22,9 +24,9 @@ func Grade(t *grade.T) {
 	d := openLibrary(t, "")
 	dune := fmt.Sprint("Dune ", t.Seed())
 	for _, s := range []visit{
-		{Borrow{dune, "alice"}, ""}, {Borrow{"Emma", "alice"}, ""}, {Borrow{dune, "bob"}, "lent"}, {Return{dune, "bob"}, ""},
-		{Borrow{dune, "alice"}, ""}, {Return{dune, "alice"}, ""}, {Return{dune, "alice"}, ""}, {Borrow{dune, "bob"}, ""},
-		{Return{dune, "alice"}, ""},
+		{Borrow{dune, "alice"}, nil}, {Borrow{"Emma", "alice"}, nil}, {Borrow{dune, "bob"}, "lent"},
+		{Return{dune, "bob"}, nil}, {Borrow{dune, "alice"}, nil}, {Return{dune, "alice"}, nil},
+		{Return{dune, "alice"}, nil}, {Borrow{dune, "bob"}, nil}, {Return{dune, "alice"}, nil},
 	} {
 		if !d.visits(s) {
 			return
@@ -88,7 +90,7 @@ func underEachFault(t *grade.T, scenario func(d *desk)) {
 // visit is a command and its expected response.
 type visit struct {
 	command any
-	answer  string
+	answer  any
 }
 
 // desk holds a test cluster and a model of who has borrowed each book.
@@ -151,16 +153,18 @@ func (d *desk) visits(v visit) bool {
 
 func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool) {
 	got, want := d.holder(book), d.lentTo[book]
-	at, event, task := d.strayed("$$books", book)
+	ok = Equal(got, want) || got == nil && want == ""
 	d.t.Check("each book has one reader", func(k *grade.C) {
+		if ok {
+			return
+		}
+		at, event, task := d.strayed("$$books", book)
 		switch {
-		case Equal(got, want) || got == nil && want == "":
-			ok = true
 		case event != 0:
 			k.FailAt(at, event, "book-elsewhere", "%s. The book's entry was written on task %d, but clients read the entry "+
 				"from the task that the book's title hashes to.", what, task)
 		case got == nil && borrows && had == "":
-			k.Fail("not-lent", "%s. $$books has no entry for %q.", what, book)
+			k.Fail("not-lent", "%s. $$books has no reader for %q.", what, book)
 		case borrows && had != "":
 			k.Fail("lent-to-two", "%s. $$books now has %v as the reader, although %s never returned the book.", what,
 				Value(got), had)
@@ -170,8 +174,8 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 		case !borrows && had != reader:
 			k.Fail("returned-by-another", "%s. The entry in $$books changed to %v. Only the reader who has a book can return it.",
 				what, Value(got))
-		case !borrows && got == reader:
-			k.Fail("not-returned", "%s. $$books still has %s as the reader, so no one else can borrow the book.", what, reader)
+		case !borrows:
+			k.Fail("not-returned", "%s. $$books has %v as the reader, but the book must be available.", what, Value(got))
 		default:
 			k.Equal(got, want, "%s. $$books has the wrong value for %q.", what, book)
 		}
@@ -180,7 +184,7 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 }
 
 func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool) {
-	var told any = ""
+	var told any
 	// Acks are keyed by topology name. The learner may name the topology anything, so ignore the key.
 	for _, a := range acks {
 		told = a
@@ -190,15 +194,13 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 		// Check only whether the response is "lent" or not. The exercise leaves all other responses to the learner.
 		case saysLent(acks) == (v.answer == "lent"):
 			ok = true
-		case told == "":
-			k.Fail("not-told", "%s. The append returned nothing, so the client assumes that the book was borrowed "+
-				`successfully.`, what)
+			return
+		case told == nil:
+			k.Fail("not-told", "%s. The append returned nothing.", what)
 		case hadIt:
-			k.Fail("reader-refused", "%s. This borrower already had the book. The client resent the request because the first "+
-				"response was lost, and your module wrongly replied that someone else has the book.", what)
-		default:
-			k.Equal(told, v.answer, "%s. The append returned the wrong value.", what)
+			k.Fail("reader-refused", `%s. The response was "lent", although no one else had the book.`, what)
 		}
+		k.Equal(told, v.answer, "%s. The append returned the wrong value.", what)
 	})
 	return ok
 }
@@ -207,14 +209,14 @@ func (d *desk) rightReaders(what string) (ok bool) {
 	ok = true
 	d.t.Check("$$readers lists each reader's books", func(k *grade.C) {
 		for _, reader := range d.readers {
-			want := Set{}
-			for book, who := range d.lentTo {
-				if who == reader {
+			want := L{}
+			for _, book := range slices.Sorted(maps.Keys(d.lentTo)) {
+				if d.lentTo[book] == reader {
 					want = append(want, book)
 				}
 			}
 			got := d.booksOf(reader)
-			if Equal(Set(got), want) && len(got) == len(want) {
+			if Equal(Set(got), Set(want)) && len(got) == len(want) {
 				continue
 			}
 			ok = false
@@ -222,14 +224,13 @@ func (d *desk) rightReaders(what string) (ok bool) {
 			switch {
 			case event != 0:
 				k.FailAt(at, event, "reader-elsewhere", "%s. The set of books for %s was written on task %d, but clients read "+
-					"the set from the task that the reader's name hashes to. A book and its reader can be on different tasks, so "+
-					"use HashPartition to hop to the reader's task.", what, reader, task)
+					"the set from the task that the reader's name hashes to.", what, reader, task)
 			case len(got) > len(want):
-				k.Fail("book-stays", "%s. In $$readers, %s has %v; expected %v. The set must contain only the books that the "+
-					"reader currently has.", what, reader, Value(L(got)), Value(want))
+				k.Fail("book-stays", "%s. In $$readers, %s has too many books.", what, reader)
 			default:
-				k.Fail("book-missing", "%s. In $$readers, %s has %v; expected %v.", what, reader, Value(L(got)), Value(want))
+				k.Fail("book-missing", "%s. In $$readers, %s is missing a book.", what, reader)
 			}
+			k.Equal(L(got), want, "")
 			return
 		}
 	})
@@ -249,24 +250,19 @@ func (d *desk) interrupted(command any) {
 	acks := d.takes(command)
 	d.t.Settle()
 	who, books := d.holder("Emma"), d.booksOf("carol")
-	what := fmt.Sprintf("%v was retried after a fault", Value(command))
+	state := fmt.Sprintf("After %v, %s.", Value(command), describeLoan("Emma", who, "carol", books))
 	d.t.Check("books and readers are consistent after a crash", func(k *grade.C) {
 		switch {
 		case borrows && who == "carol" && len(books) == 1 || !borrows && who == nil && len(books) == 0:
 			k.True(!saysLent(acks), `The response to %v was "lent", although no one else had the book.`, Value(command))
 		case !d.t.Retried():
-			k.Fail("not-retried", "The processing of %v was affected by a fault, and the command was not retried. According "+
-				"to $$books, the book is lent to %v. According to $$readers, carol has borrowed %v.", Value(command), Value(who),
-				Value(L(books)))
-		case borrows && who == "carol":
-			k.Fail("borrow-half-done", "%s. $$books says that carol has the book, but the book is missing from her set in "+
-				"$$readers.", what)
+			k.Fail("not-retried", "%s The command was not retried.", state)
+		case borrows && who == "carol" && len(books) == 0:
+			k.Fail("borrow-half-done", "%s The command was retried after a fault.", state)
 		case !borrows && who == nil:
-			k.Fail("return-half-done", "%s. $$books says that no one has the book, but the book is still in carol's set in "+
-				"$$readers.", what)
+			k.Fail("return-half-done", "%s The command was retried after a fault.", state)
 		default:
-			k.Fail("half-done", "%s. According to $$books, the book is lent to %v. According to $$readers, "+
-				"carol has borrowed %v.", what, Value(who), Value(L(books)))
+			k.Fail("half-done", "%s The command was retried after a fault.", state)
 		}
 	})
 }
@@ -323,17 +319,13 @@ func (d *desk) hurried() (ok bool) {
 		ok = true
 		for _, v := range all {
 			who, has := d.holder(v.book), false
-			says := "that no one has it"
-			if who != nil {
-				says = fmt.Sprint("that ", who, " has it")
-			}
 			for _, b := range d.booksOf(v.reader) {
 				has = has || b == v.book
 			}
 			if ok = has == (who == v.reader); !ok {
-				k.Fail("overtaken", "%s borrowed %q and returned it immediately. No faults occurred, yet the PStates are "+
-					"permanently inconsistent. For this book, $$books says %s. But in $$readers, the reader %s has the books %v. "+
-					"The two commands raced with each other.", v.reader, v.book, says, v.reader, Value(L(d.booksOf(v.reader))))
+				aboutLoan(k, v.reader, v.book)
+				k.Fail("overtaken", "%s borrowed a book and returned it immediately, without faults. Afterwards, %s.",
+					v.reader, describeLoan(v.book, who, v.reader, d.booksOf(v.reader)))
 				return
 			}
 		}
@@ -358,23 +350,44 @@ func (d *desk) inStep() (ok bool) {
 
 // consistent waits for all retries, and checks that $$books and $$readers agree about the given books.
 func (d *desk) consistent(books ...string) (ok bool) {
-	wrong := ""
-	for tries := 0; tries < 20 && (tries == 0 || wrong != ""); tries++ {
+	var wrong *conflict
+	for tries := 0; tries < 20 && (tries == 0 || wrong != nil); tries++ {
 		// Wait repeatedly, because a lost message times out only after a minute, and its retry may also be lost.
 		d.t.Pass(quiet)
 		wrong = d.disagreement(books...)
 	}
-	d.t.Check("books and readers are consistent under faults", func(k *grade.C) {
-		if ok = wrong == ""; !ok {
-			k.Fail("out-of-step", "With Faults(%q), the PStates became inconsistent: %s. Any command can be retried from the "+
-				"beginning, even after later commands have run.", d.faults, wrong)
-		}
-	})
-	return ok
+	return d.agree("books and readers are consistent under faults", wrong, "out-of-step",
+		fmt.Sprintf("Several commands were appended with Faults(%q).", d.faults))
 }
 
-// disagreement describes a contradiction between $$books and $$readers for the given books, or returns "".
-func (d *desk) disagreement(books ...string) (wrong string) {
+// conflict is a book and a reader about which $$books and $$readers disagree.
+type conflict struct{ book, reader, text string }
+
+// agree is a check that a scenario has left no conflict.
+func (d *desk) agree(name string, c *conflict, code, scenario string) bool {
+	d.t.Check(name, func(k *grade.C) {
+		if c != nil {
+			aboutLoan(k, c.reader, c.book)
+			k.Fail(code, "%s Afterwards, %s.", scenario, c.text)
+		}
+	})
+	return c == nil
+}
+
+func aboutLoan(k *grade.C, reader, book string) {
+	k.About("Library", "$$readers", grade.TaskOf(reader, libraryTasks), reader, book)
+}
+
+func describeLoan(book string, holder any, reader string, books L) string {
+	if holder == nil {
+		holder = "no one"
+	}
+	return fmt.Sprintf("$$books has %v as the reader of %q, and in $$readers %s has %v",
+		Value(holder), book, reader, Value(books))
+}
+
+// disagreement returns a conflict about one of the books, or nil.
+func (d *desk) disagreement(books ...string) (wrong *conflict) {
 	for _, book := range books {
 		for _, reader := range d.readers {
 			has := false
@@ -382,19 +395,19 @@ func (d *desk) disagreement(books ...string) (wrong string) {
 				has = has || b == book
 			}
 			if who := d.holder(book); has != (who == reader) {
-				wrong = fmt.Sprintf("$$books has %v as the reader of %q, but in $$readers %s has "+
-					"%v", Value(who), book, reader, Value(L(d.booksOf(reader))))
+				wrong = &conflict{book, reader, describeLoan(book, who, reader, d.booksOf(reader))}
 			}
 		}
 	}
 	return wrong
 }
 
-// The strayed method searches the journal for a write that stored key on the wrong task. It returns the write's source
-// position, event and task, or zero values if there is no such write.
+// The strayed method searches the journal for a write of key on another task than that of the last read. It returns
+// the write's source position, event and task, or zero values if there is no such write.
 func (d *desk) strayed(pstate, key string) (at string, event int64, task int) {
+	reads := d.t.Reads(pstate)
 	for _, w := range d.t.Writes(pstate) {
-		if len(w.Path) > 0 && Equal(w.Path[0], key) && w.Task != grade.TaskOf(key, libraryTasks) {
+		if len(w.Path) > 0 && Equal(w.Path[0], key) && w.Task != reads[len(reads)-1].Task {
 			return w.At, w.Event, w.Task
 		}
 	}
@@ -404,11 +417,7 @@ func (d *desk) strayed(pstate, key string) (at string, event int64, task int) {
 var libraryRemedies = []grade.Advice{
 	{Code: "lent-to-two", Text: "Write only if no one has the book."},
 	{Code: "empty-reader", Text: "When a book is returned, remove its entry with None."},
-	{Code: "not-told", Text: `Use AckReturn("lent") to report that the book is unavailable.`},
-	{Code: "reader-refused", Text: "Lend the book if it is available, and only then check who has it."},
 	{Code: "borrow-half-done", Text: "A retry must still update the reader's set."},
 	{Code: "return-half-done", Text: "A retry must still update the reader's set."},
 	{Code: "lent-to-nobody", Text: "Lend the book and decide on the response in the same event."},
-	{Code: "overtaken", Text: "Make both commands visit the tasks in the same order: first the book's task, and then " +
-		"the reader's task."},
 }
