@@ -158,9 +158,9 @@ func quoted(v any) string {
 func (d deployed) noUser(k *grade.C, name string) {
 	command := signUp(name)
 	if d.one("$$profiles", Key(name), View(ops.IsNil)) == false {
-		k.Fail("nameless-profile", "%s has a profile without a name. A user gets such a profile by creating or receiving a "+
-			"list before signing up. Sign up now:%s\nIf your CreateUser handler refuses because the profile exists, set the "+
-			"name:\n  ramaworkshop append TodoAppModule '*userDepot' \\\n    'EditProfileField{%[1]q, \"name\", %[3]q}'\n"+
+		k.Fail("nameless-profile", "%s has a profile without a name. Sign up now:%s\nIf your CreateUser handler "+
+			"refuses because the profile exists, set the name:\n"+
+			"  ramaworkshop append TodoAppModule '*userDepot' \\\n    'EditProfileField{%[1]q, \"name\", %[3]q}'\n"+
 			"If that has no effect either, delete the app with its data, and start over:%s%s",
 			name, command, strings.ToUpper(name[:1])+name[1:], destroy, launch)
 		return
@@ -191,8 +191,8 @@ func (d deployed) noUser(k *grade.C, name string) {
 				about = r
 			}
 		case who == name:
-			k.Fail("not-handled", "%s has signed up but has no profile. Either the app has not processed the record yet, or "+
-				"processing failed. To find out which, run:\n  ramaworkshop status TodoAppModule", name)
+			k.Fail("not-handled", "%s has signed up but has no profile. To see whether the record is pending or failing, "+
+				"run:\n  ramaworkshop status TodoAppModule", name)
 			return
 		case strings.EqualFold(strings.TrimSpace(who), name):
 			k.Fail("other-name", "A user signed up as %q, but the username must be exactly %q.", who, name)

@@ -56,8 +56,8 @@ func Grade(t *grade.T) {
 						`exactly "alice".`, Value(r), who)
 					return
 				}
-				k.Fail("too-early", "alice has signed up, but her profile has no location. The record %v changed nothing, "+
-					"because it was appended to *userDepot before her profile existed. Append the record again.", Value(r))
+				k.Fail("too-early", "alice has signed up, but her profile has no location, although *userDepot contains %v. "+
+					"An edit takes effect only if the profile already exists. Append the record again.", Value(r))
 				return
 			}
 			for _, r := range d.records("*listDepot") {

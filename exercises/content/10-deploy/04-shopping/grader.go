@@ -47,8 +47,8 @@ func Grade(t *grade.T) {
 					`be exactly "alice".`, text)
 				return
 			case content == "milk" && shopping && items == 0:
-				k.Fail("other-id", "*listDepot contains the record %s, but none of alice's lists has that listID, so the item "+
-					"was not added. Use the same list ID to create the list and to add the item.", text)
+				k.Fail("other-id", "*listDepot contains the record %s, but the list \"Shopping\" is empty. An AddTodo must "+
+					"follow the list's CreateList, and have the same listID.", text)
 				return
 			}
 		}

@@ -43,9 +43,8 @@ func Grade(t *grade.T) {
 			}
 		}
 		if lost != "" {
-			k.Fail("no-city", "Some places on the cluster have no city. An earlier version of your migration function created "+
-				"those places for users who had no location. That migration has finished and will not run again unless you "+
-				"rename it. Set the missing cities with these commands:%s", lost)
+			k.Fail("no-city", "Some places on the cluster have no city. A finished migration does not run again "+
+				"unless you rename it. Set the missing cities with these commands:%s", lost)
 			return
 		}
 		if places == 0 {
@@ -72,8 +71,7 @@ func handles(t *grade.T) bool {
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
 	_, err := c.Depot(app, "*userDepot").Append(t.Context(), newUser(NewUUID(), "dave", "Dave"))
 	if err != nil {
-		t.Diagnose("writes-a-text", "In your file, signing up now fails. The CreateUser handler still writes a string, but "+
-			`the schema requires a place, as in TermVal(M{"city": "somewhere"}).`)
+		t.Diagnose("writes-a-text", "In your file, signing up now fails. Error: %v", err)
 	}
 	t.NoError("users can sign up", err)
 	got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("dave", "location"))
@@ -201,16 +199,13 @@ func migrates(t *grade.T) bool {
 // the migration's input (old) and results (made, err).
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
-		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+
-			"every profile, including those that already have a place and those that have no location. %s",
+		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\n%s",
 			Value(old), err, mapType)
 	}
 	for _, field := range []string{"name", "createdAtMillis", "registrationID"} {
 		if !Equal(grade.Field(made, field), old[field]) {
-			return "fields-lost", fmt.Sprintf("For the profile %v, your migration function returned %v, so the field %q is "+
-				"lost. The returned value replaces the whole profile. Take the profile that the function receives, change only "+
-				"its location, and return that profile.",
-				Value(old), Value(made), field)
+			return "fields-lost", fmt.Sprintf("For the profile %v, your migration function returned %v, which does not "+
+				"preserve the field %q. The returned value replaces the whole profile.", Value(old), Value(made), field)
 		}
 	}
 	place := grade.Field(made, "location")

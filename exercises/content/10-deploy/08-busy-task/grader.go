@@ -56,17 +56,15 @@ func Grade(t *grade.T) {
 			k.Fail("update-failed", "The last update of the module Reads failed, and the old version is still running: "+
 				"%s%s", failed, d.again(updateReads))
 		case done && task != busy(first):
-			k.Fail("no-such-key", "The module Reads has been updated, but its latest records now go to task %d. The depot is "+
-				"partitioned by a field. If the records have no such field, the partitioning key is nil for all of them. Check "+
-				"that the field is spelled the same in your depot declaration and in the records.", task)
+			k.Fail("no-such-key", "The module Reads has been updated, but most of its latest records now go to task %d. "+
+				"Partition the depot by a field that the records have, and that has many different values.", task)
 		case done:
 			k.Fail("busy-after-update", "The module Reads has been updated, but most of its latest records are still on one "+
-				"task. If you have not run Main since the update, run it now:%s\nIf you have already run it, the cause is that "+
-				"most records still have the same partitioning key.", readPaper)
+				"task. If you have not run Main since the update, run it now:%s\nOtherwise, partition the depot by a "+
+				"field that has many different values.", readPaper)
 		default:
-			k.Fail("busy-task", "Nearly all of the latest records are on one task, while the other tasks are almost idle. "+
-				"This is called a hot partition. Fix the depot's partitioning in your file, update the module, and run Main "+
-				"again:%s%s", updateReads, readPaper)
+			k.Fail("busy-task", "Most of the latest records are on one task. This is called a hot partition. Fix the "+
+				"depot's partitioning in your file, update the module, and run Main again:%s%s", updateReads, readPaper)
 		}
 	})
 	was := busy(first)
@@ -115,8 +113,8 @@ func stillCounts(t *grade.T) (ok bool) {
 			article := fmt.Sprint("article ", i)
 			got, err := c.PState("Reads", "$$reads").SelectOne(t.Context(), Key(article))
 			if k.NoError(err); !Equal(got, each) {
-				k.Fail("counts-wrong", "With the module in your file, %q was read %d times, but a client gets the count %v. "+
-					"Each read must be counted on the task that its article hashes to.", article, each, Value(got))
+				k.Fail("counts-wrong", "With the module in your file, %q was read %d times, but a client gets the count %v.",
+					article, each, Value(got))
 				return
 			}
 		}

@@ -24,7 +24,7 @@ func Grade(t *grade.T) {
 			}
 		}
 		if len(elections) == 0 {
-			k.Fail("no-replicas", "The run has no election, so the module has no replicas. Set ReplicationFactor in Launch.")
+			k.Fail("no-replicas", "The run has no election. The module must be launched with a ReplicationFactor of 3.")
 			return
 		}
 		for _, f := range faults {
