@@ -4,7 +4,6 @@ package main
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -31,20 +30,17 @@ func Grade(t *grade.T) {
 		explainVisit(t, err)
 		t.NoError("visits are counted", err)
 	}
-	for _, w := range t.Writes("$$visits") {
-		if len(w.Path) > 0 && w.Task != grade.TaskOf(w.Path[0], tasks) {
-			where := "on the task where the visit was appended"
-			if h, ok := t.HopTo(w); ok && !strings.HasPrefix(h.Why, "records of") { // not the Invoke of a microbatch
-				where = "on the task that " + h.Why + " chose"
-			}
-			t.DiagnoseAt(w.At, w.Event, "no-hop", "Your topology counts each visit %s. However, clients use the hash of "+
-				"the visitor's name to choose which task to read from.", where)
-		}
-	}
 	for _, n := range []string{"alice", "bob", "carol"} {
 		v, err := c.PState("Guestbook", "$$visits").SelectOne(ctx, Key(n))
 		t.NoError("the guestbook can be read", err)
 		t.Check(n+" is counted", func(k *grade.C) {
+			for _, w := range t.Writes("$$visits") {
+				misplaced := Equal(w.Path, L{n}) && w.Task != grade.TaskOf(n, tasks)
+				if misplaced && !Equal(v, want[n]) {
+					k.FailAt(w.At, w.Event, "no-hop", "Your topology counted a visit on the wrong task. Clients use the hash "+
+						"of the visitor's name to choose which task to read from.")
+				}
+			}
 			k.Equal(v, want[n], "The count should equal the number of times that %s was appended.", n)
 		})
 	}
@@ -64,9 +60,8 @@ func Grade(t *grade.T) {
 		// An update tells which schema there was, if it was another one.
 		err := c.Update(ctx, asked)
 		if grade.Inspect(err).Name == "$$visits" {
-			k.Fail("wide-schema", "The visits are counted, but the schema of $$visits is too permissive. It accepts more than "+
-				"names and counts, so invalid writes would go unnoticed. The schema for a map from strings to integers is "+
-				"MapSchema(String, Long).")
+			k.Fail("wide-schema", "The schema of $$visits is not the one that the exercise requires. The schema for a map "+
+				"from strings to integers is MapSchema(String, Long).")
 		}
 	})
 }
@@ -84,7 +79,7 @@ func explainVisit(t *grade.T, err error) {
 	case err == nil:
 	case errors.As(err, &se):
 		t.Diagnose("other-schema", "The schema of $$visits rejected the topology's write: the schema expected %s but got "+
-			"%s. The keys are names and the values are counts, so use MapSchema(String, Long).", se.Want, se.Got)
+			"%s. $$visits must map strings (the names) to integers (the counts).", se.Want, se.Got)
 	case grade.HasCode(err, "global-partition", "$$visits"):
 		t.Diagnose("global-pstate", "$$visits is declared Global, so its only partition is on task 0, but visits are "+
 			"counted on every task.")
@@ -109,7 +104,7 @@ func diagnose(t *grade.T, err error) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "no-hop", Text: `Restore HashPartition("*name") in the topology.`},
+	{Code: "no-hop", Text: "The topology must move to the name's task before it writes."},
 	{Code: "global-depot", Text: "Remove the Global option, because a guestbook can grow too large for one partition."},
 	{Code: "global-pstate", Text: "Remove the Global option."},
 	{Code: "no-depot", Text: "Declare it with setup.DeclareDepot at the comment marked 1."},

@@ -207,7 +207,6 @@ func (r *run) look(what string, e change) bool {
 // miscounted diagnoses a wrong count for a server.
 func (r *run) miscounted(what, server string, got any, e change) {
 	want := r.least[server]
-	n, _ := got.(int64)
 	at, event, task := r.strayed(server)
 	var counted any // the key under which the last record was counted
 	records := r.t.Records(e.depot)
@@ -219,20 +218,19 @@ func (r *run) miscounted(what, server string, got any, e change) {
 	switch {
 	case r.t.DiagnoseSign():
 	case counted != nil && !Equal(counted, e.server):
-		r.t.Diagnose("other-server", "%s, your topology updated the count under the wrong key, %v. Each server needs its "+
-			`own count, so the key must be the variable that Source binds: Key("*server").`, what, Value(counted))
+		r.t.Diagnose("other-server", "%s, your topology wrote to the key %v. A record must change only the count of "+
+			"its own server.", what, Value(counted))
 	case event != 0:
-		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, your topology wrote the count on task %d. However, clients "+
-			"use the hash of the server's name to choose which task to read from.", what, task)
-	case e.depot == "*opened" && int(n) == want-1 && counted == nil:
-		r.t.Diagnose("not-counted", "%s, the count did not change. A Source for *opened must write to $$open, also for a "+
-			"server that has no count yet.", what)
-	case e.depot == "*closed" && int(n) == want+1:
-		r.t.Diagnose("stays-open", "%s, the connection is still counted as open. A Source for *closed must decrement the "+
-			"count.", what)
-	case e.depot == "*closed" && int(n) == want+2:
+		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, your topology wrote the count for %q on task %d, but that "+
+			"name hashes to task %d.", what, server, task, grade.TaskOf(server, r.tasks))
+	case server != e.server || r.stops > 0: // the cases below need the exact count before the record
+	case e.depot == "*opened" && Equal(got, want-1) && counted == nil:
+		r.t.Diagnose("not-counted", "%s, the count did not change. It must go up by one.", what)
+	case e.depot == "*closed" && Equal(got, want+1):
+		r.t.Diagnose("stays-open", "%s, the count is the same as before. It must go down by one.", what)
+	case e.depot == "*closed" && Equal(got, want+2):
 		r.t.Diagnose("closing-opens", "%s, the count went up by one instead of down.", what)
-	case e.depot == "*opened" && int(n) == want-2:
+	case e.depot == "*opened" && Equal(got, want-2):
 		r.t.Diagnose("opening-closes", "%s, the count went down by one instead of up.", what)
 	}
 	r.t.Check("open connections are counted"+r.what, func(k *grade.C) {
@@ -263,10 +261,9 @@ func (r *run) explain(err error) {
 			"exactly that name."},
 		{"no-partitioning-key", "", "text-without-keys", "HashBy looks up a key in each record, but these records are " +
 			"strings, which have no keys."},
-		{"wrong-type", "Long", "one-number", "Your module declares $$open as a single number, but clients read a " +
-			"separate count for each server."},
-		{"wrong-type", "nil", "counts-from-nil", "A server's count is nil before its first record, and arithmetic on " +
-			"nil fails."},
+		{"wrong-type", "Long", "one-number", "A number was found where another type is required. $$open must map " +
+			"each server to its count."},
+		{"wrong-type", "nil", "counts-from-nil", "An operation failed on nil."},
 	} {
 		if e := grade.Inspect(err, m.cause); e.Code != "" && (m.got == "" || e.Got == m.got) {
 			r.t.Diagnose(m.code, "%s\nError: %v", m.text, err)
@@ -275,13 +272,8 @@ func (r *run) explain(err error) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "counted-elsewhere", Text: "Use HashPartition to move to the server's task before you write, as the " +
-		"Guestbook module does."},
-	{Code: "closing-opens", Text: "Use ops.Dec to subtract one."},
-	{Code: "opening-closes", Text: "Use ops.Inc to add one."},
+	{Code: "counted-elsewhere", Text: "Clients read from that task, so the topology must move there before it writes."},
 	{Code: "two-owners", Text: "In the topology that declares $$open, call s.Source once for each of the two depots."},
 	{Code: "text-without-keys", Text: "Use Random, which accepts any record, and let the topology move to the right " +
 		"task."},
-	{Code: "one-number", Text: "Use a map: MapSchema(String, Long)."},
-	{Code: "counts-from-nil", Text: "Use NilToVal(0) to start from 0, as the Guestbook does."},
 }

@@ -4,7 +4,6 @@ package main
 
 import (
 	"errors"
-	"strconv"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -12,6 +11,9 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
+
+// maxAppends is far more than Random needs to put two records in each partition.
+const maxAppends = 300
 
 func Grade(t *grade.T) {
 	ctx := t.Context()
@@ -21,6 +23,9 @@ func Grade(t *grade.T) {
 	t.NoError("the module launches", c.Launch(ctx, DepotModule, Launch{Tasks: tasks, Threads: 2}))
 	depot := c.Depot("DepotModule", "*numbers")
 	for i := 0; i < 10 || !twoEach(t.Records("*numbers"), tasks); i++ {
+		if i == maxAppends {
+			t.NoError("records can be appended", errors.New("*numbers must spread its records over all tasks"))
+		}
 		_, err := depot.Append(ctx, M{"a": i})
 		t.NoError("records can be appended", err)
 	}
@@ -138,7 +143,7 @@ func trimmedDepot(t *grade.T) {
 			got, err := FindPartition(t.Context(), depot, record)
 			if errors.Is(err, ErrOffset) {
 				k.Fail("trimmed-depot", "The oldest records of this depot have been dropped, so its partition starts at offset "+
-					"%d. Read from the Start that PartitionInfo returns. Error: %v", pi.Start, err)
+					"%d. Error: %v", pi.Start, err)
 			}
 			k.NoError(err)
 			k.Equal(got, 0, "The result for the record %v is incorrect. The depot has one partition, which starts at offset "+
@@ -166,8 +171,8 @@ func twoEach(records []grade.Record, partitions int) bool {
 func explainError(t *grade.T, err error) {
 	switch {
 	case errors.Is(err, ErrOffset):
-		t.Diagnose("read-beyond-the-end", "Read was called with offsets that are out of range: %v. Call PartitionInfo "+
-			"first to get the partition's start and end offsets.", err)
+		t.Diagnose("read-beyond-the-end", "Read was called with offsets that are out of range: %v. PartitionInfo "+
+			"returns the valid range of each partition.", err)
 	case errors.Is(err, ErrObjectNotFound):
 		t.Diagnose("no-such-partition", "FindPartition used a partition that does not exist: %v. Partitions are numbered "+
 			"from 0, so the last one is info.Partitions - 1.", err)
@@ -176,7 +181,7 @@ func explainError(t *grade.T, err error) {
 
 // diagnose recognises a mistake by which records are found, and where.
 func diagnose(t *grade.T, records []grade.Record, partitions int, found map[int]int, absent int) {
-	right, offsets, zeros := 0, 0, 0
+	right, missed, offsets, zeros := 0, 0, 0, 0
 	firsts, lasts, others := 0, 0, 0 // that are not found: the first of a partition, the last, and those between
 	in := make([]int, partitions)    // how many are found in each
 	for _, r := range records {
@@ -186,6 +191,9 @@ func diagnose(t *grade.T, records []grade.Record, partitions int, found map[int]
 		}
 		if p == 0 {
 			zeros++
+		}
+		if p == -1 {
+			missed++
 		}
 		switch {
 		case p == r.Task:
@@ -199,41 +207,33 @@ func diagnose(t *grade.T, records []grade.Record, partitions int, found map[int]
 			others++
 		}
 	}
-	var without []string
-	for p, n := range in {
-		if n == 0 {
-			without = append(without, strconv.Itoa(p))
-		}
-	}
 	switch {
 	case right == len(records) && absent != -1:
-		t.Diagnose("absent-record", `{"a": 99999} was never appended, so FindPartition must return -1, but it returned `+
-			"%d.", absent)
+		t.Diagnose("absent-record", `{"a": 99999} was never appended, so FindPartition must return -1.`)
 	case right == len(records):
 	case zeros == len(records) && absent == 0:
-		t.Diagnose("nothing-looked-up", "FindPartition returns 0 for every record, even one that was never appended. Read "+
-			"the records in each partition and compare them with the given record.")
-	case right == 0 && absent == -1:
+		t.Diagnose("nothing-looked-up", "FindPartition returns 0 for every record, even one that was never appended.")
+	case missed == len(records):
 		foundNothing(t)
 	case offsets == len(records):
 		t.Diagnose("offset-for-partition", "FindPartition returns the record's offset, which is the record's position "+
 			"within its partition. Return the partition number instead.")
-	case right == in[0] && right == 1 && found[number(firstIn(records, 0))] == 0:
+	case right+missed < len(records): // the cases below are about records that are not found
+	case right == 1 && in[0] == 1 && firsts == partitions-1:
 		t.Diagnose("gives-up", "FindPartition finds only the first record of partition 0. Return -1 only after checking "+
 			"every record in every partition.")
 	case right == in[0]:
 		t.Diagnose("one-partition", "FindPartition finds records only in partition 0, but the other partitions contain "+
-			"records too. Loop over all of them; info.Partitions is the number of partitions.")
-	case lasts > 0 && firsts+others == 0:
-		t.Diagnose("last-record", "FindPartition misses the last record of each partition. Read stops before the end "+
-			"offset that you pass. The partition's End is already one past the last record, so pass End unchanged.")
-	case firsts > 0 && lasts+others == 0:
-		t.Diagnose("first-record", "FindPartition misses the first record of each partition. Read includes the start "+
-			"offset that you pass. The partition's Start is the offset of the first record, so pass Start unchanged.")
-	case len(without) > 0 && complete(records, found, in):
-		t.Diagnose("some-partitions", "FindPartition finds nothing in partition %s. This depot has %d partitions, numbered "+
-			"from 0, and other depots may have more. Use info.Partitions to get the number of "+
-			"partitions.", without[0], partitions)
+			"records too.")
+	case lasts == partitions && firsts+others == 0:
+		t.Diagnose("last-record", "FindPartition misses the last record of each partition. A Read from Start to End "+
+			"includes that record.")
+	case firsts == partitions && lasts+others == 0:
+		t.Diagnose("first-record", "FindPartition misses the first record of each partition. A Read from Start to End "+
+			"includes that record.")
+	case complete(records, found, in):
+		t.Diagnose("some-partitions", "FindPartition finds no records in some of the partitions. The depot has %d "+
+			"partitions, numbered from 0.", partitions)
 	}
 }
 
@@ -245,15 +245,6 @@ func complete(records []grade.Record, found map[int]int, in []int) bool {
 		}
 	}
 	return true
-}
-
-func firstIn(records []grade.Record, partition int) grade.Record {
-	for _, r := range records {
-		if r.Task == partition {
-			return r
-		}
-	}
-	return grade.Record{}
 }
 
 // foundNothing says why no record is found anywhere, by trying records that are no maps.
@@ -272,11 +263,10 @@ func foundNothing(t *grade.T) {
 		t.Diagnose("index-for-record", "FindPartition finds no records, but it finds a number that equals a record's "+
 			`index. In Go, "for i := range records" yields indexes, and "for _, r := range records" yields the records.`)
 	case err2 == nil && text != -1:
-		t.Diagnose("go-comparison", "FindPartition finds no records, even in partition 0. These records are maps, and Go's "+
-			"== cannot compare maps. Use Equal(r, record).")
+		t.Diagnose("go-comparison", "FindPartition finds a record that is a string, but none of these records, which "+
+			"are maps. Equal can compare maps, and Go's == cannot.")
 	default:
-		t.Diagnose("finds-nothing", "FindPartition finds no records, even in partition 0. Print what Read returns, and "+
-			"compare each record using Equal(r, record).")
+		t.Diagnose("finds-nothing", "FindPartition returns -1 for every record.")
 	}
 }
 

@@ -70,8 +70,8 @@ func Grade(t *grade.T) {
 			used[r.Task] = true
 		}
 		if hashInfo.Partitions > 1 && len(used) == 1 && records[0].Why == "PartitionBy" {
-			k.Fail("always-the-same", "The function passed to PartitionBy returns %d for every record, so all records are in "+
-				"one partition. Its result must depend on the ID.", records[0].Task)
+			k.Fail("always-the-same", "The function passed to PartitionBy chooses partition %d for all of the grader's "+
+				"records, which have %d different IDs.", records[0].Task, len(ids))
 		}
 		k.True(hashInfo.Partitions == 1 || len(used) > 1, "All records are in partition %d.", records[0].Task)
 	})
@@ -84,7 +84,7 @@ func Grade(t *grade.T) {
 }
 
 func missing(t *grade.T, err error, name string) {
-	if err != nil {
+	if grade.HasCode(err, "no-depot") {
 		t.Diagnose("no-depot", "The module has no depot %s: declare it with setup.DeclareDepot.", name)
 	}
 	t.NoError(name+" exists", err)
@@ -107,8 +107,8 @@ func diagnose(t *grade.T, records []grade.Record) {
 			"the records have no such key. The * prefix is for dataflow variables, not for record keys. The key is "+
 			`"id".`, records[0].Task, by)
 	case missing:
-		t.Diagnose("missing-key", "Your depot puts every record in partition %d. %s uses a key that the records do not "+
-			`have, so it always hashes nil. The key is "id", in lower case.`, records[0].Task, by)
+		t.Diagnose("missing-key", "Your depot puts every record in partition %d, because %s hashes nil for each of "+
+			`them. The records have their ID at the key "id".`, records[0].Task, by)
 	case byN:
 		t.Diagnose("other-key", `Your depot hashes the key "n", which has a different value in every record. As a result, `+
 			`records with the same ID end up in different partitions. Hash the key "id" instead.`)

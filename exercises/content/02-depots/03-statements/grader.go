@@ -3,7 +3,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -13,7 +12,7 @@ import (
 
 func Grade(t *grade.T) {
 	for _, b := range []bank{{t: t, tasks: 4}, {t: t, tasks: 8, again: true}} {
-		b.c = t.Cluster()
+		b.c, b.earlier = t.Cluster(), len(t.Records("*transfers"))
 		err := b.c.Launch(t.Context(), Bank, Launch{Tasks: b.tasks, Threads: 2})
 		t.NoError("the module launches", err)
 		if !b.read("nobody", "Before any transfers") || !b.transfers() {
@@ -70,6 +69,8 @@ type bank struct {
 	// again is true if the grader should resend some transfers, as a client does after a lost ack.
 	again bool
 	sent  map[string]L
+	// earlier is the number of records that earlier tests left in the journal.
+	earlier int
 }
 
 var accounts = []string{
@@ -136,10 +137,10 @@ func (b *bank) read(account, what string) bool {
 
 // mistake diagnoses an incorrect bank statement. It returns the finding's code and text.
 func (b *bank) mistake(account string, got []any, want L) (code, text string) {
-	times := map[string]int{}
+	times, amounts := map[string]int{}, map[string]bool{}
 	for _, r := range got {
 		if grade.Field(r, "id") == nil {
-			return "no-records", fmt.Sprintf("The bank statement contains %v, which is not a record. Return each record as "+
+			return "no-records", fmt.Sprintf(`The bank statement contains %v, which has no key "id". Return each record as `+
 				"Read returns it, with its ID, account and amount.", shown(r))
 		}
 		if of := grade.Field(r, "account"); of != nil && !Equal(of, account) {
@@ -147,62 +148,39 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 				"holds the records of many accounts.", of)
 		}
 		times[fmt.Sprint(grade.Field(r, "id"))]++
+		amounts[fmt.Sprint(grade.Field(r, "amount"))] = true
 	}
-	missing, twice, like := L{}, "", ""
+	missing, twice := L{}, ""
 	for _, r := range want {
 		id := fmt.Sprint(grade.Field(r, "id"))
 		if times[id] == 0 {
 			missing = append(missing, id)
-			like = cmp.Or(like, alike(r, got))
 		} else if times[id] > 1 {
 			twice = id
 		}
 	}
-	r := b.t.Records("*transfers")[0]
+	reordered := len(missing) == 0 && len(got) == len(want) && !Equal(ids(got), ids(want))
 	switch {
 	case len(got) == 0:
-		return "empty-statement", fmt.Sprintf("Your bank statement is empty. An account's records can be in any of the "+
-			"depot's %d partitions. Info returns the number of partitions.", b.tasks)
+		return "empty-statement", "Your bank statement is empty."
 	case twice != "":
-		return "transfer-twice", fmt.Sprintf("The bank statement lists %s twice, because the client got no acknowledgment "+
-			"and retried the append. Use the ID to detect duplicates.", twice)
-	case len(missing) == 0 && len(got) == len(want) && b.together(account):
+		return "transfer-twice", fmt.Sprintf("The bank statement lists %s more than once.", twice)
+	case reordered && b.together(account):
 		return "reordered", "The bank statement has all the transfers, but in the wrong order. The account's records are " +
-			"in one partition, so return them in the order in which Read returns them."
-	case len(missing) == 0 && len(got) == len(want) && strings.HasPrefix(r.Why, "HashBy"):
-		return "hashed-by-another", fmt.Sprintf("The bank statement has all the transfers, but in the wrong order. The "+
-			"depot hashes the value %v instead of the account, so an account's transfers are spread over several partitions. "+
-			"Order is preserved only within a partition.", Value(r.Key))
-	case len(missing) == 0 && len(got) == len(want):
+			"in one partition, so return them in the order in which Read first returns them."
+	case reordered && strings.HasPrefix(b.t.Records("*transfers")[0].Why, "HashBy"):
+		return "hashed-by-another", "The bank statement has all the transfers, but in the wrong order. The depot hashes " +
+			"the account's records to several partitions, and order is preserved only within a partition."
+	case reordered:
 		return "order-lost", "The bank statement has all the transfers, but in the wrong order. The account's records " +
 			"are in several partitions, and order is preserved only within a partition. Which partitioner keeps an " +
 			"account's records together?"
-	case like != "":
-		return "same-amount", fmt.Sprintf("The bank statement is missing %v. Transfer %s has the same account and amount, "+
-			"but it is a different transfer. Two records are duplicates only if they have the same ID.", Value(missing), like)
+	case len(missing) > 0 && len(got) > 1 && len(amounts) == len(got):
+		return "same-amount", fmt.Sprintf("The bank statement is missing %v. It must list every ID.", Value(missing))
 	case len(missing) > 0:
-		return "some-missing", fmt.Sprintf("The bank statement is missing %v. Check that you read every partition from "+
-			"Start up to, but not including, End, and that you skip only duplicates.", Value(missing))
+		return "some-missing", fmt.Sprintf("The bank statement is missing %v.", Value(missing))
 	}
 	return "", ""
-}
-
-// alike returns the ID of a transfer in the bank statement that has the same amount as the missing transfer r. A match
-// suggests that the solution deduplicates by amount instead of by ID.
-//
-// It returns "" if there is no match, or if a repeated amount in the statement rules out that mistake.
-func alike(r any, statement []any) (id string) {
-	seen := map[string]bool{}
-	for _, s := range statement {
-		amount := fmt.Sprint(grade.Field(s, "amount"))
-		if seen[amount] {
-			return ""
-		}
-		if seen[amount] = true; amount == fmt.Sprint(grade.Field(r, "amount")) {
-			id = fmt.Sprint(grade.Field(s, "id"))
-		}
-	}
-	return id
 }
 
 // The shown function formats an entry of a bank statement for a message. Strings are quoted.
@@ -229,8 +207,7 @@ func (b *bank) spread() bool {
 				"partition.")
 		case len(used) == 1:
 			k.Fail("one-partition", "The statements are correct, but all records are in one partition, regardless of their "+
-				"account. Check that the depot's partitioner hashes a key that exists in the records. The key to use is "+
-				`"account".`)
+				"account.")
 		}
 	})
 	return info.Partitions > 1 && len(used) > 1
@@ -251,9 +228,8 @@ func ids(records []any) L {
 // explain diagnoses the errors that are common in this exercise.
 func (b *bank) explain(err error) {
 	for _, m := range []struct{ cause, code, text string }{
-		{"no-module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
-			`Module, which must be "Bank".`},
-		{"no-depot", "no-depot", "The module has no depot named *transfers. Declare it with setup.DeclareDepot."},
+		{"no-module", "other-name", `The module must be declared and looked up with the name "Bank".`},
+		{"no-depot", "no-depot", "The depot must be declared and looked up with the name *transfers."},
 		{"bad-offset", "offset-not-there", "The function Statement reads from offsets that are outside the partition's " +
 			"range. PartitionInfo returns the valid range for a partition."},
 	} {
@@ -266,7 +242,7 @@ func (b *bank) explain(err error) {
 // together reports whether all records of an account are in one partition.
 func (b *bank) together(account string) bool {
 	partitions := map[int]bool{}
-	for _, r := range b.t.Records("*transfers") {
+	for _, r := range b.t.Records("*transfers")[b.earlier:] {
 		if Equal(grade.Field(r.Value, "account"), account) {
 			partitions[r.Task] = true
 		}
