@@ -41,27 +41,28 @@ func tripsOf(t *grade.T, depot, pstate string) []trip {
 	return out
 }
 
-// The counted method returns the record's first PState write whose path starts with key. ok is false if there is none.
-func (p trip) counted(key any) (w grade.Write, ok bool) {
+// writesOf returns the record's PState writes whose path starts with key.
+func (p trip) writesOf(key any) (out []grade.Write) {
 	for _, w := range p.writes {
-		if Equal(w.Path[0], key) {
-			return w, true
+		if len(w.Path) > 0 && Equal(w.Path[0], key) {
+			out = append(out, w)
 		}
 	}
-	return grade.Write{}, false
+	return out
 }
 
-// The before method returns the partitioning keys that routed the record to the task of the write w. The depot's key
-// comes first, followed by the key of each hop.
-func (p trip) before(w grade.Write) L {
-	keys := L{}
-	if p.record.Key != nil {
-		keys = append(keys, p.record.Key)
-	}
-	for _, h := range p.hops {
-		if h.Event < w.Event {
-			keys = append(keys, h.Key)
+// firstMisplaced returns the first write of a key's count on a task that the key does not hash to, and its record's
+// trip. It considers only the records that have the key in the given field, and another key in the other field.
+func firstMisplaced(t *grade.T, field string, key any, tasks int) (trip, grade.Write, bool) {
+	for _, p := range tripsOf(t, "*depot", "$$counts") {
+		inField := Equal(p.field(field), key) && !Equal(p.field("k1"), p.field("k2"))
+		for _, w := range p.writesOf(key) {
+			if inField && w.Task != grade.TaskOf(key, tasks) {
+				return p, w, true
+			}
 		}
 	}
-	return keys
+	return trip{}, grade.Write{}, false
 }
+
+func (p trip) field(name string) any { return grade.Field(p.record.Value, name) }

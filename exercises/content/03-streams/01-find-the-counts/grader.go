@@ -46,7 +46,7 @@ func Grade(t *grade.T) {
 		// What each task has counted, as the writes of the PState tell.
 		actual := map[int]any{}
 		for _, w := range t.Writes("$$counts") {
-			if Equal(w.Path[0], key) {
+			if len(w.Path) > 0 && Equal(w.Path[0], key) {
 				actual[w.Task] = w.New
 			}
 		}
@@ -59,6 +59,7 @@ func Grade(t *grade.T) {
 		}
 		t.NoError("Everywhere returns no error", err)
 		t.Check("the function Everywhere finds the counts on all tasks", func(k *grade.C) {
+			k.During(grade.Span{}) // a trace would show the given module, and not the learner's function
 			k.Equal(got, actual, "Expected each task's count for %q.", key)
 		})
 	}
@@ -66,6 +67,7 @@ func Grade(t *grade.T) {
 		if !right {
 			return
 		}
+		k.During(grade.Span{})
 		c := t.Cluster()
 		k.NoError(c.Launch(ctx, StreamModule, Launch{Tasks: 1}))
 		_, err := c.Depot("StreamModule", "*depot").Append(ctx, Item{"a", "b"})
@@ -74,7 +76,7 @@ func Grade(t *grade.T) {
 		k.NoError(err)
 		if !Equal(got, map[int]any{0: 1}) {
 			k.Fail("always-16-tasks", "With a single task, the function Everywhere returned %v, but there is exactly one "+
-				"count, on task 0.", got)
+				"count, on task 0.", Value(got))
 		}
 	})
 	sum := strconv.Itoa(appends)
@@ -83,17 +85,15 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "The variable Why is not set yet. Look at what the function Everywhere returns, then choose an explanation."},
 			{Name: "Lost", Text: Lost, Code: "nothing-is-lost",
-				Why: "The counts that Everywhere returns add up " +
-					"to " + sum + ", the number of appends, so no increment was lost. A task " +
-					"runs one event at a time."},
+				Why: `The counts of "a" on all tasks add up to ` + sum + ", the number of appends, so no increment was " +
+					"lost. A task runs one event at a time."},
 			{Name: "Late", Text: Late, Code: "nothing-is-late",
 				Why: "Each call to Append waits until the record has been processed, so all writes have finished before the " +
 					"client reads. Look at where the counts are written."},
 			{Name: "InOtherPlaces", Text: InOtherPlaces},
 			{Name: "Twice", Text: Twice, Code: "nothing-is-twice",
-				Why: "The counts that Everywhere returns add up " +
-					"to " + sum + ", the number of appends, so every record was processed " +
-					"exactly once."},
+				Why: `The counts of "a" on all tasks add up to ` + sum + ", the number of appends, so every record was " +
+					"processed exactly once."},
 		})
 	})
 }
@@ -118,41 +118,36 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 	}
 	switch {
 	case errors.Is(err, ErrNotOne):
-		t.Diagnose("one-value-wanted", "The function Everywhere fails when it reads from a task that has no count for "+
-			"the key. There, the path does not visit one value, but SelectOne requires exactly one value.")
+		t.Diagnose("one-value-wanted", "The function Everywhere fails, because SelectOne requires exactly one value "+
+			"from its path.\nError: %v", err)
 	case err != nil:
 	case len(reads) == 0:
 		t.Diagnose("not-looked", "The function Everywhere does not read from any task yet.")
-	case !strings.Contains(reads[0].Path, strconv.Quote(key)):
+	case strings.Contains(reads[0].Path, `"`) && !strings.Contains(reads[0].Path, strconv.Quote(key)):
 		t.Diagnose("another-key", "The function Everywhere was called with the key %q, but the path %s does not contain "+
 			"that key.", key, reads[0].Path)
 	case len(asked) == 1 && len(reads) > 1:
-		t.Diagnose("routes-by-key", "The function Everywhere returns the same count for every task, because every select "+
-			"was sent to the same task. By default, the hash of the key determines the task.")
+		t.Diagnose("routes-by-key", "The function Everywhere sent every select to task %d. The task is determined by "+
+			"the hash of the key passed to PKey, or else of the path's first key.", reads[0].Task)
 	case len(asked) < tasks:
 		t.Diagnose("not-every-task", "The function Everywhere queried only %d of the %d tasks.", len(asked), tasks)
 	case lists > 0:
 		t.Diagnose("lists-not-counts", "The function Everywhere returns lists instead of counts.")
 	case nils > 0:
-		t.Diagnose("nil-is-no-count", "The function Everywhere returns nil for %d tasks that have no count. The navigator "+
-			"Key visits nil if the key is missing, whereas the navigator Must visits only keys that exist.", nils)
+		t.Diagnose("nil-is-no-count", "The function Everywhere returns nil for %d of the tasks. It must return only the "+
+			"stored counts of %q, and omit the tasks that have none.", nils, key)
 	case zeros > 0:
-		t.Diagnose("zero-is-no-count", "The function Everywhere returns 0 for %d tasks that have no count, but it must "+
-			"omit those tasks. The navigator Must visits only keys that exist.", zeros)
+		t.Diagnose("zero-is-no-count", "The function Everywhere returns 0 for %d of the tasks. It must return only the "+
+			"stored counts of %q, and omit the tasks that have none.", zeros, key)
 	}
 }
 
 var remedies = []grade.Advice{
 	{Code: "module-changed", Text: "In this exercise, leave the module unchanged and investigate the wrong counts."},
 	{Code: "depot-changed", Text: "In this exercise, leave the module unchanged and investigate the wrong counts."},
-	{Code: "always-16-tasks", Text: "Take the number of tasks from the parameter named tasks."},
 	{Code: "one-value-wanted", Text: "Use Select, which returns a list that may be empty."},
 	{Code: "not-looked", Text: "To see where the increments went, read the count from every task, as the exercise " +
 		"describes."},
-	{Code: "another-key", Text: "Use the Go parameter named key, without quotes."},
-	{Code: "routes-by-key", Text: "Use PKey to choose a different task."},
-	{Code: "not-every-task", Text: `To reach every task, use the keys from HashingKeys("probe-", tasks). It returns ` +
-		"one key per task, in task order, so PKey(keys[i]) sends a select to task i."},
-	{Code: "lists-not-counts", Text: "Select always returns a list. Here, the list either contains one count or is " +
-		"empty. Take the count out of the list."},
+	{Code: "another-key", Text: "The path must use the Go parameter named key."},
+	{Code: "lists-not-counts", Text: "Take the count out of the list."},
 }

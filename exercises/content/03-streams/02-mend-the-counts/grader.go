@@ -32,24 +32,34 @@ func Grade(t *grade.T) {
 		t.NoError("records can be appended", err)
 		acks = append(acks, got["core"])
 	}
-	diagnose(t, counts, acks, wantAcks)
+	explained := t.DiagnoseSign()
 	for _, key := range []string{"a", "b", "carol", "dave"} {
 		v, err := counts.SelectOne(ctx, Key(key))
 		t.NoError("the counts can be read", err)
 		t.Check("the count of "+key, func(k *grade.C) {
+			k.About("StreamModule", "$$counts", grade.TaskOf(key, tasks), key)
+			if !Equal(v, want[key]) {
+				explainCount(t, key)
+				explained = true // later failures can be effects of this one
+			}
 			k.Equal(v, want[key], "The count must equal the number of times that %q was appended as k1 or k2.", key)
 		})
 	}
 	t.Check("each append returns the correct count", func(k *grade.C) {
-		if !Equal(acks, wantAcks) {
-			k.Equal(acks, wantAcks, "Each append must return the count of the record's k1. Read that count after k1 is "+
-				"incremented and before k2 is incremented.")
+		if !explained {
+			explainAcks(k, acks, wantAcks)
 		}
+		k.Equal(acks, wantAcks, "Each append must return the count that the record's k1 has after k1 is incremented "+
+			"and before k2 is incremented.")
 	})
 	t.Check("every count is on the task that its key hashes to", func(k *grade.C) {
 		for _, w := range t.Writes("$$counts") {
-			k.Equal(w.Task, grade.TaskOf(w.Path[0], tasks), "%v was counted on the wrong task, where clients will not find "+
-				"it.", w.Path[0])
+			if len(w.Path) == 0 || w.Task == grade.TaskOf(w.Path[0], tasks) {
+				continue
+			}
+			explainCount(t, w.Path[0])
+			k.True(false, "%v was counted on task %d, which is not the task that it hashes to.", w.Path[0], w.Task)
+			return
 		}
 	})
 	t.Separately(concurrently)
@@ -72,192 +82,139 @@ func concurrently(t *grade.T) {
 		responses, want = append(responses, acks["core"]), append(want, i+1)
 	}
 	slices.SortFunc(responses, Compare)
+	check := func(what string, got, want any) {
+		t.Check("concurrent appends are counted correctly", func(k *grade.C) {
+			if !Equal(got, want) {
+				k.Fail("race", `Item{"a", "b"} was appended %d times concurrently. %s must be correct although other `+
+					"events can run at every partitioner, even one that leads to the same task.", n, what)
+				k.Equal(got, want, "")
+			}
+		})
+	}
+	check("The returned counts, shown in ascending order,", responses, want)
 	count, err := c.PState("StreamModule", "$$counts").SelectOne(t.Context(), Key("b"))
 	t.NoError("the counts can be read", err)
-	t.Check("concurrent appends are counted correctly", func(k *grade.C) {
-		if !Equal(responses, want) || !Equal(count, n) {
-			k.Fail("race", `Item{"a", "b"} was appended %d times concurrently. Other events can run at every partitioner, `+
-				"even one that leads to the same task.", n)
-			k.Equal(M{"responses": responses, "count of b": count}, M{"responses": want, "count of b": n}, "")
-		}
-	})
+	check(`The count of "b"`, count, n)
 }
 
 var items = []Item{{"a", "b"}, {"carol", "dave"}, {"b", "carol"}, {"dave", "dave"}}
 
-func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
-	ws := t.Writes("$$counts")
-	if len(ws) == 0 || t.DiagnoseSign() {
-		return
+// explainCount diagnoses a record that has counted the key on the wrong task, or has not counted it as its k2. The
+// finding names no key, because the same statement counts the keys of the later checks.
+func explainCount(t *grade.T, key any) {
+	if p, w, ok := firstMisplaced(t, "k1", key, tasks); ok {
+		explainPartitioner(t, w)
+		explainK1(t, p, w)
 	}
-	everyOnZero := true
-	for _, w := range ws {
-		everyOnZero = everyOnZero && w.Task == 0
+	if p, w, ok := firstMisplaced(t, "k2", key, tasks); ok {
+		explainPartitioner(t, w)
+		explainK2(t, p, w)
 	}
-	broadcast := slices.IndexFunc(ws, func(w grade.Write) bool {
-		h, _ := t.HopTo(w)
-		return h.Why == "AllPartition"
-	})
-	switch {
-	case len(ws) > 4*len(acks) && broadcast >= 0:
-		w := ws[broadcast]
-		t.DiagnoseAt(w.At, w.Event, "counted-on-every-task", "Your topology wrote %d counts for %d records. The "+
-			"statements after AllPartition run on every task, but each key must be counted on only one task.",
-			len(ws), len(acks))
-		return
-	case len(ws) > 4*len(acks):
-		t.Diagnose("counted-too-often", "Your topology wrote %d counts for %d records. Each record must be counted "+
-			"once for *k1 and once for *k2.", len(ws), len(acks))
-		return
-	case everyOnZero && isGlobal(t, counts):
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "global-pstate", "$$counts is Global, so every count is on task 0. Clients "+
-			"find the counts, but task 0 does all the work.")
-		return
-	case everyOnZero:
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "all-on-task-0", "Your topology counts all keys on task 0. But clients use "+
-			"the hash of a key to choose which task to read from. Making the PState Global would send clients to task 0, "+
-			"but that task would do all the work.")
-		return
-	}
-	ps := tripsOf(t, "*depot", "$$counts")
-	for _, misplaced := range []func(t *grade.T, p trip, k1, k2 any) bool{firstMisplaced, secondMisplaced} {
-		for _, p := range ps {
-			k1, k2 := grade.Field(p.record.Value, "k1"), grade.Field(p.record.Value, "k2")
-			if grade.TaskOf(k1, tasks) != grade.TaskOf(k2, tasks) && misplaced(t, p, k1, k2) {
-				return
-			}
+	for _, p := range tripsOf(t, "*depot", "$$counts") {
+		if Equal(p.field("k2"), key) && len(p.writesOf(key)) == 0 {
+			t.Diagnose("k2-not-counted", "A record did not change the count of its k2.")
 		}
-	}
-	if _, ok := ps[0].counted(grade.Field(ps[0].record.Value, "k2")); !ok {
-		t.Diagnose("k2-not-counted", "Your topology no longer counts *k2.")
-		return
-	}
-	all, early, missing := true, true, false
-	for i, a := range acks {
-		all = all && a == nil
-		early = early && (Equal(a, wantAcks[i].(int)-1) || a == nil && Equal(wantAcks[i], 1))
-		missing = missing || a == nil
-	}
-	switch {
-	case all:
-		t.Diagnose("no-ack", "Every count is on the correct task, but appends no longer return a count.")
-	case early:
-		t.Diagnose("ack-before-counting", "Every count is on the correct task, but each append returns the previous "+
-			"count. Read the count after the transform that increments it.")
-	case missing:
-		t.Diagnose("ack-of-k2", "Some appends do not return a count.")
-	}
-	last := ps[3] // its k1 is its k2
-	if len(last.writes) == 2 && Equal(acks[3], last.writes[1].New) {
-		t.DiagnoseAt(last.writes[1].At, last.writes[1].Event, "k2-counted-first", "Every count is on the correct task, "+
-			"but if a record's k1 and k2 are equal, the returned count includes both increments.")
 	}
 }
 
-// isGlobal reports whether clients look for every key on task 0.
-func isGlobal(t *grade.T, counts *PState) bool {
-	for _, it := range items {
-		_, err := counts.SelectOne(t.Context(), Key(it.K1))
-		t.NoError("the counts can be read", err)
+// explainPartitioner diagnoses a misplaced write that follows AllPartition or GlobalPartition.
+func explainPartitioner(t *grade.T, w grade.Write) {
+	last, _ := t.HopTo(w)
+	isGlobal := !slices.ContainsFunc(t.Reads("$$counts"), func(r grade.Read) bool { return r.Task != 0 })
+	switch {
+	case last.Why == "AllPartition":
+		t.DiagnoseAt(w.At, w.Event, "counted-on-every-task", "The statements after AllPartition run on every task, but "+
+			"each key must be counted on only one task.")
+	case isGlobal:
+		t.DiagnoseAt(w.At, w.Event, "global-pstate", "$$counts is Global, so every count is on task 0.")
+	case last.Why == "GlobalPartition":
+		t.DiagnoseAt(w.At, w.Event, "all-on-task-0", "Your topology writes this count on task 0, after GlobalPartition. "+
+			"But clients use the hash of a key to choose which task to read from.")
 	}
-	for _, r := range t.Reads("$$counts") {
-		if r.Task != 0 {
-			return false
-		}
-	}
-	return true
 }
 
-// firstMisplaced recognises why k1 was not counted on its task.
-func firstMisplaced(t *grade.T, p trip, k1, k2 any) bool {
-	w, ok := p.counted(k1)
-	if !ok || w.Task == grade.TaskOf(k1, tasks) {
-		return false
-	}
-	way := p.before(w)
-	second, _ := p.counted(k2)
+// explainK1 describes where w has counted the record's k1, instead of on its task.
+func explainK1(t *grade.T, p trip, w grade.Write) {
+	k1, k2 := p.field("k1"), p.field("k2")
+	last, hopped := t.HopTo(w)
+	own := hopBy(p, k1)
+	swapped := slices.ContainsFunc(p.writesOf(k2), func(o grade.Write) bool { return o.Task == grade.TaskOf(k1, tasks) })
 	switch {
-	case len(way) == 0 && hopsBy(p, k1):
-		t.DiagnoseAt(w.At, w.Event, "hops-too-late", "Your partitioner for *k1 comes after the first transform, so that "+
-			"transform runs on the task where the record was appended. A partitioner affects only the statements after it.")
-	case len(way) == 0:
+	case !hopped && own > w.Event:
+		t.DiagnoseAt(w.At, w.Event, "hops-too-late", "Your topology counts k1 before it hops to the task of k1. A "+
+			"partitioner affects only the statements after it.")
+	case !hopped:
 		t.DiagnoseAt(w.At, w.Event, "k1-where-it-landed", "Your first transform runs on the task where the record was "+
-			"appended, because no partitioner for *k1 precedes it. Clients read the count from the task that the key hashes "+
-			"to.")
-	case Equal(way[len(way)-1], k2) && contains(way, k1):
-		bothBefore(t, w, "*k1 is counted on the task of *k2")
-	case Equal(way[len(way)-1], k2) && second.Task == grade.TaskOf(k1, tasks):
-		t.DiagnoseAt(w.At, w.Event, "keys-swapped", "The two partitioners are swapped: your code counts *k1 on the task of "+
-			"*k2, and *k2 on the task of *k1.")
-	case Equal(way[len(way)-1], k2):
-		t.DiagnoseAt(w.At, w.Event, "k1-on-the-task-of-k2", "Your partitioner before the first transform hops to the task "+
-			"of *k2. The first transform counts *k1, so it must run on the task of *k1.")
+			"appended, because no partitioner for *k1 precedes it. Clients read the count from the task that the key "+
+			"hashes to.")
+	case !Equal(last.Key, k2):
+		t.DiagnoseAt(w.At, w.Event, "k1-anywhere", "Your topology hops to the wrong task before it counts k1. Clients "+
+			"read the count from the task that the key hashes to.")
+	case own != 0 && own < w.Event && len(p.writesOf(k1)) == 1:
+		t.DiagnoseAt(w.At, w.Event, "both-at-once", "Your topology counts k1 on the task of k2. Only the last partitioner "+
+			"before a statement determines where it runs.")
+	case swapped:
+		t.DiagnoseAt(w.At, w.Event, "keys-swapped", "Your topology counts k1 on the task of k2, and k2 on the task of k1.")
 	default:
-		t.DiagnoseAt(w.At, w.Event, "k1-anywhere", "Your partitioner before the first transform hops to the wrong task. "+
-			"Clients read the count from the task that *k1 hashes to.")
+		t.DiagnoseAt(w.At, w.Event, "k1-on-the-task-of-k2", "Your topology counts k1 on the task of k2. Clients read the "+
+			"count from the task that k1 hashes to.")
 	}
-	return true
 }
 
-// secondMisplaced recognises why k2 was not counted on its task, where k1 was.
-func secondMisplaced(t *grade.T, p trip, k1, k2 any) bool {
-	w, ok := p.counted(k2)
-	if !ok || w.Task == grade.TaskOf(k2, tasks) {
-		return false
-	}
-	first, _ := p.counted(k1)
-	way, toFirst := p.before(w), p.before(first)
+// explainK2 describes where w has counted the record's k2, instead of on its task.
+func explainK2(t *grade.T, p trip, w grade.Write) {
+	k1, k2 := p.field("k1"), p.field("k2")
+	last, _ := t.HopTo(w)
 	switch {
-	case len(way) == len(toFirst) && contains(way, k2):
-		bothBefore(t, first, "both keys are counted on the task of *k1")
-	case len(way) == len(toFirst) && hopsBy(p, k2):
-		t.DiagnoseAt(w.At, w.Event, "second-too-late", "*k1 is now counted on the correct task, but the partitioner for "+
-			"*k2 comes after the second transform. A partitioner affects only the statements after it.")
-	case len(way) == len(toFirst):
-		t.DiagnoseAt(w.At, w.Event, "k2-on-the-task-of-k1", "*k1 is now counted on the correct task, but the second "+
-			"transform also runs on that task. The second transform needs its own partitioner.")
-	case Equal(way[len(way)-1], k1):
-		t.DiagnoseAt(w.At, w.Event, "twice-to-k1", "*k1 is now counted on the correct task, but the second partitioner "+
-			"hops to the task of *k1 again. It must hop to the task of *k2, because the second transform counts *k2.")
+	case hopBy(p, k2) > w.Event:
+		t.DiagnoseAt(w.At, w.Event, "second-too-late", "Your topology counts k2 before it hops to the task of k2. A "+
+			"partitioner affects only the statements after it.")
+	case Equal(last.Key, k1) && last.Event != hopBy(p, k1):
+		t.DiagnoseAt(w.At, w.Event, "twice-to-k1", "Your topology hops to the task of k1 again, and counts k2 there. "+
+			"Clients read the count from the task that k2 hashes to.")
+	case w.Task == grade.TaskOf(k1, tasks):
+		t.DiagnoseAt(w.At, w.Event, "k2-on-the-task-of-k1", "Your topology counts k2 on the task of k1. Clients read the "+
+			"count from the task that k2 hashes to.")
 	default:
-		t.DiagnoseAt(w.At, w.Event, "k2-anywhere", "*k1 is now counted on the correct task, but the partitioner before the "+
-			"second transform hops to the wrong task. Clients read the count of *k2 from the task that *k2 hashes to.")
+		t.DiagnoseAt(w.At, w.Event, "k2-anywhere", "Your topology counts k2 on the wrong task. Clients read the count "+
+			"from the task that the key hashes to.")
 	}
-	return true
 }
 
-func bothBefore(t *grade.T, w grade.Write, where string) {
-	t.DiagnoseAt(w.At, w.Event, "both-at-once", "In your code, both partitioners come before the first transform. Only "+
-		"the last partitioner determines where the transforms run. The result is wrong: %s.", where)
-}
-
-// hopsBy reports whether a trip goes on to the task of a key.
-func hopsBy(p trip, key any) bool {
+// hopBy returns the journal entry of a trip's first hop by the hash of key, or 0.
+func hopBy(p trip, key any) int64 {
 	for _, h := range p.hops {
 		if Equal(h.Key, key) {
-			return true
+			return h.Event
 		}
 	}
-	return false
+	return 0
 }
 
-func contains(vs L, v any) bool {
-	for _, x := range vs {
-		if Equal(x, v) {
-			return true
+// explainAcks fails the check if the returned counts are wrong in a known way.
+func explainAcks(k *grade.C, acks, want []any) {
+	const equalKeys = 3 // the index of the first record whose k1 is its k2
+	missing, early := 0, true
+	for i, a := range acks {
+		early = early && (Equal(a, want[i].(int)-1) || a == nil && Equal(want[i], 1))
+		if a == nil {
+			missing++
 		}
 	}
-	return false
+	switch {
+	case missing == len(acks):
+		k.Fail("no-ack", `No append returns a count from the topology "core".`)
+	case early:
+		k.Fail("ack-before-counting", "Each append returns the previous count of its k1. It must return the count "+
+			"after the increment.")
+	case missing > 0:
+		k.Fail("ack-of-k2", "Some appends do not return a count.")
+	case Equal(acks[:equalKeys], want[:equalKeys]) && Equal(acks[equalKeys], want[equalKeys].(int)+1):
+		k.Fail("k2-counted-first", "For a record whose k1 and k2 are equal, the returned count is too high by one. It "+
+			"must include the increment for k1, but not the one for k2.")
+	}
 }
 
 var remedies = []grade.Advice{
-	{Code: "race", Text: "Read and update a count in one event."},
-	{Code: "global-pstate", Text: "Remove the Global option. Before each transform, hop to the task that the key " +
-		"hashes to."},
-	{Code: "k2-not-counted", Text: "Keep both transforms, one for each key."},
-	{Code: "no-ack", Text: "Keep the AckReturn, and pass the count to it."},
-	{Code: "ack-of-k2", Text: "Read the count of *k1 on its own task, before any hop to the task of *k2."},
-	{Code: "k2-counted-first", Text: "Count *k1, read its count, and only then count *k2."},
-	{Code: "k1-anywhere", Text: `Use HashPartition("*k1") there.`},
-	{Code: "both-at-once", Text: "Put each partitioner directly before the transform that needs it."},
+	{Code: "global-pstate", Text: "Remove the Global option, and write each count on the task that its key hashes to."},
 }

@@ -168,22 +168,20 @@ func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int
 	_, entries := first(keys).([]any)
 	switch {
 	case Equal(keys, L{beside}):
-		k.Fail("keys-in-one-list", "Neighbours returns a list nested inside another list. MapKeys visits each key "+
-			"separately, and Select already collects the keys into a list.")
+		k.Fail("keys-in-one-list", "Neighbours returns the correct keys, but in a list nested inside another list.")
 	case entries:
-		k.Fail("entries-not-keys", "Neighbours returns entries (keys with their counts) instead of only the keys. Use "+
-			"the navigator that visits only the keys.")
+		k.Fail("entries-not-keys", "The result of Neighbours contains a list, but each element must be a key.")
 	case Equal(keys, vals):
 		k.Fail("counts-not-keys", "Neighbours returns the counts instead of the keys. The counts are the map's values.")
-	case Equal(keys, others):
+	case len(keys) > 0 && Equal(keys, others):
 		k.Fail("without-itself", "The result must include the given key itself, along with the other keys in its partition.")
 	case len(keys) == 1 && len(beside) > 1 && (Equal(keys[0], name) || Equal(keys[0], want[name])):
-		k.Fail("only-the-key", "Neighbours selects only the given key's own entry, but it must return all %d keys in that "+
-			"key's partition.", len(beside))
-	case len(keys) == len(all) && len(reads) > 1:
+		k.Fail("only-the-key", "Neighbours returns a single value for %q, but it must return all %d keys in that key's "+
+			"partition.", name, len(beside))
+	case Equal(Set(keys), Set(all)):
 		k.Fail("all-partitions", "Neighbours returns the keys from all partitions.")
-	case len(reads) > 0 && reads[0].Task != grade.TaskOf(name, tasks):
-		k.Fail("another-partition", "For %q, Neighbours reads from task %d, but that key is stored on task %d.",
+	case len(reads) == 1 && reads[0].Task != grade.TaskOf(name, tasks):
+		k.Fail("another-partition", "For %q, Neighbours reads from task %d, but that key hashes to task %d.",
 			name, reads[0].Task, grade.TaskOf(name, tasks))
 	}
 	k.Equal(keys, beside, "Expected the keys that hash to the same task as %s, in sorted order.", name)
@@ -206,13 +204,9 @@ func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 	for _, r := range reads {
 		asked[r.Task] = true
 	}
-	sum, keys, inFirst := 0, 0, 0
-	for n, c := range want {
+	sum := 0
+	for _, c := range want {
 		sum += c
-		keys++
-		if grade.TaskOf(n, tasks) == 0 {
-			inFirst += c
-		}
 	}
 	switch {
 	case int(total) == sum:
@@ -221,31 +215,22 @@ func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 	case len(asked) == 1 && len(reads) > 1:
 		k.Fail("one-task-again", "The function Total sent all %d selects to task %d. With PKey(k), the hash of k "+
 			"determines the task.", len(reads), reads[0].Task)
-	case int(total) == inFirst && len(asked) == 1:
-		k.Fail("one-partition-total", "The function Total returned %d, which is the total for the first partition only. "+
-			"There are %d partitions.", total, tasks)
+	case len(asked) == 1:
+		k.Fail("one-partition-total", "The function Total queried only one of the %d partitions.", tasks)
 	case len(asked) < tasks:
-		k.Fail("not-every-task", "The function Total queried only %d of the %d partitions, some of them more than once. "+
-			`HashingKeys("probe-", tasks) returns one key for each partition.`, len(asked), tasks)
-	case int(total) == keys:
-		k.Fail("keys-not-increments", "The function Total returned %d, which is the number of keys.", total)
+		k.Fail("not-every-task", "The function Total queried only %d of the %d partitions.", len(asked), tasks)
+	case int(total) == len(want):
+		k.Fail("keys-not-increments", "The function Total returned %d. It must add up the counts of all keys.", total)
 	case total == 0:
-		k.Fail("long-is-int64", "The function Total reads the counts but returns 0. A count is a Long, which is an "+
-			"int64 in Go, so a type assertion such as v.(int) would fail and yield 0.")
+		k.Fail("long-is-int64", "The function Total queries every partition, but returns 0.")
 	}
 	k.Equal(total, sum, "Expected two increments for each of the 20 records.")
 }
 
 var remedies = []grade.Advice{
-	{Code: "another-key", Text: "Use the Go parameter named key, without quotes."},
-	{Code: "must-visits-nothing", Text: "Use the navigator Key, which always visits exactly one value."},
+	{Code: "another-key", Text: "The path must use the Go parameter named key."},
 	{Code: "zero-in-quotes", Text: "Return the number 0, without quotes."},
-	{Code: "always-the-same", Text: "Compute the total from the stored counts."},
-	{Code: "always-4-tasks", Text: "Take the number of tasks from the parameter named tasks."},
 	{Code: "all-partitions", Text: "Return only those in the given key's partition. One select, sent to the task that " +
 		"stores that partition, is enough."},
-	{Code: "another-partition", Text: "Pass the Go parameter named key to PKey, without quotes."},
-	{Code: "one-task-again", Text: "To reach every task, pass a different key to PKey for each select. HashingKeys " +
-		"returns one key per task."},
-	{Code: "keys-not-increments", Text: "Add up the counts of those keys instead."},
+	{Code: "one-task-again", Text: "To reach every task, pass a different key to PKey for each select."},
 }

@@ -31,98 +31,93 @@ func Grade(t *grade.T) {
 		t.NoError("records can be appended", err)
 		acks = append(acks, got["core"])
 	}
-	diagnose(t, depot, acks)
+	explained := t.DiagnoseSign()
 	for _, key := range []string{"a", "b", "carol", "dave"} {
 		v, err := counts.SelectOne(ctx, Key(key))
 		t.NoError("the counts can be read", err)
 		t.Check("the count of "+key, func(k *grade.C) {
+			k.About("StreamModule", "$$counts", grade.TaskOf(key, tasks), key)
+			if !explained && !Equal(v, want[key]) {
+				explainCount(t, k, depot, key)
+			}
 			k.Equal(v, want[key], "The count must equal the number of times that %q was appended as k1 or k2.", key)
 		})
 	}
 	t.Check("each append returns the correct count", func(k *grade.C) {
+		if acks[0] == nil {
+			k.Fail("no-ack", `The first append did not return a count from the topology "core".`)
+		}
 		k.Equal(acks, wantAcks, "Each append must return the count of the record's k1 after the increment.")
 	})
 	t.Check("records are appended on the task of their k1", func(k *grade.C) {
-		for _, r := range t.Records("*depot") {
-			k.Equal(r.Task, grade.TaskOf(grade.Field(r.Value, "k1"), tasks),
-				"The record must be appended on the task that the key %v hashes to.", grade.Field(r.Value, "k1"))
+		k.During(grade.Span{}) // no statement of the topology chooses this task
+		for _, p := range tripsOf(t, "*depot", "$$counts") {
+			task := grade.TaskOf(p.field("k1"), tasks)
+			if !explained && p.record.Task != task {
+				explainDepot(t, k, depot, p.record)
+			}
+			k.Equal(p.record.Task, task, "The record must be appended on the task that the key %q hashes to.", p.field("k1"))
 		}
 	})
 	t.Check("one hop per record", func(k *grade.C) {
+		p := tripsOf(t, "*depot", "$$counts")[0]
+		startsOnK1 := Equal(p.record.Key, p.field("k1"))
+		if startsOnK1 && len(p.hops) > 1 && Equal(p.hops[0].Key, p.field("k1")) {
+			k.FailAt(p.hops[0].At, p.hops[0].Event, "hop-to-itself", "Records are now appended on the task of k1, so the "+
+				"partitioner for k1 hops from that task to the same task. That hop has no benefit, but it still costs a "+
+				"message and a commit.")
+		}
+		k.During(grade.Span{}) // the last select is unrelated to the number of hops
 		k.Equal(len(t.Hops()), appends, "Each of the %d records must cause exactly one hop: the hop to the task of "+
 			"k2.", appends)
 	})
 }
 
-func diagnose(t *grade.T, depot *Depot, acks []any) {
-	byK1, byK2, missing := true, true, true
-	rs := t.Records("*depot")
-	for _, r := range rs {
-		byK1 = byK1 && r.Task == grade.TaskOf(grade.Field(r.Value, "k1"), tasks)
-		byK2 = byK2 && r.Task == grade.TaskOf(grade.Field(r.Value, "k2"), tasks)
-		missing = missing && r.Key == nil
-	}
-	hops, by := t.Hops(), rs[0].Why
+// explainDepot fails the check if it recognizes why r was not appended on the task of its k1.
+func explainDepot(t *grade.T, k *grade.C, depot *Depot, r grade.Record) {
 	info, err := depot.Info(t.Context())
 	switch {
-	case t.DiagnoseSign():
 	case err == nil && info.Partitions == 1:
-		t.DiagnoseAt("", rs[0].Event, "global-depot", "The depot is declared Global, so it has a single partition, on task "+
-			"0, and its partitioner has no effect.")
-	case missing && strings.HasPrefix(by, "HashBy"):
-		t.DiagnoseAt("", rs[0].Event, "key-spelled-wrong", "Your depot puts every record on task %d. The partitioner %s "+
-			"uses a key that the records do not have, so it always hashes nil.", rs[0].Task, by)
-	case byK2:
-		t.DiagnoseAt("", rs[0].Event, "depot-by-k2", "Your depot puts records on the task of their k2. It must put them on "+
-			"the task of their k1, because the topology counts k1 first.")
-	case !byK1 && len(hops) == len(rs) && Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
-		t.DiagnoseAt(hops[0].At, hops[0].Event, "other-hop-removed", "The depot's partitioner is still %s, and the only "+
-			"hop goes to the task of *k1.", by)
-	case !byK1 && len(hops) <= len(rs):
-		at, event := misplaced(t, "k1")
-		t.DiagnoseAt(at, event, "record-lands-anywhere", "You removed the first hop, but the depot's partitioner is %s. "+
-			"Records therefore do not start on the task of their k1, and *k1 is counted on the wrong task.", by)
-	case !byK1:
-	case len(hops) == 0:
-		at, event := misplaced(t, "k2")
-		t.DiagnoseAt(at, event, "second-hop-missing", "Your topology no longer hops at all, so *k2 is counted on the task "+
-			"of *k1. The count for *k2 belongs on the task that *k2 hashes to, regardless of how the depot is partitioned.")
-	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")) && len(hops) == 2*len(rs):
-		t.DiagnoseAt(hops[0].At, hops[0].Event, "hop-to-itself", "Records are now appended on the task of k1, so the "+
-			"partitioner for *k1 hops from that task to the same task. That hop has no benefit, but it still costs a "+
-			"message and a commit.")
-	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
-		t.DiagnoseAt(hops[0].At, hops[0].Event, "wrong-hop-kept", "Records are now appended on the task of k1, so the "+
-			"partitioner for *k1 hops from that task to the same task.")
-	case !Equal(hops[0].Key, grade.Field(rs[0].Value, "k2")):
-		at, event := misplaced(t, "k2")
-		t.DiagnoseAt(at, event, "hop-elsewhere", "Records are now appended on the task of k1, but the partitioner before "+
-			"the second transform hops to the wrong task. Clients read the count of *k2 from the task that *k2 hashes to.")
-	case acks[0] == nil:
-		t.Diagnose("no-ack", "The counts are on the correct tasks, but appends no longer return a count.")
+		k.FailAt("", r.Event, "global-depot", "The depot is declared Global, so it has a single partition, on task 0, "+
+			"and its partitioner has no effect.")
+	case r.Key == nil && strings.HasPrefix(r.Why, "HashBy"):
+		k.FailAt("", r.Event, "key-spelled-wrong", "Your depot puts the record on task %d, because the partitioner %s "+
+			`hashes nil. The key of the field K1 is "k1".`, r.Task, r.Why)
+	case Equal(r.Key, grade.Field(r.Value, "k2")):
+		k.FailAt("", r.Event, "depot-by-k2", "Your depot puts the record on the task of its k2. It must put it on the "+
+			"task of its k1.")
 	}
 }
 
-// misplaced is the first write of the count of a record's field on a task that is not its key's.
-func misplaced(t *grade.T, field string) (at string, event int64) {
-	for _, p := range tripsOf(t, "*depot", "$$counts") {
-		key := grade.Field(p.record.Value, field)
-		if w, ok := p.counted(key); ok && w.Task != grade.TaskOf(key, tasks) {
-			return w.At, w.Event
-		}
+// explainCount fails the check if a record has counted the key on the wrong task.
+func explainCount(t *grade.T, k *grade.C, depot *Depot, key string) {
+	p, w, misplaced := firstMisplaced(t, "k1", key, tasks)
+	_, hopped := t.HopTo(w)
+	if misplaced && !hopped {
+		explainDepot(t, k, depot, p.record)
+		k.FailAt(w.At, w.Event, "record-lands-anywhere", "Your topology counts k1 on the task where the record was "+
+			"appended, but the depot's partitioner, %s, did not choose the task of k1.", p.record.Why)
 	}
-	return "", 0
+	p, w, misplaced = firstMisplaced(t, "k2", key, tasks)
+	last, hopped := t.HopTo(w)
+	switch {
+	case !misplaced:
+	case !hopped:
+		k.FailAt(w.At, w.Event, "second-hop-missing", "Your topology counts k2 on the task where the record was "+
+			"appended. Clients read the count from the task that k2 hashes to.")
+	case !Equal(last.Key, p.field("k1")):
+		k.FailAt(w.At, w.Event, "hop-elsewhere", "Your topology hops to the wrong task before it counts k2. Clients read "+
+			"the count from the task that k2 hashes to.")
+	case Equal(p.record.Key, last.Key):
+		k.FailAt(last.At, last.Event, "wrong-hop-kept", "Your topology hops to the task of k1, where the record was "+
+			"appended, and counts k2 there. Clients read the count from the task that k2 hashes to.")
+	default:
+		k.FailAt(last.At, last.Event, "other-hop-removed", "Your topology hops to the task of k1, and counts k2 there. "+
+			"Clients read the count from the task that k2 hashes to.")
+	}
 }
 
 var remedies = []grade.Advice{
 	{Code: "global-depot", Text: "Remove the Global option."},
-	{Code: "key-spelled-wrong", Text: `To partition by the field K1, use the key "k1", in lower case and without a * ` +
-		"prefix."},
-	{Code: "other-hop-removed", Text: `Restore HashPartition("*k2"), because the topology still needs it. Partition ` +
-		`the depot by the hash of k1, and then remove HashPartition("*k1").`},
-	{Code: "record-lands-anywhere", Text: "Partition the depot by the hash of k1."},
-	{Code: "hop-to-itself", Text: `Remove HashPartition("*k1").`},
-	{Code: "wrong-hop-kept", Text: `Replace it with HashPartition("*k2"), so that *k2 is counted on the task that *k2 ` +
-		"hashes to."},
-	{Code: "no-ack", Text: "Keep the AckReturn, and run it on the task of *k1."},
+	{Code: "hop-to-itself", Text: "Remove that partitioner."},
 }

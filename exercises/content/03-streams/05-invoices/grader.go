@@ -204,34 +204,29 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 		return true
 	}
 	switch {
-	case got == nil && m.readNil() == "":
+	case got == nil && !m.boundNil():
 		m.t.Diagnose("nothing-returned", "%s, the append did not return a value.", what)
 	case m.t.DiagnoseSign():
 	case got == nil && !m.wroteFor(o.shop):
 		m.t.Diagnose("counter-not-written", "%s, the append returned nil, and nothing was written under the shop's name.",
 			what)
 	case got == nil:
-		m.t.DiagnoseAt(m.readNil(), 0, "read-too-early", "%s, the append returned nil. Read the shop's counter after "+
-			"incrementing it, and on the same task.", what)
-	case m.together():
-	case whole && m.written > 0 && int(n) > 2*all:
+		m.t.Diagnose("read-too-early", "%s, the append did not return an invoice number.", what)
+	case m.together(o.shop):
+	case !m.failed && m.written > 0 && int(n) > 2*all:
 		m.t.Diagnose("number-outside", "%s, the order got number %v, but the number of orders since the module was "+
-			"launched is only %d. If your code keeps the counter in a Go variable, the numbering continues from an "+
-			"earlier run. A Go variable is not shared with other machines, and it is lost when the process exits.",
-			what, got, all)
+			"launched is only %d. The numbering must not continue from the grader's earlier launches.", what, got, all)
 	case contains(before, got):
-		m.t.Diagnose("counted-apart", "%s, the order got number %v, the same as an earlier order from that shop. Each task "+
-			"has its own partition of a PState and counts separately, so a shop's orders must always be counted on the same "+
-			"task.", what, got)
-	case Equal(got, all):
-		m.t.Diagnose("one-counter", "%s, the order got number %v, which is the total number of orders across all shops. "+
+		m.t.Diagnose("counted-apart", "%s, the order got number %v, the same as an earlier order from that shop.",
+			what, got)
+	case Equal(got, all) && !m.wroteFor(o.shop):
+		m.t.Diagnose("one-counter", "%s, the order got number %v, which equals the number of orders across all shops. "+
 			"Each shop needs its own sequence of numbers.", what, got)
 	case m.countedPerTask(o, got):
 		m.t.Diagnose("counter-per-task", "%s, the order got number %v, which is the total number of orders of all shops on "+
 			"the same task. Several shops can share a task, so store a separate counter under each shop's name.", what, got)
 	case Equal(got, m.least[o.customer]):
-		m.t.Diagnose("customer-for-shop", "%s, the order got number %v, which is the number of orders that customer %s has "+
-			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
+		m.t.Diagnose("customer-for-shop", "%s, the order got number %v. Invoices must be numbered per shop.", what, got)
 	case whole && all == 1 && !m.failed:
 		m.t.Diagnose("wrong-first-number", "%s, the shop's first order got number %v instead of 1.", what, got)
 	}
@@ -250,16 +245,16 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 }
 
 // The together method diagnoses a module that counts both shops and customers in $$orders. A shop and a customer with
-// the same name then share one counter. The result is true if this mistake was found.
-func (m *market) together() bool {
-	for _, w := range m.t.Writes("$$orders")[m.written:] {
-		if len(w.Path) == 1 && Equal(w.Path[0], "north") {
-			m.t.DiagnoseAt(w.At, w.Event, "counted-together", "Your code counts both shops and customers in $$orders, so a "+
-				`shop and a customer with the same name (here, "carol") share one counter.`)
-			return true
-		}
+// the same name then share one counter. The result is true if this mistake was found, and affects the given name.
+func (m *market) together(name string) bool {
+	isBoth := len(m.given[name]) > 0 && m.least[name] > 0
+	ofShop := func(w grade.Write) bool { return Equal(w.Path, L{"north"}) }
+	if !isBoth || !slices.ContainsFunc(m.t.Writes("$$orders")[m.written:], ofShop) {
+		return false
 	}
-	return false
+	m.t.Diagnose("counted-together", "Your code counts both shops and customers in $$orders, so a shop and a customer "+
+		"with the same name (here, %q) share one counter.", name)
+	return true
 }
 
 // countedPerTask reports whether the invoice number came from a counter that all shops on the task share. Each shop
@@ -281,14 +276,9 @@ func (m *market) wroteFor(key string) bool {
 	return slices.ContainsFunc(m.t.Writes(""), func(w grade.Write) bool { return contains(w.Path, key) })
 }
 
-// readNil returns the source position of the last statement that bound a variable to nil.
-func (m *market) readNil() (at string) {
-	for _, b := range m.t.Binds() {
-		if contains(b.Values, nil) {
-			at = b.At
-		}
-	}
-	return at
+// boundNil reports whether any statement has bound a variable to nil.
+func (m *market) boundNil() bool {
+	return slices.ContainsFunc(m.t.Binds(), func(b grade.Bind) bool { return contains(b.Values, nil) })
 }
 
 // rushes tests the module with many concurrent orders over a slow network.
@@ -313,9 +303,7 @@ func (m *market) rushes() bool {
 			got := acks[topology]
 			if got != nil && contains(m.given[orders[i].shop], got) {
 				m.t.Diagnose("same-number-at-once", "When 24 orders were placed concurrently, two orders for the shop %s got the "+
-					"same number, %v. Other orders can run at every hop, so check that your code reads and updates the "+
-					"counter in the same event.",
-					orders[i].shop, got)
+					"same number, %v. Numbers must be unique although other orders can run at every hop.", orders[i].shop, got)
 			}
 		}
 		if !m.numbered("After 24 concurrent orders", orders[i], acks) {
@@ -373,16 +361,15 @@ func (m *market) miscounted(what, customer string, got any) {
 		}
 	}
 	switch {
-	case m.t.DiagnoseSign(), m.together():
+	case m.t.DiagnoseSign(), m.together(customer):
 	case event != 0:
 		m.t.DiagnoseAt(at, event, "customer-elsewhere", "%s, the count for customer %s was written on task %d. Clients "+
-			"read a customer's count from the task that the customer's name hashes to. That task can differ from the shop's "+
-			"task. How can the topology move to the customer's task?", what, customer, task)
+			"read a customer's count from the task that the customer's name hashes to.", what, customer, task)
 	case (m.stops > 0 || m.t.Faults() != "") && int(n) < want && !m.t.Retried():
 		m.t.Diagnose("order-lost", "%s, an order from %s was not counted. Its processing was interrupted and never "+
 			"retried. With the default options, a source retries a failed record.", what, customer)
-	case n == 0:
-		m.t.Diagnose("not-counted", "%s, no orders have been counted for %s.", what, customer)
+	case Equal(got, 0):
+		m.t.Diagnose("not-counted", "%s, clients find no orders for %s in $$orders.", what, customer)
 	case int(n) > m.most[customer]:
 		m.t.Diagnose("counted-twice", "%s, the count for %s is higher than the number of orders placed.", what, customer)
 	}
@@ -430,11 +417,9 @@ func manyShops(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "global-depot", Text: "Give the depot a partitioning key that keeps each shop's orders together."},
-	{Code: "nothing-returned", Text: "Use AckReturn to send a value to the client that appended the record."},
-	{Code: "counter-not-written", Text: "Increment the shop's counter, also if the shop has no counter yet."},
-	{Code: "number-outside", InMemory: true, Text: "Store the counter in a PState."},
-	{Code: "wrong-first-number", Text: "Start the counter with NilToVal(0), increment it once, and return its new " +
-		"value."},
+	{Code: "global-depot", Text: "Remove the Global option."},
+	{Code: "nothing-returned", Unless: "AckReturn", Text: "The client receives a value only if the record reaches an " +
+		"AckReturn in a stream topology."},
+	{Code: "number-outside", InMemory: true, Text: "All state must be stored in PStates."},
 	{Code: "counted-together", Text: "Count shops in a separate PState."},
 }
