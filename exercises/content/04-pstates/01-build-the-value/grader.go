@@ -30,11 +30,14 @@ func Grade(t *grade.T) {
 		explainRefusal(t, err)
 		t.NoError("Build returns no error", err)
 	}
-	recognise(t, got)
 	t.Check("Build creates the value in an empty PState", func(k *grade.C) {
 		k.During(span)
+		recognise(k, got)
 		k.Equal(got, alone, "Build did not create the expected value in an empty PState.")
 	})
+	if !Equal(got, alone) {
+		return
+	}
 
 	got, span, err = builtOn(t, before)
 	t.NoError("Build returns no error", err)
@@ -136,49 +139,44 @@ func builtOn(t *grade.T, before any) (v any, span grade.Span, err error) {
 // explainRefusal says what a schema error means.
 func explainRefusal(t *grade.T, err error) {
 	var se *SchemaError
-	if !errors.As(err, &se) {
+	if !errors.As(err, &se) || !grade.HasCode(err, "schema-value") {
 		return
 	}
 	switch {
 	case len(se.Path) == 1:
-		t.Diagnose("one-key-only", "The schema rejected the write at %v, because the value at that path must be a map. The "+
-			"lists are one level deeper, so the path to a list needs two keys.", Value(se.Path))
+		t.Diagnose("one-key-only", "The schema rejected the write at %v: it expected %s but got %s. The path to a list "+
+			"needs two keys.", Value(se.Path), se.Want, se.Got)
 	case len(se.Path) == 2:
-		t.Diagnose("not-a-list", "The schema rejected the write at %v: it expected a list but got %s. In Go, write a list "+
-			"as L{9, 3, 6}.", Value(se.Path), se.Got)
+		t.Diagnose("not-a-list", "The schema rejected the write at %v: it expected %s but got %s.",
+			Value(se.Path), se.Want, se.Got)
 	}
 }
 
-// recognise recognises what Build made of nothing.
-func recognise(t *grade.T, got any) {
-	a0, b0 := grade.Field(got, "a0"), grade.Field(got, "b0")
-	lists := M{}
-	for _, at := range places {
-		lists[at.inner] = grade.Field(grade.Field(got, at.outer), at.inner)
+// recognise fails the check at the first list that is wrong in got, the value that Build created in an empty PState.
+func recognise(k *grade.C, got any) {
+	if Equal(got, M{}) {
+		k.Fail("nothing-written", "Build left the PState empty.")
 	}
-	there, outer, inner := strayList(got)
-	switch {
-	case there.list != nil:
-		t.Diagnose("list-elsewhere", "The list %v is at Key(%q, %q), but it belongs at Key(%q, %q). The first argument of "+
-			"Key is the key in the outer map.",
-			Value(there.list), outer, inner, there.outer, there.inner)
-	case Equal(got, M{}):
-		t.Diagnose("nothing-written", "Build did not write anything. Start with one list, using a transform whose path "+
-			"navigates to that list's location.")
-	case Equal(lists["a1"], L{L{9, 3, 6}}):
-		t.Diagnose("list-in-list", `Your list at Key("a0", "a1") is nested inside another list. Pass the list `+
-			"itself to TermVal.")
-	case lists["a1"] == nil && lists["b1"] != nil:
-		t.Diagnose("second-replaces-first", `Your map at "a0" contains "b1" but not "a1". Write each list at its `+
-			`own key, because a write at "a0" replaces the whole map.`)
-	case lists["a1"] != nil && (lists["b1"] == nil || lists["c1"] == nil):
-		t.Diagnose("lists-missing", "Some lists are missing: %sEach list needs its own transform. Use Key in the path, "+
-			"because the navigator Must visits only keys that already exist.", absentLists(a0, b0))
-	case holdsSame(lists["a1"], L{9, 3, 6}) && !Equal(lists["a1"], L{9, 3, 6}):
-		t.Diagnose("other-order", `The list at Key("a0", "a1") has the correct elements in the wrong order. A list keeps `+
-			"its elements in the order in which you write them.")
-	default:
-		otherElements(t, lists)
+	for i, p := range places {
+		list := grade.Field(grade.Field(got, p.outer), p.inner)
+		outer, inner := keysOfList(got, p.list)
+		switch {
+		case Equal(list, p.list):
+		case list == nil && outer != nil:
+			k.Fail("list-elsewhere", "The list %v is at Key(%q, %q), but it belongs at Key(%q, %q).",
+				Value(p.list), outer, inner, p.outer, p.inner)
+		case list == nil && i == 0:
+			k.Fail("second-replaces-first", `After Build, the list at Key("a0", "a1") is missing.`)
+		case list == nil:
+			k.Fail("lists-missing", "After Build, the list at Key(%q, %q) is missing.", p.outer, p.inner)
+		case Equal(list, L{p.list}):
+			k.Fail("list-in-list", "Your list at Key(%q, %q) is nested inside another list.", p.outer, p.inner)
+		case holdsSame(list, p.list):
+			k.Fail("other-order", "The list at Key(%q, %q) has the correct elements in the wrong order.", p.outer, p.inner)
+		default:
+			k.Fail("other-elements", "The list at Key(%q, %q) is %v; expected %v.",
+				p.outer, p.inner, Value(list), Value(p.list))
+		}
 	}
 }
 
@@ -190,65 +188,22 @@ type place struct {
 
 var places = []place{{"a0", "a1", L{9, 3, 6}}, {"a0", "b1", L{0, 8}}, {"b0", "c1", L{"x", "y"}}}
 
-// strayList finds a right list in a wrong place, and none in its own.
-func strayList(got any) (p place, outer, inner string) {
+// keysOfList returns the keys at which got has the list, or nil.
+func keysOfList(got any, list L) (outer, inner any) {
 	m, _ := got.(map[any]any)
-	for _, p := range places {
-		if grade.Field(grade.Field(got, p.outer), p.inner) != nil {
-			continue
-		}
-		for _, o := range slices.SortedFunc(maps.Keys(m), Compare) {
-			in, _ := m[o].(map[any]any)
-			for _, i := range slices.SortedFunc(maps.Keys(in), Compare) {
-				if Equal(in[i], p.list) {
-					return p, o.(string), i.(string)
-				}
+	for _, o := range slices.SortedFunc(maps.Keys(m), Compare) {
+		in, _ := m[o].(map[any]any)
+		for _, i := range slices.SortedFunc(maps.Keys(in), Compare) {
+			if Equal(in[i], list) {
+				return o, i
 			}
 		}
 	}
-	return place{}, "", ""
-}
-
-// otherElements says which list has other elements than it should.
-func otherElements(t *grade.T, lists M) {
-	for _, p := range places {
-		got, _ := lists[p.inner].([]any)
-		if Equal(got, p.list) {
-			continue
-		}
-		why := ""
-		for i, v := range got {
-			if i >= len(p.list) || Equal(v, p.list[i]) {
-				continue
-			}
-			switch v.(type) {
-			case string:
-				if _, ok := p.list[i].(int); ok {
-					why = " A value in quotes is a string, not a number."
-				}
-			case float64:
-				why = " A number with a decimal point is a Double, so 8.0 is a different value from 8."
-			}
-		}
-		t.Diagnose("other-elements", "The list at %q %q is %v; expected "+
-			"%v.%s", p.outer, p.inner, Value(got), Value(p.list), why)
-		return
-	}
-}
-
-func absentLists(a0, b0 any) string {
-	s := ""
-	if grade.Field(a0, "b1") == nil {
-		s += "\"b1\" at \"a0\". "
-	}
-	if grade.Field(b0, "c1") == nil {
-		s += "\"c1\" at \"b0\". "
-	}
-	return s
+	return nil, nil
 }
 
 // holdsSame reports whether two lists have the same elements.
-func holdsSame(a, b any) bool {
+func holdsSame(a any, b L) bool {
 	x, ok := a.([]any)
-	return ok && len(x) == 3 && Equal(Set(x), Set(b.(L)))
+	return ok && len(x) == len(b) && Equal(Set(x), Set(b))
 }

@@ -20,9 +20,6 @@ type field struct {
 	name         string
 	path         []Nav
 	before, want M
-	// refused and stored say what a refusal and a wrong value mean.
-	refused func(e *SchemaError) (code, why string)
-	stored  func(v any) (code, why string)
 }
 
 func Grade(t *grade.T) {
@@ -31,11 +28,11 @@ func Grade(t *grade.T) {
 	tags := []string{"go", "tag" + strconv.Itoa(n), "a, b"}
 	name := M{"name": "Ada"}
 	fields := []field{
-		{"name", SetName(user, "Grace"), M{"tags": tags}, M{"tags": tags, "name": "Grace"}, nameRefused, nameStored},
-		{"age", SetAge(user, float64(age)), name, M{"name": "Ada", "age": age}, ageRefused, ageStored},
-		{"score", SetScore(user, score), name, M{"name": "Ada", "score": score}, scoreRefused, scoreStored},
-		{"tags", SetTags(user, tags), name, M{"name": "Ada", "tags": tags}, tagsRefused, tagsStored},
-		{"city", SetCity(user, "London"), name, M{"name": "Ada", "city": "London"}, cityRefused, nil},
+		{"name", SetName(user, "Grace"), M{"tags": tags}, M{"tags": tags, "name": "Grace"}},
+		{"age", SetAge(user, float64(age)), name, M{"name": "Ada", "age": age}},
+		{"score", SetScore(user, score), name, M{"name": "Ada", "score": score}},
+		{"tags", SetTags(user, tags), name, M{"name": "Ada", "tags": tags}},
+		{"city", SetCity(user, "London"), name, M{"name": "Ada", "city": "London"}},
 	}
 	first := ""
 	for _, f := range fields {
@@ -44,19 +41,15 @@ func Grade(t *grade.T) {
 		var err error
 		span := t.Span(func() { got, err = store(p, user, f) })
 		code, why := explainField(f, user, got, err)
-		// One finding can stand beside want and got, the one of the first mistake.
-		if code != "" && first == "" {
+		if first == "" {
 			first = code
-			t.Diagnose(code, "%s", why)
 		}
 		t.Check(f.check(), func(k *grade.C) {
 			k.During(span)
-			if err != nil || code != first {
-				if code != "" {
-					k.Fail(code, "%s", why)
-				}
-				k.NoError(err)
+			if code != "" {
+				k.Fail(code, "%s", why)
 			}
+			k.NoError(err)
 			k.Equal(got, f.want, "The transform did not produce the expected profile.")
 			if first == "" {
 				overwrites(t, k, p, user, f.name)
@@ -143,121 +136,81 @@ func explainField(f field, user string, got any, err error) (code, why string) {
 	var se *SchemaError
 	switch {
 	case errors.As(err, &se):
-		if code, why = f.refused(se); code == "" {
-			code = "refused"
-		}
+		code, why = explainRefusal(f.name, user, se)
 		return code, why + " Error: " + err.Error()
 	case err != nil || Equal(got, f.want):
 		return "", ""
 	}
 	if Equal(got, f.before) && strings.Contains(fmt.Sprint(f.path), strconv.Quote(user)) {
-		return "field-not-written", "The user's profile did not change. The path must write the field even if the profile " +
-			"does not have that field yet."
+		return "field-not-written", "The user's profile did not change."
 	}
 	if Equal(got, f.before) {
-		return "another-user", "The user's profile did not change. Use the Go parameter named user as the key, without " +
-			"quotes."
+		return "another-user", "The user's profile did not change. The path does not contain the user that was passed to " +
+			"the function."
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(f.before), Compare) {
 		v := f.before[k]
 		if now := grade.Field(got, k.(string)); now != nil && !Equal(now, v) {
-			return "another-field", fmt.Sprintf("Your function wrote its argument to the wrong field (%q) and overwrote that "+
-				"field's value.", k)
+			return "another-field", fmt.Sprintf("Your function changed the wrong field, %q.", k)
 		}
 		if !Equal(grade.Field(got, k.(string)), v) {
 			return "profile-replaced", "The profile's other fields were lost. Navigate to the field and write only its " +
 				"value."
 		}
 	}
-	if f.stored != nil {
-		code, why = f.stored(got)
-	}
-	if code == "" {
-		return "other-value", "The stored value differs from the value that was passed to the function."
-	}
-	return code, why
+	return explainStored(f.name, got)
 }
 
-func nameRefused(e *SchemaError) (code, why string) {
-	if e.Got == `the key "Name"` {
+// explainRefusal describes a schema error that occurred in the test of a field.
+func explainRefusal(name, user string, e *SchemaError) (code, why string) {
+	isDouble, isString := strings.HasPrefix(e.Got, "a Double"), strings.HasPrefix(e.Got, "a String")
+	switch {
+	case name == "name" && e.Got == `the key "Name"`:
 		return "name-misspelled", `Your function writes the key "Name", but the schema has "name", and keys are ` +
 			`case-sensitive. Readers look for "name".`
-	}
-	return "", "The schema rejected the name."
-}
-
-func nameStored(got any) (code, why string) {
-	if grade.Field(got, "Name") != nil {
-		return "two-spellings", `Your code stores the name under "Name", which your schema now allows. Readers look for ` +
-			`"name" and will not find it. Fix the write instead of the schema.`
-	}
-	return "", ""
-}
-
-func ageRefused(e *SchemaError) (code, why string) {
-	switch e.Got[:8] {
-	case "a Double":
+	case name == "city" && e.Got == `the key "city"`:
+		return "no-such-key", `FixedKeys lists every allowed key, and "city" is not listed. Add it to the schema, ` +
+			"because readers expect a profile to have a city."
+	case !Equal(e.Path, L{user, name}): // the cases below are about the field's own value
+	case name == "age" && e.Want == "Long" && isDouble:
 		return "double-is-not-long", "Your function writes the age as a float64, which is stored as a Double even if it " +
 			"has no fractional part. The schema requires a Long, because readers expect an integer."
-	case "a String":
-		return "age-as-text", "Your function writes the age as a string, but the schema requires a Long. Convert the " +
-			"float64 to a Go integer type."
-	}
-	return "", "The schema rejected the age."
-}
-
-func ageStored(got any) (code, why string) {
-	if _, ok := grade.Field(got, "age").(float64); ok {
-		return "age-as-double", "Your code stores the age as a Double, which your schema now allows. Readers expect an " +
-			"integer. For example, PredEq(31) does not match the Double 31.0. The original schema was correct."
-	}
-	return "", ""
-}
-
-func scoreRefused(e *SchemaError) (code, why string) {
-	if e.Want == "Long" {
+	case name == "age" && e.Want == "Long" && isString:
+		return "age-as-text", "Your function writes the age as a string, but the schema requires a Long."
+	case name == "score" && e.Want == "Long" && isDouble:
 		return "score-wants-long", "The schema requires a Long for the score, but the function writes a Double. Readers " +
 			"expect a number between 0 and 1. Can a Long store such a number, or should the schema require a Double?"
-	}
-	return "", "The schema rejected the score."
-}
-
-func scoreStored(got any) (code, why string) {
-	if _, ok := grade.Field(got, "score").(int64); ok {
-		return "score-cut", "Your function truncates the score to an integer, which avoids the error but loses the " +
-			"fractional part. The original function was correct; the schema has the wrong class."
-	}
-	return "", ""
-}
-
-func tagsRefused(e *SchemaError) (code, why string) {
-	if e.Want == "ListSchema(String)" {
+	case name == "tags" && e.Want == "ListSchema(String)" && isString:
 		return "string-is-not-list", "Your function writes a single string, but the schema requires a list of strings. You " +
 			"can write a []string directly."
 	}
-	return "", "The schema rejected the tags."
+	return "refused", "The schema rejected a write."
 }
 
-func tagsStored(got any) (code, why string) {
-	switch v := grade.Field(got, "tags").(type) {
-	case string:
+// explainStored describes a profile in which a field has the wrong value.
+func explainStored(name string, profile any) (code, why string) {
+	v := grade.Field(profile, name)
+	_, isDouble := v.(float64)
+	_, isLong := v.(int64)
+	_, isString := v.(string)
+	list, _ := v.([]any)
+	switch {
+	case name == "name" && grade.Field(profile, "Name") != nil:
+		return "two-spellings", `Your code stores the name under "Name", which your schema now allows. Readers look for ` +
+			`"name". Fix the write instead of the schema.`
+	case name == "age" && isDouble:
+		return "age-as-double", "Your code stores the age as a Double, which your schema now allows. Readers expect an " +
+			"integer. For example, PredEq(31) does not match the Double 31.0. The original schema was correct."
+	case name == "score" && isLong:
+		return "score-cut", "Your code stores the score as an integer, but readers expect a number between 0 and 1, with " +
+			"its fractional part."
+	case name == "tags" && isString:
 		return "tags-as-text", "Your code stores the tags as a single string, which your schema now allows. Readers expect " +
 			"a list, so every reader would have to split the string. The original schema was correct."
-	case []any:
-		if len(v) == 1 {
-			return "one-tag", "Your list has a single element that contains all the tags. The schema cannot detect this " +
-				"mistake. Store each tag as a separate element."
-		}
+	case name == "tags" && len(list) == 1:
+		return "one-tag", "Your list has a single element, but it must have one for each tag."
 	}
-	return "", ""
-}
-
-func cityRefused(e *SchemaError) (code, why string) {
-	if e.Got == `the key "city"` {
-		return "no-such-key", `FixedKeys lists every allowed key, and "city" is not listed. Add it to the schema, because ` +
-			"readers expect a profile to have a city."
-	}
-	return "", "The schema rejected the city."
+	return "other-value", fmt.Sprintf("The transform must store its argument at %q, and change nothing else.", name)
 }
 
 // stillRefuses tries what the schema has to refuse; first is the mistake that is told already.
@@ -272,8 +225,8 @@ func stillRefuses(k *grade.C, user, first string) {
 			"unnoticed. Use FixedKeys to list the allowed keys.")
 	}
 	if first != "two-spellings" && accepts(Key(user, "Name"), TermVal("Ada")) {
-		k.Fail("spare-key", `Your schema accepts the key "Name" in addition to "name". A write to "Name" would succeed, `+
-			"but readers would never see the value.")
+		k.Fail("spare-key", `Your schema accepts the key "Name". A write to "Name" would succeed, but readers would `+
+			"never see the value.")
 	}
 	if accepts(Key(7, "name"), TermVal("Ada")) {
 		k.Fail("any-user", "Your schema accepts the number 7 as a user's key, but users are identified by strings. Change "+
@@ -284,8 +237,7 @@ func stillRefuses(k *grade.C, user, first string) {
 	} {
 		reported := first == "age-as-double" && Equal(bad[1], 31.5) || first == "tags-as-text" && Equal(bad[1], "go")
 		if !reported && accepts(Key(user, bad[0]), TermVal(bad[1])) {
-			k.Fail("refuses-nothing", "Your schema accepts the invalid value %v for %q. With a class as general as Object, "+
-				"bad data is not detected until someone reads it.", Value(bad[1]), bad[0])
+			k.Fail("refuses-nothing", "Your schema accepts the invalid value %v for %q.", Value(bad[1]), bad[0])
 		}
 	}
 }

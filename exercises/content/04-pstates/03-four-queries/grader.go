@@ -31,7 +31,6 @@ func Grade(t *grade.T) {
 	}
 	shown := M{"a0": M{"a1": L{9, 3, 6}, "b1": L{0, 8}}, "b0": M{"c1": L{"x", "y"}}}
 	other := otherTree(int(t.Seed()))
-	first := ""
 	for _, q := range queries {
 		one, two := ask(t, q, shown), ask(t, q, other)
 		if two.right() {
@@ -43,13 +42,6 @@ func Grade(t *grade.T) {
 		}
 		defer one.p.Close()
 		defer two.p.Close()
-		code, why := explainQuery(q, one, two)
-		// One finding can be diagnosed for all checks, the one of the first mistake; the checks of
-		// others name theirs.
-		if code != "" && first == "" {
-			first = code
-			t.Diagnose(code, "%s", why)
-		}
 		for i, a := range []answer{one, two} {
 			name := q.name
 			if i == 1 {
@@ -57,10 +49,16 @@ func Grade(t *grade.T) {
 			}
 			t.Check(name, func(k *grade.C) {
 				k.During(a.span)
-				if !a.right() && (a.err != nil || code != first) {
-					k.Fail(code, "%s", why)
+				if a.right() {
+					return
 				}
-				k.Equal(a.got, a.want, "The path did not select the expected values from %v.", Value(a.tree))
+				code, why := explainQuery(q, a, one.right())
+				if a.err != nil {
+					k.Fail(code, "%s Error: %v", why, a.err)
+					return
+				}
+				k.Fail(code, "%s", why)
+				k.Equal(a.got, a.want, "")
 			})
 		}
 	}
@@ -101,30 +99,21 @@ func askOf(t *grade.T, seen *TestPState, q query, tree M) answer {
 	return a
 }
 
-// explainQuery says what a query that is not right does; the second answer tells more, but an error is told of the value
-// that the learner sees.
-func explainQuery(q query, shown, other answer) (code, why string) {
-	a := other
-	if other.right() || shown.err != nil {
-		a = shown
-	}
-	if a.right() {
-		return "", ""
-	}
+// explainQuery describes a wrong answer. worksForExample is whether the query is right for the value in the task.
+func explainQuery(q query, a answer, worksForExample bool) (code, why string) {
 	if s := fmt.Sprint(q.path); s == "[Stay]" || s == "[]" {
 		return "unanswered", "The path is still Path(Stay), which visits the whole value without navigating into it."
 	}
 	code, why = q.known(q, a)
 	switch {
 	case code != "":
-	case shown.right():
-		return "only-the-shown", "The path works for the example value but not for another value with the same schema. " +
-			"Compare the expected and the actual result for that value."
+	case worksForExample:
+		return "only-the-shown", fmt.Sprintf("The path works for the example value, but not for %v.", Value(a.tree))
 	case uses(q, "Key(\""):
 		return "names-keys", "Your path hard-codes a key. It must " +
-			"select " + q.asked + ", regardless of which keys the maps have. MapVals visits all values of a map."
+			"select " + q.asked + ", regardless of which keys the maps have."
 	case a.err != nil:
-		return "select-fails", "The select failed: " + a.err.Error()
+		return "select-fails", "The select failed."
 	default:
 		return "other-answer", "The result is incorrect. Expected " + q.asked + "."
 	}
@@ -227,25 +216,21 @@ func (a answer) is(path ...Nav) bool {
 
 func leavesMistake(q query, a answer) (code, why string) {
 	switch {
-	case a.err != nil && uses(q, "All All"):
+	case a.rejected("All", "String") && uses(q, "All All") && !uses(q, "MapVals MapVals"):
 		return "all-of-entries", "On a map, the navigator All visits [key value] pairs, and a second All visits both the " +
-			"key and the value. The path therefore reaches a string (the key) where it needs a list. Use MapVals to visit " +
-			"only the values. Error: " +
-			a.err.Error()
+			"key and the value. The path therefore reaches a string (the key) where it needs a list."
 	case a.rejected("MapVals", "List"):
-		return "lists-have-no-keys", "Your path applies MapVals to a list, but MapVals works only on maps. Use All to " +
-			"visit the elements of a list. Error: " + a.err.Error()
+		return "lists-have-no-keys", "Your path applies MapVals to a list, but MapVals works only on maps."
 	case a.is(MapVals, MapVals, First), a.is(MapVals, MapVals, Last):
-		return "one-of-each", "Your path selects only one element of each list. Use All to visit every element."
+		return "one-of-each", "Your path selects only one element of each list."
 	case a.is(MapVals, All, All) && uses(q, "All All"):
 		return "keys-among-them", "Your path selects both keys and lists. On a map, the navigator All visits [key value] " +
-			"pairs, and a second All visits both parts of each pair. Use MapVals to visit only the values."
+			"pairs, and a second All visits both parts of each pair."
 	case a.is(MapVals, MapVals) && uses(q, "Subselect"):
 		return "one-list-each", "The elements are still grouped by list, because Subselect collects the results of its " +
 			"path into one list. Remove Subselect to visit each element separately."
 	case a.is(MapVals, MapVals):
-		return "lists-not-leaves", "Your path stops at the lists, so it selects each list as a single value. Add one more " +
-			"navigator to reach their elements."
+		return "lists-not-leaves", "Your path selects each list as a single value, but it must select their elements."
 	}
 	return "", ""
 }
@@ -255,23 +240,16 @@ func evenMistake(q query, a answer) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	even := Path(numbers[3], Pred(ops.IsEven))
 	switch {
-	case grade.HasCode(a.err, "wrong-type", "ops.IsEven"):
+	case a.rejected("ops.IsEven", "String"):
 		if filters := strings.Split(fmt.Sprint(q.path), "Pred("); len(filters) > 2 {
-			return "filter-too-late", "ops.IsEven failed, because it accepts only integers. Navigators run from left to " +
-				"right, so a filter that rejects every other type must come before ops.IsEven. Error: " + a.err.Error()
+			return "filter-too-late", "ops.IsEven accepts only integers. Navigators run from left to right, and none " +
+				"before it has rejected this string."
 		}
-		return "strings-are-not-even", "ops.IsEven failed, because it accepts only integers. Before ops.IsEven, add a " +
-			"filter that keeps only integers. Error: " + a.err.Error()
-	case grade.HasCode(a.err, "panic") && strings.Contains(a.err.Error(), "int64"),
-		a.err == nil && len(a.got) == 0 && len(a.want) > 0 && uses(q, "Pred("):
-		if a.err == nil && !a.filtersReject(q, 6) {
-			return "long-is-int64", "Your path selects nothing."
-		}
-		return "long-is-int64", "No number passes the filter. A Long is an int64 in Go, so a type assertion such as " +
-			"v.(int) or v.(float64) would always fail. isNumber checks for int64."
+		return "strings-are-not-even", "ops.IsEven accepts only integers, so a filter must reject the strings first."
+	case a.err == nil && len(a.got) == 0 && a.filtersReject(q, 6):
+		return "long-is-int64", "Your path selects nothing. Its filters reject the even number int64(6)."
 	case a.err == nil && Equal(a.got, evenOrNegative(a.tree)):
-		return "negative-odd", "Your result includes negative odd numbers. In Go, -3 % 2 is -1, not 1. ops.IsEven handles " +
-			"negative numbers correctly."
+		return "negative-odd", "Your result includes negative odd numbers. In Go, -3 % 2 is -1, not 1."
 	case a.is(append(numbers, View(ops.IsEven))...) && uses(q, "View("):
 		return "answers-not-numbers", "Your path selects true and false instead of numbers. View navigates to a function's " +
 			"result, whereas Pred keeps the current value if the function returns true."
@@ -282,7 +260,7 @@ func evenMistake(q query, a answer) (code, why string) {
 		return "even-in-lists", "The numbers are still grouped by list, because Subselect collects the results of its path " +
 			"into one list. Remove Subselect to visit each number separately."
 	case a.is(numbers...):
-		return "odd-ones-too", "Your path selects all numbers. Add a filter that keeps only the even ones."
+		return "odd-ones-too", "Your path selects all numbers, including the odd ones."
 	}
 	return "", ""
 }
@@ -306,20 +284,11 @@ func (a answer) rejected(navigator, kind string) bool {
 }
 
 func innerKeysMistake(q query, a answer) (code, why string) {
-	text := ""
-	if a.err != nil {
-		text = a.err.Error()
-	}
 	switch {
-	case a.rejected("MapKeys", "List") && uses(q, "All MapKeys"):
-		return "one-level-deep", "On a map, All visits [key value] pairs, which are lists and have no keys. Use MapVals to " +
-			"reach the inner maps, and then MapKeys. Error: " + text
 	case a.rejected("MapKeys", "List"):
-		return "one-level-deep", "Your path goes one level too deep and applies MapKeys to lists, which have no keys. The " +
-			"first MapVals already reaches the inner maps. Error: " + text
-	case grade.Inspect(a.err, "wrong-type").Got == "String" && uses(q, "MapKeys"):
-		return "through-the-keys", "MapKeys navigates to the keys, which are strings, so the path cannot go any deeper. To " +
-			"reach the data nested in a map, navigate to its values. Error: " + text
+		return "one-level-deep", "Your path applies MapKeys to a list, instead of to the inner maps."
+	case grade.Inspect(a.err, "wrong-type").Got == "String" && uses(q, "MapKeys "):
+		return "through-the-keys", "MapKeys navigates to the keys, which are strings, so the path cannot go any deeper."
 	case a.is(MapKeys):
 		return "outer-keys", "Your path selects the keys of the outer map. Navigate to the outer map's values first; those " +
 			"values are the inner maps."
@@ -327,8 +296,7 @@ func innerKeysMistake(q query, a answer) (code, why string) {
 		return "entries-not-keys", "Your path selects [key list] pairs, because All visits the entries of a map. Use " +
 			"MapKeys to visit the keys."
 	case a.is(MapVals, Subselect(MapKeys)), a.is(MapVals, View(ops.MapKeys)):
-		return "keys-in-lists", "Your path selects one list of keys per map. Use the navigator MapKeys directly to visit " +
-			"each key separately."
+		return "keys-in-lists", "Your path selects one list of keys per map, but it must select each key separately."
 	}
 	return "", ""
 }
@@ -338,28 +306,25 @@ func longListsMistake(q query, a answer) (code, why string) {
 	switch {
 	case grade.HasCode(a.err, "out-of-range") && uses(q, "Nth("):
 		return "nth-has-to-be-there", "Nth fails on lists that are too short to have the given index. Either test the " +
-			"list's size or use the navigator Must, which visits an element only if it exists. Error: " + a.err.Error()
+			"list's size or use the navigator Must, which visits an element only if it exists."
 	case grade.HasCode(a.err, "wrong-type", "ops.Gt", "ops.Ge", "ops.Lt", "ops.Le"):
-		return "list-is-no-number", "Your path compares the list itself with a number, instead of comparing its size. " +
-			"View(ops.Count) navigates from a list to its size. Error: " + a.err.Error()
+		return "list-is-no-number", "A comparison in your path failed. It must compare the size of a list with a number."
 	case a.is(append(lists, View(ops.Count), PredGt(2))...) && uses(q, "View(ops.Count)"):
 		return "sizes-not-lists", "Your path selects sizes instead of lists, because View(ops.Count) navigates away from " +
 			"the list. Put the size test inside Selected, so that the path stays at the list."
-	case a.is(append(lists, Selected(View(ops.Count), PredGe(2)))...):
-		return "two-is-not-more", "Your result includes lists with exactly two elements, but the path must select only " +
-			"lists with more than two. Use PredGt(2), which does not accept 2."
-	case a.is(append(lists, Selected(View(ops.Count), PredEq(3)))...):
-		return "exactly-three", "Your path selects only lists with exactly three elements. It must select longer lists too."
-	case a.is(lists...) && uses(q, "Key("):
+	case a.is(lists...) && uses(q, "Selected(Key("):
 		return "key-always-visits", "Your path selects every list. Selected keeps a list if the inner path visits any " +
-			"value, even nil. Key(2) visits nil when a list has no element at index 2. Use the navigator Must instead, which " +
-			"visits only elements that exist."
+			"value, even nil, and Key visits nil if a list has no element at the index."
 	case a.is(lists...) && uses(q, "Pred(ops.Count)"):
 		return "every-size-is-true", "Your path selects every list. Pred keeps a value unless its function returns false " +
 			"or nil. A function that returns the list's size therefore keeps every list, even if the size is 0."
-	case a.is(MapVals, Selected(View(ops.Count), PredGt(2))):
-		return "maps-not-lists", "Your path selects the inner maps that have more than two keys. It goes down only one " +
-			"level, but the lists are two levels down."
+	case uses(q, "[MapVals Selected(View(ops.Count)"):
+		return "maps-not-lists", "Your path tests the size of the inner maps. The lists are one level deeper."
+	case a.is(append(lists, Selected(View(ops.Count), PredGe(2)))...):
+		return "two-is-not-more", "Your result includes lists with exactly two elements, but the path must select only " +
+			"lists with more than two."
+	case a.is(append(lists, Selected(View(ops.Count), PredEq(3)))...):
+		return "exactly-three", "Your path selects only lists with exactly three elements. It must select longer lists too."
 	}
 	return "", ""
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -27,7 +28,6 @@ func Grade(t *grade.T) {
 		{"remove b1", `"b1" to be removed from every inner map`, RemoveB1(), withoutB1, b1Mistake},
 	}
 	shown := M{"a0": M{"a1": L{9, 3, 6}, "b1": L{0, 8}}, "b0": M{"c1": L{"x", "y"}}}
-	first := ""
 	for _, e := range edits {
 		one, two := apply(t, t.TestPState(Tree), e, shown), apply(t, t.TestPState(Tree), e, anotherTree(int(t.Seed())))
 		recorded := two.span
@@ -42,16 +42,7 @@ func Grade(t *grade.T) {
 				two.span = again.span
 			}
 		}
-		code, why := explainEdit(e, one, two)
-		if shownCode, shownWhy := explainEdit(e, one, one); shownCode == code {
-			why = shownWhy // an error then quotes the value of the first failed check
-		}
-		// One finding can be diagnosed for all checks, the one of the first mistake; the checks of
-		// others name theirs.
-		if code != "" && first == "" {
-			first = code
-			t.Diagnose(code, "%s", why)
-		}
+		firstCode := "" // one edit has one finding code
 		for i, a := range []edited{one, two} {
 			name := e.name
 			if i == 1 {
@@ -59,10 +50,16 @@ func Grade(t *grade.T) {
 			}
 			t.Check(name, func(k *grade.C) {
 				k.During(a.span)
-				if !a.right() && (a.err != nil || code != first) {
-					k.Fail(code, "%s", why)
+				if a.right() {
+					return
 				}
-				k.Equal(a.got, a.want, "The edit did not produce the expected result for %v.", Value(a.tree))
+				code, why := explainEdit(e, a, one.right())
+				if a.err != nil && code != "unanswered" {
+					why += " Error: " + a.err.Error()
+				}
+				firstCode = cmp.Or(firstCode, code)
+				k.Fail(firstCode, "%s", why)
+				k.Equal(a.got, a.want, "")
 			})
 		}
 	}
@@ -105,15 +102,8 @@ func apply(t *grade.T, p *TestPState, e edit, tree M) edited {
 	return a
 }
 
-// explainEdit says what an edit that is not right does; the second tree tells more.
-func explainEdit(e edit, shown, other edited) (code, why string) {
-	a := other
-	if other.right() {
-		a = shown
-	}
-	if a.right() {
-		return "", ""
-	}
+// explainEdit describes a wrong result. worksForExample is whether the edit is right for the value in the task.
+func explainEdit(e edit, a edited, worksForExample bool) (code, why string) {
 	if a.path == "[Stay]" || a.path == "[]" {
 		return "unanswered", "The path is still Path(Stay). Add navigators to reach the values that you want to change. " +
 			"Then end the path with a terminal, such as TermVal."
@@ -125,15 +115,13 @@ func explainEdit(e edit, shown, other edited) (code, why string) {
 		return "rune-for-string", "Your path writes a number. In Go, a character in single quotes is a rune, which is " +
 			"an integer. Use double quotes for a string."
 	case grade.HasCode(a.err, "no-terminal"):
-		return "no-terminal", "The transform was rejected, because the path does not say what to do with the values that " +
-			"it visits. End it with a terminal: TermVal, Term or None."
+		return "no-terminal", "The transform was rejected, because the path does not end with a terminal."
 	case a.err != nil:
-		return "transform-fails", "The transform failed, so nothing was changed: " + a.err.Error()
-	case shown.right():
-		return "only-the-shown", "The path works for the example value but not for another value with the same schema. " +
-			"Compare the expected and the actual result for that value."
+		return "transform-fails", "The transform failed, so nothing was changed."
+	case worksForExample:
+		return "only-the-shown", fmt.Sprintf("The path works for the example value, but not for %v.", Value(a.tree))
 	case Equal(a.got, a.tree):
-		return "nothing-changed", "The value is unchanged. Check that the path visits the values to change."
+		return "nothing-changed", "The value is unchanged. Expected " + e.asked + "."
 	default:
 		return "other-result", "The result is incorrect. Expected " + e.asked + "."
 	}
@@ -229,9 +217,8 @@ func threesMistake(a edited) (code, why string) {
 	switch {
 	case strings.Contains(a.path, `PredEq("3")`):
 		return "three-in-quotes", `Your path matches the string "3". To match the number 3, remove the quotes.`
-	case Equal(a.got, a.tree) && strings.Contains(a.path, "Pred("):
-		return "three-is-int64", "No 3 was removed. Each stored number is an int64 in Go, but a comparison such as v == " +
-			"3 is true only if v is an int. Use PredEq(3), which matches the stored number 3."
+	case a.err == nil && Equal(a.got, a.tree) && a.uses("MapVals MapVals All Pred("):
+		return "three-is-int64", "No 3 was removed. The path must remove each element that Pred receives as int64(3)."
 	case a.made(append(threes, TermVal(nil))...):
 		return "nil-for-three", "Your path replaced each 3 with nil, so the lists still have the same length. Use None to " +
 			"remove an element."
@@ -239,10 +226,9 @@ func threesMistake(a edited) (code, why string) {
 		return "lists-removed", "Your path removed every list that contains a 3, along with its key. Selected tests the " +
 			"elements, but the path stays at the list, so None removes the whole list. Navigate to the elements instead."
 	case a.made(MapVals, MapVals, First, None), a.made(MapVals, MapVals, Last, None):
-		return "by-place", "Your path removes an element from each list by position, regardless of the element's value. " +
-			"Visit all elements, and use a filter to match only the 3s."
+		return "by-place", "Your path removed an element from one end of each list, but it must remove only the 3s."
 	case a.made(MapVals, MapVals, All, None):
-		return "all-removed", "Your path removed every element. Add a filter that matches only the 3s."
+		return "all-removed", "Your path removed every element, but it must remove only the 3s."
 	}
 	return "", ""
 }
@@ -250,34 +236,28 @@ func threesMistake(a edited) (code, why string) {
 func zMistake(a edited) (code, why string) {
 	list := Key("b0", "c1")
 	switch {
-	case grade.HasCode(a.err, "out-of-range"), a.made(list, Key(2), TermVal("z")):
-		return "counted-elements", "Your path uses a fixed index, which works only if the list has the same length as the " +
-			"list in the example. AfterElem visits the position after the last element, regardless of the list's length."
+	case grade.HasCode(a.err, "out-of-range"):
+		return "counted-elements", "Your path uses an index that the list does not have. It must work for any length."
 	case a.made(list, Last, TermVal("z")) && a.uses("Last"):
 		return "z-for-last", `"z" replaced the last element, because Last visits an existing element. AfterElem visits the ` +
 			"position after it."
 	case a.made(MapVals, Key("c1"), AfterElem, TermVal("z")):
 		return "every-c1", `"z" was appended at "c1" in every inner map. Append only to the list at Key("b0", "c1").`
 	case grade.Inspect(a.err, "schema-value").Value == `"z"`:
-		return "string-for-list", `Your path stops at the list, so it tries to replace the list with "z", which the ` +
-			"schema rejects. Navigate to the position after the last element. Error: " + a.err.Error()
-	case grade.Inspect(a.err, "schema-value").Value == `["z"]` && a.uses("c1"):
+		return "string-for-list", `Your path writes "z" in place of a collection, instead of as a new element of the list.`
+	case grade.Inspect(a.err, "schema-value").Value == `["z"]` && a.uses(`[Key("c1")`):
 		return "top-level-c1", `Your path uses "c1" as a key of the outer map. That key does not exist, so the transform ` +
-			`creates a list where the schema requires a map. The list that you want is in the map at "b0". ` +
-			"Error: " + a.err.Error()
+			`creates a list where the schema requires a map. The list that you want is in the map at "b0".`
 	case grade.HasCode(a.err, "wrong-type", "AfterElem"):
-		return "inside-the-elements", "AfterElem requires a list, but your path applies it to an element of a list. " +
-			"Navigate only as far as the list, and then use AfterElem. Error: " + a.err.Error()
+		return "inside-the-elements", "Your path applies AfterElem to a value that is not a list."
 	case grade.HasCode(a.err, "wrong-type", "NoneElem"):
-		return "list-is-no-set", "NoneElem adds an element to a set, but this value is a list. A list is ordered, so you " +
-			"add to one of its two ends. Use AfterElem to add after the last element. Error: " + a.err.Error()
+		return "list-is-no-set", `NoneElem adds an element to a set, but "z" must be appended to a list.`
 	case a.made(list, TermVal(L{"z"})):
-		return "list-replaced", `The list now contains only "z". Navigate to the position after its last element.`
+		return "list-replaced", `The list now contains only "z", but it must keep its elements.`
 	case a.made(list, AfterElem, TermVal(L{"z"})):
-		return "list-as-element", `Your path appended a nested list that contains "z". Pass the element itself to TermVal.`
+		return "list-as-element", `Your path appended the nested list ["z"], instead of the string "z".`
 	case a.made(list, BeforeElem, TermVal("z")):
-		return "at-the-front", `"z" was prepended instead of appended. Use AfterElem, which visits the position after ` +
-			"the last element."
+		return "at-the-front", `"z" was prepended instead of appended.`
 	}
 	return "", ""
 }
@@ -285,43 +265,36 @@ func zMistake(a edited) (code, why string) {
 func bangMistake(a edited) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	switch {
-	case grade.HasCode(a.err, "out-of-range"):
-		return "counted-in-each", "Your path uses the same index in every list, but the lists have different lengths. " +
-			"AfterElem visits the position after the last element, regardless of the list's length. Error: " + a.err.Error()
+	case grade.HasCode(a.err, "out-of-range"), a.uses("MapVals MapVals Key(2)"):
+		return "counted-in-each", "Your path uses a fixed index, but it must work for lists of any length."
 	case a.made(append(lists, BeforeElem, TermVal("!"))...):
-		return "bang-in-front", `"!" was prepended instead of appended. Use AfterElem, which visits the position ` +
-			"after the last element."
+		return "bang-in-front", `"!" was prepended instead of appended.`
 	case a.made(append(lists, AfterElem, TermVal(L{"!"}))...):
-		return "bang-in-a-list", `Your path appended the nested list ["!"] to each list, instead of the string "!". Pass ` +
-			"the element itself to TermVal."
+		return "bang-in-a-list", `Your path appended the nested list ["!"] to each list, instead of the string "!".`
 	case grade.HasCode(a.err, "wrong-type", "AfterElem") && grade.Inspect(a.err).Got == "Map":
-		return "maps-not-lists", "AfterElem was applied to a map. A single MapVals reaches only the inner maps, and the " +
-			"lists are one level deeper. Error: " + a.err.Error()
-	case grade.HasCode(a.err, "wrong-type", "AfterElem") && a.uses("All"):
-		return "elements-not-lists", "AfterElem requires a list, but your path applies it to an element of a list. The " +
-			"navigator All takes the path one level too deep. Error: " + a.err.Error()
+		return "maps-not-lists", "AfterElem was applied to a map. The lists are the values of the inner maps."
+	case grade.HasCode(a.err, "wrong-type", "AfterElem"):
+		return "elements-not-lists", "Your path applies AfterElem to a value that is not a list."
 	case a.made(append(lists, Last, TermVal("!"))...) && a.uses("Last"):
 		return "last-replaced", `"!" replaced the last element, because Last visits an existing element. AfterElem visits ` +
 			"the empty position after it."
 	case !Equal(a.got, a.tree) && a.made(append(lists, Selected(All), AfterElem, TermVal("!"))...):
 		return "empty-lists-skipped", `"!" was appended only to the lists that have elements. Empty lists must get it too.`
 	case a.made(append(lists, TermVal(L{"!"}))...):
-		return "lists-replaced", `Each list now contains only "!". Navigate to the position after the last element.`
+		return "lists-replaced", `Each list now contains only "!", but it must keep its elements.`
 	case a.made(append(lists, All, TermVal("!"))...):
-		return "elements-replaced", `Your path replaced every element with "!". Navigate to the position after the ` +
-			"last element instead."
+		return "elements-replaced", `Your path replaced every element with "!", instead of appending one "!" to each list.`
 	}
 	return "", ""
 }
 
 func b1Mistake(a edited) (code, why string) {
 	switch {
-	case a.made(MapVals, MapVals, Key("b1"), None) && strings.Contains(a.path, "MapVals MapVals"):
+	case a.uses(`[MapVals MapVals Key("b1")`):
 		return "below-the-lists", `Your path goes one level too deep and looks for "b1" inside the lists. The first ` +
 			"MapVals already reaches the inner maps, which contain that key."
 	case grade.HasCode(a.err, "navigator-as-value"):
-		return "none-is-no-value", "None is a terminal, not a value that you can write. Put it at the end of the path, " +
-			"without TermVal."
+		return "none-is-no-value", "A navigator or a terminal is part of a path, not a value that you can write."
 	case a.made(MapVals, Key("b1"), TermVal(nil)):
 		return "nil-at-b1", `The key "b1" was set to nil, even in maps that did not have that key. A map stores nil like ` +
 			"any other value. Use None to remove the key."
@@ -337,9 +310,8 @@ func b1Mistake(a edited) (code, why string) {
 	case a.made(Key("a0", "b1"), None) && strings.Contains(a.path, "a0"):
 		return "only-below-a0", `"b1" was removed only from the map at "a0", but other inner maps can contain it too. Use ` +
 			"MapVals to visit all of them."
-	case a.made(Key("b1"), None):
-		return "outer-b1", `The value is unchanged. The path looks for "b1" in the outer map, and removing a missing key ` +
-			"has no effect. Navigate to the inner maps first."
+	case a.made(Key("b1"), None) && a.uses(`[Key("b1")`):
+		return "outer-b1", `The path looks for "b1" in the outer map. Navigate to the inner maps first.`
 	}
 	return "", ""
 }

@@ -3,9 +3,10 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"sort"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -34,36 +35,46 @@ func Grade(t *grade.T) {
 		return
 	}
 	r := &report{t: t, users: users}
-	whole := r.writes()
+	r.writes()
 	stored := expected{map[string]Set{}, map[string]map[int]string{}}
 	for _, user := range []string{"ada", "bob"} {
 		elems, err := users.Select(ctx, Key(user, "followers"), All)
 		t.NoError("followers can be read", err)
 		stored.followers[user] = Set(elems)
-		m := r.followers(user, elems, e.followers[user])
-		if m.code == "" {
-			m = whole
-		}
-		r.equal("the followers of "+user, Set(elems), e.followers[user], nil, m)
+		r.equal("the followers of "+user, Set(elems), e.followers[user], nil, r.followers(user, elems))
 
 		entries, err := users.Select(ctx, Key(user, "posts"), All)
 		t.NoError("posts can be read", err)
 		posts := map[int]string{}
 		for _, entry := range entries {
-			posts[int(entry.([]any)[0].(int64))] = entry.([]any)[1].(string)
+			time, text, err := asPost(entry)
+			t.NoError("posts can be read", err)
+			posts[time] = text
 		}
 		stored.posts[user] = posts
-		r.equal("the posts of "+user, posts, e.posts[user], nil, whole)
+		r.equal("the posts of "+user, posts, e.posts[user], nil, mistake{})
 	}
 	// The paths are judged by what is there.
 	r.counts(stored)
 	r.posts(stored)
-	if r.first == "" {
+	if !r.failed {
 		r.followsSelf(events)
 	}
-	if r.first == "" {
+	if !r.failed {
 		t.Separately(readsLittle)
 	}
+}
+
+// asPost returns the key and the value of an entry of a user's posts.
+func asPost(entry any) (int, string, error) {
+	if pair, _ := entry.([]any); len(pair) == 2 {
+		time, isTime := pair[0].(int64)
+		text, isText := pair[1].(string)
+		if isTime && isText {
+			return int(time), text, nil
+		}
+	}
+	return 0, "", fmt.Errorf("the posts must map each timestamp to a text, but they contain %v", Value(entry))
 }
 
 // readsLittle measures the two paths on a user with many followers and posts.
@@ -113,7 +124,7 @@ func (r *report) followsSelf(events *Depot) {
 		r.t.NoError("records are processed", err)
 		got, err := r.users.Select(r.t.Context(), Key("zoe", "followers"), All)
 		r.equal("users can follow themselves", got, step.want, err, mistake{code: "self-ignored", why: fmt.Sprintf(
-			"After %v, the followers of zoe are wrong. The handlers must also work if *by is *user.", Value(step.event))})
+			"After %v, the followers of zoe are wrong.", Value(step.event))})
 	}
 	got, err := r.users.Select(r.t.Context(), PostsBefore("zoe", 1, 1)...)
 	r.equal("a user without followers has posts", got, L{""}, err, mistake{code: "post-missing", why: "zoe posted an " +
@@ -126,43 +137,32 @@ type mistake struct {
 	event         int64
 }
 
-// report gives each check the finding of its own mistake. Only the first can stand beside want and
-// got; the others say in words what came.
+// report gives each check the finding of its own mistake.
 type report struct {
-	t     *grade.T
-	users *PState
-	first string
+	t      *grade.T
+	users  *PState
+	failed bool
 }
 
-// diagnose makes a mistake the first, if it is.
-func (r *report) diagnose(m mistake) {
-	if r.first == "" {
-		r.first = m.code
-		r.t.DiagnoseAt(m.at, m.event, m.code, "%s", m.why)
-	}
-}
-
-func (r *report) equal(name string, got, want any, err error, m mistake) {
+// equal runs a check that compares got with want, and reports whether it has passed.
+func (r *report) equal(name string, got, want any, err error, m mistake) bool {
 	if err == nil && Equal(got, want) {
 		r.t.Check(name, func(k *grade.C) {})
-		return
+		return true
 	}
-	if m.code == "" {
-		m.code, m.why = "something-else", "The result is incorrect."
+	m.why = cmp.Or(m.why, "The result for "+name+" is incorrect.")
+	if m.code == "" && !r.failed {
+		m.code = "something-else"
 	}
 	if err != nil {
 		m.why += " Error: " + err.Error()
 	}
-	r.diagnose(m)
+	r.failed = true
 	r.t.Check(name, func(k *grade.C) {
-		switch {
-		case err != nil:
-			k.Fail(m.code, "%s", m.why)
-		case m.code != r.first:
-			k.Fail(m.code, "%s\nGot %v; expected %v.", m.why, Value(got), Value(want))
-		}
-		k.Equal(got, want, "%s", m.why)
+		k.FailAt(m.at, m.event, m.code, "%s", m.why)
+		k.Equal(got, want, "")
 	})
+	return false
 }
 
 // expected is what the users have after the events so far.
@@ -231,7 +231,7 @@ func (e expected) before(user string, time int) L {
 
 // explainEvent says what an event that fails means.
 func explainEvent(t *grade.T, event any, err error) {
-	if err == nil {
+	if _, isPost := event.(Post); isPost || err == nil {
 		return
 	}
 	var te *TopologyError
@@ -242,29 +242,22 @@ func explainEvent(t *grade.T, event any, err error) {
 	_, follow := event.(Follow)
 	switch e := grade.Inspect(err); {
 	case e.Name == "AfterElem" || follow && e.Got == "List":
-		t.Diagnose("set-is-no-list", "The followers are a set, but your path treats them as a list. Error: %s", text)
-	case e.Code == "wrong-type" && e.Got == "Set", follow && (e.Name == "Key" || e.Got == "Map"):
-		t.Diagnose("set-has-no-keys", "Your path looks up a key in the followers, but a set has elements, not keys. Error: %s",
-			text)
+		t.Diagnose("set-is-no-list", "The followers must be a set of strings, without any list. Error: %s", text)
+	case e.Name == "Key" && e.Got == "Set", follow && e.Got == "Map":
+		t.Diagnose("set-has-no-keys", "The followers must be a set, which has elements, not keys. Error: %s", text)
 	case !follow && e.Got == "nil":
-		t.Diagnose("nil-in-a-set", "Your path reaches the correct element, but replaces it with nil, which a set cannot "+
-			"contain. Error: %s", text)
+		t.Diagnose("nil-in-a-set", "An Unfollow must remove the follower from the set, but it failed. Error: %s", text)
 	}
 }
 
-// writes is the check of how much each write is of; it returns what is wrong with them.
-func (r *report) writes() mistake {
-	m := r.wholeWrite()
-	if m.code != "" {
-		r.diagnose(m)
-	}
+// writes checks that no write is of more than one element.
+func (r *report) writes() {
 	r.t.Check("each write touches only one element", func(k *grade.C) {
-		if m.code != "" && m.code != r.first {
-			k.Fail(m.code, "%s", m.why)
+		if m := r.wholeWrite(); m.code != "" {
+			r.failed = true
+			k.FailAt(m.at, m.event, m.code, "%s", m.why)
 		}
-		k.True(m.code == "", "%s", m.why)
 	})
-	return m
 }
 
 // wholeWrite is what it means that a write is of more than an element.
@@ -274,15 +267,14 @@ func (r *report) wholeWrite() mistake {
 	for _, w := range r.t.Writes("$$users") {
 		switch {
 		case len(w.Path) == 2 && w.Path[1] == "followers" && w.New == nil:
-			return mistake{"everyone-removed", "Your Unfollow handler removes all followers: it removes the set instead " +
-				"of one element.", w.At, w.Event}
+			return mistake{"everyone-removed", "A write removes the whole set of followers, not one element.", w.At, w.Event}
 		case len(w.Path) == 2 && w.Path[1] == "followers":
 			large, followers = w, true
 			plain = plain || keeps(w.Old, w.New)
 		case len(w.Path) == 2 && w.Path[1] == "posts":
 			large, posts = w, true
 		case len(w.Path) == 1 && w.New == nil:
-			return mistake{"user-removed", "Your Unfollow handler removes the user and all of their data.", w.At, w.Event}
+			return mistake{"user-removed", "A write removes the user and all of their data.", w.At, w.Event}
 		case len(w.Path) == 1:
 			large = w
 			followers = followers || grade.Field(w.New, "followers") != nil
@@ -290,22 +282,21 @@ func (r *report) wholeWrite() mistake {
 			plain = true
 		}
 	}
-	whole := fmt.Sprintf("The last such write stored %v.", Value(large.New))
+	whole := fmt.Sprintf("The last such write stored %v. Only a subindexed collection can be written one element at a "+
+		"time.", Value(large.New))
 	switch {
 	case followers && !plain:
-		return mistake{"followers-replaced", "In your code, each write replaces the whole set, so the set contains only " +
-			"the most recent follower.", large.At, large.Event}
+		return mistake{"followers-replaced", "Your topology writes the whole set of followers, instead of adding or " +
+			"removing one element of a subindexed set.", large.At, large.Event}
 	case followers && posts:
-		return mistake{"nothing-subindexed", "Nothing is subindexed, so each event reads and rewrites all of the user's " +
-			"data as a single value. " + whole, large.At, large.Event}
+		return mistake{"nothing-subindexed", "Your topology rewrites both of a user's collections in full. " + whole,
+			large.At, large.Event}
 	case followers:
-		return mistake{"followers-not-subindexed", "Posts are now written individually, but the set of followers is not " +
-			"subindexed. For each Follow record, the topology reads and rewrites the whole " +
-			"set. " + whole, large.At, large.Event}
+		return mistake{"followers-not-subindexed", "Your topology writes all of a user's followers as a single value. " +
+			whole, large.At, large.Event}
 	case posts:
-		return mistake{"posts-not-subindexed", "For each Post record, your topology reads and rewrites all of the user's " +
-			"posts, because they are stored as a single value. If you subindex the map of posts, each post is written " +
-			"separately. " + whole, large.At, large.Event}
+		return mistake{"posts-not-subindexed", "Your topology writes all of a user's posts as a single value. " + whole,
+			large.At, large.Event}
 	}
 	return mistake{}
 }
@@ -326,36 +317,41 @@ func keeps(old, now any) bool {
 }
 
 // followers recognises why a set of followers is another one.
-func (r *report) followers(user string, got []any, want Set) mistake {
-	left := len(got) > 0
-	for _, by := range got {
-		left = left && unfollowed(int(r.t.Seed()), user, by)
-	}
-	if left {
-		return mistake{code: "events-turned", why: "Your set contains only users who have unfollowed. A Follow record " +
-			"must add the follower, and an Unfollow record must remove the follower."}
-	}
-	written := false
+func (r *report) followers(user string, got []any) mistake {
+	home, written := grade.TaskOf(user, tasks), false
+	first := r.t.Records("*events")[0]
+	startsOnUser := Equal(first.Key, grade.Field(first.Value, "user"))
 	for _, w := range r.t.Writes("$$users") {
-		if len(w.Path) > 0 && grade.TaskOf(w.Path[0], tasks) != w.Task {
-			if w.Path[0] != "ada" && w.Path[0] != "bob" {
-				return mistake{"other-way-round", fmt.Sprintf("%v is stored as the user being followed, but is actually the "+
-					"follower. As a result, the data is also on the wrong task. In a Follow record, *by is the follower and *user "+
-					"is the user being followed.", w.Path[0]), w.At, w.Event}
-			}
-			return mistake{"on-another-task", fmt.Sprintf("The followers of %v are written on task %d, but clients read them "+
-				"from task %d. The depot is partitioned by user, so every event already starts on the correct task and needs no "+
-				"partitioner.", w.Path[0], w.Task, grade.TaskOf(w.Path[0], tasks)), w.At, w.Event}
+		ofFollowers := len(w.Path) > 1 && w.Path[1] == "followers" || grade.Field(w.New, "followers") != nil
+		if !ofFollowers || slices.Index(w.Path, any(user)) != 0 {
+			continue
 		}
-		written = written || len(w.Path) > 1 && w.Path[1] == "followers" || grade.Field(w.New, "followers") != nil
+		written = true
+		_, hopped := r.t.HopTo(w)
+		switch {
+		case w.Task == home:
+		case startsOnUser && !hopped:
+			return mistake{"other-way-round", fmt.Sprintf("A record for another user wrote to the followers of %s. In a "+
+				"record, By is the follower and User is the user being followed.", user), w.At, w.Event}
+		default:
+			return mistake{"on-another-task", fmt.Sprintf("The followers of %s were written on the wrong task. Clients "+
+				"read them from task %d.", user, home), w.At, w.Event}
+		}
+	}
+	left := 0
+	for _, by := range got {
+		if unfollowed(int(r.t.Seed()), user, by) {
+			left++
+		}
 	}
 	switch {
 	case !written:
-		return mistake{code: "nobody-added", why: "Your handler for Follow does not add any followers. To add an element " +
-			"to a set, use NoneElem followed by TermVal. SetElem visits only elements that are already in the set."}
-	case len(got) > len(want):
-		return mistake{code: "still-follows", why: `Users who have unfollowed are still in the set. SetElem("*by") ` +
-			"navigates to an element of a set, and None removes it."}
+		return mistake{code: "nobody-added", why: "No Follow record added a follower to this user's set."}
+	case left > 0 && left == len(got):
+		return mistake{code: "events-turned", why: "Your set contains only users who have unfollowed. A Follow record " +
+			"must add the follower, and an Unfollow record must remove the follower."}
+	case left > 0:
+		return mistake{code: "still-follows", why: "The set contains a user who has unfollowed."}
 	}
 	return mistake{}
 }
@@ -366,26 +362,26 @@ func (r *report) counts(e expected) {
 		got, err := r.users.Select(r.t.Context(), FollowerCount(user)...)
 		m := mistake{}
 		path := fmt.Sprint(FollowerCount(user))
-		elems := sortedElems(e.followers[user])
+		elems := e.followers[user]
 		switch {
 		case path == "[Stay]" || path == "[]":
 			m = mistake{code: "count-unanswered", why: "FollowerCount still returns Path(Stay)."}
 		case err != nil && errors.Is(err, ErrUnroutable):
 			m = mistake{code: "count-unroutable", why: "A client's path must start with Key, so that the client knows which " +
 				"task to read from."}
-		case grade.HasCode(err, "subindexed-value"), Equal(got, L{nil}):
-			m = mistake{code: "whole-set", why: "Your path stops at the set. The set may be huge, so do not select all of it. " +
-				"You need only its size. Use View, which calls a function on the set and navigates to the result."}
-		case len(got) == 0 && len(elems) == 0 && !strings.Contains(path, "All"):
+		case grade.HasCode(err, "subindexed-value"):
+			m = mistake{code: "whole-set", why: "Your path needs a whole subindexed collection, which may be huge. It must " +
+				"select only the size of the set of followers."}
+		case err != nil:
+		case len(got) == 0 && len(elems) == 0:
 			m = mistake{code: "must-for-nobody", why: "For a user with no followers, the path visits nothing, but the result " +
-				"must be 0. Use the navigator Key, which visits nil if the set is missing. ops.Count returns 0 for nil."}
-		case Equal(got, elems):
+				"must be 0."}
+		case Equal(Set(got), elems):
 			m = mistake{code: "followers-not-count", why: "Your path selects every follower, so the client would have to " +
 				"count them. The size is stored with the set, so View(ops.Count) takes only one read."}
 		case !strings.Contains(path, strconv.Quote(user)):
 			m = mistake{code: "another-user", why: "FollowerCount was called with " + strconv.Quote(user) + ", but it returned " +
-				"the path " + path +
-				". Use the Go parameter named user, without quotes."}
+				"the path " + path + ". The path must use the Go parameter named user."}
 		case Equal(got, L{len(e.posts[user])}) && strings.Contains(path, "posts"):
 			m = mistake{code: "posts-counted", why: "Your path counts the user's posts instead of the followers. Navigate to " +
 				`the field "followers".`}
@@ -393,22 +389,10 @@ func (r *report) counts(e expected) {
 			m = mistake{code: "fields-counted", why: "Your path counts the user's 2 fields, followers and posts. Navigate to " +
 				"the followers first."}
 		}
-		r.equal("FollowerCount for "+user, got, L{len(e.followers[user])}, err, m)
+		if !r.equal("FollowerCount for "+user, got, L{len(elems)}, err, m) {
+			return
+		}
 	}
-}
-
-// sortedElems are the elements of a set as a select visits them.
-func sortedElems(s Set) L {
-	var names []string
-	for _, v := range s {
-		names = append(names, v.(string))
-	}
-	sort.Strings(names)
-	out := L{}
-	for _, name := range names {
-		out = append(out, name)
-	}
-	return out
 }
 
 // question is one of PostsBefore.
@@ -431,7 +415,9 @@ func (r *report) posts(e expected) {
 			m = e.otherQuestion(q, got)
 		}
 		name := fmt.Sprintf("PostsBefore(%q, %d, %d)", q.user, q.time, q.n)
-		r.equal(name, got, all[max(0, len(all)-q.n):], err, m)
+		if !r.equal(name, got, all[max(0, len(all)-q.n):], err, m) {
+			return // m is about this question only
+		}
 	}
 }
 
@@ -444,8 +430,7 @@ func (e expected) otherQuestion(q question, got []any) mistake {
 	switch {
 	case len(got) == 0 || Equal(got, last(q.time, q.n)):
 	case Equal(got, last(q.time-1, q.n)):
-		return mistake{code: "one-earlier", why: "A post made just before the given time is missing. SortedMapRangeTo " +
-			"already excludes the time that you pass to it, so do not subtract anything from that time."}
+		return mistake{code: "one-earlier", why: "The post made just before the given time is missing."}
 	case fmt.Sprint(PostsBefore(q.user, q.time, 1)) == fmt.Sprint(PostsBefore(q.user, q.time, 2)) &&
 		strings.Contains(fmt.Sprint(PostsBefore(q.user, q.time, 1)), "Max"):
 		return mistake{code: "n-is-fixed", why: "The range has the same Max for every n. Use the parameter n as Max."}
@@ -474,13 +459,12 @@ func (r *report) postsMistake(e expected) mistake {
 		return mistake{code: "posts-unanswered", why: "PostsBefore still returns Path(Stay)."}
 	case err != nil && errors.Is(err, ErrUnroutable):
 		return mistake{code: "posts-unroutable", why: "A client's path must start with Key, so that the client knows which " +
-			"task to read from. If the path starts with the navigator Must, the client cannot determine the task."}
+			"task to read from."}
 	case grade.HasCode(err, "subindexed-value"), is(Stay):
-		return mistake{code: "whole-map", why: "Your path stops at the map of all posts. That map may be huge, so it " +
-			"should not be selected as a whole. Use a range navigator to select part of the map."}
+		return mistake{code: "whole-map", why: "Your path needs a whole collection, which may be huge. It must select " +
+			"only a range of the posts."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 4}), MapVals):
-		return mistake{code: "one-more", why: "Your path selects one post too many. The option Max sets the maximum number " +
-			"of entries in the range."}
+		return mistake{code: "one-more", why: "Your path selects one post too many."}
 	case is(last3):
 		return mistake{code: "range-is-a-map", why: "Your path selects a single map (with times as keys and texts as " +
 			"values), because a range navigator visits the whole range as one map. Add one more navigator to reach the map's " +
@@ -492,46 +476,37 @@ func (r *report) postsMistake(e expected) mistake {
 		return mistake{code: "times-not-texts", why: "Your path selects the times of the correct posts, because MapKeys " +
 			"visits keys. The text of each post is a value of the map, not a key."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 3, IncludeEnd: true}), MapVals):
-		return mistake{code: "end-included", why: "Your result includes the post made at exactly the given time. The " +
-			"end of a range is exclusive, unless you set IncludeEnd."}
+		return mistake{code: "end-included", why: "Your result must not include the post made at exactly the given time."}
 	case is(SortedMapRangeTo(70), MapVals), is(SortedMapRange(0, 70), MapVals):
 		return mistake{code: "no-limit", why: "Your path selects all posts before the given time, instead of only the " +
-			"last few. Set Max in the range's options."}
+			"last n."}
 	case is(SortedMapRangeFrom(70, RangeOptions{Max: 3}), MapVals):
 		return mistake{code: "after-not-before", why: "Your path selects posts made at or after the given time, but it " +
-			"must select posts made before that time. Use SortedMapRangeTo, which ends before the given key."}
+			"must select posts made before that time."}
 	case is(SortedMapRangeFromStart(3), MapVals) && strings.Contains(path, "FromStart"):
-		return mistake{code: "from-the-start", why: "Your path selects the user's earliest posts, regardless of the given " +
-			"time. SortedMapRangeFromStart takes entries from the start of the map and does not accept a key at which to stop."}
+		return mistake{code: "from-the-start", why: "Your path selects the user's earliest posts. " +
+			"SortedMapRangeFromStart takes entries from the start of a map."}
 	case is(SortedMapRange(0, 70, RangeOptions{Max: 3}), MapVals):
 		return mistake{code: "oldest-of-them", why: "Your path selects the oldest posts instead of the most recent ones " +
-			"before the given time. To take entries from the end of the range, use SortedMapRangeTo."}
+			"before the given time."}
 	case is(SortedMapRangeToEnd(3), MapVals):
 		return mistake{code: "newest-of-all", why: "Your path selects the user's latest posts, including those after " +
-			"the given time. Use SortedMapRangeTo, whose range ends before a given key."}
+			"the given time."}
 	case err == nil && strings.Contains(path, "SortedMapRange(67, 70"):
 		return mistake{code: "n-is-no-time", why: "Your range starts n time units before the given time, but n is a number " +
 			"of posts, not a duration. A time range can contain any number of posts. Use the option Max to limit the number " +
 			"of posts."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 3}), View(ops.MapVals)):
-		return mistake{code: "texts-in-a-list", why: "Your path selects all the texts as a single list. Use the navigator " +
-			"MapVals to visit each text separately."}
+		return mistake{code: "texts-in-a-list", why: "Your path selects the texts as a single list, not one by one."}
 	}
 	if err == nil && strings.Contains(path, "SortedMapRangeTo(") && !strings.Contains(path, "70") {
 		return mistake{code: "time-is-fixed", why: "PostsBefore was called with the time 70, but that time does not appear " +
-			"in the returned path " + path + ". Use the Go parameter named time."}
+			"in the returned path " + path + "."}
 	}
 	return mistake{}
 }
 
 var remedies = []grade.Advice{
-	{Code: "every-post-read", Text: "Use RangeOptions{Max: n} to limit the range itself to n entries."},
-	{Code: "set-is-no-list", Unless: "NoneElem", Text: "Use NoneElem to add an element to a set."},
-	{Code: "set-has-no-keys", Unless: "NoneElem", Text: "Use NoneElem for a new element and SetElem for an existing " +
-		"one."},
-	{Code: "nil-in-a-set", Text: "Use None to remove the element."},
-	{Code: "everyone-removed", Text: "Use SetElem to navigate to the follower that you want to remove."},
-	{Code: "user-removed", Text: "Navigate to the set of followers, and then to the follower that you want to remove."},
-	{Code: "followers-replaced", Unless: "NoneElem", Text: "Use NoneElem to add one element to the existing set."},
-	{Code: "other-way-round", Text: "Add *by to the followers of *user."},
+	{Code: "every-post-read", Text: "Limit the range itself to n entries."},
+	{Code: "nil-in-a-set", Unless: "None", Text: "The terminal None removes an element."},
 }

@@ -182,9 +182,7 @@ func (s *site) many() bool {
 	s.t.Check("each write stores only one price", func(k *grade.C) {
 		if large.Event != 0 {
 			k.FailAt(large.At, large.Event, "rewrites-all", "The results are correct, but to store one price, the topology "+
-				"read and rewrote the shop's entire price history (%d numbers). Which level of the schema can grow without "+
-				"bound?",
-				numbers(large.New))
+				"wrote a value with %d numbers. Which level of the schema can grow without bound?", numbers(large.New))
 		}
 	})
 	return large.Event == 0 && s.spread() && s.t.Shares(s.tasks, "$$prices")
@@ -299,7 +297,10 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
 		return err == nil && contains(vs, p.price)
 	}
-	before, on, after := has(p.day-1), has(p.day), has(p.day+1)
+	before, after := has(p.day-1), has(p.day+1)
+	found := has(day) // the trace follows the last select
+	early, missing := found && day < p.day, !found && contains(want, p.price)
+	oldIsBack := s.stops > 0 && s.t.Retried() && contains(got, p.price-50)
 	writes := s.t.Writes("$$prices")[s.written:]
 	at, event, task := "", int64(0), 0
 	for _, w := range writes {
@@ -319,50 +320,40 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case len(writes) == 0:
 		d("not-written", "nothing was written to $$prices.")
 	case event != 0:
-		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
-			"the task that the product hashes to.", task)
-	// This case is empty on purpose. The next two cases blame a retry, so they must not match if there was none.
-	case s.stops > 0 && !s.t.Retried():
-	case s.stops > 0 && !on && len(landed) > 1:
-		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+
-			"processed. The two records were in different partitions, and there is no ordering across partitions. If records "+
-			"must stay in order, the depot must put them in the same partition.")
-	case s.stops > 0 && !on:
-		d("old-price-again", "the old price is back. The record with the old price was retried after the correction had "+
-			"been processed. To keep the corrected price, the source must retry the failed record and all the records after "+
-			"it.")
-	case len(got) > 0 && numbers(got[0]) > 0 && !Equal(got[0], want) && !isNumber(got[0]):
-		d("map-for-price", "the path selects a collection instead of the price inside it.")
-	case before && on && after:
-		d("no-history", "clients get this price for earlier days too. Old prices must be kept, so store a separate price "+
-			"for each day on which the shop set a price.")
-	case before && day < p.day:
-		d("later-prices", "clients get this price for day %d, before the price takes effect. The path must visit the "+
-			"entries up to the given day.", day)
-	case before:
-		d("later-prices", "the prices for day %d are wrong. The path finds this price from an earlier day instead. It "+
-			"must visit the entries up to the given day.", day)
-	case !on && after:
-		d("day-itself", "clients get this price only from day %d onward, but they should already get it for day %d. By "+
-			"default, a range excludes its upper bound.", p.day+1, p.day)
-	case on && !after && p.day == 9 &&
-		slices.ContainsFunc(writes, func(w grade.Write) bool { return contains(w.Path, "9") }):
+		d("written-elsewhere", "the price was written on task %d. For a path that starts with the product, clients read "+
+			"from the task that the product hashes to.", task)
+	case missing && oldIsBack && len(landed) > 1:
+		d("no-order", "clients get the old price after a retry. The two records were in different partitions, and there "+
+			"is no ordering across partitions.")
+	case missing && oldIsBack:
+		d("old-price-again", "clients get the old price after a retry. The correction must be applied last, even if the "+
+			"record before it is retried.")
+	case s.stops > 0: // the path has passed the tests without a crash
+	case len(got) > 0 && numbers(got[0]) > 0 && !isNumber(got[0]):
+		d("map-for-price", "the path selects a collection for day %d. It must select each price as a number.", day)
+	case early:
+		d("no-history", "clients get this price for day %d, before the price takes effect.", day)
+	case missing && before:
+		d("later-prices", "clients do not get this price for day %d, although they get it before it takes effect.", day)
+	case missing && day == p.day && after:
+		d("day-itself", "clients do not get this price for day %d itself, although they get it for the next day.", day)
+	case missing && day == 10 && slices.ContainsFunc(writes, func(w grade.Write) bool { return contains(w.Path, "9") }):
 		d("days-as-strings", `clients do not get this price for day 10. The day is stored as the string "9", and strings `+
 			`are sorted character by character, so "10" precedes "9".`)
-	case on && !after:
-		d("only-that-day", "clients get this price only for day %d. A price applies until the next one takes effect, so "+
-			"select the last entry up to the given day.", p.day)
+	case missing && day > p.day:
+		d("only-that-day", "clients do not get this price for day %d. A price applies until the next one takes effect.",
+			day)
 	case len(got) > len(want):
-		d("older-prices-too", "a query for day %d returns every price up to that day. It must return only the latest of "+
-			"those prices for each shop. A range has an option that limits the number of entries.", day)
+		d("older-prices-too", "a query for day %d returns too many values. It must return only the price that is in "+
+			"effect in each shop.", day)
+	case len(got) == 0: // the cases below are about a result that has only some shops
 	case len(got) < len(want) && s.shopBelowDay(p):
-		d("day-before-shop", "a query for day %d is missing a shop's price. Your schema nests shops inside days, so the "+
-			"path picks the same day for all shops. A shop that did not set a price on that day is left out.", day)
+		d("day-before-shop", "a query for day %d is missing a shop's price. Your topology nests shops inside days, but "+
+			"the day of the price in effect differs from shop to shop.", day)
 	case len(got) < len(want) && !slices.ContainsFunc(writes, func(w grade.Write) bool {
 		return strings.Contains(fmt.Sprint(w.Path, w.New), p.shop)
 	}):
-		d("shops-mixed", "a query for day %d is missing a shop's price. No write includes the shop, so different shops "+
-			"overwrite the same location. The schema needs a level for the shop.", day)
+		d("shops-mixed", "a query for day %d is missing a shop's price. No write includes the name %q.", day, p.shop)
 	}
 }
 
@@ -394,8 +385,7 @@ func isNumber(v any) bool {
 
 // explain diagnoses the errors that are common in this exercise.
 func (s *site) explain(err error) {
-	const mismatch = "The data does not match the schema. Days and prices are integers, and the keys of a path must " +
-		"be in the same order as the levels of the schema."
+	const mismatch = "The data does not match the schema."
 	for _, e := range []struct{ cause, code, text string }{
 		{"no-module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Prices".`},
@@ -405,8 +395,7 @@ func (s *site) explain(err error) {
 		{"schema-value", "schema-refuses", mismatch},
 		{"schema-key", "schema-refuses", mismatch},
 		{"schema-field", "schema-refuses", mismatch},
-		{"subindexed-value", "whole-range", "Your path stops at a subindexed collection, which may be huge and " +
-			"cannot be selected as a whole."},
+		{"subindexed-value", "whole-range", "A subindexed collection may be huge, so it cannot be read as a whole."},
 		{"unroutable", "no-task", "A client's path must start with Key, so that the client knows which " +
 			"task to read from."},
 	} {
@@ -432,12 +421,7 @@ func manyProducts(t *grade.T) {
 
 var remedies = []grade.Advice{
 	{Code: "rewrites-all", Text: "Subindex that level."},
-	{Code: "global-depot", Text: "Give the depot a partitioning key that keeps those records in one partition."},
-	{Code: "old-price-again", Text: "Set the source's Retry option."},
-	{Code: "map-for-price", Text: "Add one more navigator."},
-	{Code: "later-prices", Guess: true, Text: "Check whether it starts at that day instead."},
-	{Code: "day-itself", Text: "Set the range option that makes the upper bound inclusive."},
+	{Code: "global-depot", Text: "Remove the Global option."},
 	{Code: "days-as-strings", Text: "Store days as integers."},
 	{Code: "day-before-shop", Text: "Nest days inside shops, so that the path can pick the latest day for each shop."},
-	{Code: "whole-range", Text: "Navigate to the last entry up to the given day, and then to its price."},
 }
