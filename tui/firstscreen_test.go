@@ -61,7 +61,7 @@ func TestFirstScreenOfWrongAnswers(t *testing.T) {
 	box := layout(80, 24, arrangement{focus: pane.Verdict, promptRows: 1}).panes[0].inner()
 	box.h-- // the last row has the keys
 	verdicts := answertest.Open(t)
-	var answers, differences, statements, both share
+	var answers, differences, statements, both, advice share
 	for _, e := range exercises.All().Exercises {
 		if e.Dir[:2] > lastChapter {
 			continue
@@ -80,15 +80,22 @@ func TestFirstScreenOfWrongAnswers(t *testing.T) {
 			statements.add(statement > 0, statement <= box.h)
 			both.add(difference > 0 && statement > 0, fits)
 			answers.add(true, fits)
+			_, rest := traceview.FirstSentence(c.Finding)
+			start := strings.Join(strings.Fields(brief.Prefix(rest, box.w/2)), "")
+			screen := strings.Join(strings.Fields(strings.Join(rows[:min(len(rows), box.h)], "")), "")
+			advice.add(rest != "" && c.Trace != nil, strings.Contains(screen, start))
 			if !fits {
 				t.Logf("%s/%s needs %d rows", e.ID, w.Name, max(difference, statement))
 			}
 		}
 	}
-	t.Logf("visible in %d rows: differences %v, statements %v, both %v, all answers %v",
-		box.h, differences, statements, both, answers)
+	t.Logf("visible in %d rows: differences %v, statements %v, both %v, all answers %v, advice %v",
+		box.h, differences, statements, both, answers, advice)
 	if both.of == 0 || 100*both.n < targetPercent*both.of {
 		t.Errorf("both are visible in %v verdicts", both)
+	}
+	if 100*advice.n < targetPercent*advice.of {
+		t.Errorf("the advice starts on the first screen in %v verdicts", advice)
 	}
 }
 

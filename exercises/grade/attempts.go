@@ -56,7 +56,7 @@ func (t *T) Reran() bool {
 // Failing reports whether a record or microbatch has failed in the learner's code, and has not succeeded since. In that
 // case, the topology's error is prepended to the message of the next check that fails.
 func (t *T) Failing() bool {
-	_, why := t.unresolvedFailure()
+	_, why := unresolvedFailure(t.recorded())
 	return why != ""
 }
 

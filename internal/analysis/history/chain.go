@@ -48,7 +48,9 @@ type chain struct {
 	relevance map[*journal.Entry]float64
 	// diverted has the entries that kept a record from writing.
 	diverted map[*journal.Entry]bool
-	remarks  map[*journal.Entry]remark
+	// ended has the last entries of records that lack a write or an ack.
+	ended   map[*journal.Entry]bool
+	remarks map[*journal.Entry]remark
 	// tasks has the number of tasks of each module.
 	tasks map[string]int
 	// attempts has, for each trail of a record, all trails of equal records through the same source, in order.
@@ -175,6 +177,7 @@ func (c *chain) followEnd(entries []*journal.Entry, missing string, relevance fl
 	}
 	end := entries[len(entries)-1]
 	if c.relevance[end] == 0 && end.Kind != journal.Stop && end.Kind != journal.Error && end.Kind != journal.Row {
+		c.ended[end] = true
 		c.follow(end, relevance)
 		c.mark(end, relevance, remark{"the record ended here, with no " + missing, "", note})
 	}

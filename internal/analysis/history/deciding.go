@@ -30,7 +30,8 @@ func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
 	}
 	candidates := lists.Filter(failing, func(e *journal.Entry) bool {
 		computes := t.isOfQuery(e) && e.Kind == journal.Bind && t.decides(e)
-		return slices.Contains(ends, e.Kind) || e.Why == "Emit" || t.diverted[e] || computes
+		isEnd := slices.Contains(ends, e.Kind) || e.Why == "Emit" || t.ended[e]
+		return isEnd || t.diverted[e] || computes
 	})
 	if len(candidates) == 0 {
 		return cmp.Or(failing...)
@@ -106,6 +107,8 @@ func (t *tracer) reasonFor(e *journal.Entry) string {
 		return "This statement last wrote the value"
 	case isWrongValue:
 		return "This statement wrote to the value"
+	case t.ended[e]:
+		return "This is the last statement that the record ran"
 	case e.Kind == journal.Stop:
 		return "This statement emitted nothing"
 	case e.Kind == journal.Unchanged:

@@ -80,7 +80,7 @@ func (x *Index) Explain(code *Code, q Question) Explanation {
 		Index: x, Question: q, relevance: map[*journal.Entry]float64{}, diverted: map[*journal.Entry]bool{},
 		remarks: map[*journal.Entry]remark{}, attempts: map[*trail][]*trail{},
 		tasks: map[string]int{}, withPaths: map[*journal.Entry]*journal.Entry{}, source: parse(q.Sources),
-		skipped: map[*journal.Entry]string{}, work: baseWork + workPerEntry*int(q.Until),
+		skipped: map[*journal.Entry]string{}, ended: map[*journal.Entry]bool{}, work: baseWork + workPerEntry*int(q.Until),
 	}
 	if len(x.entries) >= journal.DefaultLimit || !code.covers(q.Until) {
 		return Explanation{chain: c}

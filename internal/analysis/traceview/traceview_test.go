@@ -96,15 +96,17 @@ func TestDeadEndIsUnderlinedOnlyInALiteralPath(t *testing.T) {
 func TestDecidingStatementKeepsItsPlaceAndItsAttempt(t *testing.T) {
 	trace := traceview.Trace{
 		{Text: "attempt 1"}, {At: "main.go:1", Code: "a()", Text: "1", Depth: 1},
-		{Text: "attempt 2"}, {At: "main.go:2", Code: "b(f)", Text: "2", Depth: 1, Deciding: true},
+		{Text: "attempt 2"}, {At: "main.go:2", Code: "b(f)", Text: "2", Depth: 1, Deciding: true, Reason: "It wrote"},
 		{At: "main.go:9", Code: "n++", Text: "3", Depth: 2}, {Text: "… 12 lines omitted", Depth: 3},
 		{At: "main.go:3", Code: "c()", Text: "4", Depth: 1}, {Text: "a query"},
 	}
-	const want = `  2 │ b(f)
+	const want = `It wrote:
+  2 │ b(f)
     ╰ 2
       context: attempt 2
   9     n++   3
           … 12 lines omitted
+Fix it.
 
 Trace:
     attempt 1
@@ -114,7 +116,7 @@ Trace:
   3   c()   4
     a query`
 	before := slices.Clone(trace)
-	if got := strings.Join(trace.Rows(60), "\n"); got != want || !slices.Equal(trace, before) {
+	if got := strings.Join(trace.Rows(60, "Fix it."), "\n"); got != want || !slices.Equal(trace, before) {
 		t.Errorf("got\n%s", got)
 	}
 }

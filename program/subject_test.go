@@ -1,0 +1,112 @@
+package program_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+func verdictOn(t *testing.T, e *exercises.Exercise, replace ...string) *exercises.Verdict {
+	t.Helper()
+	v, err := grader(t).Grade(t.Context(), e, []byte(variant{exercise: e.ID, replace: replace}.text(t)), patient)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v
+}
+
+func TestFailedCheckHasOneSubject(t *testing.T) {
+	t.Parallel()
+	const countK2 = `LocalTransform("$$counts", Key("*k2"), NilToVal(0), Term(ops.Inc)),`
+	cases := []struct {
+		name, id       string
+		replace        []string
+		want, unwanted string
+	}{{
+		"a read on the wrong task", "partition-in-depot", []string{
+			`HashPartition("*k2"),`, `LocalSelect("$$counts", Key("*k2"), NilToVal(0)).Out("*old"), HashPartition("*k2"),`,
+			countK2, `LocalTransform("$$counts", Key("*k2"), TermVal(ops.Inc("*old"))),`,
+		}, `looks for the key "b"`, `the key "carol"`,
+	}, {
+		"no record has the key", "countries", []string{`Key("*country"), NilToVal`, `Key("*customer"), NilToVal`,
+			`Key("*customer"))`, `Key("*customer"), View(ops.Str, "?"))`},
+		`records that do not contain "NO"`, "shown before the trace",
+	}, {
+		"a tick has rows for many keys", "parking",
+		[]string{`LocalTransform("$$fines", Key("*car"), NilToVal(0), Term(ops.Inc)),`, ""},
+		`$$until["car 0"]: removed`, `$$until["van 0"]`,
+	}, {
+		"no evidence against the write", "exactly-once", []string{"NilToVal(0)", "NilToVal(1)"},
+		"This statement last wrote the value:", "(marked)",
+	}, {
+		"a field has the name of its variable", "mend-the-counts",
+		[]string{`AckReturn("*count")`, `AckReturn(M{"count": "*count"})`}, "set the ack return", "literal string",
+	}}
+	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
+		t.Run(c.name, func(t *testing.T) {
+			v := verdictOn(t, exercise(t, c.id), c.replace...)
+			failed, faults := failedCheck(v), faultsOfVerdict(v)
+			text := strings.Join(traceview.Spoken(stepsOf(failed), failed.Finding), "\n")
+			if !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) || faults != nil {
+				t.Errorf("want %q without %q, got %q in\n%s", c.want, c.unwanted, faults, text)
+			}
+		})
+	}
+}
+
+// withGrader returns an exercise whose grader appends one record, reads its count into got, and then runs body.
+func withGrader(t *testing.T, body string) *exercises.Exercise {
+	e := *exercise(t, "mend-the-counts")
+	e.Grader = []byte(`package main
+import (
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+func Grade(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("it launches", c.Launch(t.Context(), StreamModule, Launch{Tasks: 1}))
+	c.Depot("StreamModule", "*depot").Append(t.Context(), Item{"a", "b"})
+	got, _ := c.PState("StreamModule", "$$counts").SelectOne(t.Context(), Key("a"))
+	` + body + "\n}")
+	return &e
+}
+
+func TestAdviceDoesNotRepeatTheStatement(t *testing.T) {
+	t.Parallel()
+	for advice, isShown := range map[string]bool{
+		"Use NilToVal(0),  Term(ops.Inc).": false, "Use Term(...).": false,
+		"Use NilToVal(1), Term(ops.Inc).": true, "Remove NilToVal(0).": true,
+	} {
+		failed := failedCheck(verdictOn(t, withGrader(t, `t.Advise(grade.Advice{Code: "low", Text: "`+advice+`"})
+			t.Diagnose("low", "The count is low.")
+			t.Check("the count", func(k *grade.C) { k.Equal(got, 2, "") })`)))
+		statement, _ := decidingStep(stepsOf(failed))
+		if failed.Code != "low" || strings.Contains(failed.Finding, advice) != isShown {
+			t.Errorf("%s: got %q", advice, failed.Finding)
+		}
+		if recommends("It is low. "+advice, statement.Source) == isShown {
+			t.Errorf("the test of mutants misjudges %q", advice)
+		}
+	}
+}
+
+func TestFailedCheckSurvivesPanicOfGrader(t *testing.T) {
+	t.Parallel()
+	const inCheck = `t.Check("the count", func(k *grade.C) { k.Equal(got, 2, "It is low."); _ = got.(string) })`
+	for body, want := range map[string]grade.Status{
+		inCheck: grade.NotYet,
+		"t.Separately(func(t *grade.T) {" + inCheck + "})":                                   grade.NotYet,
+		`t.Check("the count", func(k *grade.C) { k.Equal(got, 2, "It is low.") }); panic(1)`: grade.NotYet,
+		strings.Replace(inCheck, "2", "1", 1):                                                grade.CouldNotJudge,
+	} {
+		v := verdictOn(t, withGrader(t, body))
+		hasCheck := failedCheck(v).Finding == "It is low."
+		if v.Status != want || hasCheck != (want == grade.NotYet) || len(faultsOfVerdict(v)) != 1 {
+			t.Errorf("%s: got %+v, want the status %s", body, v.Result, want)
+		}
+	}
+}
