@@ -3,9 +3,11 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // notDropped is the message for a learner whose counts are wrong only when a microbatch is retried.
@@ -21,20 +23,68 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	}
 }
 
-// invokedInside detects an Invoke that is wrongly nested in another Invoke. A correct Invoke hops to each task at most
-// once per microbatch.
-//
-// The results identify the first hop beyond that limit, or are zero if there is none. Only hops after the event "since"
-// are counted.
-func invokedInside(t *grade.T, since int64, microbatches int) (at string, event int64) {
-	times := map[string]int{}
-	for _, h := range t.Hops() {
-		if h.Event <= since || !strings.HasPrefix(h.Why, "records of") {
-			continue
-		}
-		if times[h.At]++; times[h.At] > tasks*microbatches {
-			return h.At, h.Event
+// writesToKey returns the writes to a top-level key of a PState that follow the event "since".
+func writesToKey(t *grade.T, pstate string, key any, since int64) (out []grade.Write) {
+	for _, w := range t.Writes(pstate) {
+		if w.Event > since && len(w.Path) > 0 && Equal(w.Path[0], key) {
+			out = append(out, w)
 		}
 	}
-	return "", 0
+	return out
+}
+
+// diagnoseWrongTask reports whether a key was written on another task than the one from which the grader has read it.
+// The function "code" names the finding after the hop that led to the write. That hop is zero if there was none.
+func diagnoseWrongTask(t *grade.T, pstate string, key any, since int64, code func(grade.Hop) string) bool {
+	home := grade.TaskOf(key, tasks)
+	for _, r := range t.Reads(pstate) {
+		if r.Path == fmt.Sprintf("Key(%#v)", key) {
+			home = r.Task // differs from the hash if the PState is Global or has a key partitioner
+		}
+	}
+	for _, w := range writesToKey(t, pstate, key, since) {
+		if w.Task != home {
+			hop, _ := t.HopTo(w)
+			t.DiagnoseAt(w.At, w.Event, code(hop), "Clients read %s[%#v] from task %d, but your code wrote that key on "+
+				"another task.", pstate, key, home)
+			return true
+		}
+	}
+	return false
+}
+
+// isInvokeHop reports whether an Invoke made the hop, to reach the records of its microbatch.
+func isInvokeHop(h grade.Hop) bool { return strings.HasPrefix(h.Why, "records of") }
+
+// hopsBeforeInvoke reports whether a partitioner ran between the event "since" and the next Invoke.
+func hopsBeforeInvoke(t *grade.T, since int64) bool {
+	partitioned := false
+	for _, h := range t.Hops() {
+		if h.Event <= since {
+			continue
+		}
+		if isInvokeHop(h) {
+			return partitioned
+		}
+		partitioned = partitioned || strings.HasSuffix(h.Why, "Partition")
+	}
+	return false
+}
+
+// diagnoseNestedInvoke reports whether an Invoke has run on several tasks after the event "since". A correct Invoke
+// runs on one task, and emits on all.
+func diagnoseNestedInvoke(t *grade.T, since int64) bool {
+	from := map[string]int{}
+	for _, h := range t.Hops() {
+		if h.Event <= since || !isInvokeHop(h) {
+			continue
+		}
+		if task, seen := from[h.At]; seen && task != h.From {
+			t.DiagnoseAt(h.At, h.Event, "invoked-inside", "An Invoke ran more than once in a microbatch, and emitted all "+
+				"the records each time.")
+			return true
+		}
+		from[h.At] = h.From
+	}
+	return false
 }

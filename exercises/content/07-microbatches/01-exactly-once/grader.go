@@ -3,9 +3,9 @@
 package main
 
 import (
+	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -76,7 +76,6 @@ type radio struct {
 	c      *Cluster
 	want   map[string]map[string]int // the expected counts, by PState and key
 	all    int
-	loads  int // how often play() has been called
 	failed bool
 	// The "repeated" flag is set if the module has already passed on another cluster. If a count is wrong now, the
 	// module probably carried state over from that cluster in Go variables.
@@ -101,7 +100,6 @@ func (r *radio) batched() bool {
 
 // play appends the given Play records in one microbatch, and checks the counts.
 func (r *radio) play(ps ...Play) {
-	r.loads++
 	r.t.Together(r.c, Plays, func() {
 		for _, p := range ps {
 			r.want["$$songs"][p.Song]++
@@ -137,11 +135,10 @@ func (r *radio) look(stopped bool) {
 			n, _ := got.(int64)
 			switch {
 			case stopped:
-				r.afterStop(int(n) > want)
+				r.afterStop(pstate, key, int(n) > want)
 			case r.repeated:
-				r.t.Diagnose("stays-in-go", "The song %q was played once on a new cluster, but one of the counts is %v. The "+
-					"grader first ran your module on another cluster, where all counts were correct. A new cluster starts with "+
-					"empty PStates, but Go variables keep their values.", plays[0].Song, got)
+				r.t.Diagnose("stays-in-go", "After one play on a new cluster, %s[%q] is %v. The counts were correct on an "+
+					"earlier cluster.", pstate, key, Value(got))
 			default:
 				r.miscounted(pstate, key, int(n), want)
 			}
@@ -166,8 +163,8 @@ func (r *radio) kind() {
 		code, text = "renamed", "The microbatch topology must still be named count. A topology is identified by its name: "+
 			"clients use the name to wait for the topology, and a module update uses the name to find the topology's PStates."
 	case r.batched() && !(songs && listeners):
-		code, text = "half-a-stream", "A stream topology still maintains one of the two counts. If a machine crashes after "+
-			"the count is committed but before the record is acknowledged, the play is counted again."
+		code, text = "half-a-stream", "A stream topology still maintains a count. If a machine crashes after the count "+
+			"is committed but before the record is acknowledged, the play can be counted again."
 	default:
 		return
 	}
@@ -175,9 +172,8 @@ func (r *radio) kind() {
 	r.t.Check("the microbatch topology named count maintains both counts", func(k *grade.C) { k.Fail(code, "%s", text) })
 }
 
-// afterStop explains a count that is wrong only when a fault is injected. The argument is true if the count is too
-// high.
-func (r *radio) afterStop(more bool) {
+// afterStop explains a count that is wrong when a fault is injected. "more" is true if the count is too high.
+func (r *radio) afterStop(pstate, key string, more bool) {
 	switch {
 	case r.t.Reran() && more && !r.batched():
 		r.t.Diagnose("still-a-stream", "A play was counted twice, because the topology named count is still a stream "+
@@ -186,125 +182,59 @@ func (r *radio) afterStop(more bool) {
 		r.t.Diagnose("not-dropped", "%s", notDropped)
 	case r.batched(), more && !r.t.Retried():
 	case more:
-		r.t.Diagnose("counted-again", "A play was counted twice after a fault interrupted it between two of its events. "+
-			"The first event was already committed, and the retry started from the beginning. In a stream topology, no "+
-			"statement order or retry mode keeps both counts exact.")
+		r.t.Diagnose("counted-again", "%s[%q] is too high after a play was retried. A stream topology retries from the "+
+			"beginning, and does not roll back the events that it has committed.", pstate, key)
 	default:
-		retry := "The record was not retried."
-		if r.t.Retried() {
-			retry = "The record was retried, but the retry did not complete the count."
-		}
-		r.t.Diagnose("dropped", "A play is missing from a count after a fault interrupted it between two of its events. %s "+
-			"A stream topology commits each event separately.", retry)
+		r.t.Diagnose("dropped", "%s[%q] is too low after a fault. A stream topology commits each event separately.",
+			pstate, key)
 	}
 }
 
 // miscounted diagnoses a play count that is wrong although no fault was injected.
 func (r *radio) miscounted(pstate, key string, got, want int) {
-	if r.t.DiagnoseSign() {
+	if r.t.DiagnoseSign() || diagnoseWrongTask(r.t, pstate, key, 0, func(h grade.Hop) string {
+		return r.strayed(pstate, h)
+	}) {
 		return
 	}
-	var ws []grade.Write // the writes to this key
-	for _, w := range r.t.Writes(pstate) {
-		if len(w.Path) > 0 && Equal(w.Path[0], key) {
-			ws = append(ws, w)
-		}
-	}
-	for _, w := range ws {
-		if w.Task != grade.TaskOf(key, tasks) {
-			r.strayed(pstate, key, w)
-			return
-		}
-	}
-	if len(ws) == 0 {
-		r.t.Diagnose("not-counted", "No count for %q was written to %s.", key, pstate)
+	if got > want && diagnoseNestedInvoke(r.t, 0) {
 		return
 	}
-	if at, event := invokedInside(r.t, 0, r.loads); event > 0 {
-		r.t.DiagnoseAt(at, event, "invoked-inside", "The count for %[2]q in %[3]s should be %[1]d, but it is %[4]d. "+
-			"This Invoke runs more than once per microbatch, and emits all the plays each time. Invoke the microbatch "+
-			"only once.",
-			want, key, pstate, got)
-		return
-	}
+	ws := writesToKey(r.t, pstate, key, 0)
 	for _, w := range ws {
 		before, _ := w.Old.(int64)
 		after, _ := w.New.(int64)
-		if got < want && before > 1 && after <= before {
-			r.t.DiagnoseAt(w.At, w.Event, "replaced", "The count for %q was %d in %s, but your code overwrote that count with "+
-				"%d when more plays arrived.", key, before, pstate,
-				after)
-			return
-		}
-		if got < want && w.Old != nil && after <= before || got == 1 {
-			r.t.DiagnoseAt(w.At, w.Event, "not-added-up", "Expected %d plays of %q, but %s has %d. A write did not increase "+
-				"the count.", want, key, pstate, got)
+		if got < want && before > 1 && after < before {
+			r.t.DiagnoseAt(w.At, w.Event, "replaced", "A write lowered %s[%q] from %d to %d. New plays must add to the "+
+				"count.", pstate, key, before, after)
 			return
 		}
 	}
-	first, _ := ws[0].New.(int64)
+	fact := fmt.Sprintf("%s[%q] must be the number of plays, which is %d.", pstate, key, want)
 	switch {
-	case len(ws) == want && first != 1:
-		r.t.DiagnoseAt(ws[0].At, ws[0].Event, "another-step", "After the first play of %q, its count in %s is %d instead "+
-			"of 1. Each play must add 1: NilToVal(0), Term(ops.Inc).", key, pstate, first)
-	case r.onceForEachPair():
-		r.t.Diagnose("same-play-again", "Bob played Waterloo twice, but only one of those plays was counted. You cannot "+
-			"detect a retry from a record's content, because two separate plays can be identical. A microbatch topology "+
-			"already tracks which records it has processed.")
+	case len(ws) == 0:
+		r.t.Diagnose("not-counted", "No count for %q was written to %s.", key, pstate)
+	case got == 1:
+		r.t.Diagnose("not-added-up", "%s", fact)
+	case len(ws) == want && !Equal(ws[0].New, 1):
+		r.t.Diagnose("another-step", "%s The first write set it to %v.", fact, Value(ws[0].New))
+	case key == "Waterloo" && got == 2:
+		r.t.Diagnose("same-play-again", "%s", fact)
 	}
 }
 
-// onceForEachPair reports whether each song's count equals its number of distinct listeners.
-func (r *radio) onceForEachPair() bool {
-	pairs := map[Play]bool{}
-	want := map[string]int{}
-	for _, p := range plays {
-		if !pairs[p] {
-			want[p.Song]++
-		}
-		pairs[p] = true
+// strayed returns the code for a count that was written on the wrong task, after the given hop.
+func (r *radio) strayed(pstate string, hop grade.Hop) string {
+	bySong := slices.ContainsFunc(plays, func(p Play) bool { return Equal(hop.Key, p.Song) })
+	switch {
+	case pstate == "$$listeners" && bySong:
+		return "listener-elsewhere"
+	case isInvokeHop(hop) && hopsBeforeInvoke(r.t, 0):
+		return "hop-before-invoke"
+	case isInvokeHop(hop) || hop.Event == 0:
+		return "where-they-landed"
 	}
-	for _, song := range slices.Sorted(maps.Keys(want)) {
-		n := want[song]
-		got, err := r.c.PState("Plays", "$$songs").SelectOne(r.t.Context(), Key(song))
-		if err != nil || !Equal(got, n) {
-			return false
-		}
-	}
-	return true
-}
-
-// strayed diagnoses the write w, which stored a count on the wrong task.
-func (r *radio) strayed(pstate, key string, w grade.Write) {
-	var invoke grade.Bind
-	for _, b := range r.t.Binds() {
-		if invoke.Event == 0 && b.Names[0][:1] == "*" {
-			invoke = b
-		}
-	}
-	for _, h := range r.t.Hops() {
-		if h.Event < invoke.Event && h.At != invoke.At {
-			r.t.DiagnoseAt(h.At, h.Event, "hop-before-invoke", "Your code counts the key %q on task %d, but clients read the "+
-				"count from another task. The partitioner before Invoke has no effect, because Invoke always emits each record "+
-				"on the task that stores the record.", key, w.Task)
-			return
-		}
-	}
-	hop, _ := r.t.HopTo(w)
-	if pstate == "$$listeners" && slices.ContainsFunc(plays, func(p Play) bool { return Equal(hop.Key, p.Song) }) {
-		r.t.DiagnoseAt(w.At, w.Event, "listener-elsewhere", "Your code counts the listener %q on task %d, which is the "+
-			"song's task. But clients read this count from the listener's task.", key, w.Task)
-		return
-	}
-	if hop.Event > 0 && !strings.HasPrefix(hop.Why, "records of") {
-		r.t.DiagnoseAt(w.At, w.Event, "on-another-task", "Your code counts the key %q on task %d, after %s. But clients "+
-			"read this count from task %d, the task for the key.", key, w.Task, hop.Why, grade.TaskOf(key, tasks))
-		return
-	}
-	r.t.DiagnoseAt(w.At, w.Event, "where-they-landed", "Your code counts the key %q on task %d, where the record was "+
-		"appended. But clients read each count from the task for its key. A microbatch topology needs partitioners just "+
-		"as a stream topology does, so keep both partitioners.",
-		key, w.Task)
+	return "on-another-task"
 }
 
 // The "refused" method explains to the learner why the module failed to launch.
@@ -314,16 +244,14 @@ func (r *radio) refused(err error) {
 		r.t.Diagnose("bound-to-a-record", "A microbatch source runs once per microbatch, so it binds the whole set of "+
 			`records instead of one play.`)
 	case grade.HasCode(err, "too-many-outputs", "%plays"):
-		r.t.Diagnose("two-outs", "Invoke emits one value per play, but Out lists two variables.")
+		r.t.Diagnose("two-outs", "Invoke emits one value per play, but Out lists more than one variable.")
 	case grade.HasCode(err, "ack-outside-stream"):
 		r.t.Diagnose("answers-nobody", "A microbatch topology cannot use AckReturn. The append returns as soon as the "+
 			"record is stored, and the microbatch runs later, so no client is waiting for a response.")
 	case grade.HasCode(err, "read-only"):
-		r.t.Diagnose("both-write", "The module has both the old stream topology and the new microbatch topology. Only the "+
-			"topology that declares a PState can write to it.")
+		r.t.Diagnose("both-write", "Only the topology that declares a PState can write to it.")
 	case grade.HasCode(err, "unbound", "*song"):
-		r.t.Diagnose("not-invoked", "*song is not bound. A microbatch source runs once per microbatch, and the variable "+
-			`%%plays represents all records in that microbatch.`)
+		r.t.Diagnose("not-invoked", "%v", err)
 	}
 }
 
@@ -358,22 +286,21 @@ func manyPlays(t *grade.T) {
 
 var remedies = []grade.Advice{
 	{Code: "still-a-stream", Text: "Create a microbatch topology with topologies.Microbatch."},
-	{Code: "stays-in-go", InMemory: true, Text: "Go variables are also not rolled back when a microbatch fails. Keep " +
-		"counts only in PStates."},
+	{Code: "stays-in-go", InMemory: true, Text: "A new cluster starts with empty PStates, but Go variables keep their " +
+		"values."},
 	{Code: "half-a-stream", Text: "Move both counts into the microbatch topology."},
 	{Code: "counted-again", Text: "Use a microbatch topology instead: a failed microbatch is rolled back completely " +
 		"before it is retried."},
 	{Code: "dropped", Text: "Use a microbatch topology instead: a failed microbatch is rolled back completely and " +
 		"then retried."},
-	{Code: "invoked-inside", Text: `Use a single Invoke: Out(Keys("*song", "*listener")) binds both variables.`},
-	{Code: "replaced", Text: "Add new plays to the existing count: NilToVal(0), Term(ops.Plus, ...)."},
-	{Code: "not-added-up", Text: "Read and increment it in one event: NilToVal(0), Term(ops.Inc)."},
-	{Code: "hop-before-invoke", Text: "Put the per-play statements, including the partitioner, after Invoke."},
-	{Code: "listener-elsewhere", Text: `Hop to the listener's task with HashPartition("*listener").`},
+	{Code: "hop-before-invoke", Text: "Invoke emits each play on the task that stores it, so a partitioner must come " +
+		"between Invoke and the write."},
+	{Code: "listener-elsewhere", Text: "The write runs on the song's task. Hop to the listener's task before it."},
 	{Code: "bound-to-a-record", Text: `Use a variable whose name starts with a percent sign, such as "%plays". ` +
 		`Invoke("%plays") then emits each play.`},
 	{Code: "two-outs", Text: `Destructure the play with Keys: Out(Keys("*song", "*listener")).`},
-	{Code: "both-write", Text: "Remove the stream topology, and declare the PStates in the microbatch topology."},
-	{Code: "not-invoked", Text: `Use Invoke("%plays").Out(Keys("*song", "*listener")) to emit and destructure each ` +
-		"play."},
+	{Code: "both-write", Text: "Declare and write both PStates in the microbatch topology."},
+	{Code: "not-invoked", Text: "A microbatch source binds the whole microbatch. Invoke emits each play, and its Out " +
+		"binds the variables."},
+	{Code: "where-they-landed", Text: "Hop to the key's task before the write."},
 }

@@ -5,7 +5,7 @@ package main
 import (
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -89,8 +89,7 @@ func launch(t *grade.T) *office {
 	o.launched = NowMillis()
 	err := o.c.Launch(t.Context(), Parcels, Launch{Tasks: tasks, Threads: 2})
 	if grade.HasCode(err, "unbound", "*id") {
-		t.Diagnose("above-invoke", "*id is not bound before Invoke. The statements before Invoke run once per van and have "+
-			"no access to the parcels.")
+		t.Diagnose("above-invoke", "%v", err)
 	}
 	t.NoError("the module launches", err)
 	return o
@@ -164,41 +163,38 @@ func (o *office) look(what string, load []string, van, from, to int64) {
 	parcels, err := o.c.PState("Parcels", "$$vans").SelectOne(o.t.Context(), Key(van, "parcels"))
 	o.t.NoError("$$vans can be read", err)
 	made, counted := o.writes(van)
-	if left == nil || !Equal(parcels, len(load)) {
+	if !Equal(parcels, len(load)) {
 		o.failed = true
 		o.miscounted(left, parcels, len(load), made, counted)
 	}
 	o.t.Check("each van has the correct parcel count", func(k *grade.C) {
 		k.Equal(parcels, len(load), "%s, but $$vans has a different parcel count for that van.", what)
 	})
+	if o.failed {
+		return
+	}
 	o.t.Check("each van has a departure time", func(k *grade.C) {
-		k.True(left != nil, "%s, but $$vans has no departure time for that van.", what)
-		if at, _ := left.(int64); left != nil && (at < from || at > to) {
+		k.About("Parcels", "$$vans", 0, van, "leftAtMillis")
+		if left == nil {
 			o.failed = true
-			o.anotherTime(k, at, from, made)
+			k.Fail("no-van", "%s, but $$vans has no departure time for that van.", what)
+		} else if at, _ := left.(int64); at < from || at > to {
+			o.failed = true
+			o.anotherTime(k, left, from)
 		} else if w := o.laterTime(append(made, counted...)); w.Event > 0 && !o.again {
 			o.failed = true
-			k.FailAt(w.At, w.Event, "time-for-each-parcel", `Your code writes "leftAtMillis" once per parcel, so its value `+
-				"keeps changing until the last parcel is counted. A van leaves only once, so put the statement that writes its "+
-				"departure time before Invoke.")
+			k.FailAt(w.At, w.Event, "time-for-each-parcel", `"leftAtMillis" of van %d changed several times, but a van `+
+				"leaves only once. The statements before Invoke run once per van.", van)
 		}
 	})
 }
 
-// anotherTime tells the learner why the stored departure time (at) differs from the van's real departure time (now).
-func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
-	place, event := "", int64(0)
-	if len(made) > 0 {
-		place, event = made[0].At, made[0].Event
+// anotherTime reports that the stored departure time (at) differs from the van's real departure time (now).
+func (o *office) anotherTime(k *grade.C, at any, now int64) {
+	if Equal(at, o.launched) {
+		k.Fail("time-of-definition", `"leftAtMillis" is %v, the time of the launch, but the van left at %d.`, at, now)
 	}
-	if at != o.launched {
-		k.FailAt(place, event, "no-time", `"leftAtMillis" is %d, but the van left at %d (milliseconds since 1970).`,
-			at, now)
-		return
-	}
-	k.FailAt(place, event, "time-of-definition", `"leftAtMillis" is %d, the time of the launch, but the van left at `+
-		"%d. A plain Go call, such as NowMillis() without the ops. prefix, runs only once, when the module is defined.",
-		at, now)
+	k.Fail("no-time", `"leftAtMillis" is %v, but the van left at %d (milliseconds since 1970).`, Value(at), now)
 }
 
 // laterTime detects a module that changes a van's departure time more than once. It returns the write that made the
@@ -219,9 +215,8 @@ func (o *office) laterTime(ws []grade.Write) grade.Write {
 // writes returns the writes to a van's entry in $$vans. The first result has the writes that only create the entry,
 // with a parcel count of nil or 0. The second has the writes that count parcels.
 func (o *office) writes(van int64) (made, counted []grade.Write) {
-	for _, w := range o.t.Writes("$$vans") {
+	for _, w := range writesToKey(o.t, "$$vans", van, o.begun) {
 		switch {
-		case w.Event < o.begun || !Equal(w.Path[0], van):
 		case grade.Field(w.New, "parcels") == nil, Equal(grade.Field(w.New, "parcels"), 0):
 			made = append(made, w)
 		default:
@@ -232,83 +227,57 @@ func (o *office) writes(van int64) (made, counted []grade.Write) {
 }
 
 func (o *office) lost(id string, got any, van int64) {
-	if o.t.DiagnoseSign() {
+	if o.t.DiagnoseSign() || diagnoseWrongTask(o.t, "$$parcels", id, o.begun, strayedParcel) {
 		return
 	}
-	for _, w := range o.t.Writes("$$parcels") {
-		if w.Event < o.begun || !Equal(w.Path[0], id) {
-			continue
-		}
-		home := grade.TaskOf(id, tasks)
-		rs := o.t.Records("*parcels")
-		hop, _ := o.t.HopTo(w)
-		switch {
-		case w.Task == home:
-			o.t.DiagnoseAt(w.At, w.Event, "own-number", "The van's number is %v, but it must be the microbatch ID, %d.",
-				got, van)
-		case rs[len(rs)-1].Why == "Random" && strings.HasPrefix(hop.Why, "records of"):
-			o.t.DiagnoseAt(w.At, w.Event, "parcel-where-it-landed", "Your code writes the $$parcels entry for parcel %q on "+
-				"task %d, but clients read it from task %d, the task for that parcel's ID.",
-				id, w.Task, home)
-		case hop.Why != "GlobalPartition":
-			o.t.DiagnoseAt(w.At, w.Event, "parcel-elsewhere", "Your code writes the $$parcels entry for parcel %q on task %d, "+
-				"but clients read it from task %d, the task for that parcel's ID.", id, w.Task, home)
-		default:
-			o.t.DiagnoseAt(w.At, w.Event, "parcel-on-task-0", "Your code writes the $$parcels entry for parcel %q on task %d, "+
-				"but clients read it from task %d, the task for that parcel's ID.", id, w.Task, home)
-		}
-		return
+	if got != nil {
+		o.t.Diagnose("own-number", "$$parcels[%q] is %v, but it must be the microbatch ID, %d.", id, Value(got), van)
 	}
+}
+
+// strayedParcel returns the code for a parcel that was written on the wrong task, after the given hop.
+func strayedParcel(hop grade.Hop) string {
+	switch {
+	case isInvokeHop(hop):
+		return "parcel-where-it-landed"
+	case hop.Why == "GlobalPartition":
+		return "parcel-on-task-0"
+	}
+	return "parcel-elsewhere"
 }
 
 func (o *office) miscounted(left, parcels any, want int, made, counted []grade.Write) {
 	n, _ := parcels.(int64)
-	all, _ := o.t.Partitions("Parcels", "$$vans")[0].(map[any]any)
-	if left == nil && parcels == nil && len(made) > 0 && all[o.van] != nil {
-		o.t.DiagnoseAt(made[0].At, made[0].Event, "not-global", "$$vans is no longer Global. The van's entry is written on "+
-			"task 0, because the statements before Invoke run there. But clients now read the entry from the task for the "+
-			"van's number.")
-		return
-	}
-	if o.again {
-		o.t.Diagnose("not-dropped", "%s", notDropped)
-		return
-	}
-	inside, event := invokedInside(o.t, o.begun, 1)
+	reads := o.t.Reads("$$vans")
+	readsTask0 := len(reads) == 0 || reads[len(reads)-1].Task == 0
+	fact := fmt.Sprintf(`$$vans[%d]["parcels"] must be %d, the number of parcels in that van.`, o.van, want)
 	switch {
-	case left == nil:
-		o.t.Diagnose("no-van", "The van has no departure time.")
-	case len(made) > 1 && made[1].At == made[0].At && o.invoked(made[1]):
-		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "The van's entry was created %d times, and its "+
-			"parcel count was reset each time. The statement that creates the entry runs once per parcel, because it comes "+
-			"after Invoke.", len(made))
-	case int(n) > want && len(counted) == want:
-		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "another-step", `After the van's first parcel, "parcels" is %v `+
-			"instead of 1. Each parcel in this van must add 1: NilToVal(0), Term(ops.Inc).",
-			grade.Field(counted[0].New, "parcels"))
-	case int(n) > want && event > 0:
-		o.t.DiagnoseAt(inside, event, "invoked-inside", "%d parcels were counted a total of %d times. This Invoke runs "+
-			"more than once per microbatch, and emits all the parcels each time.",
-			want, len(counted))
+	case left == nil && !readsTask0:
+		o.t.Diagnose("not-global", "$$vans is no longer Global, so clients do not read van %d from task 0.", o.van)
+	case o.again:
+		o.t.Diagnose("not-dropped", "%s", notDropped)
 	case len(counted) == 0:
-		o.t.Diagnose("not-counted", "$$vans has no parcel count for this van; expected %d. The count is maintained by the "+
-			`statement that uses Key("*van", "parcels").`, want)
+		o.t.Diagnose("not-counted", "%s", fact)
+	case len(made) > 1 && made[1].At == made[0].At && made[1].Event > counted[0].Event:
+		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "%s A write reset the count after a parcel had "+
+			"been counted. The statements after Invoke run once per parcel.", fact)
+	case int(n) > want && diagnoseNestedInvoke(o.t, o.begun):
+	case int(n) > want:
+		o.t.Diagnose("another-step", "%s", fact)
 	case o.invoked(counted[0]) && n > 1:
-		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "some-only", `The van has %d parcels, but "parcels" is %d. The `+
-			"count must increase by 1 for every parcel that Invoke emits.", want, n)
+		o.t.Diagnose("some-only", "%s", fact)
 	case o.invoked(counted[0]):
-		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "not-added-up", `The van has %d parcels, but "parcels" is %d. Each `+
-			"parcel must add 1 to the existing count: end the path with NilToVal(0), Term(ops.Inc).", want, n)
+		o.t.Diagnose("not-added-up", "%s", fact)
 	case len(counted) == 1:
-		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "counts-vans", "The van has %d parcels, but only one was counted. "+
-			"Your counting statement runs once per van instead of once per parcel, because it comes before Invoke.", want)
+		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "counts-vans", "%s The count changed only once, before Invoke "+
+			"emitted the parcels.", fact)
 	}
 }
 
 // invoked reports whether the write w happened after the Invoke statement of the current microbatch.
 func (o *office) invoked(w grade.Write) bool {
 	for _, h := range o.t.Hops() {
-		if h.Event > o.begun && h.Event < w.Event && strings.HasPrefix(h.Why, "records of") {
+		if h.Event > o.begun && h.Event < w.Event && isInvokeHop(h) {
 			return true
 		}
 	}
@@ -320,30 +289,14 @@ func (o *office) fails(err error) {
 	if !grade.HasCode(err, "global-partition") {
 		return
 	}
-	invoked := false
-	for _, h := range o.t.Hops() {
-		switch {
-		case h.Event <= o.begun:
-		case strings.HasPrefix(h.Why, "records of"):
-			invoked = true
-		case !invoked:
-			o.t.DiagnoseAt(h.At, h.Event, "invoke-goes-back", "$$vans is Global, so it must be written on task 0. The "+
-				"partitioner before Invoke has no effect. The statements before Invoke already run on task 0, and Invoke then "+
-				"emits each parcel on the task that stores the parcel's record.")
-			return
-		case h.Why == "HashPartition" && Equal(h.Key, o.van):
-			o.t.DiagnoseAt(h.At, h.Event, "hashed-to-a-van", "$$vans is Global, so its only partition is on task 0, "+
-				"regardless of the van's number.")
-			return
-		}
+	code := "not-on-task-0"
+	if hopsBeforeInvoke(o.t, o.begun) {
+		code = "invoke-goes-back"
+	} else if slices.ContainsFunc(o.t.Hops(), func(h grade.Hop) bool { return Equal(h.Key, o.van) }) {
+		code = "hashed-to-a-van"
 	}
-	var te *TopologyError
-	at := ""
-	if errors.As(err, &te) {
-		at = te.At
-	}
-	o.t.DiagnoseAt(at, 0, "not-on-task-0", "$$vans is Global and must be written on task 0, but this statement runs "+
-		"on another task.")
+	o.t.Diagnose(code, "A source starts on task 0, once per van. Invoke then emits each parcel on the task that stores "+
+		"it.")
 }
 
 // manyParcels sends one large batch of parcels and several small batches. It then checks every van and parcel.
@@ -378,25 +331,13 @@ func manyParcels(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "above-invoke", Text: "Invoke emits each parcel and binds the parcel's ID, so put the per-parcel " +
-		"statements after Invoke."},
-	{Code: "no-time", Text: "Use ops.NowMillis()."},
-	{Code: "time-of-definition", Text: "Use ops.NowMillis(), which returns the current time whenever the statement " +
-		"runs."},
-	{Code: "own-number", InMemory: true, Text: "Use ops.CurrentMicrobatchID, which returns the same ID for the same " +
-		"parcels, even after a retry or a restart. A counter in a Go variable does not."},
-	{Code: "parcel-where-it-landed", Text: "Invoke emits each parcel on the task that stores the parcel's record. If " +
-		"the depot is partitioned with Random, the record can be stored on any task."},
-	{Code: "parcel-on-task-0", Text: "Invoke emits each parcel on the parcel's task, and GlobalPartition then hops to " +
-		"task 0. Put the write to $$parcels before GlobalPartition."},
+	{Code: "above-invoke", Text: "A parcel's variables exist only after the Invoke whose Out binds them."},
+	{Code: "time-of-definition", Text: "A plain Go call runs only once, when the module is defined. ops.NowMillis() " +
+		"reads the clock whenever the statement runs."},
+	{Code: "own-number", InMemory: true},
+	{Code: "parcel-where-it-landed", Text: "Invoke emits each parcel on the task that the depot's partitioner chose " +
+		"for it."},
+	{Code: "parcel-on-task-0", Text: "The write follows a hop to task 0, but must run on the parcel's task."},
 	{Code: "not-global", Text: "Keep $$vans Global, so that its only partition is on task 0."},
-	{Code: "no-van", Text: "Put the statement that creates the van's entry before Invoke, so that the statement runs " +
-		"once per van."},
-	{Code: "van-for-each-parcel", Text: "Move the statement before Invoke, so that it runs once per microbatch, on " +
-		"task 0."},
-	{Code: "invoked-inside", Text: "Use a single Invoke, and put both per-parcel statements after it."},
-	{Code: "not-counted", Text: "Put that statement after GlobalPartition."},
-	{Code: "hashed-to-a-van", Text: "Use GlobalPartition instead of HashPartition."},
-	{Code: "not-on-task-0", Text: "If the statement should run once per van, move it before Invoke, where the code " +
-		"runs on task 0. If it should run once per parcel, put GlobalPartition before it."},
+	{Code: "van-for-each-parcel", Text: "Create the van's entry only before Invoke."},
 }

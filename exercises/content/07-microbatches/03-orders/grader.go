@@ -4,6 +4,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -17,9 +18,7 @@ func Grade(t *grade.T) {
 	s := &shop{t: t, c: t.Cluster(), countries: map[string][]int{}, customers: map[string]*customer{}}
 	err := s.c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2})
 	if grade.HasCode(err, "bad-template") {
-		t.Diagnose("no-aggregator", "Each leaf of a Compound template must be an aggregator, such as aggs.Count() or "+
-			`aggs.Sum("*cents"). M and L only navigate to a location. A plain value is not enough, because Compound cannot `+
-			"tell whether to add it, count it or store it.")
+		t.Diagnose("no-aggregator", "%v", err)
 	}
 	t.NoError("the module launches", err)
 	// Each line below is one microbatch. The first three lines catch a solution that keeps a customer's first or last
@@ -151,9 +150,8 @@ func (s *shop) take(orders []Order) {
 func (s *shop) diagnose() {
 	if s.again {
 		s.t.Diagnose("not-dropped", "%s", notDropped)
-	} else if at, event := invokedInside(s.t, s.begun, 1); event > 0 {
-		s.t.DiagnoseAt(at, event, "invoked-inside", "Your code counts orders more than once. This Invoke runs more than "+
-			"once per microbatch, and emits all the orders each time.")
+	} else {
+		diagnoseNestedInvoke(s.t, s.begun)
 	}
 }
 
@@ -165,27 +163,17 @@ func (s *shop) check(name string, got, want any, why string, args ...any) bool {
 	return !s.failed
 }
 
-// read returns the value of a key in a PState. If the module wrote that key on the wrong task, read also records a
-// diagnosis.
-func (s *shop) read(pstate, key string) any {
+// read returns the value of a key in a PState. If that is not want, read also looks for a write on the wrong task.
+func (s *shop) read(pstate, key string, want any) any {
 	got, err := s.c.PState("Shop", pstate).SelectOne(s.t.Context(), Key(key))
 	s.t.NoError(pstate+" can be read", err)
-	ws := s.t.Writes(pstate)
-	for _, w := range ws {
-		home := grade.TaskOf(key, tasks)
-		if len(w.Path) == 0 || !Equal(w.Path[0], key) || w.Task == home || s.t.DiagnoseSign() {
-			continue
-		}
-		if h, _ := s.t.HopTo(w); h.Why == "GlobalPartition" {
-			s.t.DiagnoseAt(w.At, w.Event, "on-task-0", "Your code writes the entry for %q on task 0, but clients read it from "+
-				"task %d, the task for that key. The statements after GlobalPartition run on task 0, so only the write of the "+
-				"overall total belongs after GlobalPartition.",
-				key, home)
-		} else {
-			s.t.DiagnoseAt(w.At, w.Event, "on-another-task", "Your code writes the entry for %q on task %d, but clients read "+
-				"it from task %d, the task for that key.",
-				key, w.Task, home)
-		}
+	if !Equal(got, want) && !s.t.DiagnoseSign("orders", "largest", "countries") {
+		diagnoseWrongTask(s.t, pstate, key, 0, func(h grade.Hop) string {
+			if h.Why == "GlobalPartition" {
+				return "on-task-0"
+			}
+			return "on-another-task"
+		})
 	}
 	return got
 }
@@ -201,31 +189,28 @@ func (s *shop) ofCountries() bool {
 		if want == nil {
 			continue
 		}
-		got := s.read("$$countries", country)
+		got := s.read("$$countries", country, want)
 		numbers, _ := got.([]any)
 		if Equal(got, want) {
 			continue
 		}
 		s.diagnose()
+		rule := fmt.Sprintf("$$countries[%q] must list the order count and then the total in cents.", country)
 		switch {
-		case got == nil && !s.t.DiagnoseSign():
+		case got == nil:
 			s.t.Diagnose("countries-missing", `$$countries has no entry for %q.`, country)
 		case Equal(got, L{want[1], want[0]}):
-			s.t.Diagnose("positions-swapped", "The two numbers are correct but swapped. The order count must come first, then "+
-				"the total in cents.")
+			s.t.Diagnose("positions-swapped", "%s The two numbers are swapped.", rule)
 		case Equal(got, L{want[0]}):
-			s.t.Diagnose("one-number", "The list for %q contains only the order count.", country)
+			s.t.Diagnose("one-number", "%s It has only one number.", rule)
 		case Equal(got, L{want[0] + want[1]}):
-			s.t.Diagnose("both-at-0", "The list has only one number, which is the order count plus the cents.")
+			s.t.Diagnose("both-at-0", "%s Its only number equals the sum of the two.", rule)
 		case Equal(got, L{want[0], want[0]}):
-			s.t.Diagnose("counted-not-added", "Your second number is also the order count, but it should be the total in "+
-				"cents.")
-		case len(numbers) == 2 && want[0] > 1 && Equal(numbers[0], want[0]) && s.ofOne(numbers[1]):
-			s.t.Diagnose("one-order", "The country %q has %d orders, but the second number in its list is the amount of just "+
-				`one order.`, country, want[0])
+			s.t.Diagnose("counted-not-added", "%s The total is wrong.", rule)
+		case len(numbers) == 2 && Equal(numbers[0], want[0]) && s.ofOne(numbers[1]):
+			s.t.Diagnose("one-order", "%s The total is wrong.", rule)
 		}
-		return s.check("countries", got, want, "The entry for %q should have an order count of %d and a total of %d "+
-			"cents.", country, want[0], want[1])
+		return s.check("countries", got, want, "%s", rule)
 	}
 	return s.check("countries", nil, nil, "")
 }
@@ -236,53 +221,46 @@ func (s *shop) ofCustomers() bool {
 		if c == nil {
 			continue
 		}
-		got := s.read("$$customers", name)
 		want := M{"orders": c.orders, "largest": c.largest, "countries": c.countries}
+		got := s.read("$$customers", name, want)
 		if Equal(got, want) {
 			continue
 		}
 		s.diagnose()
-		largest := grade.Field(got, "largest")
-		switch {
-		case got == nil:
-			s.t.Diagnose("customers-missing", "$$customers has no entry for %q.", name)
-		case c.orders > 1 && Equal(grade.Field(got, "orders"), 1):
-			s.t.Diagnose("replaced", `The customer %q has placed %d orders, but "orders" is 1. Each order must add 1 to the `+
-				"existing count.", name, c.orders)
-		case Equal(largest, c.sum) && c.orders > 1:
-			s.t.Diagnose("sum-not-largest", `Your code sets "largest" to the sum of all orders from customer %q.`, name)
-		case largest != nil && !Equal(largest, c.largest) && Equal(largest, c.first):
-			s.t.Diagnose("first-not-largest", `Your code sets "largest" to the amount of the first order from customer %q, `+
-				"but a later order was larger.", name)
-		case largest != nil && !Equal(largest, c.largest) && Equal(largest, c.last):
-			s.t.Diagnose("last-not-largest", `Your code sets "largest" to the amount of the most recent order from customer `+
-				"%q, but an earlier order was larger.", name)
-		case largest != nil && !Equal(largest, c.largest):
-			s.t.Diagnose("not-largest", `"largest" is %v for %q, but that customer's largest order is %d cents.`,
-				largest, name, c.largest)
-		default:
-			s.incomplete(name, got, c)
-		}
-		return s.check("customers", got, want, "The entry for %q is wrong. The customer's order count is %d, and the "+
-			"largest order is %d cents.", name,
-			c.orders, c.largest)
+		s.diagnoseCustomer(name, got, c)
+		return s.check("customers", got, want, "$$customers[%q] does not match that customer's orders.", name)
 	}
 	return s.check("customers", nil, nil, "")
 }
 
-// The incomplete method diagnoses missing statistics in a customer's entry.
-func (s *shop) incomplete(name string, got any, c *customer) {
-	for _, of := range []struct{ key, aggregator string }{
-		{"orders", "aggs.Count()"}, {"largest", "aggs.Max(\"*cents\")"}, {"countries", "aggs.SetAgg(\"*country\")"},
-	} {
-		if grade.Field(got, of.key) == nil {
-			s.t.Diagnose("key-missing", "The entry for %q has no %q key. Each of the three keys needs an aggregator in the "+
-				"template. For this key, use %s.", name, of.key, of.aggregator)
+// diagnoseCustomer names the first wrong statistic in a customer's entry.
+func (s *shop) diagnoseCustomer(name string, got any, c *customer) {
+	if got == nil {
+		s.t.Diagnose("customers-missing", "$$customers has no entry for %q.", name)
+		return
+	}
+	for _, key := range []string{"orders", "largest", "countries"} {
+		if grade.Field(got, key) == nil {
+			s.t.Diagnose("key-missing", "$$customers[%q] has no value for %q.", name, key)
 			return
 		}
 	}
-	if !Equal(grade.Field(got, "countries"), c.countries) {
+	largest := grade.Field(got, "largest")
+	fact := fmt.Sprintf(`The largest order of %q is %d cents, but "largest" is %v.`, name, c.largest, Value(largest))
+	switch {
+	case c.orders > 1 && Equal(grade.Field(got, "orders"), 1):
+		s.t.Diagnose("replaced", `The customer %q has placed %d orders, but "orders" is 1.`, name, c.orders)
+	case !Equal(grade.Field(got, "countries"), c.countries):
 		s.t.Diagnose("not-all-countries", `"countries" does not match the countries that %q has ordered from.`, name)
+	case Equal(largest, c.largest):
+	case Equal(largest, c.sum):
+		s.t.Diagnose("sum-not-largest", "%s That is the sum of the customer's orders.", fact)
+	case Equal(largest, c.first):
+		s.t.Diagnose("first-not-largest", "%s", fact)
+	case Equal(largest, c.last):
+		s.t.Diagnose("last-not-largest", "%s", fact)
+	default:
+		s.t.Diagnose("not-largest", "%s", fact)
 	}
 }
 
@@ -292,22 +270,21 @@ func (s *shop) ofAll() {
 	if !Equal(got, s.cents) {
 		s.diagnose()
 	}
+	fact := fmt.Sprintf("$$cents must be the total of all %d orders, in cents.", s.orders)
 	switch {
 	case Equal(got, s.cents):
 	case got == nil || Equal(got, 0):
-		s.t.Diagnose("cents-missing", "$$cents still has its initial value. This PState holds a single value with no key, "+
-			"so use Into to write an aggregator's result to it.")
+		s.t.Diagnose("cents-missing", "%s", fact)
 	case s.returnsToTask0():
-		s.t.Diagnose("total-across-hops", "$$cents is wrong, and each order hops to task 0 more than once. Other orders "+
-			"are processed at every hop, so a total that was read before a hop is out of date after it.")
-	case s.latest < s.cents && Equal(got, s.latest):
-		s.t.Diagnose("latest-only", "$$cents contains only the total of the latest microbatch, without the earlier orders.")
+		s.t.Diagnose("total-across-hops", "%s", fact)
+	case Equal(got, s.latest):
+		s.t.Diagnose("latest-only", "%s It equals the total of only the latest microbatch.", fact)
 	case s.ofOne(got):
-		s.t.Diagnose("one-of-all", `$$cents contains the amount of only one of the %d orders.`, s.orders)
+		s.t.Diagnose("one-of-all", "%s It equals the amount of a single order.", fact)
 	case Equal(got, s.orders):
-		s.t.Diagnose("orders-not-cents", "$$cents contains the number of orders instead of their total in cents.")
+		s.t.Diagnose("orders-not-cents", "%s", fact)
 	}
-	s.check("total of all orders", got, s.cents, "$$cents should be the total of all orders in cents.")
+	s.check("total of all orders", got, s.cents, "%s", fact)
 }
 
 // returnsToTask0 reports whether the orders of the latest microbatch each hopped to task 0 more than once. This
@@ -329,14 +306,10 @@ func (s *shop) fails(err error) {
 		matches   bool
 		code, why string
 	}{
-		{e.Code == "wrong-type" && e.Name == "Nth", "one-too-deep",
-			"Your code treats a map as a list. A template must have the same shape as the schema."},
-		{e.Want == "ListSchema(Long)", "not-a-list",
-			"Each country must map to a list of two numbers, not a single number."},
-		{e.Want == "SetSchema(String)", "list-not-set",
-			`"countries" must be a set, which contains each country once. Use aggs.SetAgg to build a set.`},
-		{e.Name == "ops.Plus" && e.Got == "nil", "nothing-to-add-to",
-			"The value is nil before the first order, and you cannot add to nil."},
+		{e.Code == "wrong-type" && e.Name == "Nth", "one-too-deep", "A template or path must match the schema."},
+		{e.Want == "ListSchema(Long)", "not-a-list", "Each country must map to a list of two numbers."},
+		{e.Want == "SetSchema(String)", "list-not-set", `"countries" must be a set of strings.`},
+		{e.Name == "ops.Plus" && e.Got == "nil", "nothing-to-add-to", "The orders were not counted."},
 	} {
 		if m.matches {
 			s.t.Diagnose(m.code, "%s", m.why)
@@ -396,29 +369,8 @@ func manyOrders(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "on-another-task", Text: "Put each statement directly below its numbered comment, so that the statement " +
-		"runs after the correct HashPartition."},
-	{Code: "countries-missing", Text: `Use Compound("$$countries", M{...}) to navigate to the country and update its ` +
-		"two numbers."},
-	{Code: "one-number", Text: "Add a second aggregator to the same L for the total in cents."},
-	{Code: "both-at-0", Text: "Put both aggregators in a single L, one after the other."},
-	{Code: "counted-not-added", Text: `Use aggs.Sum("*cents") for the total.`},
-	{Code: "one-order", Text: `Use aggs.Sum("*cents") to add up all the amounts.`},
-	{Code: "customers-missing", Text: "In the template, use the customer as a key and an M as the value. That M needs " +
-		"three keys, each with an aggregator."},
-	{Code: "replaced", Text: "Use aggs.Count."},
-	{Code: "sum-not-largest", Text: "Use aggs.Max to keep the amount of the largest order."},
-	{Code: "first-not-largest", Text: "Use aggs.Max, which keeps the largest value regardless of when it arrives."},
-	{Code: "last-not-largest", Text: "Use aggs.Max, which keeps the largest value regardless of when it arrives."},
-	{Code: "not-largest", Text: `Use aggs.Max("*cents"), which keeps the largest value regardless of when it arrives.`},
-	{Code: "not-all-countries", Text: `Use aggs.SetAgg("*country") to add each country to the existing set.`},
-	{Code: "total-across-hops", Text: `Update $$cents in one event, for example with aggs.Sum("*cents").`},
+	{Code: "on-another-task", Text: "Hop to the key's task before the write."},
+	{Code: "on-task-0", Text: "The write follows a hop to task 0, which only $$cents needs."},
+	{Code: "sum-not-largest", Text: `aggs.Max("*cents") keeps the largest amount.`},
 	{Code: "latest-only", Text: "Add each microbatch's total to the existing value."},
-	{Code: "one-of-all", Text: `Use aggs.Sum("*cents") to add them up.`},
-	{Code: "orders-not-cents", Text: `Use aggs.Sum("*cents").`},
-	{Code: "one-too-deep", Text: "Use an M whose key is the country. Its value must be an L that contains the two " +
-		"aggregators."},
-	{Code: "not-a-list", Text: "Use an L in the template, with one aggregator for each number."},
-	{Code: "nothing-to-add-to", Text: "In a path, put NilToVal(0) before the addition. Or use an aggregator, which " +
-		"has a built-in initial value."},
 }

@@ -5,9 +5,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
-	"sort"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -126,8 +125,6 @@ type app struct {
 	failed bool
 
 	launched int64 // the minute in which the module was launched
-	// replaced is the minute and the command type of a count that was overwritten, or nil.
-	replaced []any
 }
 
 func (a *app) append(depot string, command any) {
@@ -160,8 +157,9 @@ func (a *app) lists(stop int, commands ...any) {
 	}
 	// Mark the current position in the journal, so that diagnoses ignore earlier hops. Those hops are not part of the
 	// microbatch under test.
-	hops := a.t.Hops()
-	a.begun = hops[len(hops)-1].Event
+	if hops := a.t.Hops(); len(hops) > 0 {
+		a.begun = hops[len(hops)-1].Event
+	}
 	from = NowMillis() / minute
 	count := func() {
 		err = errors.Join(a.c.ResumeMicrobatch(ctx, module, "analytics"),
@@ -214,9 +212,6 @@ func (a *app) look(from, to int64, want map[string]int, stopped bool) {
 		came += n
 	}
 	a.t.Check(name, func(k *grade.C) {
-		if a.replaced != nil {
-			k.About(module, "$$telemetry", grade.TaskOf(a.replaced[0], tasks), a.replaced...)
-		}
 		k.Equal(got, want, "$$telemetry has the wrong counts for a minute in which %d commands arrived.", came)
 	})
 }
@@ -224,46 +219,26 @@ func (a *app) look(from, to int64, want map[string]int, stopped bool) {
 func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	var ws []grade.Write
 	for _, w := range a.t.Writes("$$telemetry") {
-		if w.Event > a.begun {
+		if w.Event > a.begun && len(w.Path) > 0 {
 			ws = append(ws, w)
 		}
 	}
 	if len(ws) == 0 {
-		a.t.Diagnose("nothing-counted", "Nothing was written to $$telemetry. For each command, get its type, compute the "+
-			"minute, hop to that minute's task and increment the count.")
+		a.t.Diagnose("nothing-counted", "The latest commands did not change any minute in $$telemetry.")
 		return
 	}
 	if a.t.DiagnoseSign("name", "location", "createdAtMillis", "registrationID", "lists", "items", "owners", "content",
 		"completed") {
 		return
 	}
-	w := ws[0]
-	switch key, _ := w.Path[0].(int64); {
-	case key > 1_000_000_000_000:
-		a.t.DiagnoseAt(w.At, w.Event, "each-millisecond", "Your code counts the commands under the key %d, which is a time "+
-			"in milliseconds, so almost every command gets its own count.", key)
-		return
-	case key < from/2 || key > 2*to:
-		a.t.DiagnoseAt(w.At, w.Event, "another-unit", "Your code counts the commands under the key %d, but the current "+
-			"minute is %d. A minute is 60,000 milliseconds.", key, to)
-		return
-	case key == to+1 || key == from-1 && key != a.launched:
-		a.t.DiagnoseAt(w.At, w.Event, "next-minute", "Your code counts the commands in minute %d, but they arrived in "+
-			"minute %d.",
-			key, to)
-		return
-	case (key < from || key > to) && key != a.launched:
-		a.t.DiagnoseAt(w.At, w.Event, "another-minute", "Your code counts the commands under the key %d, but they arrived "+
-			"in minute %d. The minute is the time in milliseconds divided by 60,000, rounded down.", key, to)
-		return
-	case key < from || key > to:
-		a.t.DiagnoseAt(w.At, w.Event, "time-of-definition", "Your code counts the commands in minute %d, but they arrived "+
-			"in minute %d. A Go function such as NowMillis() is called only once, when the module is defined.", key, to)
+	if key, ok := ws[0].Path[0].(int64); ok && (key < from || key > to) {
+		a.t.DiagnoseAt(ws[0].At, ws[0].Event, a.wrongMinute(key, from, to), "Your code writes to $$telemetry[%d], but the "+
+			"commands arrived in minute %d. The minute is the current time in milliseconds divided by 60,000, rounded down.",
+			key, from)
 		return
 	}
-	for _, w := range ws {
-		if home := grade.TaskOf(w.Path[0], tasks); w.Task != home {
-			a.strayed(w, home)
+	for m := from; m <= to; m++ {
+		if diagnoseWrongTask(a.t, "$$telemetry", m, a.begun, func(h grade.Hop) string { return a.strayed(m, h) }) {
 			return
 		}
 	}
@@ -271,117 +246,79 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		a.t.Diagnose("not-dropped", "%s", notDropped)
 		return
 	}
-	if at, event := invokedInside(a.t, a.begun, 1); event > 0 {
-		a.t.DiagnoseAt(at, event, "invoked-inside", "Your code counts commands more than once. This Invoke runs more "+
-			"than once per microbatch, and emits all the commands each time.")
+	if diagnoseNestedInvoke(a.t, a.begun) {
 		return
 	}
-	for _, w := range ws {
-		for _, of := range sorted(want) {
-			before, _ := grade.Field(w.Old, of).(int64)
-			if after, _ := grade.Field(w.New, of).(int64); before > 1 && after < before {
-				a.replaced = L{w.Path[0], of}
-				a.t.DiagnoseAt(w.At, w.Event, "replaced", "The count for command type %s in this minute was %d, and later "+
-					"commands overwrote it with %d.", of, before, after)
-				return
-			}
-		}
-	}
-	most := 0
-	for _, n := range got {
-		most = max(most, n)
-	}
-	for _, of := range sorted(want) {
-		switch {
-		case got["nil"] > 0:
-			a.t.Diagnose("taken-apart", "Your code counts the commands under the key nil instead of their type. The type "+
-				"is not a field of a command.")
-		case got[of] > want[of]:
-			a.t.Diagnose("another-step", "The count for %s should be %d, but it is %d. Each command must add 1 to the "+
-				"existing count.", of, want[of], got[of])
-		case got[of] == 0:
-			a.t.Diagnose("a-type-missing", "The command type %s was not counted; expected a count of %d.", of, want[of])
-		case most == 1:
-			a.t.Diagnose("not-added-up", "Every command type has a count of 1. Each command must add to the existing count.")
-		}
-	}
-}
-
-func sorted(m map[string]int) []string {
-	var out []string
-	for k := range m {
-		out = append(out, k)
-	}
-	sort.Strings(out)
-	return out
-}
-
-// strayed tells the learner why the write w stored a count on the wrong task. The home argument is the correct task.
-func (a *app) strayed(w grade.Write, home int) {
-	// Set "last" to the latest hop to w.Task. Set "above" to the latest hop before the Invoke statement.
-	var last, above grade.Hop
-	invoked := false
-	for _, h := range a.t.Hops() {
-		if h.Event <= a.begun || h.Event > w.Event {
+	for _, of := range slices.Sorted(maps.Keys(want)) {
+		if got[of] == want[of] {
 			continue
 		}
-		invoked = invoked || strings.HasPrefix(h.Why, "records of")
-		if !invoked {
-			above = h
-		} else if h.To == w.Task {
-			last = h
+		fact := fmt.Sprintf("The count for %s in this minute must be %d, but it is %d.", of, want[of], got[of])
+		for _, w := range ws {
+			before, _ := grade.Field(w.Old, of).(int64)
+			if after, _ := grade.Field(w.New, of).(int64); before > 1 && after < before {
+				a.t.DiagnoseAt(w.At, w.Event, "replaced", "%s A write lowered it from %d.", fact, before)
+			}
 		}
+		switch _, counted := got[of]; {
+		case got["nil"] > 0:
+			a.t.Diagnose("taken-apart", `Your code counts commands under "nil" instead of the name of their type.`)
+		case !counted:
+			a.t.Diagnose("a-type-missing", "$$telemetry has no count for %s in this minute.", of)
+		case got[of] > want[of]:
+			a.t.Diagnose("another-step", "%s", fact)
+		case got[of] == 1:
+			a.t.Diagnose("not-added-up", "%s", fact)
+		}
+		return
 	}
-	key, isText := last.Key.(string)
-	hashed, isNumber := last.Key.(int64)
+}
+
+// wrongMinute returns the code for a key of $$telemetry that is outside the range [from, to].
+func (a *app) wrongMinute(key, from, to int64) string {
 	switch {
-	case last.Why == "GlobalPartition":
-		a.t.DiagnoseAt(w.At, w.Event, "on-task-0", "Your code writes the count on task 0, but clients read it from task "+
-			"%d, the task for that minute.", home)
-	case last.Why == "HashPartition" && isText && strings.Contains("CreateList AddTodo EditTodo MoveTodo DeleteTodo "+
-		"RemoveList", key):
-		a.t.DiagnoseAt(w.At, w.Event, "hashed-by-type", "Your code writes the count on task %d, the task for the command "+
-			"type, but clients read the count from task %d. The top-level key of $$telemetry is the minute, so partition by "+
-			"the minute.", w.Task, home)
-	case last.Why == "HashPartition" && isNumber && a.slow:
-		a.t.DiagnoseAt(last.At, last.Event, "minute-turned", "The minute changed during a hop. The command hopped to the "+
-			"task for minute %d but was counted in minute %v. Clients read this count from task %d. Each call of "+
-			`ops.NowMillis() reads the clock again, so compute the minute only once.`, hashed, w.Path[0], home)
-	case last.Event > 0 && !strings.HasPrefix(last.Why, "records of"):
-		a.t.DiagnoseAt(last.At, last.Event, "hashed-by-another", "This hop goes to task %d, but clients read the count "+
-			"from task %d, the task for that minute.", w.Task, home)
-	case above.Event > 0:
-		a.t.DiagnoseAt(above.At, above.Event, "hop-before-invoke", "Your code writes the count on task %d, where the "+
-			"command was appended, but clients read it from task %d. The hop before Invoke has no effect, because Invoke "+
-			"always emits each command on the task that stores the command.", w.Task, home)
-	default:
-		a.t.DiagnoseAt(w.At, w.Event, "counted-at-the-list", "Your code writes the count on task %d, where the command was "+
-			"appended. But clients read the count from task %d, the task for that minute.", w.Task, home)
+	case key/minute >= from && key/minute <= to:
+		return "each-millisecond"
+	case key < from/2 || key > 2*to:
+		return "another-unit"
+	case key == a.launched:
+		return "time-of-definition"
+	case key == to+1 || key == from-1:
+		return "next-minute"
 	}
+	return "another-minute"
+}
+
+// strayed returns the code for a count of the minute m that was written on the wrong task, after the given hop.
+func (a *app) strayed(m int64, hop grade.Hop) string {
+	key, _ := hop.Key.(string)
+	switch {
+	case hop.Why == "GlobalPartition":
+		return "on-task-0"
+	case a.want[key] > 0:
+		return "hashed-by-type"
+	case a.slow && Equal(hop.Key, m-1):
+		return "minute-turned"
+	case !isInvokeHop(hop):
+		return "hashed-by-another"
+	case hopsBeforeInvoke(a.t, a.begun):
+		return "hop-before-invoke"
+	}
+	return "counted-at-the-list"
 }
 
 // The fails method diagnoses a microbatch that keeps failing.
 func (a *app) fails(err error) {
-	e := grade.Inspect(err)
-	for _, m := range []struct {
-		matches   bool
-		code, why string
-	}{
-		{e.Got == "Double", "no-whole-number",
-			"The minute must be an integer (a Long), but it is a Double."},
-		{e.Code == "schema-key" && e.Want == "Long" && e.Got == "String", "keys-swapped",
-			"The keys in your template are swapped. The top-level key of $$telemetry must be the minute, and the types must " +
-				"be nested under it."},
-		{e.Want == "MapSchema(String, Long)", "no-types",
-			"Each minute must have a map from command type to count, not a single number."},
-		{e.Code == "schema-key" && e.Want == "String", "whole-command",
-			"The keys under each minute must be type names, but this key is something else, such as the whole command. " +
-				`ops.TypeName("*command") returns the name of the type.`},
-	} {
-		if m.matches {
-			a.t.Diagnose(m.code, "%s", m.why)
-			return
-		}
+	const shape = "$$telemetry maps each minute (a Long) to a map from type name (a String) to count (a Long)."
+	switch e := grade.Inspect(err); {
+	case e.Code == "schema-key" && e.Got == "Double":
+		a.t.Diagnose("no-whole-number", shape)
+	case e.Code == "schema-key" && e.Want == "Long" && e.Got == "String":
+		a.t.Diagnose("keys-swapped", shape)
+	case e.Want == "MapSchema(String, Long)":
+		a.t.Diagnose("no-types", shape)
+	case e.Code == "schema-key" && e.Want == "String":
+		a.t.Diagnose("whole-command", shape)
 	}
 }
 
@@ -416,24 +353,18 @@ func manyCommands(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "each-millisecond", Text: "Divide by 60,000 to get the minute."},
-	{Code: "next-minute", Text: "Divide the time by 60,000 and discard the remainder. Do not round up or add an offset."},
-	{Code: "time-of-definition", Text: "Use ops.NowMillis() instead, which reads the clock each time the statement " +
-		"runs."},
-	{Code: "replaced", Text: "Increment the existing count instead of replacing it."},
-	{Code: "taken-apart", Text: `Use Out("*command") to bind the whole command.`},
-	{Code: "another-step", Text: "Use aggs.Count."},
-	{Code: "a-type-missing", Text: "Use ops.TypeName, which returns the type name of any command, even if that type " +
-		"is added to the app later."},
-	{Code: "not-added-up", Text: "Use aggs.Count to increment it."},
+	{Code: "time-of-definition", Text: "That key is the minute of the launch. ops.NowMillis() reads the clock each " +
+		"time a statement runs."},
+	{Code: "taken-apart", Text: "The type belongs to the whole command, and is not one of its fields."},
 	{Code: "on-task-0", Text: "Either hop to the minute's task with HashPartition, or declare $$telemetry as Global " +
 		"so that task 0 stores all minutes."},
-	{Code: "minute-turned", Text: `Bind the minute with Out("*minute"), and use that variable for both the hop and ` +
-		"the key."},
-	{Code: "hashed-by-another", Text: "Pass the minute to HashPartition."},
-	{Code: "hop-before-invoke", Text: "Put the hop after Invoke instead."},
-	{Code: "no-whole-number", Text: "Use ops.Quot, which discards the remainder."},
-	{Code: "no-types", Text: "Nest another M in the template."},
+	{Code: "minute-turned", Text: "The command hopped to the task of the previous minute. Compute the minute once, and " +
+		"use it for both the hop and the key."},
+	{Code: "hashed-by-another", Text: "Partition by the minute alone, which is the top-level key."},
+	{Code: "hop-before-invoke", Text: "Invoke emits each command on the task that stores it, so a partitioner must " +
+		"come between Invoke and the write."},
+	{Code: "no-whole-number", Text: "ops.Quot divides two integers and discards the remainder."},
+	{Code: "hashed-by-type", Text: "The write runs on the task of the command's type. Partition by the minute instead."},
 }
 
 // newUser returns a CreateUser. In an app from an early release, that type has no registration ID.

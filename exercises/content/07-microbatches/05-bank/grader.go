@@ -4,7 +4,6 @@ package main
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -57,8 +56,7 @@ func openBank(t *grade.T) *bank {
 	b := &bank{t: t, c: t.Cluster(), balances: map[string]int{"alice": 0, "bob": 0, "carol": 0, "dave": 0}}
 	err := b.c.Launch(t.Context(), Bank, Launch{Tasks: tasks, Threads: 4})
 	if grade.HasCode(err, "no-partitioner") || grade.HasCode(err, "after-aggregation") {
-		t.Diagnose("one-batch", "A Batch can aggregate only once, after its last partitioner, but a transfer updates up to "+
-			"three tasks. This exercise does not need a Batch.")
+		t.Diagnose("one-batch", "%v", err)
 	}
 	t.NoError("the module launches", err)
 	return b
@@ -96,9 +94,12 @@ func (b *bank) reads(pstate string, path ...Nav) (got any) {
 
 // right reports whether all balances and the total are correct.
 func (b *bank) right(what string) (ok bool) {
-	got, sum := map[string]any{}, 0
+	got, sum, wrong := map[string]any{}, 0, ""
 	for _, who := range []string{"alice", "bob", "carol", "dave"} {
 		got[who] = b.reads("$$balances", Key(who))
+		if wrong == "" && !Equal(got[who], b.balances[who]) {
+			wrong = who
+		}
 		n, _ := got[who].(int64)
 		sum += int(n)
 	}
@@ -112,22 +113,20 @@ func (b *bank) right(what string) (ok bool) {
 		}
 		from, _ := got[m.from].(int64)
 		to, _ := got[m.to].(int64)
-		switch at, event, who, task := b.onAnotherTask(); {
-		case b.t.Reran():
-			k.Fail("moved-again", "%s. A stream topology applied a transfer twice. A microbatch topology applies each "+
+		switch streamed := !b.t.Batched(Bank, "$$balances"); {
+		case streamed && b.t.Reran():
+			k.Fail("moved-again", "%s. A stream topology processed a transfer twice. A microbatch topology applies each "+
 				"record exactly once.", what)
-		case suffix != "" && b.t.Retried() && !b.t.Batched(Bank, "$$balances"):
+		case streamed && suffix != "" && b.t.Retried():
 			k.Fail("moved-again", "%s. A record was retried from the beginning, but a stream topology does not roll back the "+
 				"events that the first attempt committed. A microbatch topology rolls back a failed attempt on all tasks.", what)
-		case event != 0:
-			k.FailAt(at, event, "account-elsewhere", "%s. The balance for %s was written on task %d, but clients read it from "+
-				"the account's task.", what, who, task)
+		case diagnoseWrongTask(b.t, "$$balances", wrong, 0, func(grade.Hop) string { return "account-elsewhere" }):
 		case b.times > 1 && sum != 0:
 			k.Fail("money-made-or-lost", "%s. The balances now add up to %d cents. All accounts started at 0, and a transfer "+
 				"must not change the sum.", what, sum)
 		case b.times > 1:
 		case from == 0 && to == 0:
-			k.Fail("nothing-moved", "%s, but both balances are still 0.", what)
+			k.Fail("nothing-moved", "%s, but both balances are 0 or missing.", what)
 		case from == 0 || to == 0:
 			k.Fail("one-side-only", "%s. Now %s has %d cents and %s has %d. A transfer must debit one account and credit the "+
 				"other by the same amount.", what, m.from, from, m.to, to)
@@ -141,40 +140,23 @@ func (b *bank) right(what string) (ok bool) {
 		return false
 	}
 	b.t.Check("total transferred"+suffix, func(k *grade.C) {
+		const rule = "%s. $$moved must be the total of all transfers so far, in cents."
 		moved := b.reads("$$moved", Stay)
 		switch ok = Equal(moved, b.moved); {
 		case ok:
 			return
 		case suffix != "":
 		case Equal(moved, 0):
-			k.Fail("sum-missing", "%s, but $$moved is still 0.", what)
+			k.Fail("sum-missing", "%s, but $$moved is 0 or nil.", what)
 		case Equal(moved, m.cents):
-			k.Fail("sum-replaced", "%s. $$moved is the amount of the last transfer alone, but it must be the total of all "+
-				"transfers.", what)
+			k.Fail("sum-replaced", rule, what)
 		case Equal(moved, b.times):
-			k.Fail("sum-of-transfers", "%s. $$moved is the number of transfers, but it must be their total in cents.", what)
+			k.Fail("sum-of-transfers", rule, what)
 		}
-		k.Fail("sum-off", "%s. Like the balances, $$moved must include each transfer exactly once.", what)
+		k.Fail("sum-off", rule, what)
 		k.Equal(moved, b.moved, "")
 	})
 	return ok
-}
-
-// onAnotherTask looks for a write that stored a balance on the wrong task, where clients cannot find it. It returns the
-// details of that write, or zero values if there is none.
-func (b *bank) onAnotherTask() (at string, event int64, who string, task int) {
-	for _, w := range b.t.Writes("$$balances") {
-		if len(w.Path) == 0 {
-			continue
-		}
-		name, _ := w.Path[0].(string)
-		for _, r := range b.t.Reads("$$balances") {
-			if strings.Contains(r.Path, fmt.Sprintf("%q", name)) && r.Task != w.Task {
-				return w.At, w.Event, name, w.Task
-			}
-		}
-	}
-	return "", 0, "", 0
 }
 
 // manyTransfers appends many transfers, and compares the PStates with the results that the grader computes itself.
@@ -207,7 +189,6 @@ func manyTransfers(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "one-batch", Text: "Remove it, or write a separate Batch for each update."},
-	{Code: "account-elsewhere", Text: "Hop to that task by passing the account name to HashPartition."},
-	{Code: "sum-missing", Text: "Add each transfer's cents to it on task 0, which stores its only partition."},
+	{Code: "one-batch", Text: "A Batch aggregates only once, after its last partitioner."},
+	{Code: "account-elsewhere", Text: "The write must run on the account's task."},
 }
