@@ -77,17 +77,16 @@ func (s *shop) right() bool {
 	everywhere := false
 	for _, customer := range append(customers, customers...) {
 		before := len(s.t.Hops())
-		got, err := s.c.Query("Shop", "total").Invoke(s.t.Context(), customer)
+		var got any
+		query := s.t.Span(func() { got, err = s.c.Query("Shop", "total").Invoke(s.t.Context(), customer) })
 		switch {
 		case err == nil:
 		case grade.HasCode(err, "wrong-type", "Keys"):
-			s.t.Diagnose("pairs", `Your query looks up keys in a value that has none. Only an item has the key "cents"; `+
-				"a [name item] pair does not.")
+			s.t.Diagnose("pairs", "Your query applies Keys to a value of the type %s.", grade.Inspect(err).Got)
 		case grade.Inspect(err).Got == "nil":
-			s.t.Diagnose("whole-cart", `A value in your calculation is nil. The keys "cents" and "amount" exist only in an `+
-				`item, not in the whole cart. Key("*customer"), MapVals visits each item of a cart.`)
+			s.t.Diagnose("whole-cart", "The query for %q failed on a value that is nil.", customer)
 		case severalResults(err):
-			s.t.Diagnose("result-for-each", "Your query emits one result per item, but it must return a single result.")
+			s.t.Diagnose("result-for-each", "Your query emits several results, but it must return a single one.")
 		}
 		s.t.NoError("the query named total returns a result", err)
 		for _, h := range s.t.Hops()[before:] {
@@ -103,11 +102,12 @@ func (s *shop) right() bool {
 			continue
 		}
 		if s.tasks == 1 {
-			s.miscounted()
-		} else {
+			s.miscounted(customer)
+		} else if !reachesTask(s.t.Hops()[before:], grade.TaskOf(customer, s.tasks)) {
 			s.elsewhere(customer)
 		}
 		s.t.Check("each cart has the correct total", func(k *grade.C) {
+			k.During(query)
 			k.Equal(got, want, "Your query returned the wrong total for customer %q. The grader ran the module %s.",
 				customer, onTasks(s.tasks))
 		})
@@ -138,8 +138,8 @@ func (s *shop) begins() map[string]int {
 	return out
 }
 
-// miscounted diagnoses wrong totals. It names a mistake only if that mistake explains the totals of all carts.
-func (s *shop) miscounted() {
+// miscounted diagnoses the wrong total of a customer. It names a mistake only if that explains the totals of all carts.
+func (s *shop) miscounted(failed string) {
 	filled := customers[:3]
 	explained := map[string]int{}
 	for _, customer := range filled {
@@ -153,7 +153,7 @@ func (s *shop) miscounted() {
 			}
 		}
 	}
-	s.t.Diagnose("wrong-total", "The total must be the sum of each item's price multiplied by its quantity.")
+	s.t.Diagnose("wrong-total", "The total for %q must be the sum of each item's price times its quantity.", failed)
 }
 
 // mistake is a common mistake and the total that it produces.
@@ -183,19 +183,15 @@ func mistakes(customer string) []mistake {
 		{0, "nothing-added", "Your query returns 0 for a cart that is not empty."},
 		{all, "all-carts", "Your query returns the total of all carts on the task."},
 		{count, "counts-things", "Your query returns the number of distinct items in the cart instead of their cost."},
-		{cents, "one-of-each", "Your query returns the sum of the prices and ignores the quantities. The cost of an item " +
-			`is ops.Times("*cents", "*amount"), which you can pass to aggs.Sum.`},
+		{cents, "one-of-each", "Your query returns the sum of the prices and ignores the quantities."},
 		{amounts, "adds-amounts", "Your query returns the sum of the quantities instead of the cost of the items."},
-		{cents * amounts, "sum-times-sum", "Your query returns the sum of all prices multiplied by the sum of all " +
-			`quantities.`},
-		{once, "equal-prices", "Two items in this cart have the same cost, and the total includes only one of them. " +
-			"Collecting the costs in a set or as map keys removes duplicates."},
+		{cents * amounts, "sum-times-sum", "Your query returns the sum of all prices times the sum of all quantities."},
+		{once, "equal-prices", "Two items in this cart have the same cost, and the total is too low by that cost."},
 		{largest, "one-thing", "Your query returns the cost of only one item."},
 	}
 }
 
-// The elsewhere method tells the learner why the query looked for a customer's cart on the wrong task. Call it when the
-// total is correct with one task but wrong with several.
+// elsewhere diagnoses a query that did not reach the task of a customer's cart.
 func (s *shop) elsewhere(customer string) {
 	begun := s.begins()
 	home := grade.TaskOf(customer, s.tasks)
@@ -203,25 +199,20 @@ func (s *shop) elsewhere(customer string) {
 	for _, task := range begun {
 		same = same && task == begun[customer]
 	}
+	code := "begins-anywhere"
 	switch {
-	case begun[customer] == home: // the query starts on the right task
 	case same && begun[customer] == 0:
-		s.t.Diagnose("on-task-0", "Your query reads task 0, but the cart for customer %q is on task %d. Only a Global "+
-			"PState is stored entirely on task 0.", customer, home)
+		code = "on-task-0"
 	case same && begun[customer] == grade.TaskOf("customer", s.tasks):
-		s.t.Diagnose("no-sign", "Your query reads task %d for every customer, because it hashes the literal string "+
-			`"customer". A variable name starts with *: write "*customer".`, begun[customer])
+		s.t.Diagnose("no-sign", `Every query starts on task %d, the task for the literal string "customer". The task for `+
+			"%q is %d.", begun[customer], customer, home)
 	case same:
-		s.t.Diagnose("one-task-for-all", "Your query reads task %d for every customer, but the cart for %q is on task %d.",
-			begun[customer], customer, home)
-	default:
-		s.t.Diagnose("begins-anywhere", "The query read task %d, but the cart for %q is on task %d. LocalSelect reads only "+
-			"the current task. Unless a query begins with a partitioner, it starts on an arbitrary task.",
-			begun[customer], customer, home)
+		code = "one-task-for-all"
 	}
+	s.t.Diagnose(code, "The query for %q never reached task %d, the task for that customer.", customer, home)
 }
 
-// refused explains to the learner why the module did not launch. text is the error message.
+// refused explains to the learner why the module did not launch.
 func (s *shop) refused(err error) {
 	switch {
 	case grade.HasCode(err, "already-bound", "*total"):
@@ -230,11 +221,10 @@ func (s *shop) refused(err error) {
 		s.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(), which returns to the "+
 			"task where the query started.")
 	case grade.HasCode(err, "after-aggregation"), grade.HasCode(err, "no-partitioner"):
-		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows to be on the task where the query started.")
+		s.t.Diagnose("adds-before-the-way-back", "The last partitioner of a query must be OriginPartition(). The query "+
+			"can aggregate once, after that partitioner.")
 	case grade.HasCode(err, "aggregator-as-value"):
-		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in an expression that "+
-			"is evaluated per item. Reverse the nesting: multiply each item's price by its quantity, and wrap that "+
-			"expression in aggs.Sum.")
+		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be part of an expression.")
 	}
 }
 
@@ -267,21 +257,7 @@ func largeCarts(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "wrong-total", Text: "A price or a quantity can be 0.", Guess: true},
-	{Code: "pairs", Text: "Use MapVals to emit only the item."},
-	{Code: "result-for-each", Text: "Use an aggregator to combine all rows into one value."},
 	{Code: "asks-everybody", Text: `Use HashPartition("*customer") to go directly to the cart's task.`},
-	{Code: "nothing-added", Text: "Emit each item with LocalSelect, and add up the costs with an aggregator after " +
-		"OriginPartition."},
-	{Code: "all-carts", Text: `Use Key("*customer") to select only the requested cart.`},
-	{Code: "counts-things", Text: "Use aggs.Sum to add up the costs."},
-	{Code: "sum-times-sum", Text: `Multiply each item's price by its own quantity with ops.Times("*cents", ` +
-		`"*amount"), and pass that to aggs.Sum.`},
-	{Code: "equal-prices", Text: "Use aggs.Sum, which adds up all rows."},
-	{Code: "one-thing", Text: "Use aggs.Sum to add up the costs of all items."},
-	{Code: "one-task-for-all", Text: `Use HashPartition("*customer") to hop to the requested customer's task.`},
-	{Code: "begins-anywhere", Text: "Hop to the cart's task first."},
-	{Code: "line-left", Text: `Remove Let(0).Out("*total"), which was only a placeholder for the aggregator.`},
-	{Code: "no-way-back", Text: "Put the aggregator after OriginPartition()."},
-	{Code: "adds-before-the-way-back", Text: "Put the aggregator after OriginPartition()."},
+	{Code: "sum-times-sum", Text: "Multiply each item's price by its own quantity before you add."},
+	{Code: "line-left", Text: `Remove the placeholder Let(0).Out("*total") if it is still there.`},
 }

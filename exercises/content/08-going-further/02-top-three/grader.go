@@ -24,8 +24,8 @@ func Grade(t *grade.T) {
 	if grade.HasCode(err, "already-bound", "*top") {
 		t.Diagnose("line-left", `*top is bound twice.`)
 	} else if grade.HasCode(err, "no-origin") || grade.HasCode(err, "after-aggregation") {
-		t.Diagnose("takes-rows-too-early", "An aggregator collects all rows on one task, and the query cannot hop after "+
-			"that.")
+		t.Diagnose("takes-rows-too-early", "The last partitioner of a query must be OriginPartition(). The query can "+
+			"aggregate once, after that partitioner.")
 	}
 	t.NoError("the module launches", err)
 	r := &radio{t: t, c: c, plays: map[string]int{}}
@@ -148,12 +148,11 @@ func (r *radio) right() bool {
 			got, wrong = result, !Equal(result, want)
 		}
 		if severalResults(err) {
-			t.Diagnose("result-for-each-song", "Your query emits one result per song, but it must return a single list. "+
-				"Limiting the number of rows is not enough. Use aggs.TopMonotonic, which builds a list.")
+			t.Diagnose("result-for-each-song", "Your query emits several results, but it must return a single list.")
 		}
 		t.NoError("the query named top returns a result", err)
-		on0 = on0 && t.Hops()[before].To == 0
 		for _, h := range t.Hops()[before:] {
+			on0 = on0 && h.To == 0
 			everywhere = everywhere || h.Why == "AllPartition"
 		}
 	}
@@ -166,8 +165,7 @@ func (r *radio) right() bool {
 	return Equal(got, want)
 }
 
-// diagnose explains a wrong ranking. on0 is true if the query always started on task 0. The everywhere argument is true
-// if the query visited all tasks.
+// diagnose explains a wrong ranking. on0 is true if the query ran only on task 0, and "everywhere" if it ran on all.
 func (r *radio) diagnose(got any, on0, everywhere bool) {
 	t := r.t
 	if r.before != nil && Equal(got, r.before) {
@@ -182,22 +180,21 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		} else if _, isNumber := got.(int64); isNumber {
 			t.Diagnose("one-number", "Your query returns a single number instead of three songs.")
 		} else {
-			t.Diagnose("nothing-ranked", "Your result contains no songs.")
+			t.Diagnose("nothing-ranked", "Your query returns %v instead of a list of three songs.", Value(got))
 		}
 		return
 	}
+	const element = "Each element of the result must be a list of a song and then its play count, but one is %v."
 	home := map[int]bool{}
 	var names []string
 	for _, e := range list {
 		pair, _ := e.([]any)
 		switch e.(type) {
 		case string:
-			t.Diagnose("names-only", "Your result contains song names without their play counts. Each element must be a list "+
-				`of both: L{"*song", "*plays"}.`)
+			t.Diagnose("names-only", element, Value(e))
 			return
 		case int64:
-			t.Diagnose("numbers-only", "Your result contains play counts without the song names. Each element must be a list "+
-				`of both: L{"*song", "*plays"}.`)
+			t.Diagnose("numbers-only", element, Value(e))
 			return
 		}
 		if len(pair) != 2 {
@@ -205,13 +202,15 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		}
 		song, isText := pair[0].(string)
 		if !isText {
-			t.Diagnose("swapped", "Each element of your result has the play count before the song, but the song must be first.")
+			t.Diagnose("swapped", element, Value(e))
 			return
 		}
 		if song == "song" {
-			t.Diagnose("no-sign", `Every element of your result contains the literal string "song". A variable name starts `+
-				`with *: write "*song".`)
+			t.Diagnose("no-sign", `Your result contains the literal string "song". A variable name starts with *.`)
 			return
+		}
+		if !Equal(pair[1], r.plays[song]) {
+			return // the diagnoses below are about the choice and order of correct elements
 		}
 		home[grade.TaskOf(song, tasks)] = true
 		names = append(names, song)
@@ -221,31 +220,27 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	slices.Reverse(least)
 	switch {
 	case !everywhere && len(home) == 1 && home[0] && on0:
-		t.Diagnose("task-0-only", "Your result contains only songs from task 0. $$songs is not Global, so the songs are "+
-			"spread over all tasks.")
+		t.Diagnose("task-0-only", "The query ran only on task 0, and its result contains only songs of that task.")
 	case !everywhere && len(home) == 1:
-		t.Diagnose("one-task", "Your result contains only songs from one task. LocalSelect reads only the current task.")
+		t.Diagnose("one-task", "Your result contains only songs from one task.")
 	case Equal(list, ranking[:min(len(list), len(ranking))]):
 		code := "too-many"
 		if len(list) < 3 {
 			code = "too-few"
 		}
-		t.Diagnose(code, "The songs are sorted correctly, but the list has length %d instead of 3. The first argument of "+
-			"aggs.TopMonotonic sets the length.", len(list))
+		t.Diagnose(code, "The songs are sorted correctly, but the list has length %d instead of 3.", len(list))
 	case Equal(list, least[:min(len(list), len(least))]):
 		t.Diagnose("least-played", "Your result contains the least played songs instead of the most played.")
 	case len(list) == 3 && Equal(Set(list), Set(ranking[:3])):
 		t.Diagnose("another-order", "The songs are correct but in the wrong order. The most played song must come first.")
 	case len(list) > 3:
-		t.Diagnose("all-songs", "Your result contains %d songs, and they are not sorted by play count.", len(list))
-	case Equal(names, L{"Waterloo", "Lola", "Jolene"}): // the three songs that come last alphabetically
-		t.Diagnose("no-sort", "Your query sorts the songs by name instead of by play count.")
+		t.Diagnose("all-songs", "Your result has %d elements instead of the three most played songs.", len(list))
+	case Equal(names, L{"Waterloo", "Lola", "Jolene"}):
+		t.Diagnose("no-sort", "Your result contains the three songs that come last by name, not the three most played.")
 	case Equal(list, ranking[1:4]):
 		t.Diagnose("top-song-missing", "Your result omits the most played song, %v.", Value(ranking[0]))
 	default:
-		t.Diagnose("not-by-plays", "The result is not the three most played songs in descending order. Use "+
-			`aggs.TopMonotonic, which ranks the elements by the key that its Sort function returns. For L{"*song", `+
-			`"*plays"}, ops.Last returns the play count.`)
+		t.Diagnose("not-by-plays", "The result is not the three most played songs in descending order.")
 	}
 }
 
@@ -269,16 +264,9 @@ func manySongs(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "line-left", Text: `Remove Let(L{}).Out("*top"), which was only a placeholder for the aggregator.`},
-	{Code: "takes-rows-too-early", Text: "Put all partitioners before the aggregator: the query must end with " +
-		"OriginPartition() and then the aggregator."},
+	{Code: "line-left", Text: `Remove the placeholder Let(L{}).Out("*top") if it is still there.`},
 	{Code: "map-without-order", Text: "Use aggs.TopMonotonic to build a sorted list."},
-	{Code: "one-number", Text: "Use aggs.TopMonotonic to build a list of the top songs."},
-	{Code: "nothing-ranked", Text: "Emit the songs on every task, and then keep the top three with an aggregator."},
 	{Code: "task-0-only", Text: "Use AllPartition to read every task."},
 	{Code: "one-task", Text: "Use AllPartition to run the LocalSelect on every task."},
-	{Code: "least-played", Text: "Leave out the option Ascending, so that the highest counts come first."},
-	{Code: "all-songs", Text: "Use aggs.TopMonotonic to sort them and keep only the top three."},
-	{Code: "no-sort", Text: "Set the Sort option of aggs.TopMonotonic to a function that returns an element's sort " +
-		`key. For L{"*song", "*plays"}, ops.Last returns the play count.`},
+	{Code: "no-sort", Text: "The sort key must be the play count."},
 }

@@ -60,11 +60,10 @@ func (a *app) right() bool {
 	if grade.HasCode(err, "already-bound", "*lists") {
 		a.t.Diagnose("line-left", `*lists is bound twice.`)
 	} else if grade.HasCode(err, "no-origin") || grade.HasCode(err, "after-aggregation") {
-		a.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition().")
+		a.t.Diagnose("no-way-back", "%v", err)
 	}
 	if grade.HasCode(err, "aggregator-as-value") {
-		a.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a value that is "+
-			"computed per list.")
+		a.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be part of an expression.")
 	}
 	a.t.NoError("the module launches", err)
 	home, work, done, gone := a.id("home"), a.id("work"), a.id("done"), a.id("gone")
@@ -146,7 +145,7 @@ func (a *app) page(user string, want any) bool {
 	before, binds := len(a.t.Hops()), len(a.t.Binds())
 	got, err := a.c.Query(module, "myLists").Invoke(a.t.Context(), user)
 	if severalResults(err) {
-		a.t.Diagnose("result-for-each-list", "Your query emits one result per list, but it must return a single result.")
+		a.t.Diagnose("result-for-each-list", "Your query emits several results, but it must return a single one.")
 	}
 	a.t.NoError("the query myLists returns a result", err)
 	if Equal(got, want) || want == nil && Equal(got, M{}) {
@@ -155,9 +154,9 @@ func (a *app) page(user string, want any) bool {
 	}
 	if a.tasks == 1 {
 		expected, _ := want.(M)
-		a.incomplete(got, expected, a.t.Binds()[binds:])
+		a.incomplete(user, got, expected, a.t.Binds()[binds:])
 	} else {
-		a.elsewhere(user, a.t.Hops()[before:])
+		a.elsewhere(user, want, a.t.Hops()[before:])
 	}
 	a.t.Check("each user's lists are correct", func(k *grade.C) {
 		k.Equal(got, want, "Your query returned the wrong home page for user %q. The grader ran the module "+
@@ -167,84 +166,57 @@ func (a *app) page(user string, want any) bool {
 }
 
 // incomplete explains a query result that is wrong even when the module has only one task.
-func (a *app) incomplete(got any, want M, binds []grade.Bind) {
+func (a *app) incomplete(user string, got any, want M, binds []grade.Bind) {
 	page, isMap := got.(map[any]any)
 	if !isMap && got != nil {
 		a.t.Diagnose("no-map", "The result must be a map from each list ID to that list's details.")
 		return
 	}
 	if len(page) == 0 {
-		a.t.Diagnose("no-lists", "Your result contains no lists. $$profiles stores a user's list IDs, and $$lists stores "+
-			"each list's details.")
+		a.t.Diagnose("no-lists", "The result for %q contains no lists.", user)
 		return
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(page), Compare) {
-		v := page[id]
+		entry, _ := page[id].(map[any]any)
+		_, hasName := entry["name"]
+		_, hasOpen := entry["open"]
 		switch {
-		case grade.Field(v, "name") == nil && Equal(id, a.id("gone")):
-			a.t.Diagnose("list-that-is-gone", "Your result contains a list without a name. That list was deleted, but the "+
-				"profile still refers to it. That happens briefly while a RemoveList command is being processed. For "+
-				"a deleted list, the Key navigator selects nil.")
-			return
+		case Equal(id, a.id("gone")):
+			a.t.Diagnose("list-that-is-gone", "The profile of %q refers to a list that is not in $$lists, as happens "+
+				"briefly during a RemoveList. The result must omit that list.", user)
 		case want[id] == nil && a.isList(id):
-			a.t.Diagnose("of-somebody-else", "Your result contains a list that is not in the user's profile.")
-			return
+			a.t.Diagnose("of-somebody-else", "The result for %q contains a list that this user does not own.", user)
 		case want[id] == nil:
-			a.t.Diagnose("not-by-id", "The map must be keyed by list ID. Two lists can have the same name, so a map keyed by "+
-				"name would lose one of them.")
-			return
+			a.t.Diagnose("not-by-id", "The result must be keyed by list ID, but it has the key %v.", quoted(id))
+		case !hasName || !hasOpen:
+			a.t.Diagnose("not-both", `Each value in the result must be a map with the keys "name" and "open".`)
 		}
 	}
-	for _, id := range slices.SortedFunc(maps.Keys(page), Compare) {
-		v := page[id]
-		entry, _ := v.(map[any]any)
-		if _, ok := entry["name"]; ok {
-			if _, ok := entry["open"]; ok {
-				continue
-			}
-		}
-		a.t.Diagnose("not-both", "Each value in the result must be a map with two keys: the list's name and its number of "+
-			`open items.`)
-		return
-	}
-	for _, name := range []string{"trip", "home"} {
-		id := a.id(name)
+	fewer := fmt.Sprintf("The result for %q contains only %d of that user's %d lists.", user, len(page), len(want))
+	for _, id := range []UUIDValue{a.id("trip"), a.id("home")} {
 		if want[id] == nil || page[id] != nil {
 			continue
 		}
 		if slices.ContainsFunc(binds, func(b grade.Bind) bool {
 			return slices.ContainsFunc(b.Values, func(v any) bool { return Equal(v, id) })
 		}) {
-			a.t.Diagnose("list-dropped", "Your query read the ID of the list %q from the profile, but the result does not "+
-				"contain that list.", grade.Field(want[id], "name"))
+			a.t.Diagnose("list-dropped", "%s", fewer)
 		} else {
-			a.t.Diagnose("not-all-lists", "Your result contains only %d of the %d lists in the profile.", len(page), len(want))
+			a.t.Diagnose("not-all-lists", "%s", fewer)
 		}
-		return
-	}
-	if len(page) < len(want) {
-		a.t.Diagnose("nothing-open-not-there", "Your result omits a list that has no open items.")
-		return
 	}
 	open := func(list string) any { return grade.Field(page[a.id(list)], "open") }
-	if want[a.id("trip")] == nil {
-		return
-	}
-	text, isText := open("home").(string)
-	// Infer the mistake from the counts that the query returned. The lists "home" and "trip" each have 2 open items.
-	// Only "home" also has a completed item.
+	// Alice's lists "home" and "trip" each have 2 open items. Only "home" also has a completed item.
 	switch {
-	case Equal(open("home"), 2) && Equal(open("trip"), 2) && Equal(open("work"), 0):
+	case len(page) < len(want):
+		a.t.Diagnose("nothing-open-not-there", "%s It must also include lists without open items.", fewer)
+	case user != "alice":
 	case Equal(open("home"), 3) && Equal(open("trip"), 2):
-		a.t.Diagnose("counts-all-items", `In your result, "open" counts all items, including completed ones.`)
+		a.t.Diagnose("counts-all-items", `In your result, "open" is the number of all items, including completed ones.`)
 	case Equal(open("home"), 1) && Equal(open("trip"), 0):
-		a.t.Diagnose("counts-done-items", `In your result, "open" counts the completed items instead of the open items. An `+
-			`item is open if "completed" is false.`)
-	case isText:
-		a.t.Diagnose("open-is-a-text", `"open" is the string %q, but it must be a number.`, text)
+		a.t.Diagnose("counts-done-items", `A list has two open items and one completed item, but its "open" is 1.`)
 	case !Equal(open("home"), 2):
-		a.t.Diagnose("open-is-another-number", `The list "To do" has two open items, but "open" is %v. It must be `+
-			`the number of items whose "completed" field is false.`, Value(open("home")))
+		a.t.Diagnose("open-is-another-number", `A list has two open items, but its "open" is %v.`, quoted(open("home")))
 	}
 }
 
@@ -254,26 +226,23 @@ func (a *app) isList(id any) bool {
 }
 
 // elsewhere diagnoses a partitioning mistake: the query result is correct with one task, but wrong with several.
-func (a *app) elsewhere(user string, hops []grade.Hop) {
-	home := grade.TaskOf(user, a.tasks)
-	if hops[0].To != home {
-		a.t.Diagnose("not-at-the-profile", "The query looked for the profile of %q on task %d, but the profile is on task "+
-			`%d.`, user,
-			hops[0].To, home)
+func (a *app) elsewhere(user string, want any, hops []grade.Hop) {
+	if home := grade.TaskOf(user, a.tasks); !reachesTask(hops, home) {
+		a.t.Diagnose("not-at-the-profile", "The query never reached task %d, the task for the profile of %q.", home, user)
 		return
 	}
-	for _, h := range hops[1:] {
-		if strings.HasSuffix(h.Why, "Partition") && h.Why != "OriginPartition" && !a.isList(h.Key) {
-			a.t.DiagnoseAt(h.At, h.Event, "lists-elsewhere", "The query looked for a list on task %d, but the list is on "+
-				`another task. Lists are partitioned by ID, so hop to the list's task with HashPartition("*listID").`, h.To)
-			return
+	code := "not-at-the-lists"
+	if slices.ContainsFunc(hops[1:], func(h grade.Hop) bool {
+		return strings.HasSuffix(h.Why, "Partition") && h.Why != "OriginPartition"
+	}) {
+		code = "lists-elsewhere"
+	}
+	lists, _ := want.(M)
+	for _, id := range slices.SortedFunc(maps.Keys(lists), Compare) {
+		if home := grade.TaskOf(id, a.tasks); !reachesTask(hops, home) {
+			a.t.Diagnose(code, "The query never reached task %d, the task for the ID of a list that %q owns.", home, user)
 		}
 	}
-	if slices.ContainsFunc(hops, func(h grade.Hop) bool { return a.isList(h.Key) }) {
-		return
-	}
-	a.t.Diagnose("not-at-the-lists", "Your query stays on task %d, which stores the profile of %q. But lists are "+
-		"partitioned by list ID, so hop to each list's task before you read that list.", home, user)
 }
 
 // manyLists tests a user with many lists, a list with many items, and empty or similar names.
@@ -300,22 +269,6 @@ func manyLists(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "list-that-is-gone", Unless: "Must", Text: "To skip such a list, use the Must navigator instead of Key."},
-	{Code: "line-left", Text: `Remove Let(M{}).Out("*lists"), which was only a placeholder for the aggregator.`},
-	{Code: "no-way-back", Text: "Put the aggregator after it."},
-	{Code: "aggregator-in-a-value", Text: "Count each list's open items on the list's task, with Subselect and " +
-		"View(ops.Count)."},
-	{Code: "result-for-each-list", Text: "Use an aggregator to combine all rows into one value: aggs.MapAgg builds a " +
-		"map."},
-	{Code: "no-map", Text: "Build it with aggs.MapAgg, which takes a key and a value."},
-	{Code: "of-somebody-else", Text: "To emit only this user's list IDs, select from $$profiles with this path: " +
-		`Key("*username", "lists"), All.`},
-	{Code: "not-both", Text: `Pass M{"name": "*name", "open": "*open"} as each list's value, such as the ` +
-		"second argument of aggs.MapAgg."},
-	{Code: "not-all-lists", Text: `To emit every list ID, add the All navigator after the key "lists".`},
-	{Code: "nothing-open-not-there", Text: "Include it, with the count 0. Check for a Filter that drops it, or a " +
-		"select that emits nothing. Subselect collects the matching items and emits once even if there are none. Note " +
-		`that a new list has no key "items" yet.`},
-	{Code: "counts-all-items", Text: `Add PredEq(false) after Key("completed") to keep only the open items.`},
-	{Code: "not-at-the-profile", Text: `Start the query with HashPartition("*username").`},
+	{Code: "list-that-is-gone", Unless: "Must", Text: "For a missing key, Key selects nil, and Must selects nothing."},
+	{Code: "line-left", Text: `Remove the placeholder Let(M{}).Out("*lists") if it is still there.`},
 }

@@ -151,14 +151,11 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 		switch {
 		case err == nil:
 		case severalResults(err):
-			t.Diagnose("result-for-each-product", "Your query emits one result per product, but it must return a single "+
-				"map. Use CompoundOf, which aggregates all rows into one value.")
+			t.Diagnose("result-for-each-product", "Your query emits several results, but it must return a single map.")
 		case grade.Inspect(err).Got == "Map":
-			t.Diagnose("customers-not-products", "Your query computes with a map instead of a number. Each customer has a "+
-				"map of orders, and the quantities are its values.")
+			t.Diagnose("customers-not-products", "Your query failed on a value that is a map.")
 		case grade.Inspect(err).Got == "nil":
-			t.Diagnose("adds-nil", "If one input of the join has no matching row, that input's variable is nil, and you "+
-				"cannot add nil to a number.")
+			t.Diagnose("adds-nil", "Your query failed on a value that is nil.")
 		}
 		t.NoError("the query report returns a result", err)
 		if Equal(got, now) {
@@ -192,37 +189,33 @@ func incomplete(t *grade.T, got any) {
 	_, hasStock := entry["inStock"]
 	switch {
 	case soup == nil:
-		t.Diagnose("nothing-there", "The report does not even contain soup, which is both ordered and in stock.")
+		t.Diagnose("nothing-there", `The report has no value for the key "soup", which is both ordered and in stock.`)
 	case hats == nil && lamp == nil:
-		t.Diagnose("in-both-only", "Your report contains only products that are both ordered and in stock. Hats (only "+
-			"ordered) and lamps (only in stock) have no match in the other input of the join, so an inner join drops them.")
+		t.Diagnose("in-both-only", `The report lacks "hats", which is only ordered, and "lamp", which is only in stock.`)
 	case lamp == nil:
-		t.Diagnose("not-ordered-missing", "Lamps are in stock but not ordered, and they are missing from the report. "+
-			"The join must keep a stock row that has no matching order.")
+		t.Diagnose("not-ordered-missing", `The report lacks "lamp", which is in stock but not ordered.`)
 	case hats == nil:
-		t.Diagnose("not-in-stock-missing", "Hats are ordered but not in stock, and they are missing from the report. "+
-			"The join must keep an order that has no matching stock row.")
+		t.Diagnose("not-in-stock-missing", `The report lacks "hats", which is ordered but not in stock.`)
 	case !hasOrdered || !hasStock:
 		t.Diagnose("other-keys", `Each product must have the keys "ordered" and "inStock", but the entry for hats is %v.`,
 			Value(hats))
 	case Equal(ordered, 10) && Equal(inStock, 6):
-		t.Diagnose("swapped", "The two numbers are swapped. Soup should have 6 ordered and 10 in stock.")
+		t.Diagnose("swapped", `The numbers for "ordered" and "inStock" are swapped.`)
 	case Equal(grade.Field(lamp, "ordered"), 1) && Equal(ordered, 2):
-		t.Diagnose("counts-orders", `In your report, "ordered" counts rows instead of adding up quantities, so it is 1 `+
-			"even for lamps, which nobody ordered.")
-	case Equal(inStock, 20):
-		t.Diagnose("stock-for-each-order", "The stock of soup is 10, but the report has 20. Two customers ordered soup, so "+
-			"the join has two rows that each contain the same stock of 10.")
-	case Equal(ordered, 2) || Equal(ordered, 4):
-		t.Diagnose("one-order-only", "Two customers ordered soup, but the report has only one customer's quantity.")
+		t.Diagnose("counts-orders", `"ordered" must be the sum of the ordered quantities of a product.`)
 	case grade.Field(hats, "inStock") == nil:
-		t.Diagnose("nil-in-stock", "Hats are not in stock, and the report shows their stock as nil instead of 0. Or(x, 0) "+
-			"returns 0 if the variable x is nil.")
+		t.Diagnose("nil-in-stock", "Hats are not in stock, and the report shows their stock as nil instead of 0.")
+	case !Equal(hats, want["hats"]) || !Equal(lamp, want["lamp"]): // the mistake is not specific to two orders
+	case Equal(inStock, 20):
+		t.Diagnose("stock-for-each-order", "Soup has two orders and a stock of 10, but the report has a stock of 20.")
+	case Equal(ordered, 2) || Equal(ordered, 4):
+		t.Diagnose("one-order-only", `Soup has two orders, of 2 and 4, but its "ordered" is %v.`, ordered)
 	}
 }
 
 // ofOneTask diagnoses a report that is correct when the module has one task, but wrong when it has several.
 func ofOneTask(t *grade.T, got any) {
+	const fact = "The report is correct on a single task, but not on several tasks."
 	for _, product := range slices.SortedFunc(maps.Keys(want), Compare) {
 		w := want[product]
 		ordered := grade.Field(grade.Field(got, product.(string)), "ordered")
@@ -230,48 +223,37 @@ func ofOneTask(t *grade.T, got any) {
 			continue
 		}
 		if n, _ := ordered.(int64); n > int64(grade.Field(w, "ordered").(int64)) {
-			t.Diagnose("more-than-ordered", `"ordered" is too high for %q (%d), although it is correct on a single task. `+
-				"Each task must read its orders once. Note that a second AllPartition() in the same input goes from every task "+
-				"to every task again.", product, n)
+			t.Diagnose("more-than-ordered", "%s Each order must be counted once.", fact)
 			return
 		}
-		t.Diagnose("orders-of-one-task", "Some orders for %q are missing. The report is correct on a single task, "+
-			"but customers are spread over all tasks. The select that reads the orders must follow AllPartition().", product)
+		t.Diagnose("orders-of-one-task", "%s Some orders are missing.", fact)
 		return
 	}
-	t.Diagnose("stock-of-one-task", "The report is correct on a single task, but not on several tasks. Both inputs "+
-		"of the join must read every task. Gen() returns to the task where the query started, so the second input needs "+
-		"its own AllPartition().")
+	t.Diagnose("stock-of-one-task", fact)
 }
 
-// refused takes the error text of a failed launch, and explains the mistake to the learner.
+// refused explains to the learner why the module did not launch.
 func refused(t *grade.T, err error) {
 	switch unbound := grade.Inspect(err, "unbound"); {
 	case grade.HasCode(err, "already-bound", "*report"):
 		t.Diagnose("line-left", `*report is bound twice.`)
 	case grade.HasCode(err, "already-bound", "*product"), grade.HasCode(err, "nothing-to-join"):
-		t.Diagnose("no-gen", "A join needs two inputs.")
+		t.Diagnose("no-gen", "%v", err)
 	case grade.HasCode(err, "needs-nullable"):
 		name := grade.Inspect(err, "needs-nullable").Name
 		t.Diagnose("in-one-source-only", "The variable %s is bound in only one input of the join, so it would be nil for "+
 			`rows that have no match in that input. If this variable is the join key, name it "*product" in both inputs. `+
 			"Otherwise, make the variable optional by starting its name with two stars: *%s.", name, name)
 	case grade.HasCode(err, "no-join-key"):
-		t.Diagnose("nothing-in-common", "The two inputs of the join have no variable in common.")
+		t.Diagnose("nothing-in-common", "%v", err)
 	case grade.HasCode(err, "aggregator-as-value"):
-		t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a per-row value or "+
-			`inside another aggregator.`)
+		t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be part of an expression.")
 	case grade.HasCode(err, "unbound", "*report"), grade.HasCode(err, "compound-without-pstate"):
-		t.Diagnose("no-report", "*report is never bound. A statement that writes to a PState does not return a value.")
+		t.Diagnose("no-report", "%v", err)
 	case unbound.Want != "" && strings.TrimLeft(unbound.Want, "*") == strings.TrimLeft(unbound.Name, "*"):
-		name := strings.TrimLeft(unbound.Name, "*")
-		t.Diagnose("one-star", "One line uses *%s and another uses **%[1]s. The stars are part of the name, so these are "+
-			"two different variables, and only one is bound. Write **%[1]s in both places, because the variable is nil when "+
-			"the join finds no matching row.", name)
+		t.Diagnose("one-star", "%s is not bound, but %s is. The stars are part of the name.", unbound.Name, unbound.Want)
 	case unbound.Code != "":
-		t.Diagnose("aggregates-once", "The variable %s is not in scope here. A batch has only one aggregation phase, in "+
-			"which every aggregator reads the joined rows. An aggregator therefore cannot use a result that GroupBy or "+
-			"another aggregator produces.", unbound.Name)
+		t.Diagnose("aggregates-once", "%v", err)
 	}
 }
 
@@ -316,26 +298,7 @@ func manyProducts(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "customers-not-products", Text: "Use two steps: MapVals and then All. MapVals visits each customer's map, " +
-		"and the All navigator then emits each product with its quantity."},
-	{Code: "adds-nil", Text: "Use Or(variable, 0) to replace nil with 0."},
-	{Code: "nothing-there", Text: "Select from both PStates, and put Gen() between the two selects so that each " +
-		"PState is a separate input of the join."},
-	{Code: "in-both-only", Text: "To keep them, start the names of both quantity variables with **. Such a variable " +
-		"is nil when its input has no matching row."},
-	{Code: "not-ordered-missing", Text: "To keep such rows, add the ** prefix to the variable that holds the ordered " +
-		"quantity."},
-	{Code: "not-in-stock-missing", Text: "To keep such orders, add the ** prefix to the variable that holds the stock " +
-		"quantity."},
-	{Code: "counts-orders", Text: "Use aggs.Sum to add up the quantities."},
-	{Code: "stock-for-each-order", Text: "Use aggs.Last to keep just one of those values."},
-	{Code: "one-order-only", Text: "Use aggs.Sum to add up the quantities."},
-	{Code: "line-left", Text: `Remove Let(M{}).Out("*report"), which was only a placeholder.`},
-	{Code: "no-gen", Text: "Put Gen() between the two selects to make the second PState a separate input. The two " +
-		"inputs are then joined on *product."},
-	{Code: "nothing-in-common", Text: `Give the join key the same name in both: "*product".`},
-	{Code: "aggregator-in-a-value", Text: `To nest aggregators in a map, use a template: CompoundOf(M{"*product": ` +
-		`M{...}}).Out("*report").`},
-	{Code: "no-report", Text: `Use CompoundOf(M{...}).Out("*report") to aggregate all rows into one value.`},
-	{Code: "aggregates-once", Text: "Use CompoundOf to build the whole report in one step."},
+	{Code: "stock-for-each-order", Text: "A join repeats a product's stock in the row of each matching order."},
+	{Code: "line-left", Text: `Remove the placeholder Let(M{}).Out("*report") if it is still there.`},
+	{Code: "aggregator-in-a-value", Text: "An aggregator can be a statement, or a leaf in the template of CompoundOf."},
 }

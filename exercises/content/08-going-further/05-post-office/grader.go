@@ -13,7 +13,6 @@ import (
 const tasks = 4
 
 func Grade(t *grade.T) {
-	t.Advise(remedies...)
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Post, Launch{Tasks: tasks, Threads: 1})
 	if err != nil {
@@ -47,20 +46,25 @@ func Grade(t *grade.T) {
 		}
 		priced[i.id] = true
 		t.Check("each accepted item has the correct price", func(k *grade.C) {
+			k.About("Post", "$$prices", grade.TaskOf(i.id, tasks), i.id)
 			k.Equal(cents, i.cents, "The entry in $$prices for %q (%d grams) is wrong.", i.id, i.grams)
 		})
-		if !Equal(why, i.why) && !t.DiagnoseSign() && why == nil && len(t.Writes("$$refused")) > refusals {
-			w := t.Writes("$$refused")[refusals]
-			t.DiagnoseAt(w.At, w.Event, "refused-elsewhere", "The item %q was refused, but clients find nothing under its ID "+
-				"in $$refused. Your code wrote to the path %v on task %d.", i.id, Value(w.Path), w.Task)
-		} else if !Equal(why, i.why) && why == nil {
-			t.Diagnose("refused-forgotten", "The item %q was refused, but $$refused has no entry with the reason. "+
-				`The statement that writes the reason must follow Hook("<refused>").`, i.id)
+		if !Equal(cents, i.cents) {
+			return
+		}
+		if !Equal(why, i.why) && !t.DiagnoseSign() && why == nil {
+			if written := t.Writes("$$refused")[refusals:]; len(written) > 0 {
+				w := written[0]
+				t.DiagnoseAt(w.At, w.Event, "refused-elsewhere", "Clients find no reason for %q in $$refused. Your code wrote "+
+					"%v to the path %v on task %d.", i.id, quoted(w.New), Value(w.Path), w.Task)
+			}
+			t.Diagnose("refused-forgotten", "%q (%d grams) must be refused, but $$refused has no reason for it.",
+				i.id, i.grams)
 		}
 		t.Check("each refused item has the correct reason", func(k *grade.C) {
 			k.Equal(why, i.why, "The entry in $$refused for %q (%d grams) is wrong.", i.id, i.grams)
 		})
-		if !Equal(cents, i.cents) || !Equal(why, i.why) {
+		if !Equal(why, i.why) {
 			return
 		}
 	}
@@ -103,49 +107,39 @@ func writtenOnce(t *grade.T) bool {
 
 // mispriced explains to the learner why an item's price is wrong.
 func mispriced(t *grade.T, id string, grams int, cents any) {
-	for _, w := range t.Writes("$$prices") {
-		if home := grade.TaskOf(id, tasks); cents == nil && Equal(w.Path[0], id) && w.Task != home {
-			t.DiagnoseAt(w.At, w.Event, "price-elsewhere", "Your code writes the price for %q on task %d, but clients read it "+
-				"from task %d, the task for that item's ID. Processing already starts on the correct task, so no hop is "+
-				"needed.", id, w.Task, home)
-			return
-		}
+	if w, fact := writeOnWrongTask(t, "$$prices", id); fact != "" {
+		t.DiagnoseAt(w.At, w.Event, "price-elsewhere", "%s", fact)
+		return
 	}
+	const parcel = "The parcel %q (%d grams) must cost 300 cents per kilogram, with the weight rounded up."
 	switch {
 	case cents == nil && grams <= 500:
-		t.Diagnose("letters-do-not-arrive", "A letter has no price in $$prices.")
+		t.Diagnose("letters-do-not-arrive", "The letter %q (%d grams) has no price in $$prices.", id, grams)
 	case cents == nil:
-		t.Diagnose("parcels-do-not-arrive", "Your code writes a price for letters, but not for parcels. The write must "+
-			"follow a Unify of the anchors of both branches.")
+		t.Diagnose("parcels-do-not-arrive", "The parcel %q (%d grams) has no price in $$prices.", id, grams)
 	case grams <= 500:
-		t.Diagnose("letter-price", "A letter must cost 100 cents, regardless of its weight.")
+		t.Diagnose("letter-price", "%q (%d grams) is a letter, so it must cost 100 cents.", id, grams)
 	case Equal(cents, grams*300):
-		t.Diagnose("grams-not-kilos", `Your code charges 300 cents per gram instead of per kilogram. The stream "parcel" `+
-			"emits the weight in kilograms, which is bound to *kilos.")
-	case grams > 1000 && Equal(cents, 300):
-		t.Diagnose("weight-does-not-count", "This parcel weighs more than one kilogram, but your code charges only 300 "+
-			`cents.`)
+		t.Diagnose("grams-not-kilos", parcel+" Its price is 300 cents per gram.", id, grams)
+	case Equal(cents, 300):
+		t.Diagnose("weight-does-not-count", parcel, id, grams)
 	}
 }
 
 // refused diagnoses a launch that was refused because of an unbound variable.
 func refused(t *grade.T, err error) {
 	e := grade.Inspect(err, "unbound", "unbound-after-unify")
-	switch name := e.Name; {
+	switch {
 	case e.Code == "":
-	case name == "*kilos":
-		t.Diagnose("kilos-of-a-letter", "This statement is in the branch for letters, where *kilos is not bound.")
-	case name == "*why":
-		t.Diagnose("refused-below-the-prices", "This statement is in the branch that handles prices, where *why is not "+
-			`bound.`)
+	case e.Name == "*kilos":
+		t.Diagnose("kilos-of-a-letter", "%v\nWeigh emits the kilograms only on the stream for parcels.", err)
+	case e.Name == "*why":
+		t.Diagnose("refused-below-the-prices", "%v\nWeigh emits a reason only on the stream for refused items.", err)
 	case e.Code == "unbound-after-unify":
-		t.Diagnose("refused-has-no-price", "The variable %s is bound in only some of the branches that Unify merges. A "+
-			"variable is in scope after Unify only if all branches bind it under the same name. Refused items have no price, "+
-			`so handle them in a separate branch that starts with Hook("<refused>").`, name)
+		t.Diagnose("refused-has-no-price", "%v", err)
 	default:
-		t.Diagnose("meet-too-early", "The variable %s is not bound at this point. After Unify or Hook, you can use only "+
-			"variables that were bound before the anchors. The anchors <letter> and <parcel> come before the statements that "+
-			"bind the price.", name)
+		t.Diagnose("meet-too-early", "%v\nAfter Hook or Unify, only the variables that were bound before its anchors are "+
+			"in scope.", err)
 	}
 }
 
@@ -179,15 +173,4 @@ func manyItems(t *grade.T) {
 		m.stored(c.PState("Post", "$$prices"), "$$prices", i.ID, cents)
 		m.stored(c.PState("Post", "$$refused"), "$$refused", i.ID, why)
 	}
-}
-
-var remedies = []grade.Advice{
-	{Code: "letters-do-not-arrive", Text: "Check that letters reach the write: the statements after a Hook run only " +
-		"for that Hook's anchor. To write the price for both letters and parcels, merge the two branches with Unify, and " +
-		"write the price after the Unify."},
-	{Code: "weight-does-not-count", Text: `Multiply by the weight: ops.Times("*kilos", 300).`},
-	{Code: "kilos-of-a-letter", Text: `To move the statement to the branch for parcels, put Hook("<parcel>") before it.`},
-	{Code: "refused-below-the-prices", Text: "To move the statement to the branch for refused items, put " +
-		`Hook("<refused>") before it.`},
-	{Code: "meet-too-early", Text: "Add a new Anchor after each of those statements, and pass the new anchors to Unify."},
 }

@@ -109,13 +109,23 @@ func (p *parking) fines(after time.Duration) []int {
 // The right method advances the clock, and then reports whether the PStates are correct. Car i should have want[i]
 // fines. The "when" argument is a label for failure messages.
 func (p *parking) right(after time.Duration, when string, want ...int) bool {
-	got := p.fines(after)
-	if !Equal(got, want) {
-		p.diagnose(got, want)
-	}
+	var got []int
+	ticks := p.t.Span(func() { got = p.fines(after) })
 	p.t.Check("fines", func(k *grade.C) {
-		k.Equal(got, want, "The number of fines is wrong for at least one of the eight cars (two per task). Time of the "+
-			"check: %s.", when)
+		for i, car := range cars {
+			if got[i] == want[i] {
+				continue
+			}
+			k.During(ticks) // the diagnosis can run more ticks
+			k.About("Parking", "$$fines", i%tasks, car)
+			if w, fact := writeOnWrongTask(p.t, "$$fines", car); fact != "" && got[i] < want[i] {
+				k.FailAt(w.At, w.Event, "fine-elsewhere", "%s", fact)
+			} else {
+				k.Fail(p.diagnose(i, got, want), "The car %q must have %s %s.", car, many(want[i]), when)
+			}
+			k.Equal(got[i], want[i], "")
+			return
+		}
 	})
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
@@ -130,6 +140,7 @@ func (p *parking) later() (ok bool) {
 		if ok = early == 0 && late == 1; ok {
 			return
 		}
+		k.About("Parking", "$$fines", 0, cars[0])
 		k.Fail("time-of-launch", "A 5-minute ticket was bought for %q ten minutes after launch. The car had %s after 3 "+
 			"minutes and %s after 7 minutes. It should have no fines after 3 minutes and 1 fine after 7 minutes.",
 			cars[0], many(early), many(late))
@@ -140,21 +151,28 @@ func (p *parking) later() (ok bool) {
 // deadline checks the timing of fines. One ticket expires 1 ms before a tick, and another expires 1 ms after the tick.
 func (p *parking) deadline() (ok bool) {
 	const ms = time.Millisecond
+	const missed = "The ticket for %q expired 1 ms %s a tick. One minute later, the car had %s instead of 1."
 	p.t.Pass(time.Minute - ms)
 	p.park(2)
 	p.t.Pass(2 * ms)
 	_, err := p.c.Depot("Parking", "*tickets").Append(p.t.Context(), newTicket(cars[1], 2))
 	p.t.NoError("tickets can be appended", err)
 	early := p.fines(2*time.Minute - ms)[1]
-	first := p.fines(time.Minute - ms)[0]
+	var first int
+	firstMinute := p.t.Span(func() { first = p.fines(time.Minute - ms)[0] })
 	second := p.fines(2 * ms)[1]
 	p.t.Check("a car is fined by the first tick after its ticket expires", func(k *grade.C) {
 		switch {
 		case early != 0:
-			k.Fail("fined-at-the-last-moment", "The car %q was fined 1 ms before its ticket expired.", cars[1])
-		case first != 1 || second != 1:
-			k.Fail("tick-missed", "Two tickets expired just before and just after a tick. One minute after they expired, "+
-				"the first car had %s and the second had %s. Each should have 1 fine.", many(first), many(second))
+			k.About("Parking", "$$fines", 1, cars[1])
+			k.Fail("fined-at-the-last-moment", "The car %q already had a fine 1 ms before its ticket expired.", cars[1])
+		case first != 1:
+			k.During(firstMinute)
+			k.About("Parking", "$$fines", 0, cars[0])
+			k.Fail("tick-missed", missed, cars[0], "before", many(first))
+		case second != 1:
+			k.About("Parking", "$$fines", 1, cars[1])
+			k.Fail("tick-missed", missed, cars[1], "after", many(second))
 		default:
 			ok = true
 		}
@@ -169,6 +187,7 @@ func (p *parking) renewed() bool {
 	p.park(5)
 	got := []int{p.fines(4 * time.Minute)[0], p.fines(3 * time.Minute)[0]}
 	p.t.Check("a new ticket replaces the old one", func(k *grade.C) {
+		k.About("Parking", "$$fines", 0, cars[0])
 		k.Equal(got, L{0, 1}, "A car got a 5-minute ticket before its old ticket expired. These are its fines 4 and 7 "+
 			"minutes later.")
 	})
@@ -185,17 +204,17 @@ func (p *parking) survives() {
 	p.t.WithoutFaults(func() {
 		got := p.fines(3 * time.Minute)[0]
 		p.t.Check("a car is fined once after any single fault", func(k *grade.C) {
+			k.About("Parking", "$$fines", 0, cars[0])
 			until, err := p.c.PState("Parking", "$$until").SelectOne(p.t.Context(), Key(cars[0]))
 			if k.NoError(err); got == 0 && until != nil {
 				k.Fail("not-caught-up", "The ticket for %q expired, and a fault interrupted the next tick. Three ticks later, "+
 					"the car is still in $$until and has no fine. A tick must also fine the cars that earlier ticks missed.",
 					cars[0])
 			} else if got > 1 && p.t.Reran() {
-				k.Fail("ticket-rerun", "The ticket for %q expired, and the car has %s. The ticket was put into $$until again "+
-					"after its fine. Ignore a ticket whose serial number has been processed before.", cars[0], many(got))
+				k.Fail("ticket-rerun", "One ticket for %q expired, but the car has %s after a record was processed again.",
+					cars[0], many(got))
 			} else if got != 1 {
-				k.Fail("fine-not-atomic", "The ticket for %q expired, and the car has %s. A fault can drop or repeat the "+
-					"statements after a hop.", cars[0], many(got))
+				k.Fail("fine-not-atomic", "One ticket for %q expired, but the car has %s after a fault.", cars[0], many(got))
 			}
 		})
 	})
@@ -214,7 +233,8 @@ func many(fines int) string {
 // The left method checks that $$until holds exactly the cars that have not been fined.
 func (p *parking) left(fines []int) bool {
 	ok := true
-	until := p.t.Partitions("Parking", "$$until")
+	until := make([]any, tasks)
+	copy(until, p.t.Partitions("Parking", "$$until"))
 	p.t.Check("$$until contains exactly the cars with valid tickets", func(k *grade.C) {
 		for i, car := range cars {
 			there, _ := until[i%tasks].(map[any]any)
@@ -222,17 +242,14 @@ func (p *parking) left(fines []int) bool {
 			if ok = in == (fines[i] == 0); ok {
 				continue
 			}
+			k.About("Parking", "$$until", i%tasks, car)
 			switch {
 			case !in:
-				k.Fail("all-taken-out", "The car %q still has a valid ticket but is no longer in $$until, so it will never be "+
-					`fined.`, car)
+				k.Fail("all-taken-out", "The car %q has a valid ticket, but is not in $$until on its task.", car)
 			case end == nil:
-				k.Fail("nil-is-there", "The car %q was fined but is still in $$until, with the value nil. Later ticks will "+
-					"fail when they compare that nil with the current time, so no other car on that task will be fined. Use "+
-					"None to remove the entry.", car)
+				k.Fail("nil-is-there", "The car %q was fined but is still in $$until, with the value nil.", car)
 			default:
-				k.Fail("still-there", "The car %q was fined but is still in $$until with a new expiration time, so it will be "+
-					"fined again.", car)
+				k.Fail("still-there", "The car %q was fined but is still in $$until.", car)
 			}
 			return
 		}
@@ -240,79 +257,54 @@ func (p *parking) left(fines []int) bool {
 	return ok
 }
 
-// diagnose explains why the cars have the wrong numbers of fines.
-func (p *parking) diagnose(got, want []int) {
-	first := 0 // the index of the first car with a wrong number of fines
-	for got[first] == want[first] {
-		first++
-	}
-	car := cars[first]
-	removed := false
-	for _, w := range p.t.Writes("$$until") {
-		removed = removed || Equal(w.Path[0], car) && w.New == nil
-	}
-	var given []grade.Write // the fines of this car
-	for _, w := range p.t.Writes("$$fines") {
-		if Equal(w.Path[0], car) {
-			given = append(given, w)
-		}
-	}
-	for _, w := range given {
-		if home := grade.TaskOf(car, tasks); w.Task != home {
-			p.t.DiagnoseAt(w.At, w.Event, "fine-elsewhere", "Your code writes the fine for %q on task %d, but clients read it "+
-				"from task %d, the car's task. Your code already reads the expiration time on the car's task, so no hop is "+
-				"needed.", car, w.Task, home)
-			return
-		}
-	}
+// diagnose returns the code of the finding for cars[i], which is the first car with a wrong number of fines.
+func (p *parking) diagnose(i int, got, want []int) string {
+	given := len(writesToKey(p.t, "$$fines", cars[i]))
+	removed := slices.ContainsFunc(writesToKey(p.t, "$$until", cars[i]), func(w grade.Write) bool { return w.New == nil })
 	switch {
-	case Equal(want, make([]int, len(cars))):
-		late := launch(p.t)
-		late.park(0, 1_000_000)
-		switch fines := late.fines(2 * time.Minute); {
-		case fines[0] == 0:
-			p.t.Diagnose("fines-who-has-paid", "Your code fines cars with valid tickets instead of cars with expired "+
-				"tickets. A ticket has expired if its time is less than the current time.")
-		case fines[1] == 0:
-			p.t.Diagnose("fined-before-the-end", "Your code fines cars before their tickets expire.")
-		default:
-			p.t.Diagnose("fined-too-early", "Your code fines every car, including those with valid tickets.")
-		}
-	case got[first] > want[first] && want[first] == 0:
-		p.t.DiagnoseAt(given[0].At, given[0].Event, "fined-who-may-stand", "The car %q was fined although its ticket is "+
-			"still valid. A fine is due only when ops.NowMillis() is later than the expiration time in $$until.", car)
-	case got[first] > want[first] && len(given) <= want[first]:
-		p.t.DiagnoseAt(given[0].At, given[0].Event, "another-step", "The car %q was fined once, but its count in $$fines "+
-			"is %d. Each fine must add 1: NilToVal(0), Term(ops.Inc).", car, got[first])
-	case got[first] > want[first]:
-		p.t.Diagnose("fined-every-minute", "Your code fines a car with an expired ticket every minute instead of once.")
+	case slices.Max(want) == 0:
+		return p.tooEarly()
+	case want[i] == 0:
+		return "fined-who-may-stand"
+	case got[i] > want[i] && given <= want[i]:
+		return "another-step"
+	case got[i] > want[i]:
+		return "fined-every-minute"
 	case got[0] > 0 && got[1] == 0 && p.everywhere(0) == 0:
-		p.t.Diagnose("cars-on-task-0", "A car on task 0 was fined, but cars on other tasks were not. A tick starts on task "+
-			"0, and LocalSelect reads only the current task.")
-	case first == 0 && got[0] == 1 && want[0] == 2:
-		p.t.Diagnose("second-fine", "A second ticket for %q expired, but the car's count in $$fines is still 1. Each fine "+
-			"must add 1 to the existing count: NilToVal(0), Term(ops.Inc).", cars[0])
-	case removed && len(given) == 0:
-		p.t.Diagnose("removed-without-a-fine", "The car was removed from $$until but was not fined.")
-	case !Equal(got, make([]int, len(cars))):
-		p.t.Diagnose("some-cars-only", "The ticket for %q has expired, but the car was not fined, although other cars "+
-			"were. Each tick must check every car on every task.", car)
-	default:
-		p.nobody()
+		return "cars-on-task-0"
+	case got[i] == 1 && want[i] == 2:
+		return "second-fine"
+	case removed && given == 0:
+		return "removed-without-a-fine"
+	case slices.Max(got) > 0:
+		return "some-cars-only"
+	case given > 0:
+		return "" // the trace shows what was written
 	}
+	return p.nobody()
 }
 
-// The nobody method diagnoses a module that has issued no fines by the expected time.
-func (p *parking) nobody() {
+// tooEarly returns the code for a module that has issued a fine before any ticket expired.
+func (p *parking) tooEarly() string {
+	late := launch(p.t)
+	late.park(0, 1_000_000)
+	switch fines := late.fines(2 * time.Minute); {
+	case fines[0] == 0:
+		return "fines-who-has-paid"
+	case fines[1] == 0:
+		return "fined-before-the-end"
+	}
+	return "fined-too-early"
+}
+
+// nobody returns the code for a module that has issued no fines by the expected time.
+func (p *parking) nobody() string {
 	before := len(p.t.Hops())
 	if p.fines(2 * time.Hour)[0] > 0 {
 		if p.everywhere(before) < 60*tasks {
-			p.t.Diagnose("ticks-too-seldom", "Your code fines cars long after their tickets expire.")
-		} else {
-			p.t.Diagnose("fined-late", "Your code fines cars too late. $$until stores the exact expiration time, so compare "+
-				"it with ops.NowMillis() without subtracting an offset.")
+			return "ticks-too-seldom"
 		}
-		return
+		return "fined-late"
 	}
 	// Check whether the learner uses the launch time as the current time. Park cars whose tickets expired five minutes
 	// before the launch: even a module with that mistake would fine them.
@@ -320,8 +312,7 @@ func (p *parking) nobody() {
 	late.park(-5, -5, -5, -5, -5, -5, -5, -5)
 	binds := len(p.t.Binds())
 	if late.fines(2 * time.Minute)[0] > 0 {
-		p.t.Diagnose("time-stands-still", "Ticks reach all tasks, but no car is ever fined.")
-		return
+		return "time-stands-still"
 	}
 	seen := map[any]bool{}
 	for _, b := range p.t.Binds()[binds:] {
@@ -338,18 +329,15 @@ func (p *parking) nobody() {
 	}
 	switch {
 	case one:
-		p.t.Diagnose("tick-fails", "Your tick handler fails at the first car with an expired ticket, so its writes to "+
-			"$$fines and $$until are rolled back. Ticks are not retried, and the next tick fails at the same car.")
-	case len(p.t.Writes("$$fines")) > 0: // the history shows what was written
+		return "tick-fails"
+	case len(p.t.Writes("$$fines")) > 0:
+		return "" // the trace shows what was written
 	case len(seen) > 0:
-		p.t.Diagnose("none-goes-on", "Each tick selects the cars, but no car is ever fined.")
+		return "none-goes-on"
 	case p.everywhere(0) > 0:
-		p.t.Diagnose("no-cars-taken", `Ticks reach all tasks but do not select any cars. LocalSelect("$$until", All) emits `+
-			`each car with its expiration time, and Elems("*car", "*until") destructures that pair.`)
-	default:
-		p.t.Diagnose("nobody-is-fined", "A ticket expired, but the car was not fined. The statements in the Source for "+
-			"*tick do not select any cars yet.")
+		return "no-cars-taken"
 	}
+	return "nobody-is-fined"
 }
 
 // The everywhere method counts the hops made by AllPartition. Its argument is the number of hops to skip at the start
@@ -415,6 +403,7 @@ func betweenTicks(t *grade.T) {
 	got := p.fines(59 * time.Second)[0]
 	t.Check("cars are checked once a minute", func(k *grade.C) {
 		if got != 0 {
+			k.About("Parking", "$$fines", 0, cars[0])
 			k.Fail("ticks-too-often", "The car %q was fined less than a minute after the launch, before the first tick was "+
 				"due.", cars[0])
 		}
@@ -441,7 +430,7 @@ func renewedDuringTick(t *grade.T) {
 		t.Check("a tick does not remove a new ticket", func(k *grade.C) {
 			if until == nil {
 				k.Fail("new-ticket-removed", "The car %q got a new 60-minute ticket while a tick was in progress, but it is "+
-					"no longer in $$until. Other events can run at every hop, so check and remove a ticket in one event.", car)
+					"not in $$until. Other events can run at every hop.", car)
 			}
 		})
 		if until == nil {
@@ -451,20 +440,13 @@ func renewedDuringTick(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "fined-too-early", Unless: "Filter", Text: "Use Filter to keep only the cars whose expiration time is " +
-		"earlier than ops.NowMillis()."},
-	{Code: "time-of-launch", Text: "To get the current time, use ops.NowMillis(). Without the ops prefix, the " +
-		"function is called only once, at launch."},
 	{Code: "fine-not-atomic", Text: "Read the ticket, remove it and add the fine in one event."},
-	{Code: "all-taken-out", Text: `Remove only the car that was fined: start the path with Key("*car").`},
-	{Code: "still-there", Text: "Use None to remove the entry."},
-	{Code: "fined-every-minute", Text: "When you fine a car, remove its entry from $$until."},
-	{Code: "cars-on-task-0", Text: "Use AllPartition() to send the tick to all tasks."},
-	{Code: "removed-without-a-fine", Text: "Increment its count in $$fines."},
-	{Code: "ticks-too-seldom", Text: "Keep the interval of *tick at one minute."},
-	{Code: "time-stands-still", Text: "To get the current time, use ops.NowMillis(). Without the ops prefix, the " +
-		"function is called only once, at launch."},
-	{Code: "none-goes-on", Unless: "Filter", Text: "Use Filter to keep the cars whose expiration time, in " +
-		"milliseconds, is earlier than ops.NowMillis(). Increment the count in $$fines after the filter."},
+	{Code: "nil-is-there", Text: "Use None to remove the entry."},
+	{Code: "fined-every-minute", Text: "Its count was written more than once for one ticket."},
+	{Code: "cars-on-task-0", Text: "A tick starts on task 0. Use AllPartition() to send it to all tasks."},
+	{Code: "removed-without-a-fine", Text: "Its ticket was removed from $$until, but its count was not written."},
+	{Code: "fined-late", Text: "The fine came later."},
+	{Code: "ticks-too-seldom", Text: "The fine came later. Every task must check its cars once a minute."},
+	{Code: "time-stands-still", Text: "Your code does fine a car whose ticket expired before the launch."},
 	{Code: "ticks-too-often", Text: "Keep the interval of *tick at one minute, and fine cars only in its Source."},
 }

@@ -58,8 +58,7 @@ func Grade(t *grade.T) {
 	t.NoError("$$sales can be read", err)
 	t.Check("sales by country", func(k *grade.C) {
 		if !Equal(got, want["DE"]) {
-			k.Fail("old-country", "Alice moved to DE and then placed an order, but the order was not added to the sales for "+
-				"DE.")
+			k.Fail("old-country", `Alice moved to DE and then ordered for 7 cents, so $$sales["DE"] must grow by 7.`)
 		}
 		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
@@ -82,8 +81,7 @@ func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 	}
 	t.Check("an order from an unknown customer is ignored", func(k *grade.C) {
 		if err != nil || t.Failing() {
-			k.Fail("unknown-customer-fails", `An order from "mallory", who is not in $$countries, could not be processed. `+
-				"For a missing customer, the select emits nil.")
+			k.Fail("unknown-customer-fails", `An order from the unknown customer "mallory" failed. It must be ignored.`)
 		} else if ok = Equal(got, want); !ok {
 			k.Equal(got, want, `These are the contents of $$sales after an order from "mallory", who is not in $$countries.`)
 		}
@@ -138,19 +136,12 @@ func diagnose(t *grade.T, country string, got any) {
 	if t.DiagnoseSign() {
 		return
 	}
-	home := grade.TaskOf(country, tasks)
-	for _, w := range t.Writes("$$sales") {
-		if len(w.Path) == 0 || !Equal(w.Path[0], country) || w.Task == home {
-			continue
-		}
+	if w, fact := writeOnWrongTask(t, "$$sales", country); fact != "" {
+		code := "where-the-mirror-stands"
 		if h, _ := t.HopTo(w); h.Why == "HashPartition" && homes[text(h.Key)] != "" {
-			t.DiagnoseAt(w.At, w.Event, "by-customer", "Your code writes the sales for %s on task %d, the customer's task, "+
-				"but clients read them from the country's task.", country, w.Task)
-			return
+			code = "by-customer"
 		}
-		t.DiagnoseAt(w.At, w.Event, "where-the-mirror-stands", "Your code writes the sales for %s on task %d, but clients "+
-			"read them from task %d, the country's task. After your code reads the mirror, it may be running on any task of "+
-			`the module Shop.`, country, w.Task, home)
+		t.DiagnoseAt(w.At, w.Event, code, "%s", fact)
 		return
 	}
 	mirrored := false
@@ -166,15 +157,13 @@ func diagnose(t *grade.T, country string, got any) {
 	switch {
 	case len(t.Writes("$$sales")) == 0:
 		t.Diagnose("no-sales", "Nothing was written to $$sales.")
-	case !mirrored && len(t.Writes("$$sales")) == len(orders):
-		t.Diagnose("own-and-empty", "Your module Shop never reads a country from the module Users. If Shop declares a "+
-			"PState with the same name as one in Users, Shop gets a separate, empty PState.")
+	case !mirrored && got == nil:
+		t.Diagnose("own-and-empty", "$$sales has no total for %q, and Shop never read a mirrored PState.", country)
 	case Equal(got, count):
 		t.Diagnose("counts-orders", "$$sales contains the number of orders from %s instead of their total in cents.",
 			country)
 	case Equal(got, last):
-		t.Diagnose("last-order", "$$sales contains only the amount of the last order from %s. The total must include the "+
-			"earlier orders too.", country)
+		t.Diagnose("last-order", "$$sales[%q] is the amount of one order, but must be the total of %d.", country, count)
 	}
 }
 
@@ -183,21 +172,18 @@ func text(v any) string {
 	return s
 }
 
-// refused explains to the learner why the Shop module failed to launch, given the text of the error.
+// refused explains to the learner why the Shop module failed to launch.
 func refused(t *grade.T, err error) {
 	switch {
 	case grade.HasCode(err, "select-without-key"):
-		t.Diagnose("begins-without-key", "Select uses the Key navigator at the start of the path to choose the partition, "+
-			`so start the path with Key("*customer"). No other navigator works for this purpose, not even the Must navigator.`)
+		t.Diagnose("begins-without-key", "The path of a Select must start with Key, which chooses the partition.")
 	case grade.HasCode(err, "no-mirror-partition"):
 		t.Diagnose("whose-tasks", "A mirror's partitions are in the other module. The module Users has 8 tasks and the "+
 			"module Shop has 4, so the current task does not identify a partition of the mirror.")
 	case grade.HasCode(err, "no-module"):
-		t.Diagnose("another-module", "No module with that name exists. The second argument of MirrorPState is the module "+
-			`name, "Users", and the third is the name of the PState in that module.`)
+		t.Diagnose("another-module", "%v", err)
 	case strings.HasPrefix(grade.Inspect(err, "unbound").Name, "$$"):
-		t.Diagnose("not-named", "The module Shop has no PState with that name. To use another module's PState, first "+
-			"declare a mirror with setup.MirrorPState.")
+		t.Diagnose("not-named", "The module Shop has no PState or mirror named %s.", grade.Inspect(err, "unbound").Name)
 	}
 }
 
@@ -252,10 +238,7 @@ func manyOrders(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "old-country", Text: "Read the customer's current country from the mirror for every order."},
-	{Code: "unknown-customer-fails", Unless: "Filter", Text: "Use Filter to ignore such an order."},
-	{Code: "where-the-mirror-stands", Text: `Hop to the country's task with HashPartition("*country").`},
-	{Code: "own-and-empty", Text: "Use setup.MirrorPState to refer to another module's PState."},
-	{Code: "counts-orders", Text: `Use Term(ops.Plus, "*cents").`},
+	{Code: "where-the-mirror-stands", Text: "The write must run on the country's task."},
 	{Code: "whose-tasks", Text: "Use Select, which uses the key to find the partition."},
+	{Code: "by-customer", Text: "The write runs on the customer's task."},
 }

@@ -119,8 +119,7 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 		k.During(grade.Span{}) // the callback is not recorded
 		if Equal(got, want[1:]) {
 			k.Fail("first-member-missed", "Follow was called for a room that had no entry in $$members, and the first member "+
-				"who joined was not reported. For that change, the callback's old value is nil, and d.Leaves() contains "+
-				`a "setAdd" diff.`)
+				"who joined was not reported. For that change, the callback's old value is nil.")
 		}
 		k.Equal(got, want, "The room was empty when Follow was called. alice joined and left, and then two others joined.")
 	})
@@ -202,50 +201,38 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	letters := func(texts []string) string { return strings.Join(strings.Fields(strings.Join(texts, "")), "") }
 	switch {
 	case !proxy && len(got) > 0:
-		t.Diagnose("looked-once", "The function Follow reads the members once and never sees later changes.")
+		t.Diagnose("looked-once", "The function Follow called tell, but did not return a proxy.")
 	case !proxy:
-		t.Diagnose("not-followed", "The function Follow does not return a proxy yet, so no changes are reported.")
+		t.Diagnose("not-followed", "The function Follow does not return a proxy.")
 	case len(got) == 0 && followed:
-		t.Diagnose("tell-is-not-called", "The proxy received the changes, but the function named tell was never called. "+
-			"That function is a parameter of Follow.")
+		t.Diagnose("tell-is-not-called", "The proxy received the changes, but the function tell was never called.")
 	case len(got) == 0:
-		t.Diagnose("another-room", "Members joined and left, but nothing was reported.")
+		t.Diagnose("another-room", "Nothing was reported, and the proxy's value is not the set of this room's members.")
 	case letters(got) == letters(want) && len(got) < len(want):
-		t.Diagnose("two-in-one-text", "Alice left and Carol joined in the same commit, and your code reported both changes "+
-			"in one message.")
+		t.Diagnose("two-in-one-text", "Your code reported several changes in one message.")
 	case letters(got) == letters(want) && len(got) == len(want):
 		i := 0
 		for i < len(got)-1 && got[i] == want[i] {
 			i++
 		}
-		t.Diagnose("other-spaces", "The messages have the wrong spacing or an extra newline: got %q, expected %q. "+
-			"fmt.Sprint adds no space between strings, and fmt.Sprintln adds a newline.", got[i], want[i])
-	case strings.Contains(all, "[bob]"):
-		t.Diagnose("path-is-a-list", "The diff's Path is a list, so it is printed with brackets.")
+		t.Diagnose("other-spaces", "A message has the wrong white space: got %q, expected %q.", got[i], want[i])
+	case strings.Contains(all, ",[bob] "):
+		t.Diagnose("path-is-a-list", `A message starts with "[bob]" instead of "bob". Go prints a list with brackets.`)
 	case has("the last one leaves"):
-		t.Diagnose("the-wrong-way-round", "The messages are swapped: your code reports that a member left when the member "+
-			`joined, or the reverse. "setAdd" means that a member joined, and "setRemove" means that a member left.`)
+		t.Diagnose("the-wrong-way-round", `The member "the last one" only joined, but was reported as leaving.`)
 	case has("alice comes"):
-		t.Diagnose("tells-who-was-there", "Alice was reported as joining, but she was already in the room when Follow was "+
-			`called. The first call of the callback delivers the current members, in a diff whose Kind is "resync".`)
+		t.Diagnose("tells-who-was-there", "Alice was reported as joining. She was already in the room when Follow was "+
+			"called, and only left afterwards.")
 	case has("<nil> leaves"):
-		t.Diagnose("nil-leaves", "The diff's Value is the new value, which is nil after a removal. The name of the member "+
-			"who left is in the diff's Path.")
+		t.Diagnose("nil-leaves", `A message has "<nil>" instead of the name of the member who left.`)
 	case !has("bob comes") && !strings.Contains(all, "erin"):
-		t.Diagnose("other-text", `Expected the message "bob comes" when Bob joined, but the first message was %q.`, got[0])
-	// The messages omit "bob comes" but mention erin, who was in the room all along. So the learner's code reports the
-	// whole member list instead of the changes.
+		t.Diagnose("other-text", `Bob joined the room, but no message is "bob comes".`)
 	case !has("bob comes"):
-		t.Diagnose("tells-everybody", "Your messages report the whole value instead of what changed.")
+		t.Diagnose("tells-everybody", "A message mentions Erin, who was in the room all along. Report only the changes.")
 	case !has("bob leaves") && len(got) >= len(want):
-		for _, text := range got {
-			if strings.Contains(text, "bob") && text != "bob comes" {
-				t.Diagnose("other-text", `Expected the message "bob leaves" when Bob left, but got %q.`, text)
-				return
-			}
-		}
+		t.Diagnose("other-text", `Bob left the room, but no message is "bob leaves".`)
 	case !has("bob leaves"):
-		t.Diagnose("nobody-leaves", `Bob left the room, but that was not reported. The Kind of that change is "setRemove".`)
+		t.Diagnose("nobody-leaves", `Bob left the room, but no message is "bob leaves".`)
 	case !has("carol comes") || !has("alice leaves"):
 		t.Diagnose("two-changes-at-once", "Carol replaced Alice, but at least one of those two changes was not reported. "+
 			`Changes in the same commit arrive as one diff whose Kind is "multi".`)
@@ -253,7 +240,7 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 		for _, text := range want {
 			if told, happened := times(got, text), times(want, text); told != happened {
 				t.Diagnose("told-another-number-of-times", "The message %q was reported the wrong number of times: expected %d, "+
-					"got %d. Report each change exactly once, even if it is identical to an earlier one.", text, happened, told)
+					"got %d.", text, happened, told)
 				return
 			}
 		}
@@ -310,18 +297,6 @@ func followsTwo(t *grade.T, c *Cluster) bool {
 
 var remedies = []grade.Advice{
 	{Code: "closed-at-once", Text: "Leave the proxy open: the caller of Follow will close it."},
-	{Code: "first-member-missed", Guess: true, Text: "Check whether your callback skips the change because the old " +
-		"value is nil."},
-	{Code: "looked-once", Text: "Use Proxy, which calls a callback whenever the value changes."},
-	{Code: "not-followed", Text: `Create a proxy with c.PState("Chat", "$$members").Proxy.`},
-	{Code: "tell-is-not-called", Text: "In the callback that you pass to Proxy, call tell(message) once for each " +
-		"message."},
-	{Code: "another-room", Text: "Check which room the proxy watches: the room's name is in the Go parameter named " +
-		"room."},
+	{Code: "not-followed", Text: `Return the result of c.PState("Chat", "$$members").Proxy.`},
 	{Code: "two-in-one-text", Text: "Call the function named tell once for each change."},
-	{Code: "path-is-a-list", Text: "Use its first element, Path[0], which is the name of the member who joined or left."},
-	{Code: "tells-who-was-there", Text: "Do not report that diff as a change."},
-	{Code: "tells-everybody", Text: `Use the callback's Diff argument: its Kind is "setAdd" or "setRemove", and its ` +
-		"Path contains the member."},
-	{Code: "two-changes-at-once", Text: "Use d.Leaves(), which flattens any diff into a list of single changes."},
 }

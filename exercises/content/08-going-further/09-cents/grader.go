@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -26,6 +25,9 @@ var (
 		2.5: 250, 19.99: 1999, 8: 800, 1.1: 110, 790_000.43: 79_000_043, 0.01: 1, 0: 0, 3.2: 320, 4: 400,
 	}
 )
+
+const convertsCents = "The migration changes %d, a price in cents, to %v. It must leave such a price unchanged, " +
+	"because it also runs on prices that were set after the update."
 
 func Grade(t *grade.T) {
 	t.Advise(remedies...)
@@ -131,8 +133,8 @@ func (s *shop) idempotent() (ok bool) {
 				s.fails(err)
 				k.NoError(err)
 			} else {
-				s.wrong(later, got, price)
-				k.Equal(got, price, "The migration changed a price that was already in cents.")
+				k.Fail("made-new-twice", convertsCents, price, Value(got))
+				k.Equal(got, price, "")
 			}
 			return
 		}
@@ -142,18 +144,14 @@ func (s *shop) idempotent() (ok bool) {
 
 // noLong explains the schema error that occurs when a price is not a Long.
 func (s *shop) noLong(err error) {
-	e := grade.Inspect(err, "schema-value")
-	if e.Got == "String" {
-		s.t.Diagnose("a-text", "toCents returns a string, but the new type is Long.")
-		return
+	switch e := grade.Inspect(err, "schema-value"); {
+	case e.Got == "String":
+		s.t.Diagnose("a-text", "A price must be a Long, but it is the String %s.", e.Value)
+	case e.Value == fmt.Sprint(later.Euros):
+		s.t.Diagnose("stores-euros", "The price %s is still in euros, but $$prices now requires a Long, in cents.", e.Value)
+	default:
+		s.t.Diagnose("not-a-long", "A price must be a Long (a Go integer), but it is the %s %s.", e.Got, e.Value)
 	}
-	if e.Value == fmt.Sprint(later.Euros) {
-		s.t.Diagnose("stores-euros", "A price that was set after the update was written to $$prices in euros. The Migrated "+
-			"schema converts only existing data. New depot records still contain euros, so the topology must convert each "+
-			`new price: Call(toCents, "*euros").Out("*cents").`)
-		return
-	}
-	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long.")
 }
 
 // The fails method explains to the learner why a price could not be read or migrated.
@@ -162,43 +160,42 @@ func (s *shop) fails(err error) {
 		s.noLong(err)
 		return
 	}
-	if !strings.Contains(err.Error(), "int64") { // the Go type, in a failed conversion or type assertion
-		return
+	_, _, onEuros := s.t.Migrate(After, "$$prices", later.Euros)
+	_, _, onCents := s.t.Migrate(After, "$$prices", cents[later.Euros])
+	if onEuros == nil && onCents != nil {
+		s.t.Diagnose("fails-on-cents", "The migration fails on a price that is already in cents, which is an int64. It "+
+			"also runs on prices that were set after the update.")
 	}
-	s.t.Diagnose("fails-on-cents", "toCents fails on a price that is already in cents. Until the migration finishes, "+
-		"toCents is called for every price that is read, including prices set after the update. toCents must check the "+
-		"type of its argument.")
 }
 
 // wrong() explains why a price has the wrong value.
 func (s *shop) wrong(p Price, got any, want int) {
-	_, euros := got.(float64)
-	n, _ := got.(int64)
+	euros := Equal(got, p.Euros)
+	again, migrates, err := s.t.Migrate(After, "$$prices", want)
+	changesCents := migrates && err == nil && !Equal(again, want)
+	code := "wrong-price"
 	switch {
 	case got == nil:
-		s.t.Diagnose("gives-nil", "The price is now nil. The result of toCents replaces the stored price, so toCents must "+
-			"return the price in cents.")
+		code = "gives-nil"
 	case euros && p == later:
-		s.t.Diagnose("still-euros", "The prices are still in euros.")
+		code = "still-euros"
 	case euros:
-		s.t.Diagnose("new-ones-only", "Your module stores new prices in cents, but has not converted the existing prices "+
-			"from euros. A schema that accepts both types does not convert any values.")
-	case want > 0 && int(n) > want && int(n)%(want*100) == 0:
-		s.t.Diagnose("made-new-twice", "toCents converted a price that was already in cents. Until the migration finishes, "+
-			"toCents is called for every price that is read, including prices set after the update. toCents must be "+
-			"idempotent: if the price is already in cents, return it unchanged.")
+		code = "new-ones-only"
+	case changesCents:
+		s.t.Diagnose("made-new-twice", convertsCents, want, Value(again))
 	case Equal(got, want-1) && p.Euros == 19.99:
-		s.t.Diagnose("cents-cut-off", "The price is one cent too low. For example, the float64 for 19.99 is slightly "+
-			"less than 19.99, and int64(...) truncates the fraction.")
+		code = "cents-cut-off"
 	case Equal(got, want+1) && p.Euros == 1.1:
-		s.t.Diagnose("a-cent-more", "The price is one cent too high. In floating point, 1.1 times 100 is slightly more "+
-			"than 110, so it must not be rounded up.")
+		code = "a-cent-more"
 	case want > 100 && Equal(got, (want+50)/100*100):
-		s.t.Diagnose("whole-euros", "Your code rounded the price to whole euros.")
-	default:
-		s.t.Diagnose("wrong-price", "The price of %s is %v euros, which is %d cents, but clients get %v.", p.Product,
-			strconv.FormatFloat(p.Euros, 'f', -1, 64), want, Value(got))
+		code = "whole-euros"
 	}
+	when := "after"
+	if slices.Contains(old, p) {
+		when = "before"
+	}
+	s.t.Diagnose(code, "The price of %s was set to %s euros %s the update, so clients must get the integer %d.",
+		p.Product, strconv.FormatFloat(p.Euros, 'f', -1, 64), when, want)
 }
 
 // refused() explains why the module update failed.
@@ -239,15 +236,12 @@ func manyPrices(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "a-text", Text: "Return an integer (an int64), so that the price can be used in calculations."},
-	{Code: "not-a-long", Text: "Convert the result with int64(...)."},
 	{Code: "fails-on-cents", Text: "If the price is already in cents, return it unchanged."},
-	{Code: "still-euros", Text: "In the module named After, change the value type of $$prices to Long. Use Migrated " +
-		"to specify how to convert old prices."},
-	{Code: "new-ones-only", Text: "Use Migrated(Long, ...)."},
-	{Code: "cents-cut-off", Text: "Apply math.Round before you convert to int64."},
-	{Code: "a-cent-more", Text: "Use math.Round, which rounds to the nearest integer."},
-	{Code: "whole-euros", Text: "Multiply by 100 first, and then apply math.Round."},
+	{Code: "cents-cut-off", Text: "In floating point, 19.99 times 100 is slightly less than 1999. Round to the nearest " +
+		"integer."},
+	{Code: "a-cent-more", Text: "In floating point, 1.1 times 100 is slightly more than 110. Round to the nearest " +
+		"integer."},
+	{Code: "whole-euros", Text: "The result equals the price rounded to whole euros."},
 	{Code: "another-pstate", Text: "Keep the name $$prices, and use Migrated to convert the contents."},
-	{Code: "does-not-fit", Text: `Replace Long with Migrated(Long, "cents", toCents) to specify how to convert them.`},
+	{Code: "does-not-fit", Text: `Migrated(Long, "cents", toCents) specifies how to convert them.`},
 }

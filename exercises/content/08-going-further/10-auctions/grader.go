@@ -141,7 +141,7 @@ func (h *hall) later() (ok bool) {
 	h.t.Check("an auction's duration is measured from its start time", func(k *grade.C) {
 		if ok = Equal(got, M{bike: "alice"}); !ok {
 			k.Fail("time-of-launch", "A 3-minute auction for %q started 15 minutes after launch, and alice bid immediately. "+
-				"She did not win, although auctions that start at launch work.", bike)
+				"She must be the winner.", bike)
 			k.Equal(got, M{bike: "alice"}, "")
 		}
 	})
@@ -184,8 +184,7 @@ func (h *hall) unknown() (ok bool) {
 	h.t.Pass(time.Second)
 	h.t.Check("a bid for an unknown item does not fail", func(k *grade.C) {
 		if ok = err == nil && !h.t.Failing(); !ok {
-			k.Fail("unknown-item-fails", "A bid for %q, which has no auction, could not be processed. Such a bid must be "+
-				"ignored. For a missing entry, Key selects nil, and Must selects nothing.", bike)
+			k.Fail("unknown-item-fails", "A bid for %q, which has no auction, failed. Such a bid must be ignored.", bike)
 		}
 	})
 	if !ok || !h.sold(0, "After a bid for an item that has no auction", M{}) {
@@ -248,18 +247,24 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 		if !isMap && !Equal(got, M{}) {
 			k.Fail("no-map", `The "sold" query must return a map from item to winner.`)
 		}
-		if h.t.Faults() == "" {
-			h.elsewhere(k, when, answer, want)
-		}
-		extra := false
-		for _, item := range slices.SortedFunc(maps.Keys(answer), Compare) {
-			if name, _ := item.(string); !Equal(answer[item], want[name]) || want[name] == nil {
-				h.wrongWinner(k, when, name, answer[item], want[name])
-				extra = true
+		// Explain only the first item that differs.
+		all := maps.Clone(want)
+		maps.Copy(all, answer)
+		for _, key := range slices.SortedFunc(maps.Keys(all), Compare) {
+			winner, listed := answer[key]
+			if winner != nil && Equal(winner, want[key]) {
+				continue
 			}
-		}
-		if !extra && h.t.Faults() == "" {
-			h.missing(k, when, answer, want)
+			item, _ := key.(string)
+			if h.t.Faults() == "" && want[key] != nil {
+				h.elsewhere(k, when, item)
+			}
+			if listed {
+				h.wrongWinner(k, when, item, winner, want[key])
+			} else if h.t.Faults() == "" {
+				h.missing(k, when, item, answer)
+			}
+			break
 		}
 		k.Equal(got, want, `%s, the "sold" query returned the wrong result.`, when)
 	})
@@ -288,8 +293,7 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 		k.Fail("unsold-is-there", `%s, the result of the "sold" query includes %q. That item received no bids, so omit it.`,
 			when, item)
 	case winner == nil && NowMillis() <= end && end-NowMillis() <= 1000:
-		k.Fail("sold-early", "%s, whose auction has %d ms left.",
-			what, end-NowMillis())
+		k.Fail("sold-early", "%s, whose auction has %d ms left.", what, end-NowMillis())
 	case winner == nil && NowMillis() <= end:
 		k.Fail("still-running", "%s, whose auction has not ended yet.", what)
 	case !hasBid:
@@ -310,25 +314,23 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	case best.at >= end-1000:
 		k.Fail("closed-early", "%s, but %s bid more, %d ms before the end. Every bid that arrives before the end time "+
 			"counts.", what, best.by, end-best.at)
-	default:
-		k.Fail("not-the-highest", "%s, who bid %d cents. But %s bid %d cents.", what, b.cents, best.by, best.cents)
+	case b.cents < best.cents:
+		k.Fail("not-the-highest", "%s. That bid was %d cents, but %s bid %d cents.", what, b.cents, best.by, best.cents)
 	}
 }
 
-// The elsewhere method diagnoses a partitioning mistake: an item has the wrong winner because a bid never reached the
-// item's task.
-func (h *hall) elsewhere(k *grade.C, when string, answer map[any]any, want M) {
-	if !h.readsAllTasks() {
+// elsewhere diagnoses a bid that never reached the task on which its item was appended.
+func (h *hall) elsewhere(k *grade.C, when, item string) {
+	home := grade.TaskOf(item, tasks)
+	away := func(r grade.Record) bool { return Equal(grade.Field(r.Value, "item"), item) && r.Task != home }
+	hopped := slices.ContainsFunc(h.t.Hops(), func(hop grade.Hop) bool { return Equal(hop.Key, item) })
+	if hopped || !h.readsAllTasks() || slices.ContainsFunc(h.t.Records("*items"), away) {
 		return
 	}
-	hops := h.t.Hops()
-	for _, r := range h.t.Records("*bids") {
-		item, _ := grade.Field(r.Value, "item").(string)
-		if home := grade.TaskOf(item, tasks); r.Task != home && want[item] != nil && !Equal(answer[item], want[item]) &&
-			!slices.ContainsFunc(hops, func(hop grade.Hop) bool { return Equal(hop.Key, item) }) {
-			k.FailAt("", r.Event, "bids-elsewhere", `%s, the "sold" query has the wrong result for %q. A bid for that item `+
-				`was appended on task %d and never hopped to the item's task, %d.`, when, item, r.Task, home)
-		}
+	bids := h.t.Records("*bids")
+	if i := slices.IndexFunc(bids, away); i >= 0 {
+		k.FailAt("", bids[i].Event, "bids-elsewhere", `%s, the "sold" query has the wrong result for %q. That item was `+
+			"appended on task %d, but a bid for it on task %d.", when, item, home, bids[i].Task)
 	}
 }
 
@@ -336,23 +338,16 @@ func (h *hall) readsAllTasks() bool {
 	return slices.ContainsFunc(h.t.Hops(), func(hop grade.Hop) bool { return hop.Why == "AllPartition" })
 }
 
-// missing() explains why items are missing from the result of the query "sold".
-func (h *hall) missing(k *grade.C, when string, answer map[any]any, want M) {
-	item, restarted := "", true
-	for _, key := range slices.SortedFunc(maps.Keys(want), Compare) {
-		if answer[key] == nil {
-			item = key.(string)
-			restarted = restarted && h.again[item]
-		}
-	}
+// missing reports that an item is missing from the result of the query "sold".
+func (h *hall) missing(k *grade.C, when, item string, answer map[any]any) {
 	what := fmt.Sprintf(`%s, the result of the "sold" query does not include %q.`, when, item)
 	switch {
 	case len(answer) == 0:
 		k.Fail("nothing-sold", "%s", what)
-	case restarted:
-		k.Fail("extended", "%s Only items whose record was appended twice are missing.", what)
+	case h.again[item] && answer[desk] != nil && answer[chair] != nil:
+		k.Fail("extended", "%s The record of that item was appended twice.", what)
 	case !h.readsAllTasks():
-		k.Fail("some-tasks-only", "%s The items are on different tasks, but the query does not visit all tasks.", what)
+		k.Fail("some-tasks-only", "%s", what)
 	}
 }
 
@@ -388,8 +383,8 @@ func ties(t *grade.T) {
 				k.Fail("bids-reordered", "Each auction received two equal bids, and the first bid did not always win. The bids "+
 					"for one item went to different partitions of *bids, and a depot preserves order only within a partition.")
 			case t.Retried():
-				k.Fail("first-bid-retried", "Each auction received two equal bids. A fault interrupted one bid, and after its "+
-					"retry the first bid did not win. Later records can overtake a record that is retried.")
+				k.Fail("first-bid-retried", "Each auction received two equal bids. After a retry, the first bid did not "+
+					"always win. Later records can overtake a record that is retried.")
 			}
 			k.Equal(got, want, "Each auction received two equal bids. The bid that was appended first must win.")
 		})
@@ -485,12 +480,6 @@ func longAuction(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "time-of-launch", Text: "Check how you get the current time: ops.NowMillis() reads the clock for each " +
-		"record, but NowMillis() is called only once, at launch."},
-	{Code: "no-map", Text: "Use CompoundOf to aggregate the rows into one map."},
-	{Code: "still-running", Text: "Include an item only if ops.NowMillis() has reached the item's end time."},
 	{Code: "bids-elsewhere", Text: `Use HashBy("item") to partition the bids by item too.`},
-	{Code: "extended", Text: "If an auction already exists, keep its original end time."},
-	{Code: "some-tasks-only", Text: "Use AllPartition to read every task."},
 	{Code: "first-bid-retried", Text: "Compare and store a bid in its first event, before any hop."},
 }
