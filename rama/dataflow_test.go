@@ -199,6 +199,10 @@ func TestMoreMistakes(t *testing.T) {
 	f("start the path with Key", Select("$$n", All).Out("*x"))
 	f("start the path with Key", PathPartition("$$n", Must("*r")))
 	f("*zz is not bound here", LocalTransform("$$n", Key("*r"), Term(ops.Plus, "*zz")))
+	f(`no dot syntax; to read a field, write ops.Get("*r", "username")`,
+		Let(1).Out("*username"), ops.Println("*r.username"))
+	f(`write ops.Get(ops.Get("*r", "address"), "city")`, LocalTransform("$$n", Key("*r.Address.City"), TermVal(1)))
+	f("*other.name is not bound here; bind it first", ops.Println("*other.name"))
 	f("did you mean $$n?", LocalSelect("$$m", Key(1)).Out("*x"))
 	f("*s is not bound here", LocalSelect("*s", Key(1)).Out("*x"))
 	f("a terminal and must be the last step", LocalTransform("$$n", TermVal(1), Key("*r")))
@@ -216,4 +220,8 @@ func TestMoreMistakes(t *testing.T) {
 	f("Emit can be used only inside", Emit(1))
 	f("Continue can be used only inside a Loop", Continue(1))
 	f("Self can be used only inside a function or operation", Self(1))
+}
+
+func TestDottedVariableInABatch(t *testing.T) {
+	wantFailure(t, `write ops.Get("*p", "name")`, Batch(Let(M{"name": "ann"}).Out("*p"), ops.Println("*p.name")))
 }

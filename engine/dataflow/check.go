@@ -224,7 +224,7 @@ func (c *checker) slot(at Pos, name string) int {
 		like = near.Name(name, append(c.names.PStates(), c.names.Objects()...))
 	}
 	if !c.badBinding || why != "" {
-		c.fail(&UnboundVarError{Name: name, Nearest: like, At: string(at), Why: why, InScope: inScope(c.vars.names())})
+		c.fail(unboundVar(name, like, string(at), why, c.vars.names()))
 	}
 	return c.prog.newSlot(name)
 }

@@ -89,7 +89,7 @@ func (c *checker) batch(s *Batch) {
 	// the checker has already found an error in this Batch.
 	if len(c.errs) == errsBefore && len(planErrs) > 0 {
 		if m := planErrs[0]; m.Var != "" {
-			c.fail(&UnboundVarError{Name: m.Var, Nearest: m.Nearest, At: m.At, Why: m.Text, InScope: inScope(m.InScope)})
+			c.fail(unboundVar(m.Var, m.Nearest, m.At, m.Text, m.InScope))
 		} else {
 			c.reject(Pos(m.At), m.Info.Errorf("%s", m.Text))
 		}

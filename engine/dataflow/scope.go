@@ -3,10 +3,13 @@ package dataflow
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
@@ -73,6 +76,23 @@ func (s scope) names() []string { return slices.Sorted(maps.Keys(s)) }
 // variable with a similar name, "" when there is none. Why says what has become of it, "" when
 // nothing has. InScope lists variables that are bound there, separated by commas.
 type UnboundVarError struct{ Name, Nearest, At, Why, InScope string }
+
+// dottedPattern matches a variable name that is written like the selection of a field, such as "*user.address.city".
+var dottedPattern = regexp.MustCompile(`^\*[^.]+(\.[\pL_][\pL\d_]*)+$`)
+
+// unboundVar returns the error for a name that is not among the bound ones. A bound variable followed by fields is not
+// a misspelling, so it gets no similar name.
+func unboundVar(name, nearest, at, why string, bound []string) *UnboundVarError {
+	parts := strings.Split(name, ".")
+	if why == "" && dottedPattern.MatchString(name) && slices.Contains(bound, parts[0]) {
+		get := strconv.Quote(parts[0])
+		for _, field := range parts[1:] {
+			get = fmt.Sprintf("ops.Get(%s, %q)", get, value.FieldKey(field))
+		}
+		nearest, why = "", "a variable has no dot syntax; to read a field, write "+get+", or bind the field with Keys"
+	}
+	return &UnboundVarError{Name: name, Nearest: nearest, At: at, Why: why, InScope: inScope(bound)}
+}
 
 // inScope lists the first of the variables that the program itself has named.
 func inScope(names []string) string {
