@@ -101,12 +101,11 @@ func strayed(t *grade.T, pstate, key string) (w grade.Write, ok bool) {
 	return w, false
 }
 
-// The scattered function reports whether records with the given field value were appended to more than one partition of
-// the depot.
-func scattered(t *grade.T, depot, field, value string) bool {
+// scattered reports whether the records that match were appended to more than one partition of the depot.
+func scattered(t *grade.T, depot string, match func(record any) bool) bool {
 	partitions := map[int]bool{}
 	for _, r := range t.Records(depot) {
-		if Equal(grade.Field(r.Value, field), value) {
+		if match(r.Value) {
 			partitions[r.Task] = true
 		}
 	}

@@ -114,10 +114,11 @@ func (p *polls) burst(n int, choices ...string) (ok bool) {
 	if n > 1 {
 		p.what = fmt.Sprintf("After each of %d people voted for %v in quick succession", n, Value(choices))
 	}
-	if ok = Equal(got, want); !ok {
-		p.reordered(voters, Equal(got[choices[0]], n))
-	}
 	t.Check(named(t, "only a voter's latest vote counts"), func(k *grade.C) {
+		if ok = Equal(got, want); !ok {
+			k.About("Polls", "$$counts", grade.TaskOf(lunch, tasks), lunch)
+			p.reordered(k, voters, Equal(got[choices[0]], n) && Equal(got[p.last.choice], 0))
+		}
 		k.Equal(got, want, "%s, only the votes for %q should count.", p.what, p.last.choice)
 	})
 	return ok && p.listed()
@@ -125,18 +126,17 @@ func (p *polls) burst(n int, choices ...string) (ok bool) {
 
 // The reordered method explains why a burst of votes was miscounted. firstWon is true if the module counted each
 // voter's first vote instead of the last.
-func (p *polls) reordered(voters []string, firstWon bool) {
+func (p *polls) reordered(k *grade.C, voters []string, firstWon bool) {
 	for _, by := range voters {
-		if scattered(p.t, "*votes", "by", by) {
-			p.t.Diagnose("votes-reordered", "%s, the counts do not match the latest votes. The votes of %s went to different "+
+		inLunch := func(r any) bool { return grade.Field(r, "by") == by && grade.Field(r, "poll") == lunch }
+		if scattered(p.t, "*votes", inLunch) {
+			k.Fail("votes-reordered", "%s, the counts do not match the latest votes. The votes of %s went to different "+
 				"partitions of *votes, and a depot preserves order only within a partition.", p.what, by)
-			return
 		}
 	}
 	if firstWon && p.t.Retried() && !p.t.Batched(Polls, "$$counts") {
-		p.t.Diagnose("first-vote-counts", "%s, her first vote was retried after her second vote, and it replaced the "+
-			"second one. When the source retries a vote, it must also retry the votes after it:\n"+
-			`  s.SourceWith(SourceOptions{Depot: "*votes", Retry: AllAfter}, ...`, p.what)
+		k.Fail("first-vote-counts", "%s, the first vote counts instead of the last. The topology retried a vote, and a "+
+			"retry must not replace a later vote.", p.what)
 	}
 }
 
@@ -166,7 +166,7 @@ func (p *polls) counted() (ok bool) {
 			}
 			for _, choice := range options {
 				if got := p.count(poll, choice); !Equal(got, want[choice]) {
-					p.miscounted(poll, choice, got, want[choice])
+					p.miscounted(k, poll, choice, got, want[choice])
 					k.Equal(got, want[choice], "%s, the choice %q has the wrong count in %q.", p.what, choice, poll)
 					return
 				}
@@ -178,30 +178,28 @@ func (p *polls) counted() (ok bool) {
 }
 
 // miscounted() explains why a vote count is wrong.
-func (p *polls) miscounted(poll, choice string, got any, want int) {
+func (p *polls) miscounted(k *grade.C, poll, choice string, got any, want int) {
 	n, _ := got.(int64)
 	code, text := "miscounted", "A count must be the number of people whose latest vote in the poll is for that choice."
 	switch w, stray := strayed(p.t, "$$counts", poll); {
 	case stray:
-		p.t.DiagnoseAt(w.At, w.Event, "counted-elsewhere", "%s, the count was written on task %d, but clients look for a "+
-			"poll on the task for the poll's name.",
-			p.what, w.Task)
+		k.FailAt(w.At, w.Event, "counted-elsewhere", "%s, a count of %q was written on task %d, but clients look for a "+
+			"poll on the task for the poll's name.", p.what, poll, w.Task)
 	case p.t.Reran():
 	case p.t.Faults() != "" && p.t.Retried():
-		code, text = "counted-halfway", "The vote was retried, and it is counted correctly when there is no fault. A retry "+
-			"sees the writes of every event that the first attempt committed."
+		code, text = "counted-halfway", "A vote was retried. A retry sees the writes of every event that the first "+
+			"attempt committed."
 	case p.t.Faults() != "", poll != p.last.poll:
 	case n == 0 && choice == p.last.choice && poll != lunch && p.choices[lunch][p.last.by] == choice:
-		code, text = "polls-mixed-up", fmt.Sprintf("The vote was not counted, and the voter had made the same choice in %q. "+
-			"Polls are independent, so store each person's choice separately for each poll.", lunch)
+		code, text = "polls-mixed-up", fmt.Sprintf("A vote must count even if the voter made the same choice in %q.", lunch)
 	case n == 0 && choice == p.last.choice && want == 1:
-		code, text = "not-counted", "The vote was not counted."
+		code = "not-counted"
 	case choice == p.last.choice && int(n) > want && p.before == choice:
-		code, text = "counted-again", "The voter had already made this choice, and it was counted again."
+		code, text = "counted-again", "The voter had already made this choice, so its count must not change."
 	case choice == p.before && int(n) > want:
-		code, text = "old-choice-stays", "The voter's previous choice is still counted."
+		code, text = "old-choice-stays", "This was the voter's previous choice, so its count must go down by 1."
 	}
-	p.t.Diagnose(code, "%s, the choice %q has the wrong count in %q. %s", p.what, choice, poll, text)
+	k.Fail(code, "%s, the choice %q has the wrong count in %q. %s", p.what, choice, poll, text)
 }
 
 // listed() checks that $$voters lists the polls in which each person has voted.
@@ -215,7 +213,7 @@ func (p *polls) listed() (ok bool) {
 				}
 			}
 			if got := selectAll(p.t, p.c, "Polls", "$$voters", Key(by), All); !Equal(Set(got), want) || len(got) != len(want) {
-				p.unlisted(by, got, want)
+				p.unlisted(k, by, got, want)
 				k.Equal(L(got), L(want), "%s, $$voters has the wrong polls for %s.", p.what, by)
 				return
 			}
@@ -226,27 +224,25 @@ func (p *polls) listed() (ok bool) {
 }
 
 // The unlisted method tells the learner why $$voters has the wrong list of polls for a voter.
-func (p *polls) unlisted(by string, got []any, want Set) {
+func (p *polls) unlisted(k *grade.C, by string, got []any, want Set) {
 	code, text := "other-polls", "The voter's entry must list every poll that they voted in, with no duplicates."
 	switch w, stray := strayed(p.t, "$$voters", by); {
 	case stray:
-		p.t.DiagnoseAt(w.At, w.Event, "voter-elsewhere", "%s, the entry for %s was written on task %d, but clients look for "+
+		k.FailAt(w.At, w.Event, "voter-elsewhere", "%s, the entry for %s was written on task %d, but clients look for "+
 			"a voter on the task for the voter's name.", p.what, by, w.Task)
 	case len(got) < len(want) && p.t.Faults() != "" && p.t.Retried():
-		code, text = "retry-stops-early", "The vote was counted and then retried, but neither attempt updated $$voters. A "+
-			"retry must skip the completed steps and still run the remaining steps."
+		code, text = "retry-stops-early", "The vote was counted, and it was retried. A retry must skip the completed "+
+			"steps and still run the remaining steps."
 	case len(got) < len(want) && p.t.Faults() != "":
-		code, text = "not-retried", "A fault interrupted the vote before it reached $$voters, and the vote was never "+
-			"retried."
+		code, text = "not-retried", "The topology did not retry any vote after the fault."
 	case len(got) > len(want) && Equal(Set(got), want):
-		code, text = "poll-twice", "A poll is listed more than once. A set has no duplicates: use SetSchema, and add "+
-			"elements with NoneElem."
+		code, text = "poll-twice", "A poll is listed more than once."
 	case len(p.t.Writes("$$voters")) == 0:
 		code, text = "no-polls", "Nothing has been written to $$voters."
 	case len(want) > 1 && Equal(got, L{p.last.poll}):
 		code, text = "polls-replaced", "Only the latest poll is listed."
 	}
-	p.t.Diagnose(code, "%s, $$voters has the wrong polls for %s. %s", p.what, by, text)
+	k.Fail(code, "%s, $$voters has the wrong polls for %s. %s", p.what, by, text)
 }
 
 // manyVotes appends many votes, and compares the PStates with the expected results. Some people vote again after 40
@@ -304,12 +300,6 @@ func manyVotes(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "polls-replaced", Unless: "NoneElem", Text: "Use NoneElem to add an element to the existing set."},
 	{Code: "votes-reordered", Text: "Partition the depot so that one person's votes in a poll stay together."},
-	{Code: "flat-counts", Text: "Use a map of maps, so that each poll has a map of choices: MapSchema(String, " +
-		"MapSchema(String, Long))."},
-	{Code: "counted-halfway", Text: "Update both counts and the voter's choice in one event, with no hop between them."},
-	{Code: "old-choice-stays", Text: "When someone votes again, subtract 1 from the count for their previous choice."},
-	{Code: "voter-elsewhere", Text: "Use HashPartition to hop to the voter's task."},
-	{Code: "not-retried", Text: "Check the source's retry mode: with NoRetry, an interrupted record stays incomplete."},
+	{Code: "voter-elsewhere", Text: "Hop to the voter's task before this write."},
 }

@@ -54,7 +54,8 @@ func (l *links) claim(code, url string) (ok bool) {
 	if before == "" {
 		l.urls[code] = url
 	}
-	acks := request(t, l.c.Depot("Links", "*links"), M{"code": code, "url": url})
+	var acks Acks
+	requested := t.Span(func() { acks = request(t, l.c.Depot("Links", "*links"), M{"code": code, "url": url}) })
 	t.Settle()
 	got := l.read("$$links", code)
 	what := fmt.Sprintf("A client requested the code %q for %s", code, url)
@@ -69,8 +70,7 @@ func (l *links) claim(code, url string) (ok bool) {
 		case got == nil && before == "":
 			k.Fail("no-link", "%s, but $$links has no entry for %q.", what, code)
 		case Equal(got, url):
-			k.Fail("link-taken-over", "%s, and the request overwrote the existing link, which pointed to %s. Anyone who "+
-				"published that link now sends people to the wrong site.", what, before)
+			k.Fail("link-taken-over", "%s, and the request overwrote the existing link to %s.", what, before)
 		}
 		k.Equal(got, l.urls[code], "%s. $$links has the wrong value for %q.", what, code)
 	})
@@ -78,19 +78,18 @@ func (l *links) claim(code, url string) (ok bool) {
 		return false
 	}
 	t.Check(named(t, "the response indicates whether a short code is taken"), func(k *grade.C) {
+		k.During(requested)
 		taken := l.urls[code] != url
 		switch ok = responds(acks, "taken") == taken; {
 		case ok:
 		case taken:
-			k.Fail("not-told", "%s. That short code already points to %s, and your module correctly left the link unchanged. "+
-				`But the append returned %v, so the client assumes that its request succeeded.`, what, before, Value(acks))
+			k.Fail("not-told", "%s. That short code already points to %s, so the response must be "+
+				`"taken", but the append returned %v.`, what, before, Value(acks))
 		case before == url:
-			k.Fail("owner-refused", "%s. The client was retrying after a lost response, so that short code already pointed to "+
-				`the same URL. Your module wrongly responded with "taken". Reject a request only if the existing URL is `+
-				"different.", what)
+			k.Fail("owner-refused", `%s, and got the response "taken". The code already pointed to the same URL, so the `+
+				"request must succeed.", what)
 		default:
-			k.Fail("all-refused", "%s, and that short code was not in use. Your module created the link but responded with "+
-				`"taken". Respond with "taken" only if the code points to a different URL.`, what)
+			k.Fail("all-refused", `%s, and got the response "taken", although that short code was not in use.`, what)
 		}
 	})
 	return ok
@@ -117,9 +116,8 @@ func (l *links) race() (ok bool) {
 	got := l.read("$$links", "new")
 	t.Check("only one of several concurrent requests wins", func(k *grade.C) {
 		if ok = Equal(winners, L{got}); !ok {
-			k.Fail("several-winners", "Four clients requested the same code at the same time. The code now points to %v, but "+
-				`the requests for %v did not get the response "taken". Exactly one request must win. Other events can run at `+
-				"every hop, so check the code and write the link in one event.", Value(got), Value(winners))
+			k.Fail("several-winners", "Four clients requested the same code at the same time. The code now points to %v. "+
+				`Only that request may succeed, but those without the response "taken" were %v.`, Value(got), Value(winners))
 		}
 	})
 	return ok
@@ -168,16 +166,12 @@ func (l *links) click(codes ...string) (ok bool) {
 // miscounted() explains why a link's click count is wrong.
 func (l *links) miscounted(k *grade.C, code string, got any, want int) {
 	n, _ := got.(int64)
-	what := fmt.Sprintf("The count for the link %q must be %d, but it is %d.", code, want, n)
-	if !l.t.Batched(Links, "$$clicks") && l.t.Faults() != "" && !l.t.Reran() {
-		what += " A stream topology commits each event separately, so a fault can repeat or lose a write that follows a " +
-			"hop. For exactly-once processing, use a microbatch topology."
-	}
+	what := fmt.Sprintf("$$clicks has the wrong count for %q. Each click must count exactly once.", code)
 	switch w, stray := strayed(l.t, "$$clicks", code); {
 	case stray:
 		k.FailAt(w.At, w.Event, "click-elsewhere", "A click on the short code %q was counted on task %d, but clients look "+
 			"for the count on the task for that short code.", code, w.Task)
-	case l.t.Reran() && int(n) > want:
+	case l.t.Reran() && int(n) > want && !l.t.Batched(Links, "$$clicks"):
 		k.Fail("clicks-rerun", "%s A click has no ID, so a stream topology cannot recognize one that it has already "+
 			"counted.", what)
 	case l.t.Faults() != "" && int(n) > want:
@@ -187,7 +181,7 @@ func (l *links) miscounted(k *grade.C, code string, got any, want int) {
 	case got == nil:
 		k.Fail("no-clicks", "The link %q was clicked, but $$clicks has no entry for it.", code)
 	default:
-		k.Fail("miscounted", "%s Count every click once, including repeated clicks on the same link.", what)
+		k.Fail("miscounted", "%s", what)
 	}
 }
 
@@ -256,7 +250,5 @@ func manyLinks(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "link-taken-over", Text: "Check for an existing link before you write."},
-	{Code: "not-told", Text: `Use AckReturn("taken") in a stream topology to report the conflict.`},
 	{Code: "clicks-rerun", Text: "Count the clicks in a microbatch topology, which applies each record exactly once."},
 }

@@ -98,18 +98,16 @@ func (c *chat) says(room, id, text string) (ok bool) {
 		switch ok = Equal(got, want); {
 		case ok:
 		case len(list) == 0:
-			k.Fail("room-is-silent", "%s, but the room query returned %v.", what, Value(got))
+			k.Fail("room-is-silent", "%s, but the room query did not return a list with its text.", what)
 		case again && adjacent && len(list) > len(want):
-			k.Fail("said-twice", "%s. This was a retry after a lost response, and the room now has the message twice. Records "+
-				"with the same ID are the same message.", what)
+			k.Fail("said-twice", "%s a second time. Records with the same ID are one message.", what)
 		case again && len(list) > len(want):
-			k.Fail("late-duplicate", "%s a second time, after other messages. The room now has it twice. A duplicate can "+
-				"arrive at any time, so compare its ID with the IDs of all of the room's messages.", what)
+			k.Fail("late-duplicate", "%s a second time, after other messages. Records with the same ID are one message.", what)
 		case Equal(got, want[:len(want)-1]) && slices.Contains(want[:len(want)-1], text):
-			k.Fail("same-text", "%s, but it is missing from the room. An earlier message has the same text but a different "+
-				"ID. Messages with different IDs are different messages, so the room query must return both.", what)
+			k.Fail("same-text", "%s, but the room query did not return it. An earlier message has the same text and a "+
+				"different ID, and the query must return both.", what)
 		case Equal(got, L{text}):
-			k.Fail("only-the-last", "%s, and the earlier messages disappeared.", what)
+			k.Fail("only-the-last", "%s, and the room query returned only that text.", what)
 		case Equal(got, reversed):
 			k.Fail("backwards", "%s. The room query returned the messages in reverse order. The oldest message must come "+
 				"first.", what)
@@ -160,11 +158,10 @@ func (c *chat) explain(k *grade.C, what, who string, got any, want map[string]st
 	for _, room := range slices.SortedFunc(maps.Keys(seen), Compare) {
 		switch name, _ := room.(string); {
 		case !slices.Contains(c.rooms[who], name):
-			k.Fail("listens-in", "%s. The overview for %s includes the room %q, which that user has not joined.",
-				what, who, fmt.Sprint(room))
+			k.Fail("listens-in", "%s. The overview for %s has the key %v, which is not a room that this user has joined.",
+				what, who, quoted(room))
 		case len(c.said[name]) == 0:
-			k.Fail("empty-room", "%s. The room %q has no messages, but the overview includes it. Omit empty rooms.",
-				what, name)
+			k.Fail("empty-room", "%s. The room %q has no messages, but the overview for %s includes it.", what, name, who)
 		case !Equal(seen[room], want[name]):
 			k.Fail("not-the-last", "%s. The overview for %s has the wrong text for the room %q. The latest text is %q.",
 				what, who, name, want[name])
@@ -194,10 +191,11 @@ func (c *chat) burst() (ok bool) {
 	what := fmt.Sprintf("12 messages and 2 duplicates were sent to the room %q in quick succession", garden)
 	c.t.Check("messages keep their order", func(k *grade.C) {
 		list, _ := got.([]any)
-		if ok = Equal(got, c.said[garden]); !ok && len(list) == len(c.said[garden]) &&
-			scattered(c.t, "*messages", "room", garden) {
-			k.Fail("another-order", "%s, and they were reordered. The messages went to different partitions of *messages, and "+
-				`a depot preserves order only within a partition. HashBy("room") keeps a room's messages together.`, what)
+		ok = Equal(got, c.said[garden])
+		inGarden := func(r any) bool { return grade.Field(r, "room") == garden }
+		if !ok && len(list) == len(c.said[garden]) && scattered(c.t, "*messages", inGarden) {
+			k.Fail("another-order", "%s, and the room query did not return them in that order. They went to different "+
+				"partitions of *messages, and a depot preserves order only within a partition.", what)
 		}
 		k.Equal(got, c.said[garden], "%s. The room query returned the wrong result.", what)
 	})
@@ -206,8 +204,8 @@ func (c *chat) burst() (ok bool) {
 
 // The survives method sends two messages while a fault is injected, and checks that each is stored once. They may be
 // stored in either order, because a retry can reorder them.
-func (c *chat) survives() (ok bool) {
-	t := c.t
+func (c *chat) survives() {
+	t, ok := c.t, false
 	store(t, c.c.Depot("Chat", "*joins"), M{"who": "alice", "room": kitchen})
 	t.Settle()
 	store(t, c.c.Depot("Chat", "*messages"), M{"room": kitchen, "id": "m1", "text": "Tea?"})
@@ -222,29 +220,24 @@ func (c *chat) survives() (ok bool) {
 		case ok:
 			return
 		case len(list) > 2:
-			k.Fail("failed-twice", "%s. A message is stored twice. A fault can repeat an event, so check for the ID and "+
-				"write the message in the same event.", what)
+			k.Fail("failed-twice", "%s. The room query returned more than two texts.", what)
 		default:
-			k.Fail("message-lost", "%s. A message is missing. A fault can interrupt a record at any hop, and a retry must "+
-				"then complete the remaining steps.", what)
+			k.Fail("message-lost", "%s. The room query did not return both texts.", what)
 		}
 		k.Equal(list, L{"Tea?", "Yes"}, "")
 	})
 	if !ok {
-		return false
+		return
 	}
 	t.Check("the overview shows the latest text after any single fault", func(k *grade.C) {
 		for _, who := range people[:2] {
 			if got, want := c.ask("overview", who), (M{kitchen: list[1]}); !Equal(got, want) {
-				ok = false
-				k.Fail("out-of-step", "%s. The overview for %s does not have the room's latest text. If your module copies the "+
-					"text to each member, a retry must read the room's latest text and copy it again. Alternatively, store the "+
-					"text once and look it up in the query.", what, who)
+				k.Fail("out-of-step", "%s. The overview for %s must have the last text that the room query returns.", what, who)
 				k.Equal(got, want, "")
+				return
 			}
 		}
 	})
-	return ok
 }
 
 // The crowd method lets people join rooms while messages are being sent to those rooms. It reports whether the query
@@ -307,8 +300,7 @@ func manyMessages(t *grade.T) {
 	t.Check("many messages are stored once", func(k *grade.C) {
 		list, _ := c.ask("room", "ann").([]any)
 		if i := slices.Index(list, any("Tea 0")); i >= 0 && slices.Contains(list[i+1:], any("Tea 0")) {
-			k.Fail("old-duplicate", "Message m0 was resent after 40 days, and the room now has "+
-				"it twice. A duplicate can arrive at any time, so keep the IDs of all messages.")
+			k.Fail("old-duplicate", "Message m0 was resent after 40 days, and the room query now returns its text twice.")
 		}
 	})
 	m := comparison{t, "many messages are stored once", "Over 100 messages were sent, with similar IDs and some empty " +

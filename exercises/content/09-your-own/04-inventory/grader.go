@@ -86,11 +86,8 @@ func (s *shop) ordersOf(by string) L {
 
 // arrive appends a delivery of goods to *arrivals, and checks the stock.
 func (s *shop) arrive(id, product string, amount int) (ok bool) {
-	again, adjacent := false, false
-	for _, earlier := range s.arrived {
-		adjacent = earlier == id
-		again = again || adjacent
-	}
+	again := slices.Contains(s.arrived, id)
+	adjacent := again && s.arrived[len(s.arrived)-1] == id
 	if s.arrived = append(s.arrived, id); !again {
 		s.stock[product] += amount
 	}
@@ -113,8 +110,7 @@ func (s *shop) arrive(id, product string, amount int) (ok bool) {
 		case adjacent && Equal(got, want+amount):
 			k.Fail("arrived-twice", "%s. This record was a duplicate, but it was added to the stock again.", what)
 		case again && Equal(got, want+amount):
-			k.Fail("late-duplicate", "%s. This record was a duplicate that came after another arrival, and it was added to "+
-				"the stock again. A duplicate can come at any time, so keep the IDs of all arrivals.", what)
+			k.Fail("late-duplicate", "%s after another arrival. It was added to the stock again.", what)
 		}
 		k.Equal(got, want, "%s. $$stock has the wrong amount.", what)
 	})
@@ -132,7 +128,9 @@ func (s *shop) order(id, by, product string, amount int) (ok bool) {
 		}
 		s.filled[id] = fill
 	}
-	acks := request(s.t, s.depot("*orders"), M{"id": id, "product": product, "amount": amount, "by": by})
+	var acks Acks
+	record := M{"id": id, "product": product, "amount": amount, "by": by}
+	requested := s.t.Span(func() { acks = request(s.t, s.depot("*orders"), record) })
 	if !again {
 		s.responses[id] = acks
 	}
@@ -149,24 +147,24 @@ func (s *shop) order(id, by, product string, amount int) (ok bool) {
 		switch ok = Equal(got, want) && refused != fill && Equal(acks, s.responses[id]); {
 		case ok:
 		case n < 0:
-			k.Fail("sold-too-much", "%s. $$stock is now %d, so the shop has sold more than it had.", what, n)
+			k.Fail("sold-too-much", "%s. The stock must never be negative.", what)
 		case again && fill && int(n) < want:
-			k.Fail("taken-twice", "%s. This was a retry of an order that had already been filled, but your module reduced the "+
-				"stock again.", what)
+			k.Fail("taken-twice", "%s. The order had already been filled, so the stock must not change.", what)
 		case again && !fill && int(n) < want:
-			k.Fail("changed-its-mind", "%s. This was a retry of an order that had been rejected. More goods have arrived "+
-				"since then, and your module filled the order this time. A retry must get the same response as the first "+
-				"attempt, so store the IDs of rejected orders too.", what)
+			k.Fail("changed-its-mind", "%s. The order had already been rejected, so the stock must not change.", what)
 		case again && Equal(got, want):
+			k.During(requested)
 			k.Fail("another-response", "%s. This was a retry, so it must get the same response as the first attempt.", what)
 			k.Equal(acks, s.responses[id], "")
-		case fill && refused:
+		case !again && fill && refused:
+			k.During(requested)
 			k.Fail("refused-for-nothing", `%s. The append returned "sold out", although there was enough stock.`, what)
+			return
 		case !fill && int(n) < before:
 			k.Fail("partly-filled", "%s. The order must be rejected, but it reduced the stock.", what)
-		case !fill && !refused:
-			k.Fail("not-told", "%s. The order was not filled, but the append returned %v, so %s expects a delivery.",
-				what, Value(acks), by)
+		case !fill && Equal(got, want):
+			k.During(requested)
+			k.Fail("not-told", `%s. The response must be "sold out", but the append returned %v.`, what, Value(acks))
 		case fill && int(n) == before:
 			k.Fail("not-taken", "%s. $$stock is still %d. A filled order must reduce the stock.", what, n)
 		}
@@ -185,8 +183,7 @@ func (s *shop) neverStocked(product string) (ok bool) {
 		}
 		what := fmt.Sprintf("The append returned %v.", Value(acks))
 		if err != nil {
-			what = "The append failed. If $$stock has no entry for a product, a select returns nil instead of 0. " +
-				"NilToVal(0) in the select's path treats nil as 0."
+			what = "The append failed."
 		}
 		k.Fail("never-came-in", `dave ordered %q, which has never arrived. The response must be "sold out", as for any `+
 			"product that is out of stock. %s", product, what)
@@ -239,8 +236,8 @@ func (s *shop) race() (ok bool) {
 	got, want := M{"filled orders": filled, "stock": s.left(tea)}, M{"filled orders": 3, "stock": 1}
 	t.Check("concurrent orders do not oversell", func(k *grade.C) {
 		if ok = Equal(got, want); !ok {
-			k.Fail("does-not-add-up", "Five customers each ordered 3 units at the same time, when the stock was 10. Other "+
-				"events can run at every hop, so check the stock and reduce it in one event.")
+			k.Fail("does-not-add-up", "Five customers each ordered 3 units at the same time, when the stock was 10. Exactly "+
+				"three orders must be filled, which leaves 1 unit.")
 			k.Equal(got, want, "")
 		}
 	})
@@ -256,8 +253,7 @@ func (s *shop) survives() (ok bool) {
 	t.Check("an arrival is added once after any single fault", func(k *grade.C) {
 		got := s.left(tea)
 		if ok = Equal(got, 10); !ok {
-			k.Fail("arrival-not-atomic", "10 units of %q arrived. %s Store the arrival's ID and update the stock in one "+
-				"event, with no hop between them.", tea, s.attempts())
+			k.Fail("arrival-not-atomic", "10 units of %q arrived, and $$stock has the wrong amount. %s", tea, s.attempts())
 			k.Equal(got, 10, "")
 		}
 	})
@@ -265,8 +261,10 @@ func (s *shop) survives() (ok bool) {
 		return false
 	}
 	first := M{"id": "o1", "product": tea, "amount": 4, "by": "alice"}
-	store(t, s.depot("*orders"), first)
-	t.Settle()
+	placed := t.Span(func() {
+		store(t, s.depot("*orders"), first)
+		t.Settle()
+	})
 	soldOut := L{
 		responds(request(t, s.depot("*orders"), M{"id": "o2", "product": tea, "amount": 7, "by": "alice"}), "sold out"),
 	}
@@ -279,11 +277,13 @@ func (s *shop) survives() (ok bool) {
 		switch ok = Equal(got, want); {
 		case ok:
 		case Equal(left, 6) && len(orders) == 0 && t.Retried():
-			k.Fail("order-lost", "%s The stock was reduced and the record was retried, but o1 is missing from alice's orders. "+
-				"A retry must not reduce the stock again, but it must still add the order to the customer's orders.", what)
+			k.During(placed)
+			k.About("Inventory", "$$orders", grade.TaskOf("alice", tasks), "alice")
+			k.Fail("order-lost", "%s The stock was reduced, but o1 is missing from alice's orders. %s", what, s.attempts())
 		case Equal(left, 2):
-			k.Fail("decided-again", "%s The stock was reduced twice for o1. %s Reduce the stock and store the decision in one "+
-				"event, with no hop between them.", what, s.attempts())
+			k.During(placed)
+			k.About("Inventory", "$$stock", grade.TaskOf(tea, tasks), tea)
+			k.Fail("decided-again", "%s The stock went down by 8 instead of 4. %s", what, s.attempts())
 		}
 		k.Equal(got, want, "%s %s", what, s.attempts())
 	})
@@ -427,8 +427,5 @@ func resentDuringArrival(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "arrived-twice", Text: "Store the ID of each arrival so that you can skip duplicates."},
-	{Code: "taken-twice", Text: "For each order ID, store whether the order was filled or rejected."},
-	{Code: "not-told", Text: `Use AckReturn("sold out") in a stream topology to report the rejection.`},
-	{Code: "order-elsewhere", Text: "Use HashPartition to hop to the customer's task."},
+	{Code: "order-elsewhere", Text: "Hop to the customer's task before this write."},
 }

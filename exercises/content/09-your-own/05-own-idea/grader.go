@@ -57,9 +57,8 @@ func Grade(t *grade.T) {
 	t.Check("Main succeeds without faults", func(k *grade.C) {
 		switch n, asGo := comparedAsGo(t, err); {
 		case asGo:
-			k.Fail("compared-as-go", "Main returned an error even without faults: %v\nIf %d is the value that you expected, "+
-				"check your comparison. An integer read from a PState is an int64, which Go never treats as equal to an int. "+
-				"Write Equal(n, %d) instead of n == %d.", err, n, n, n)
+			k.Fail("compared-as-go", "Main returned an error even without faults: %v\n%d was read from a PState, where "+
+				"an integer is an int64. In an interface value, that never equals an int; Equal ignores the type.", err, n)
 		case err != nil:
 			k.Fail("fails-already", "Main returned an error even without faults: %v", err)
 		case len(t.Written()) == 0:
@@ -76,7 +75,7 @@ func Grade(t *grade.T) {
 	t.Check("Main detects missing data", func(k *grade.C) {
 		if ok = err != nil; !ok {
 			k.Fail("checks-nothing", "In this run, the grader deliberately discarded all writes to %v, but Main still "+
-				"returned no error. This means that Main does not check what your module writes.", t.Written())
+				"returned no error.", t.Written())
 		}
 	})
 	if !ok {
@@ -94,8 +93,7 @@ func Grade(t *grade.T) {
 	h, happened, err := t.Histories(40, faults, Main)
 	t.Check("your module passes the simulated runs with faults", func(k *grade.C) {
 		if err == nil && happened == 0 {
-			k.Fail("nothing-goes-wrong", "No faults occurred in 40 simulated runs, because there was too little activity to "+
-				"disrupt.")
+			k.Fail("nothing-goes-wrong", "No faults occurred in 40 simulated runs.")
 		}
 		explain(k, err, fmt.Sprint("In the simulated run with seed ", h.Seed), h.Faults, " To replay the run:"+again(h))
 	})

@@ -18,26 +18,26 @@ const (
 
 func reading(meter string, minute, wh int) M { return M{"meter": meter, "minute": minute, "wh": wh} }
 
+func (c client) usage(check string, want, from, to int, code, why string) {
+	c.expect(check, c.query("usage", "m1", from, to), want, code, "usage(m1, %d, %d) is wrong. %s", from, to, why)
+}
+
 func Grade(t *grade.T) {
 	c := launch(t, Meters)
-	usage := func(want, from, to int, code, why string) {
-		c.expect(sums, c.query("usage", "m1", from, to), want, code, "usage(m1, %d, %d) is wrong. %s", from, to, why)
-	}
-	usage(0, 0, 10, "nil-for-zero", "The meter has no readings yet, so the result must be 0.")
+	c.usage(sums, 0, 0, 10, "nil-for-zero", "The meter has no readings yet, so the result must be 0.")
 	c.send("*readings", reading("m1", 5, 12), reading("m2", 5, 100))
-	usage(12, 3, 8, "reading-missing", "The meter has used 12 Wh in minute 5, and another meter has used 100 Wh.")
-	usage(12, 5, 8, "start-excluded", "The meter has used 12 Wh in minute 5. A range includes its first minute.")
-	usage(0, 3, 5, "end-included", "The meter has used 12 Wh in minute 5. A range excludes the minute to.")
-	usage(0, 8, 3, "reversed-range", "If from is greater than to, the range contains no minutes.")
+	c.usage(sums, 12, 3, 8, "reading-missing", "The meter has used 12 Wh in minute 5, and another meter has used 100 Wh.")
+	c.usage(sums, 12, 5, 8, "start-excluded", "The meter has used 12 Wh in minute 5. A range includes its first minute.")
+	c.usage(sums, 0, 3, 5, "end-included", "The meter has used 12 Wh in minute 5. A range excludes the minute to.")
+	c.usage(sums, 0, 8, 3, "reversed-range", "If from is greater than to, the range contains no minutes.")
 	c.send("*readings", reading("m1", 5, 12))
-	usage(24, 5, 6, "reading-replaced", "Two readings of 12 Wh arrived for minute 5, and they add up.")
+	c.usage(sums, 24, 5, 6, "reading-replaced", "Two readings of 12 Wh arrived for minute 5, and they add up.")
 	t.Separately(manyRanges)
 	everyFault(t, func(t *grade.T) {
 		c := launch(t, Meters)
 		c.send("*readings", reading("m1", 5, 12), reading("m1", 70_000, 1))
-		c.expect(sums, L{c.query("usage", "m1", 5, 6), c.query("usage", "m1", 0, minutes)}, L{12, 13}, "counted-twice",
-			"These are the sums for minute 5 and for all minutes, after readings of 12 Wh and 1 Wh. A reading has no ID, "+
-				"so only a microbatch topology with a PState can add it exactly once.")
+		c.usage(sums, 12, 5, 6, "counted-twice", "One reading of 12 Wh must count exactly once.")
+		c.usage(sums, 13, 0, minutes, "counted-twice", "Readings of 12 Wh and 1 Wh must each count exactly once.")
 	})
 	someFaults(t, func(t *grade.T) {
 		c := launch(t, Meters)
@@ -48,14 +48,13 @@ func Grade(t *grade.T) {
 			}
 			c.send("*readings", records...)
 		}
-		c.expect(manyRecords, L{c.query("usage", "m1", 1, 600), c.query("usage", "m1", 0, minutes)}, L{59, 120},
-			"batches-differ", "These are the sums for minutes 1 to 599 and for all minutes, after three batches of 40 readings.")
+		c.usage(manyRecords, 59, 1, 600, "batches-differ", "The range has 59 readings of 1 Wh, from three batches.")
+		c.usage(manyRecords, 120, 0, minutes, "batches-differ", "The range has 120 readings of 1 Wh, from three batches.")
 	})
-	query := grade.Limit{Operation: "query usage (dense)", Tasks: 20, RowsRead: 200, BytesRead: 8000, Advice: "Also " +
-		"store sums for longer periods, in rows of their own, so that a range needs single minutes only at its ends."}
+	query := grade.Limit{Operation: "query usage (dense)", Tasks: 20, RowsRead: 200, BytesRead: 8000}
+	query.Advice = "The budget applies to every range, however long it is and however many readings it has."
 	long := query
-	long.Operation, long.Advice = "query usage (sparse)", "A long range still needs too many rows. Store sums at "+
-		"several levels, each for a longer period than the one before."
+	long.Operation = "query usage (sparse)"
 	t.Budget(Workload, 0.2, grade.Limit{Operation: "*readings", Hops: 4, RowsWritten: 60, BytesWritten: 2000}, query, long)
 }
 

@@ -32,7 +32,6 @@ func snooze(who, room string, after time.Duration) M {
 }
 
 func Grade(t *grade.T) {
-	t.Advise(remedies...)
 	c := launch(t, Unread)
 	unread := func(who, room string, want int, code, why string) {
 		c.expect(counts, c.query("unread", who, room), want, code, "unread(%s, %q) is wrong. %s", who, room, why)
@@ -66,8 +65,7 @@ func Grade(t *grade.T) {
 	t.Settle()
 	t.Slow(0)
 	c.send("*reads", mark("alice", "attic", "m4"))
-	unread("alice", "attic", 3, "burst-miscounted", "Eight messages arrived in quick succession, and she has read five. "+
-		"Number a room's messages in the order of their appends, and read and write the number in one event.")
+	unread("alice", "attic", 3, "burst-miscounted", "Eight messages arrived in quick succession, and she has read five.")
 
 	hops := len(t.Hops())
 	t.Pass(time.Minute)
@@ -82,9 +80,9 @@ func Grade(t *grade.T) {
 	c.send("*reads", mark("bob", kitchen, "b"))
 	t.Pass(3 * time.Minute)
 	c.expect(reminds, c.elements("$$reminders", "alice"), Set{kitchen, garden}, "reminder-missing", "Two snoozes of "+
-		"alice ended two minutes ago, and she has unread messages in both rooms. Clients read $$reminders on her task.")
+		"alice ended two minutes ago, and she has unread messages in both rooms.")
 	c.expect(reminds, c.elements("$$reminders", "bob"), Set{}, "reminder-needless",
-		"bob read all messages before his snooze ended.")
+		"bob read all messages before his snooze ended, so he must not have a reminder.")
 	c.expect(reminds, c.elements("$$reminders", "carol"), Set{}, "reminder-early", "carol's snooze has not ended yet.")
 
 	// Use many rooms, because an incorrectly partitioned record can reach the right task by chance.
@@ -95,21 +93,20 @@ func Grade(t *grade.T) {
 	}
 	t.Pass(3 * time.Minute)
 	c.expect(reminds, len(c.elements("$$reminders", "dave")), len(rooms), "reminder-missing", "dave snoozed %d rooms "+
-		"with unread messages. A handler starts on the task that scheduled its item, which must lead to the room's "+
-		"data.", len(rooms))
+		"with unread messages, and the snoozes have ended. This is the number of his reminders.", len(rooms))
 
 	everyFault(t, func(t *grade.T) {
 		c := launch(t, Unread)
 		c.send("*messages", message(kitchen, "m1"))
 		c.send("*messages", message(kitchen, "m2"))
 		c.send("*reads", mark("alice", kitchen, "m1"))
-		c.expect(counts, c.query("unread", "alice", kitchen), 1, "count-after-fault", "alice has read the first of two "+
-			"messages. A retry must neither count a message again nor skip a step, and a crash loses what is not in a PState.")
+		c.expect(counts, c.query("unread", "alice", kitchen), 1, "count-after-fault",
+			"alice has read the first of two messages, but her unread count is wrong.")
 		c.send("*snoozes", snooze("alice", kitchen, 10*time.Second))
 		t.Pass(70 * time.Second)
 		t.WithoutFaults(func() { t.Pass(4 * time.Minute) })
-		c.expect(reminds, c.elements("$$reminders", "alice"), Set{kitchen}, "reminder-lost", "alice's snooze ended "+
-			"minutes ago. A tick is not retried, so a snooze must stay stored until its reminder is certain to be written.")
+		c.expect(reminds, c.elements("$$reminders", "alice"), Set{kitchen}, "reminder-lost",
+			"alice's snooze ended minutes ago with an unread message, so she must have a reminder.")
 	})
 	t.Explore("rerun 8 records", 1, finishedSnoozes)
 	someFaults(t, manySnoozes)
@@ -130,10 +127,10 @@ func Grade(t *grade.T) {
 	}
 	t.Budget(Workload, 0.2, append(limits, grade.Limit{
 		Operation: "idle minute", RowsRead: 400, BytesRead: 4000,
-		Advice: "Each tick looks at snoozes that are not due. Store them in the order of their times, as a scheduler does.",
+		Advice: "The cost of a tick must not depend on the snoozes that are not due.",
 	}, grade.Limit{
 		Operation: "idle minute after snoozes", RowsRead: 400, BytesRead: 4000,
-		Advice: "No snooze is pending, so a tick should find nothing to read. Keep finished snoozes out of its range.",
+		Advice: "No snooze is pending, and the cost of a tick must not depend on the finished ones.",
 	})...)
 }
 
@@ -223,10 +220,4 @@ func longRoom(t *grade.T) {
 		c.expect(counts, c.query("unread", "alice", kitchen), n-position, "long-room", "alice has read %d of %d "+
 			"messages. Then a record for an earlier message arrived.", position, n)
 	}
-}
-
-var remedies = []grade.Advice{
-	{Code: "ticks-too-often", Text: "Use longer ticks. For a scheduler, set Every in its SchedulerOptions: the " +
-		"default is one second."},
-	{Code: "reminder-needless", Text: "Count the unread messages when a snooze is due."},
 }

@@ -24,7 +24,6 @@ func (c client) timeline(who string, n int) (ids Set) {
 }
 
 func Grade(t *grade.T) {
-	t.Advise(remedies...)
 	c := launch(t, Feed)
 	fans := HashingKeys("fan ", tasks)
 	timeline := func(who string, want Set, code, why string) {
@@ -53,8 +52,7 @@ func Grade(t *grade.T) {
 		c.send("*follows", follow(fans[0], "star"), follow(fans[1], "star"))
 		c.send("*posts", post("star", 1))
 		for _, who := range fans[:2] {
-			c.expect(delivers, c.timeline(who, 1), Set{1}, "post-lost", "The post did not reach %q. A fault can "+
-				"interrupt the delivery at any hop, and a retry must then complete it.", who)
+			c.expect(delivers, c.timeline(who, 1), Set{1}, "post-lost", "The timeline of the follower %q is wrong.", who)
 		}
 	})
 	someFaults(t, func(t *grade.T) { manyFollowers(t, severalPages, "follower-skipped") })
@@ -99,10 +97,6 @@ func manyFollowers(t *grade.T, n int, code string) {
 	c.send("*posts", post("star", 1))
 	for _, who := range fans {
 		c.expect(manyRecords, c.timeline(who, 1), Set{1}, code,
-			"The post did not reach %q, one of %d followers, within 20 minutes.", who, len(fans))
+			"The timeline of %q, one of %d followers, must have exactly post 1 within 20 minutes.", who, len(fans))
 	}
-}
-
-var remedies = []grade.Advice{
-	{Code: "posts-missing", Text: "Read the followers on the task that stores them, wherever a post is appended."},
 }

@@ -39,7 +39,7 @@ func Grade(t *grade.T) {
 	}
 	check("ann", L{}, "unknown-person", "Nothing is known about this person, so the result must be empty.")
 	c.send("*people", person("ann", "bea", "carl"), person("eve"))
-	check("ann", L{"bea", "carl"}, "parents-differ", "Her parents count although they have no records, and she does not.")
+	check("ann", L{"bea", "carl"}, "parents-differ", "She has two parents, who have no records of their own.")
 	check("eve", L{}, "unknown-person", "She has no parents.")
 	c.send("*people", person("bea", "dora", "eve"), person("ann", "bea", "carl"), person("dora", "finn"))
 	check("ann", L{"bea", "carl", "dora", "eve", "finn"}, "generation-missing",
@@ -53,7 +53,7 @@ func Grade(t *grade.T) {
 		c := launch(t, Family)
 		c.send("*people", person("ann", "bea"), person("bea", "dora"))
 		c.expect(finds, c.ancestors("ann"), L{"bea", "dora"}, "person-lost", "The records of ann and her mother bea "+
-			"were appended. A retry must store each of them completely, and only once.")
+			"were appended, but the ancestors of ann are wrong.")
 	})
 	t.Budget(Workload, 0.2,
 		grade.Limit{Operation: "*people", Hops: 4, RowsRead: 10, BytesRead: 500, RowsWritten: 10, BytesWritten: 500},

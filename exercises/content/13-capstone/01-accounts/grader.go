@@ -120,8 +120,10 @@ func agree(c client, sent []record) {
 		var holder any
 		for _, user := range []string{alice, bob} {
 			if c.query("nameOf", user) == name {
-				c.expect(overlaps, holder, nil, "name-shared", "Two users have the name %q after the overlapping "+
-					"requests %v.", name, Value(sent))
+				if holder != nil {
+					c.fail(overlaps, "name-shared", "nameOf returns %q for both %s and %s after the overlapping requests %v.",
+						name, holder, user, Value(sent))
+				}
 				holder = user
 			}
 		}

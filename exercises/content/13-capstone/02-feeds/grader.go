@@ -39,7 +39,7 @@ func Grade(t *grade.T) {
 		c.expect("overlapping posts are all stored", len(texts), 3, "wrong-feed", "Three posts and two duplicates were "+
 			"sent at the same time. The feed has the wrong number of posts.")
 		c.expect(countsAreExact.name, c.query("count", "go"), 3, "wrong-count", "Three posts and two duplicates were "+
-			"sent at the same time.")
+			`sent at the same time, and count("go") is wrong.`)
 	})
 	t.Separately(paging)
 	t.Separately(func(t *grade.T) {
@@ -95,8 +95,8 @@ func paging(t *grade.T) {
 		for _, id := range unread[:n] {
 			want = append(want, "text of "+id)
 		}
-		c.expect(check, page, pageWith(want, page), "wrong-page", "Page %d, read with the cursor %v, is wrong. After "+
-			"each page, one post was added. After the first, its last post and the next older one were deleted.", number,
+		c.expect(check, page, pageWith(want, page), "wrong-page", "Page %d, read with the cursor %v, is wrong. Between "+
+			"pages, the author adds a post. After page 1, she deletes its last post and the next older one.", number,
 			Value(cursor))
 		cursor = grade.Field(page, "next")
 		if cursor == nil && len(unread) > n {

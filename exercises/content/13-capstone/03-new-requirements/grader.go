@@ -20,7 +20,6 @@ var authorsAreCounted = rule{"countOf includes old and new posts", "wrong-count-
 }}
 
 func Grade(t *grade.T) {
-	t.Advise(remedies...)
 	rules := []rule{namesAreUnique, feedsAreCurrent, countsAreExact, authorsAreCounted}
 	account, early, first := rename("r1", alice, red), post("p0", alice, "go"), post("p1", alice, "go")
 	old := []record{early, account, first, first, post("p2", alice, "go"), remove("p2", alice), post("p3", alice, "rama")}
@@ -31,7 +30,7 @@ func Grade(t *grade.T) {
 	_, err := c.c.Query("Blog", "countOf").Invoke(t.Context(), alice, "go")
 	if !grade.HasCode(err, "no-query") {
 		c.fail("Blog is still the old version", "old-version-changed",
-			"Blog has the query countOf.")
+			"Blog has the query countOf. Leave Blog as it was deployed, and make your changes in NewBlog.")
 	}
 	update(c)
 	t.Settle()
@@ -124,8 +123,4 @@ func underLoad(t *grade.T, rules []rule) {
 	})
 	t.Settle()
 	c.check("after an update under load, with records of both shapes", rules...)
-}
-
-var remedies = []grade.Advice{
-	{Code: "old-version-changed", Text: "Leave Blog as it was deployed, and make your changes in NewBlog."},
 }
