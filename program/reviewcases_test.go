@@ -104,6 +104,9 @@ const (
 		HashPartition("*member"), LocalTransform("$$a", Key("*member"), NilToVal(0), Term(ops.Max, "*n")))`
 	sendPost = `c.send("*d", R{"bob", "ana", 0}); c.send("*posts", M{"k": "ana", "n": 1}); c.read("$$a", Key("bob"))
 		//review:accept-file overtaken not the subject`
+	divideA  = `LocalTransform("$$a", Key("*k"), TermVal(ops.Quot(1000, "*n"))),`
+	sendZero = `c.c.Depot("M", "*d").Append(ctx, R{"r0", "bob", 0})` + "\n"
+	anyState = `c.c.Invariant("x", func(S) error { return nil })` + "\n"
 )
 
 var lastWins = reviewCase{module: batch + setM + ") // !invariant", main: highest + sendOne, want: []string{
@@ -192,6 +195,37 @@ var reviewCases = []reviewCase{
 			for _, n := range invariant.PState[counts](s, "$$m") { if n <= 0 { return fmt.Errorf("a wait is %d", n) } }
 			return nil
 		})` + "\n" + sendOne, []string{"63. *d", "returned -9223372036854775808"}, false},
+
+	// Records of Main that fail.
+	{"poison in Main", source + divideA + ") // !poison-record", anyState + sendZero,
+		[]string{"error: poison-record", "Main itself sends", `Input: 1. *d R{"r0", "bob", 0}`}, true},
+	{"poison in Main without invariants", source + divideA + ") // !poison-record", sendZero,
+		[]string{"advice: poison-record", "every replayed record failed; 1 piece of advice", "!Add a call"}, true},
+	{"poison among other records", source + divideA + ") // !poison-record", sendOne + sendZero + sendZero,
+		[]string{`Input: 1. *d R{"r0", "bob", 0} Remedy`, "; 2 records failed"}, true},
+	{"poison in a sample", source + divideA + ") // !poison-record",
+		`for i := range 80 { c.send("*d", R{K: fmt.Sprint(i)}) }; c.err = nil`, []string{"!No errors"}, false},
+	{"poison that Main returns", source + divideA + ") // !poison-record", anyState + `c.send("*d", R{K: "bob"})`,
+		[]string{"error: poison-record", "Main failed"}, true},
+	{"poison without an ack", source + divideA + ") // !poison-record",
+		`c.c.Depot("M", "*d").Append(ctx, R{K: "bob"}, NoAck)`, nil, true},
+	{"poison that Main does not await", source + divideA + ") // !poison-record",
+		`c.c.Depot("M", "*d").AppendAsync(ctx, R{K: "bob"})`, nil, true},
+	{"accepted poison", source + "//review:accept poison-record a drill\n" + divideA + ")", anyState + sendZero,
+		[]string{"1 accepted", "!No errors"}, true},
+	{"poison that an assumption refuses", source + divideA + ")",
+		`c.c.Assume(func(r R) bool { return r.N != 0 });` + sendZero, []string{"!No errors"}, true},
+	{"poison in a microbatch", batch + divide + ") // !poison-record", anyState + sendZero,
+		[]string{"error: poison-record", "processes no more records"}, true},
+	{"later poison in a microbatch", batch + divide + ") // !poison-record", sendOne + sendZero,
+		[]string{"advice: poison-record", "The replay stopped", "!No errors"}, true},
+	{"failure without a retry", `s.SourceWith(SourceOptions{Depot: "*d", Retry: NoRetry}, Keys("*k", "*n"),` +
+		divideA + ")", anyState + sendZero, []string{"every replayed record failed"}, true},
+	{"retry after a later record", source + `If(ops.IsPos("*n"),` + setA + `).Else(
+		LocalSelect("$$a", Key("*k")).Out("*a"), AckReturn(ops.Inc("*a"))))`,
+		sendZero + `c.send("*d", R{"r1", "bob", 1})`, []string{"; 1 record failed"}, true},
+	{"retry after an update", source + `If(version == 1,` + divideA + "))",
+		sendZero + `c.print(nil, c.c.Update(ctx, module(2)))`, nil, true},
 
 	// Comments that accept findings.
 	{"accept hides no other write", source + accept + addA + "\n" + addB + ") // !rerun", sendOne, []string{"1 accepted"}, true},

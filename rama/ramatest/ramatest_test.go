@@ -64,6 +64,20 @@ func TestReview(t *testing.T) {
 	}
 }
 
+func TestReviewFailsOnAPoisonRecordOfMain(t *testing.T) {
+	s := &spy{T: t}
+	ramatest.Review(s, func(ctx context.Context) error {
+		c := NewCluster()
+		c.Assume(func(word string) bool { return word != "" })
+		incrementNil := LocalTransform("$$words", Key("*word"), Term(ops.Inc))
+		return errors.Join(c.Launch(ctx, words(incrementNil), Launch{Tasks: 4}),
+			ramatest.Send(ctx, c.Depot("Words", "*words"), "tea"))
+	})
+	if !strings.Contains(s.errors, "error: poison-record") {
+		t.Errorf("errors: %s\nlogs: %s", s.errors, s.logs)
+	}
+}
+
 func TestSendAndWaitSurviveFaults(t *testing.T) {
 	_, err := ExploreFaults(t.Context(), "stop; lose", 2, func(ctx context.Context, r *FaultRun) error {
 		return sendOne(ctx, r.NewCluster(), mark, 1)

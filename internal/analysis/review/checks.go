@@ -17,10 +17,14 @@ type pass struct {
 	inputs *inputSearch
 }
 
+const failedRecordsCheck = "failed records"
+
 // checks run in this order. A check omits the symptoms that the findings of earlier ones explain.
 var checks = []check{
 	// Results must not depend on the number of tasks.
 	{name: "task counts", kind: inNoScope, explainsMain: true, run: func(p *pass) { taskCheck{p.reviewer}.checkTasks() }},
+	// No record of Main may make a topology fail forever.
+	{name: failedRecordsCheck, kind: inNoScope, explainsMain: true, run: func(p *pass) { p.inputs.checkFailedRecords() }},
 	// A restart must lose nothing. Later replays take shortcuts that rely on this.
 	{name: "restarts", kind: inEveryScope, run: func(p *pass) {
 		(&restartCheck{reviewer: p.reviewer}).checkRestarts()

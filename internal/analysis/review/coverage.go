@@ -19,6 +19,8 @@ type coverage struct {
 	read, written map[replay.Object]bool
 	// sampled is set if some of Main's records were not replayed.
 	sampled bool
+	// failed is set if a record of Main failed, and so may have stopped before a statement that it would reach.
+	failed bool
 }
 
 func newCoverage() *coverage {
@@ -66,6 +68,8 @@ func (c *coverage) gaps(d *replay.Definitions) (out []Gap) {
 			case what == "" || c.lines[report.LineOf(at)]:
 			case c.sampled:
 				add(dataflow.Pos(at), "This %s never ran in the sample of Main's records.", what)
+			case c.failed:
+				add(dataflow.Pos(at), "This %s never ran.", what)
 			default:
 				add(dataflow.Pos(at), "This %s never ran. Add a call to Main that reaches it.", what)
 			}

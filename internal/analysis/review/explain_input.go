@@ -108,6 +108,10 @@ func (g *inputSearch) reportFailure(t *trial, byMain bool) bool {
 		f.Test, f.TestImports = g.testOf("poison record", sent)
 		f.Lesson = "refusals"
 		g.explainPoison(&f, t)
+		if byMain {
+			f.Text += " Main itself sends this input."
+			f.Remedy = "Correct the module, so that it processes the record or filters it out."
+		}
 		g.add(f)
 		return true
 	}

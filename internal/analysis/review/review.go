@@ -258,6 +258,10 @@ type reviewer struct {
 	// sampled is set if the trace lacks some of Main's records. recorded has all calls.
 	sampled  bool
 	recorded []*replay.Call
+	// failedRecords are the records of the trace on which a statement fails even without a fault.
+	failedRecords []*replay.Outcome
+	// stoppedAt is the call that the first replay could not finish, or nil. The trace ends before it.
+	stoppedAt *replay.Call
 	// single replays the trace on one task.
 	single  *replay.Replay
 	covered *coverage
@@ -280,6 +284,10 @@ func (r *reviewer) review(wallMillis int64, mainFailed bool) {
 	r.begin("replay")
 	defer func() { r.report.Problems = append(r.report.Problems, r.mistakes...) }()
 	if !r.baseline(wallMillis) {
+		isWholeReview := r.program.scope == nil && r.program.Input == nil
+		if isWholeReview && len(r.failedRecords) > 0 && r.begin(failedRecordsCheck) {
+			newInputSearch(r).checkFailedRecords()
+		}
 		return
 	}
 	if r.program.Input != nil {
@@ -324,7 +332,13 @@ func (r *reviewer) baseline(wallMillis int64) bool {
 			break
 		}
 	}
+	r.failedRecords = lists.Filter(r.Base.Outcomes, func(o *replay.Outcome) bool {
+		return o.IsAppend() && o.Failure != nil
+	})
+	r.report.Failed += len(r.failedRecords)
+	r.covered.failed = r.report.Failed > 0
 	if o := r.Base.Current; r.Base.Err != nil {
+		r.stoppedAt = o.Call
 		problem := Gap{At: o.At, Text: fmt.Sprintf("The replay stopped at %s: %v.", o.Call, r.Base.Err)}
 		if o.Failure != nil {
 			problem = Gap{At: o.Failure.At, Text: fmt.Sprintf(

@@ -77,6 +77,8 @@ func (r Results) Status() string {
 		return draw.Failure.Render("✗ not reviewed")
 	case r.Report.Errors() > 0:
 		return draw.Failure.Render("✗ " + plural.Count(r.Report.Errors(), "error"))
+	case r.Report.Failed > 0:
+		return draw.Warning.Render("• " + plural.Count(r.Report.Failed, "record") + " failed")
 	case len(r.Report.Findings) > 0:
 		return draw.Warning.Render("• advice, no errors found")
 	case r.Report.Incomplete:

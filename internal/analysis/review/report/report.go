@@ -60,6 +60,8 @@ type Report struct {
 	// Records is the number of Main's records that were replayed, and Runs the number of replays.
 	Records int `json:"records"`
 	Runs    int `json:"runs"`
+	// Failed is the number of those records on which a statement failed without a fault. Most checks skip them.
+	Failed int `json:"failed,omitempty"`
 	// Invariants is the number of Main's invariants, Inputs that of generated inputs, and Refused that of their records
 	// that assumptions refused.
 	Invariants int `json:"invariants"`
@@ -180,10 +182,14 @@ func (r *Report) Errors() (n int) {
 	return n
 }
 
-// Summary describes the result in one line.
-func (r *Report) Summary() string {
-	if len(r.Problems) > 0 && len(r.Findings) == 0 {
-		return "The program could not be reviewed."
+// headline is the start of the summary. It says "No errors found" only if the checks could run.
+func (r *Report) headline() string {
+	switch {
+	case r.Errors() > 0:
+	case len(r.Problems) > 0:
+		return "The program could not be fully reviewed"
+	case r.Failed > 0 && r.Failed == r.Records:
+		return "Most checks could not run, because every replayed record failed"
 	}
 	found := "No errors found"
 	if n := r.Errors(); n > 0 {
@@ -196,6 +202,18 @@ func (r *Report) Summary() string {
 	if r.Invariants > 0 {
 		found += ", with " + plural.Count(r.Invariants, "invariant")
 	}
+	if r.Failed > 0 {
+		found += "; " + plural.Count(r.Failed, "record") + " failed"
+	}
+	return found
+}
+
+// Summary describes the result in one line.
+func (r *Report) Summary() string {
+	if len(r.Problems) > 0 && len(r.Findings) == 0 {
+		return "The program could not be reviewed."
+	}
+	found := r.headline()
 	if r.Refused > 0 {
 		found += "; assumptions refused " + plural.Count(r.Refused, "record")
 	}

@@ -1,0 +1,57 @@
+package review
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+)
+
+// checkFailedRecords reports the records of Main that fail at every retry, one for each failing statement.
+func (g *inputSearch) checkFailedRecords() {
+	suspects := lists.Filter(g.failedRecords, func(o *replay.Outcome) bool { return o.Failures >= replay.MaxAttempts })
+	others := g.recorded
+	if i := slices.Index(others, g.stoppedAt); i >= 0 {
+		others = others[:i]
+	}
+	for _, o := range suspects {
+		others = lists.Filter(others, func(c *replay.Call) bool { return c != o.Call })
+	}
+	reported := map[string]bool{}
+	for _, o := range suspects {
+		at := o.Failure.At
+		if reported[at] || g.explained[at] || g.exhausted(maxWorkPerFaultCheck) {
+			continue
+		}
+		// The record is sent last, because its retry can succeed after a later record or an update.
+		in := append(inputs.FromCalls(&g.Runner, others), inputs.Step{Call: o.Call})
+		if t := g.shortestPoison(in); t != nil {
+			reported[t.Poison.Why.At] = true
+			g.reportFailure(t, true)
+		}
+	}
+}
+
+// shortestPoison returns a traced trial with only the steps that a topology needs to keep failing, or nil if none keeps
+// failing. The records keep Main's values.
+func (g *inputSearch) shortestPoison(in inputs.Input) *trial {
+	o := trialOptions{long: true}
+	first := g.try(in, o)
+	if first.Poison == nil {
+		return nil
+	}
+	isChanged := func(s inputs.Step) bool { return s.IsRecord() && !slices.Contains(g.recorded, s.Call) }
+	in = g.gen.Shrink(first.sent, func(in inputs.Input) inputs.Input {
+		if in.Has(isChanged) {
+			return nil
+		}
+		t := g.fails(first, in, o)
+		if t == nil || t.Current.ID != first.Current.ID || t.Poison.Why.Text != first.Poison.Why.Text {
+			return nil
+		}
+		return t.sent
+	})
+	o.allTicks, o.traces = true, true
+	return g.fails(first, in, o)
+}
