@@ -71,20 +71,22 @@ func (it ReviewItem) Marked() string {
 	return it.At
 }
 
-// Texts returns the text that precedes the item's position and trace, and the text that follows them.
-func (it ReviewItem) Texts() (first, rest string) {
+// Texts returns the text before the item's position, the advice after its deciding statement, and the text after its
+// trace.
+func (it ReviewItem) Texts() (first, advice, rest string) {
 	if it.Remedy == "" {
-		return strings.TrimSpace(it.Text), ""
+		return strings.TrimSpace(it.Text), "", ""
 	}
-	first, rest = it.SplitText()
-	return first, strings.TrimLeft(rest+"\n", "\n") + it.InputText("") + it.HistoryText("") + "Remedy: " + it.Remedy +
-		"\nTo accept this finding, add above " + report.LineOf(it.At) + ":\n" + it.AcceptComment()
+	first, advice = it.SplitText()
+	advice = strings.TrimLeft(advice+"\n", "\n") + it.InputText("") + "Remedy: " + it.Remedy
+	rest = it.HistoryText("") + "To accept this finding, add above " + report.LineOf(it.At) + ":\n" + it.AcceptComment()
+	return first, advice, rest
 }
 
 // Body returns the text below the heading, for plain mode and the clipboard. position describes it.Marked().
 func (it ReviewItem) Body(position ...string) string {
-	first, rest := it.Texts()
-	lines := slices.Concat([]string{first}, position, traceview.Spoken(it.Trace), []string{rest})
+	first, advice, rest := it.Texts()
+	lines := slices.Concat([]string{first}, position, traceview.Spoken(it.Trace, advice), []string{rest})
 	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
 

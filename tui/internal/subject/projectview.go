@@ -48,14 +48,18 @@ func (it ReviewItem) lines(w int, p *Project, selected bool) []string {
 	case review.Advice:
 		style = draw.Warning
 	}
-	first, rest := it.Texts()
+	first, advice, rest := it.Texts()
 	body := draw.Wrap(draw.Sanitize(first), w-2)
 	if it.Marked() != "" {
 		body = append(body, verdictview.PositionLines(p.Source, it.At, w-2)...)
 	} else if p.Source.HasOthers() && it.At != "" {
 		it.Heading += " at " + draw.OneLine(it.At)
 	}
-	body = append(body, verdictview.TraceLines(it.Trace, w-2)...)
+	var adviceRows []string
+	if advice != "" {
+		adviceRows = draw.Wrap(draw.Sanitize(advice), w-2)
+	}
+	body = append(body, verdictview.TraceLines(it.Trace, w-2, adviceRows...)...)
 	rest = draw.Sanitize(rest)
 	if l := it.FindLesson(); l != nil {
 		rest += "\n" + draw.Muted.Render("Lesson: "+l.Title)

@@ -135,7 +135,7 @@ func (f Finding) InputText(indent string) string {
 // Caret returns the position that gets a caret, or "".
 func (f Finding) Caret() string { return history.Explanation{Suspects: f.Suspects}.Caret() }
 
-// SplitText returns the part of Text that precedes the finding's trace, and the part that follows it.
+// SplitText returns the part of Text that precedes the deciding statement, and the part that follows it.
 func (f Finding) SplitText() (first, rest string) {
 	if len(f.Trace) == 0 {
 		return f.Text, ""
@@ -262,14 +262,17 @@ func (r *Report) Write(w io.Writer, place, excerpt func(at string) string) {
 		if f.Caret() == f.At && !traceview.Shows(f.Trace, f.At) {
 			fmt.Fprint(w, excerpt(f.At))
 		}
-		for _, row := range f.Trace.Rows(traceWidth) {
+		var advice strings.Builder
+		if rest != "" {
+			paragraph(&advice, "  ", "  ", rest)
+		}
+		advice.WriteString(f.InputText("  "))
+		paragraph(&advice, "  ", "  ", "Remedy: "+f.Remedy)
+		// The advice has its own line breaks and indentation.
+		for _, row := range traceview.Trace(f.Trace).Rows(traceWidth, strings.TrimSpace(advice.String())) {
 			fmt.Fprintln(w, strings.TrimRight("  "+row, " "))
 		}
-		if rest != "" {
-			paragraph(w, "  ", "  ", rest)
-		}
-		fmt.Fprint(w, f.InputText("  "), f.HistoryText("  "))
-		paragraph(w, "  ", "  ", "Remedy: "+f.Remedy)
+		fmt.Fprint(w, f.HistoryText("  "))
 		fmt.Fprintf(w, "  Lesson: ramaworkshop lesson %s\n\n", f.Lesson)
 	}
 	for _, g := range r.Warnings {
