@@ -54,12 +54,12 @@ func (p *Program) Explain(recovered any) *Panic {
 func (p *Program) explain(t *host.Thrown) *Panic {
 	out := &Panic{Message: p.sentence(t), Value: t.Value}
 	pos := p.checked.unit.Mark(t.Mark - p.before)
-	for i, name := range p.trace.take() {
+	for _, name := range p.trace.take() {
 		pl, ok := p.checked.unit.Places[name]
 		if !ok {
 			continue
 		}
-		if i == 0 && pos.IsValid() && (pos < pl.Pos || pos > pl.End) {
+		if len(out.Stack) == 0 && pos.IsValid() && (pos < pl.Pos || pos > pl.End) {
 			pos = pl.Pos // another goroutine has moved the mark since
 		}
 		if n := len(out.Stack); n == 0 || out.Stack[n-1] != pl.Name {

@@ -83,7 +83,7 @@ func defers() { defer fmt.Println() }
 
 func TestFastPathIsTaken(t *testing.T) {
 	p := mustLoad(t, fastProgram, interp.LoadOptions{})
-	want := []string{"a function in defers", "callsRecursive", "defers", "receives", "recursive"}
+	want := []string{"callsRecursive", "defers", "receives", "recursive"}
 	if got := p.OnYaegi(); !slices.Equal(got, want) {
 		t.Errorf("these functions run on yaegi: %v, want %v", got, want)
 	}

@@ -166,6 +166,23 @@ func (r *Recorder) Resume(count int, returns bool) {
 	r.update()
 }
 
+// Unwinder returns a function that ends a call, which must just have been entered, and all calls inside it. No probe
+// reports a panic, so deferred functions would otherwise seem to be called by the statement that panicked.
+func (r *Recorder) Unwinder(call int) func() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s := r.running
+	if s == nil || !s.unwindTo(call) {
+		return nil
+	}
+	callers := len(s.stack) - 1
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		s.abandon(min(callers, len(s.stack)))
+	}
+}
+
 func (s *session) enter(f *frame) {
 	s.time++
 	switch n := len(s.stack); {

@@ -33,8 +33,8 @@ type goLister struct {
 	until int
 	// wanted has the printed keys and elements that identify the wrong part of the value.
 	wanted []string
-	// failedAt is the position of a panic in a call that is recorded to its end, or "".
-	failedAt string
+	// failed is the statement that panicked in a call that is recorded to its end, or nil.
+	failed *golines.Line
 }
 
 // linesOf returns at most room steps for the Go functions that produced an entry.
@@ -51,7 +51,7 @@ func (c *chain) linesOf(e *journal.Entry, room int) []Step {
 		}
 		if call.lines != nil && l.until > 0 {
 			if call.results == nil && call.lines.Gap == "" {
-				l.failedAt = e.At
+				l.failed = lastUnfinished(call.lines.Calls, e.At)
 			}
 			l.calls(call.lines.Calls, -1)
 			gap = cmp.Or(gap, call.lines.Gap)
@@ -181,12 +181,11 @@ func (l *goLister) lines(lines []*golines.Line, parent int) {
 	lines = lists.Filter(lines, func(line *golines.Line) bool { return line.Time <= l.until })
 	for i, line := range lines {
 		isLast := i == len(lines)-1
-		isUnfinished := line.Outcome == golines.Started || line.Outcome == golines.Tested
 		switch {
+		case line == l.failed:
+			l.calls(line.Calls, l.add(parent, line.At, failedHere+l.with(line.Values)))
 		case line.Loop != nil:
-			l.loop(line, parent, isLast && (l.until < math.MaxInt || l.failedAt != ""))
-		case isLast && isUnfinished && len(line.Calls) == 0 && line.At == l.failedAt:
-			l.add(parent, line.At, failedHere+l.with(line.Values))
+			l.loop(line, parent, isLast && (l.until < math.MaxInt || l.failed != nil))
 		default:
 			l.calls(line.Calls, l.add(parent, line.At, l.describeLine(line)))
 		}
@@ -194,6 +193,19 @@ func (l *goLister) lines(lines []*golines.Line, parent int) {
 }
 
 const failedHere = "failed here"
+
+// lastUnfinished returns the latest execution of the statement at a position that has not reported its end, or nil.
+func lastUnfinished(calls []*golines.Call, at string) (found *golines.Line) {
+	for _, c := range calls {
+		for line := range within(c.Lines) {
+			if line.At == at && (line.Outcome == golines.Started || line.Outcome == golines.Tested) {
+				found = line
+			}
+			found = cmp.Or(lastUnfinished(line.Calls, at), found)
+		}
+	}
+	return found
+}
 
 // loop lists some iterations. onlyLast is set if the last one has emitted the row in question, or has failed.
 func (l *goLister) loop(line *golines.Line, parent int, onlyLast bool) {
@@ -317,6 +329,9 @@ func (l *goLister) shortened(n int) (out []Step) {
 }
 
 func (l *goLister) interest(text string) int {
+	if strings.HasPrefix(text, failedHere) {
+		return 3
+	}
 	for _, field := range l.Fields {
 		if name, ok := field.(string); ok && strings.Contains(strings.ToLower(text), strings.ToLower(name)) {
 			return 2

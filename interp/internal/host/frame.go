@@ -5,6 +5,8 @@ type Frame struct {
 	h         *Host
 	calls     []func()
 	panicking *Thrown
+	// Unwind, if not nil, is called before each deferred call.
+	Unwind func()
 }
 
 // NewFrame begins a function that defers.
@@ -28,6 +30,9 @@ func (f *Frame) finish() {
 		last := len(f.calls) - 1
 		call := f.calls[last]
 		f.calls = f.calls[:last]
+		if f.Unwind != nil {
+			f.Unwind()
+		}
 		f.run(call)
 	}
 	if f.panicking != nil {

@@ -89,6 +89,7 @@ func Link(u *lower.Unit, o Options) (*Linked, error) {
 		o.Lines.Alone = func() bool { return !u.HidesGoroutines && l.host.Alone() }
 		l.vals["Watching"], l.vals["Resume"] = reflect.ValueOf(watching).Elem(), reflect.ValueOf(o.Lines.Resume)
 		l.vals["Reached"], l.vals["Saw"] = reflect.ValueOf(o.Lines.Reached), reflect.ValueOf(o.Lines.Saw)
+		l.vals["Unwinds"] = reflect.ValueOf(func(f *host.Frame, call int) { f.Unwind = o.Lines.Unwinder(call) })
 		l.vals["ReturnsPath"] = reflect.ValueOf(runenv.NotePath)
 	}
 	l.functions()

@@ -17,7 +17,8 @@ func (f *fun) deferringBody(body *ast.BlockStmt) {
 	if f.recover != nil {
 		extra = append(extra, f.recover)
 	}
-	fn := f.maker(body, plainFunc, f.without(f.free(body), boxes), extra, func(g *fun) {
+	// The closure has no place, because a stack trace must not name it.
+	fn := f.maker(nil, plainFunc, f.without(f.free(body), boxes), extra, func(g *fun) {
 		f.inherit(g)
 		g.leave = func(vals []string) {
 			g.store(boxes, vals)

@@ -41,6 +41,9 @@ func (f *fun) probedBody(body *ast.BlockStmt) {
 		f.p("var %s int", f.probes.call.name)
 		f.open("if Watching.N != 0 {")
 		f.p("%s = %s", f.probes.call.name, f.temp(f.report(golines.Entered, body, operands{})))
+		if f.frame != nil {
+			f.p("Unwinds(%s, %s)", f.frame.name, f.probes.call.name)
+		}
 		f.shut()
 	}
 	f.stmts(body.List)
