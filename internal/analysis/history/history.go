@@ -82,7 +82,7 @@ func (x *Index) Of(id int64, o Options) []*History {
 	}
 	switch r := x.trail(id); {
 	case e.Kind == journal.Select || e.Kind == journal.Write || e.Kind == journal.Unchanged:
-		return []*History{x.OfValue(PlaceOf(e), o)}
+		return []*History{x.OfValue(PlaceOf(x.recorded[id-1]), o)}
 	case e.Kind == journal.Append || e.Kind == journal.Ack || e.Kind == journal.Fail:
 		return []*History{x.ofRecord(location{e.Module, e.Object, e.Partition, e.Offset}, e, o)}
 	case r == nil:

@@ -5,9 +5,11 @@
 package history
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // Index groups the entries of a journal by the record, query or microbatch that caused them.
@@ -15,7 +17,9 @@ type Index struct {
 	// Shorten, if not nil, abbreviates or names the IDs in a printed value.
 	Shorten func(text string) string
 
-	entries []*journal.Entry
+	// recorded is the journal, and entries is the result of mergeRefills.
+	recorded, entries []*journal.Entry
+
 	trails  []*trail
 	trailOf []*trail // by the index of an entry
 	// undone has the writes that were rolled back, and faults the fault that each hop met.
@@ -65,13 +69,13 @@ type attemptKey struct {
 func New(entries []*journal.Entry) *Index {
 	x := indexer{
 		Index: &Index{
-			entries: entries, trailOf: make([]*trail, len(entries)), undone: map[int64]bool{},
-			faults: map[int64]*journal.Entry{},
+			recorded: entries, entries: mergeRefills(entries), trailOf: make([]*trail, len(entries)),
+			undone: map[int64]bool{}, faults: map[int64]*journal.Entry{},
 		},
 		queries: map[location]*trail{}, batches: map[topologyOn]*trail{}, attempts: map[string]map[attemptKey]int{},
 		uncommitted: map[topologyOn][]int64{},
 	}
-	for i, e := range entries {
+	for i, e := range x.entries {
 		if e.ID == int64(i+1) {
 			x.trailOf[i] = x.add(e)
 		}
@@ -79,7 +83,35 @@ func New(entries []*journal.Entry) *Index {
 	return x.Index
 }
 
-// Entry returns the entry with an ID, or nil.
+// mergeRefills returns the entries with one write for each replacement of a stored map, as by a Term on the root of a
+// PState. The journal has the removal of the whole map, followed by a write for each key of the new one. The merged
+// write takes the place of each of these entries, and has the ID of the first.
+func mergeRefills(entries []*journal.Entry) []*journal.Entry {
+	merged := slices.Clone(entries)
+	for i, e := range entries {
+		if !e.Removed || value.KindOf(e.Old) != value.KindMap {
+			continue
+		}
+		write, contents := *e, value.NewMap()
+		for j := i + 1; j < len(entries) && refills(entries[j], e); j++ {
+			contents = contents.Set(entries[j].Path[len(e.Path)], entries[j].New)
+			merged[i], merged[j] = &write, &write
+		}
+		write.New, write.Removed = contents, false
+	}
+	return merged
+}
+
+// refills reports whether e puts a key into a map that the same transform has removed.
+func refills(e, removal *journal.Entry) bool {
+	n := len(removal.Path)
+	isPut := e.Kind == journal.Write && !e.Removed && len(e.Path) == n+1
+	isSameStatement := e.Event == removal.Event && e.At == removal.At && e.Object == removal.Object
+	isSameTransform := isSameStatement && e.Steps == nil // only the first write of a transform has them
+	return isPut && isSameTransform && slices.EqualFunc(e.Path[:n], removal.Path, value.Equal)
+}
+
+// Entry returns the entry with an ID, or nil. For a part of a merged write, it returns that write.
 func (x *Index) Entry(id int64) *journal.Entry {
 	if id < 1 || id > int64(len(x.entries)) {
 		return nil
