@@ -2,6 +2,7 @@ package program_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -167,6 +168,108 @@ func TestTraceHasLinesOutsideTheJournal(t *testing.T) {
 	for _, c := range cases[:suite.Size(2, len(cases))] {
 		if _, trace := traceOf(t, g, c.id, "", c.right, c.wrong); !strings.Contains(trace, c.want) {
 			t.Errorf("%s: want %q in %s", c.id, c.want, trace)
+		}
+	}
+}
+
+func TestTraceAttributesEffects(t *testing.T) {
+	t.Parallel()
+	g := program.NewGrader()
+	defer g.Close()
+	const sum, lastWrite = `aggs.Sum(ops.Times("*cents", "*amount"))`, `Key("b0", "c1"), TermVal(L{"x", "y"})`
+	callsNext := []string{"ops.Inc", "next", `"github.com/ramaworkshop/ramaworkshop/rama/ops"`, ""}
+	cases := []struct {
+		name, id, more string
+		edits          []string
+		// These patterns apply to the finding, followed by a line "depth code => text" for each step. The line of the
+		// deciding statement starts with ">".
+		want, not string
+	}{
+		{
+			name: "aggregator", id: "cart-total", edits: []string{"aggs.Sum", "aggs.Max"},
+			want: `collected on task \d.*\n>1 aggs.Max.* => result: \*total = 1600`, not: `>1 LocalSelect`,
+		},
+		{
+			name: "aggregator without rows", id: "cart-total", edits: []string{"MapVals)", `Must("none"))`},
+			want: `>1 LocalSelect.*stopped.*\n1 aggs.Sum.* => result: \*total = 0`, not: `collected`,
+		},
+		{
+			name: "temporary PState", id: "cart-total",
+			edits: []string{sum, `aggs.Sum("*cost")`, "OriginPartition(),", `
+				LocalTransform("$$total$$", TermVal(ops.Plus("*cents", "*amount"))),
+				LocalTransform("$$total$$", PredLt(0), TermVal(0)),
+				LocalSelect("$$total$$", Stay).Out("*cost"),
+				LocalClear("$$total$$"),
+				OriginPartition(),`},
+			want: `\$\$total\$\$: wrote 404\n.*: still 404\n.*cost = 404\n.*: changed 404 to nil`, not: `omitted`,
+		},
+		{
+			name: "two batches", id: "exactly-once",
+			edits: []string{
+				`"time"`, `"time"; "github.com/ramaworkshop/ramaworkshop/rama/aggs"`,
+				`Invoke("%plays")`, `Batch(Invoke("%plays")`,
+				`HashPartition("*song"),`, `GroupBy("*song", aggs.Count().Out("*n")),`,
+				`HashPartition("*listener"),`, `), Batch(Invoke("%plays").Out(Keys("*listener")),
+					GroupBy("*listener", aggs.Count().Out("*n")),`,
+				`"*song"), NilToVal(0), Term(ops.Inc)`, `"*song"), NilToVal(0), Term(ops.Plus, "*n")`,
+				`"*listener"), NilToVal(0), Term(ops.Inc)`, `"*listener"), NilToVal(1), Term(ops.Plus, "*n"))`,
+			},
+			want: `(?s)"alice", collected.*result: \*listener = "alice", \*n = 1.*>1 LocalTransform`,
+			not:  `song = "\w+", collected`,
+		},
+		{
+			name: "Term on the root", id: "build-the-value",
+			edits: []string{
+				`"fmt"`, `"fmt"; "github.com/ramaworkshop/ramaworkshop/rama/ops"`,
+				lastWrite, `Term(ops.Merge, M{"b0": M{"c1": L{"x", "y"}}})`,
+			},
+			want: `>1 .* => \$\$test: b0 from .* to {"c1"`, not: `=> .*(removed|A0)`,
+		},
+		{
+			name: "keys removed from the root", id: "build-the-value",
+			edits: []string{lastWrite, `TermVal(M{"b0": M{}})`},
+			want:  `a0 from .* to \(absent\)`, not: `=> .*removed`,
+		},
+		{
+			name: "library call in the function of a path", id: "four-edits",
+			edits: []string{"All, PredEq(3), None", "All, Term(zero)"},
+			more:  "func zero(x any) any {\n if Equal(x, 3) {\n return 0\n }\n return x\n}",
+			want:  `>1 return Path.* => .*\$\$test`, not: `(Equal.*|return \w) => .*\$\$test`,
+		},
+		{
+			name: "library call in the function of a transform", id: "build-the-value",
+			edits: []string{`TermVal(L{"x", "y"})`, "Term(list)"},
+			more:  "func list(x any) any {\n same := Equal(x, 3)\n return L{same}\n}",
+			want:  `>1 return p.Transform.* => .*\$\$test\["b0"\]`, not: `same.* => .*\$\$test`,
+		},
+		{
+			name: "panic with defer", id: "first-module", edits: callsNext,
+			more: "func next(n int) (out int) {\n defer func() {\n out++\n }()\n return 1 / n\n}",
+			want: `(?s), in next;.*\n2 return 1 / n => failed here\n2 out\+\+`, not: `(?s)a function in|1 / n.*1 / n`,
+		},
+		{
+			name: "panic in a deferred function", id: "first-module", edits: callsNext,
+			more: "func next(n int) int {\n defer func() {\n n++\n }()\n defer func() {\n n = 1 / n\n }()\n return n\n}",
+			want: `(?s)in a function in next, called by next;.*\n2 n = 1 / n => failed here\n2 n\+\+`,
+			not:  `(?s)1 / n.*1 / n`,
+		},
+		{
+			name: "panic after a recursive call", id: "first-module", edits: callsNext,
+			more: "func next(n int) int {\n if n == 1 {\n return 0\n }\n return 1 / next(n+1)\n}",
+			want: `(?s)failed here.*returned 0`, not: `(?s)1 / next.*1 / next`,
+		},
+	}
+	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
+		check, _ := traceOf(t, g, c.id, c.more, c.edits...)
+		text := check.Finding + "\n"
+		for _, s := range *check.Trace {
+			if s.Deciding {
+				text += ">"
+			}
+			text += fmt.Sprintln(s.Depth, s.Code, "=>", s.Text)
+		}
+		if !regexp.MustCompile(c.want).MatchString(text) || regexp.MustCompile(c.not).MatchString(text) {
+			t.Errorf("%s: want %#q and not %#q in\n%s", c.name, c.want, c.not, text)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func (p *prog) build() {
 	if p.def != nil {
 		scope = CallScope
 	}
-	p.run = p.scoped(scope, p, p.at, p.block(p.body, nil))
+	p.run = p.scoped(scope, p, p.at, p.withResults(p.block(p.body, nil)))
 	if p.run == nil {
 		p.run = func(*frame) error { return nil }
 	}
@@ -168,11 +168,7 @@ func (p *prog) simple(n node) step {
 		}
 	case *nTrace:
 		return func(f *frame) error {
-			vals := make([]any, len(n.slots))
-			for i, s := range n.slots {
-				vals[i] = f.s[s]
-			}
-			f.x.host.Bound(n.at, n.names, vals)
+			f.x.host.Bound(n.at, n.names, f.valuesOf(n.slots))
 			return nil
 		}
 	case *nIf:

@@ -40,7 +40,7 @@ func (r *rowsOf) planBoundAgg(s *Call, a *agg.Agg) (*batch.Stmt, rowCall) {
 	}
 	b := &batch.Stmt{Kind: batch.Agg, Text: a.Name, Binds: bindNames(s.Outs), Combines: a.Kind == agg.Combiner}
 	b.Needs, b.Local = r.analyzeArgs(s.At, s.Args)
-	return b, rowCall{agg: a, args: s.Args, outs: s.Outs}
+	return b, rowCall{at: s.At, agg: a, args: s.Args, outs: s.Outs}
 }
 
 func (r *rowsOf) planLimit(s *Call, o LimitOp) []*batch.Stmt {
@@ -50,7 +50,7 @@ func (r *rowsOf) planLimit(s *Call, o LimitOp) []*batch.Stmt {
 	}
 	b := &batch.Stmt{Kind: batch.Agg, Text: o.Name, Combines: true, Rows: true, Binds: o.Vars}
 	b.Needs, b.Local = r.analyzeArgs(s.At, s.Args)
-	call := rowCall{agg: o.Agg, args: s.Args, multiRow: true, withIndex: o.Index != ""}
+	call := rowCall{at: s.At, agg: o.Agg, args: s.Args, multiRow: true, withIndex: o.Index != ""}
 	for _, v := range o.Vars {
 		call.outs = append(call.outs, Bind{Var: v})
 	}

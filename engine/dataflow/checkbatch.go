@@ -48,6 +48,7 @@ type rowPart struct {
 
 // rowCall is an aggregator with its arguments and outputs.
 type rowCall struct {
+	at   Pos
 	agg  *agg.Agg
 	args []any
 	outs []Bind

@@ -85,11 +85,15 @@ func (d *decision) record(f *frame, kind journal.Kind) {
 		return
 	}
 	text, names, slots := d.describe()
+	o.Decided(journal.Entry{Kind: kind, At: string(d.at), Why: d.name, Text: text, Names: names, Vals: f.valuesOf(slots)})
+}
+
+func (f *frame) valuesOf(slots []int) []any {
 	vals := make([]any, len(slots))
 	for i, s := range slots {
 		vals[i] = f.s[s]
 	}
-	o.Decided(journal.Entry{Kind: kind, At: string(d.at), Why: d.name, Text: text, Names: names, Vals: vals})
+	return vals
 }
 
 // clause returns body, preceded in a traced program by the record that the clause was taken.

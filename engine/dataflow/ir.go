@@ -333,6 +333,8 @@ type prog struct {
 	writes   []int // slots of parameters that hold PStates which it writes
 	stack    int   // what a call takes of it, in bytes
 	run      step
+	// results has the parameters of a traced part of a Batch that each aggregator has bound.
+	results []*nTrace
 }
 
 func (p *prog) newSlot(name string) int {

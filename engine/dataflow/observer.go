@@ -20,6 +20,10 @@ type FlowObserver interface {
 	// Evaluated receives each value of a statement that has no journal entry of its own: an Emit, a Continue, a
 	// DepotAppend, or a call without Out. statement is one of those names, or "" for a call.
 	Evaluated(statement string, v any)
+	// Aggregated receives the result of the aggregator that has just started, after the keys of its group.
+	Aggregated(names []string, vals []any)
+	// WroteTemp receives the whole value of a temporary PState, before and after a write.
+	WroteTemp(name string, old, now any)
 	// Found reports that the path of a select has reached a value, which it emits when the whole path has run.
 	Found()
 	// Entered starts a scope, which lasts until Left. A panic skips Left for all scopes except an EventScope.
@@ -95,6 +99,40 @@ func (p *prog) observed(n node, s step) step {
 		r.started()
 		return s(f)
 	}
+}
+
+// withResults returns a step that reports p.results, and then runs s, which may be nil.
+func (p *prog) withResults(s step) step {
+	if len(p.results) == 0 || flowObserver() == nil {
+		return s
+	}
+	observe := func(f *frame) error {
+		o := flowObserver()
+		if o == nil {
+			return nil
+		}
+		for _, n := range p.results {
+			o.Started(n, n.at)
+			o.Aggregated(n.names, f.valuesOf(n.slots))
+		}
+		return nil
+	}
+	return inRow([]step{observe}, s)
+}
+
+// observeWrite calls write, and reports its effect if the state s of the target is a temporary PState.
+func (f *frame) observeWrite(t target, s State, write func() error) error {
+	o := flowObserver()
+	temp, isTemp := s.(*TempState)
+	if o == nil || !isTemp || !f.prog.traced {
+		return write()
+	}
+	old := temp.v
+	err := write()
+	if err == nil {
+		o.WroteTemp(t.name, old, temp.v)
+	}
+	return err
 }
 
 // A report has the arguments for a FlowObserver. Its methods are not inlined, because the steps that call them stay on

@@ -31,14 +31,14 @@ func (r *rowsOf) build() {
 		w := &pieceWriter{rowsOf: r, buffers: buffers, nodes: linearize(pc.Nodes), places: map[*batch.Node]string{}}
 		in, body := r.pieceInputs(first)
 		p := &piece{input: buffers[first.Buffer], at: placeOf(first)}
-		p.prog = r.compileProg("a Batch", b.at, in, append(body, w.write()...))
+		p.prog = r.compileProg("a Batch", b.at, first.Buffer, in, append(body, w.write()...))
 		b.rounds[pc.Round] = append(b.rounds[pc.Round], p)
 	}
 }
 
 // compileProg compiles body to a program. The program's parameters are the variables from outside the Batch, followed
-// by the variables of one row.
-func (r *rowsOf) compileProg(name string, at Pos, in []Bind, body []Stmt) *prog {
+// by the variables of one row. source is the buffer that emits those rows, or nil.
+func (r *rowsOf) compileProg(name string, at Pos, source *batch.Buffer, in []Bind, body []Stmt) *prog {
 	p := &prog{name: name, at: at, ofBlock: true, traced: r.c.trace}
 	c := &checker{
 		names: r.c.names, trace: r.c.trace, prog: p, vars: scope{}, out: &block{}, handles: r.c.handles, depth: r.c.depth,
@@ -47,10 +47,32 @@ func (r *rowsOf) compileProg(name string, at Pos, in []Bind, body []Stmt) *prog 
 		p.in = append(p.in, c.bind(at, Bind{Var: v}))
 	}
 	p.in = append(p.in, c.bindAll(at, in)...)
+	if p.traced && source != nil && source.Kind == batch.Total {
+		for _, t := range source.Tables {
+			r.traceResults(c, t)
+		}
+	}
 	p.body = c.body(c.out, body)
 	r.c.errs = append(r.c.errs, c.errs...)
 	r.c.prog.locals = append(r.c.prog.locals, p)
 	return p
+}
+
+// traceResults adds the aggregators of t that bind variables to c.prog.results.
+func (r *rowsOf) traceResults(c *checker, t batch.Table) {
+	for _, a := range t.Aggs {
+		var keys []Bind
+		for _, key := range a.Keys {
+			keys = append(keys, Bind{Var: key})
+		}
+		for _, call := range r.parts[a].calls {
+			n := &nTrace{at: call.at}
+			c.traceBinds(n, slices.Concat(keys, call.outs))
+			if len(n.slots) > len(keys) {
+				c.prog.results = append(c.prog.results, n)
+			}
+		}
+	}
 }
 
 func placeOf(n *batch.Node) Place {
@@ -113,7 +135,7 @@ func (r *rowsOf) compileWrite(keys []string, target *pstateAggregation, callInde
 		o.Path = Ways(paths)
 	}
 	o.Leaves = nil
-	w.prog = r.compileProg("an aggregation", target.at, in, []Stmt{&Call{At: target.at, Op: o}})
+	w.prog = r.compileProg("an aggregation", target.at, nil, in, []Stmt{&Call{At: target.at, Op: o}})
 	return w
 }
 

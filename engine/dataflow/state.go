@@ -151,7 +151,7 @@ func (f *frame) transform(at Pos, t target, p *path.Compiled, e *path.Env) error
 	case err != nil:
 		return err
 	case s != nil:
-		return s.Transform(p, e)
+		return f.observeWrite(t, s, func() error { return s.Transform(p, e) })
 	}
 	return f.x.host.Transform(at, ref, p, e)
 }
@@ -162,7 +162,7 @@ func (f *frame) clear(at Pos, t target) error {
 	case err != nil:
 		return err
 	case s != nil:
-		return s.Clear(&path.Env{Host: f.x})
+		return f.observeWrite(t, s, func() error { return s.Clear(&path.Env{Host: f.x}) })
 	}
 	return f.x.host.Clear(at, ref)
 }

@@ -106,7 +106,10 @@ func (w walker) block(body []dataflow.Stmt, before []string) []string {
 		case *dataflow.Atomic:
 			before = w.block(s.Body, outer)
 		case *dataflow.Batch:
-			before = w.block(s.Body, outer)
+			end := w.block(s.Body, outer)
+			if savesRows(s) { // otherwise, the statements after it do not depend on its rows
+				before = end
+			}
 		case *dataflow.GroupBy:
 			before = w.block(s.Body, append(outer, w.add(s.At, outer, s.Keys)))
 		case *dataflow.Anchor:
@@ -124,6 +127,16 @@ func (w walker) block(body []dataflow.Stmt, before []string) []string {
 		}
 	}
 	return before
+}
+
+// savesRows reports whether a Batch has a temporary PState as an output, as Materialize does.
+func savesRows(b *dataflow.Batch) (saves bool) {
+	dataflow.Inspect(b.Body, func(part any) {
+		if c, ok := part.(*dataflow.Call); ok && len(c.Outs) == 1 && strings.HasPrefix(c.Outs[0].Var, "$$") {
+			saves = true
+		}
+	})
+	return saves
 }
 
 func (w walker) call(c *dataflow.Call, before []string) []string {

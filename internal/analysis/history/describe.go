@@ -81,7 +81,7 @@ func (x *Index) title(r *trail) (text string) {
 func (x *Index) isRoutine(e *journal.Entry) bool {
 	switch e.Kind {
 	case journal.Bind:
-		return e.Object == "" && len(x.newVariables(e)) == 0
+		return e.Object == "" && e.Why != whyAggregated && len(x.newVariables(e)) == 0
 	case journal.Hop:
 		return e.Why == "AllPartition" && e.To > 0 && x.faults[e.ID] == nil || e.Why == "Batch" ||
 			e.Why == "AllowYield" || e.Why == "YieldIfOvertime"

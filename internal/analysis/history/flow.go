@@ -14,12 +14,18 @@ import (
 // flow says for which row and in which execution of its statement each entry was recorded.
 type flow struct {
 	origins map[*journal.Entry]origin
-	// unrecorded has an entry for each execution that the journal omits. It is a Bind without Names, or the Append of a
-	// DepotAppend. Its ID is that of the entry before it.
+	// unrecorded has an entry for each execution that the journal omits. It is a Bind, or the Append of a DepotAppend.
+	// Its ID is that of the entry before it.
 	unrecorded map[*trail][]*journal.Entry
 	// appends has those of them that are stored in a depot.
 	appends map[location]*journal.Entry
 }
+
+// These are values of Why for an unrecorded Bind.
+const (
+	whyAggregated = "aggregated" // an aggregator has bound Names to Vals
+	whyWroteTemp  = "wrote"      // the temporary PState Text has changed from Old to Vals[0]
+)
 
 type origin struct {
 	row *row
@@ -89,7 +95,7 @@ func (c *chain) readFlow(log []observation) {
 		invoked: map[location]*execution{}, fans: map[fanKey]*fan{}, sent: map[sentKey][]*journal.Entry{},
 	}
 	for id := range c.Until + 1 {
-		if id > 0 {
+		if id > 0 && c.Entry(id).ID == id { // see mergeRefills
 			r.entry(c.Entry(id))
 		}
 		for ; len(log) > 0 && int64(log[0].after) <= id; log = log[1:] {
@@ -100,6 +106,24 @@ func (c *chain) readFlow(log []observation) {
 		c.unrecorded[t] = slices.DeleteFunc(entries, func(e *journal.Entry) bool {
 			return e.Vals == nil && len(c.origins[e].statement.entries) > 0
 		})
+	}
+}
+
+// followAggregators puts the results of a query's aggregators on the chain, if rows on the chain have reached them. It
+// skips those with several results, such as the groups of a GroupBy, because the rest of the chain selects one.
+func (c *chain) followAggregators() {
+	ofRows := map[*trail]float64{}
+	for e, relevance := range c.relevance {
+		if r := c.trail(e.ID); e.Kind == journal.Row && r.start.Kind == journal.Ask {
+			ofRows[r] = max(ofRows[r], relevance)
+		}
+	}
+	for r, relevance := range ofRows {
+		for _, e := range c.unrecorded[r] {
+			if e.Why == whyAggregated && c.originOf(e).row.fan.size == 1 {
+				c.relevance[e] = relevance
+			}
+		}
 	}
 }
 
@@ -118,6 +142,16 @@ func (r *flowReader) observe(o observation) {
 		r.latest = r.execution
 	case evaluated:
 		r.evaluate(o.of.(evaluation))
+	case aggregated:
+		if e := r.ownEntry(); e != nil {
+			a := o.of.(aggregation)
+			e.Why, e.Names, e.Vals = whyAggregated, a.names, a.vals
+		}
+	case wroteTemp:
+		if e := r.ownEntry(); e != nil {
+			w := o.of.(tempWrite)
+			e.Why, e.Text, e.Old, e.Vals = whyWroteTemp, w.name, w.old, []any{w.now}
+		}
 	case called:
 		r.call(o.of.(*goCall))
 	case reached:

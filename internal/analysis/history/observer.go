@@ -45,7 +45,7 @@ type observation struct {
 	// after is the ID of the latest entry of the journal.
 	after int
 	at    dataflow.Pos
-	// of is the ID of a statement or scope, an evaluation, or a *goCall.
+	// of is the ID of a statement or scope, an evaluation, an aggregation, a tempWrite, or a *goCall.
 	of any
 }
 
@@ -54,6 +54,8 @@ type observationKind uint8
 const (
 	started observationKind = iota
 	evaluated
+	aggregated
+	wroteTemp
 	called
 	reached
 	entered
@@ -63,6 +65,16 @@ const (
 type evaluation struct {
 	statement string
 	value     any
+}
+
+type aggregation struct {
+	names []string
+	vals  []any
+}
+
+type tempWrite struct {
+	name     string
+	old, now any
 }
 
 type returnedPath struct {
@@ -110,6 +122,16 @@ func (c *Code) Started(id any, at dataflow.Pos) { c.add(observation{kind: starte
 // Evaluated implements dataflow.FlowObserver.
 func (c *Code) Evaluated(statement string, v any) {
 	c.add(observation{kind: evaluated, of: evaluation{statement, v}})
+}
+
+// Aggregated implements dataflow.FlowObserver.
+func (c *Code) Aggregated(names []string, vals []any) {
+	c.add(observation{kind: aggregated, of: aggregation{names, vals}})
+}
+
+// WroteTemp implements dataflow.FlowObserver.
+func (c *Code) WroteTemp(name string, old, now any) {
+	c.add(observation{kind: wroteTemp, of: tempWrite{name, old, now}})
 }
 
 // Found implements dataflow.FlowObserver.

@@ -23,7 +23,7 @@ func (c *chain) result(e *journal.Entry) string {
 			continue
 		}
 		// The statement's own text has a result that it has bound or written.
-		isDropped := e.Kind == journal.Bind && e.Names == nil && verbs[e.Why] == ""
+		isDropped := e.Kind == journal.Bind && e.Names == nil && e.Why == ""
 		isKnown := len(call.results) == 1 && !isDropped &&
 			(hasAny(e.Vals, call.results) || e.Kind == journal.Write && hasAny([]any{e.New}, call.results))
 		if text, isChange := c.describeCall(call); !isKnown || call.of > 1 || isChange && e.Kind != journal.Write {
@@ -45,6 +45,12 @@ func (c *chain) effect(e *journal.Entry) string {
 		return ""
 	case e.Kind == journal.Bind && e.Vals == nil: // it has only calls
 		return ""
+	case e.Why == whyWroteTemp && value.Equal(e.Old, e.Vals[0]):
+		return e.Text + ": still " + c.format(e.Old)
+	case e.Why == whyWroteTemp:
+		return e.Text + ": " + c.difference(nil, e.Old, e.Vals[0])
+	case e.Why == whyAggregated:
+		return "result: " + c.variables(e)
 	case e.Kind == journal.Write && len(e.Path) == len(keys) && changesFields(e.Old, e.New):
 		return place + ": " + c.changedFields(e.Old, e.New) + c.rollback(e)
 	case e.Kind == journal.Write:

@@ -13,9 +13,33 @@ import (
 
 // This file turns the entries that a tracer has selected into steps.
 
-// steps returns the trace. Each trail has a heading, and the trails are in the order of their first lines.
+// A section has the entries under one heading.
+type section struct {
+	trail   *trail
+	entries []*journal.Entry
+	// continues is set if the trail has an earlier section.
+	continues bool
+}
+
+// sections groups the shown entries by trail, in the order of their first lines. A microbatch continues in a new
+// section after each of its records, because its next Batch aggregates what the record has computed.
+func (t *tracer) sections() (all []*section) {
+	open := map[*trail]*section{}
+	for _, e := range slices.SortedStableFunc(slices.Values(t.shown), t.inOrder) {
+		r := t.owner[e]
+		s := open[r]
+		isMicrobatch := r != nil && r.batch == r
+		if s == nil || isMicrobatch && s != all[len(all)-1] {
+			s = &section{trail: r, continues: s != nil}
+			all, open[r] = append(all, s), s
+		}
+		s.entries = append(s.entries, e)
+	}
+	return all
+}
+
+// steps returns the trace.
 func (t *tracer) steps() (out []Step) {
-	entries := slices.SortedStableFunc(slices.Values(t.shown), t.inOrder)
 	// A label applies until another row of its fan is named. A view can show the deciding statement by itself.
 	named := map[*fan]*row{}
 	labelsOf := func(e *journal.Entry) (labels []string) {
@@ -27,19 +51,24 @@ func (t *tracer) steps() (out []Step) {
 		}
 		return append(labels, t.whichWrite(e)...)
 	}
-	owner := func(e *journal.Entry) string { return fmt.Sprintf("%p", t.owner[e]) }
-	for _, first := range lists.FirstOfEach(entries, 1, owner) {
-		r := t.owner[first]
-		if r == nil && len(out) > 0 {
+	for _, s := range t.sections() {
+		switch r := s.trail; {
+		case s.continues:
+			out = append(out, Step{Text: t.title(r) + ", continued"})
+		case r == nil && len(out) > 0:
 			out = append(out, Step{Text: "outside any topology"})
-		} else if r != nil && (r.start.Kind != journal.Run || len(out) > 0) {
+		case r != nil && (r.start.Kind != journal.Run || len(out) > 0):
 			out = append(out, t.heading(r))
 		}
-		for _, e := range entries {
-			if t.owner[e] == r && !t.isHeading(e) {
+		for _, e := range s.entries {
+			if !t.isHeading(e) {
 				out = append(out, t.stepsOf(e, labelsOf(e))...)
 			}
 		}
+	}
+	if len(out) > MaxSteps { // t.size counts only one heading for each trail
+		t.shown = t.shown[:len(t.shown)-1]
+		return t.steps()
 	}
 	return out
 }
