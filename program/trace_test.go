@@ -190,6 +190,12 @@ func TestTraceAttributesEffects(t *testing.T) {
 			want: `collected on task \d.*\n>1 aggs.Max.* => result: \*total = 1600`, not: `>1 LocalSelect`,
 		},
 		{
+			name: "two aggregators", id: "cart-total",
+			edits: []string{"aggs.Sum", "aggs.Max", `.Out("*total"),`, `.Out("*total"),
+				aggs.Count().Out("*n"),`},
+			want: `>1 aggs.Max.*\n1 aggs.Count.* => result: \*n = 3`, not: `>1 aggs.Count`,
+		},
+		{
 			name: "aggregator without rows", id: "cart-total", edits: []string{"MapVals)", `Must("none"))`},
 			want: `>1 LocalSelect.*stopped.*\n1 aggs.Sum.* => result: \*total = 0`, not: `collected`,
 		},

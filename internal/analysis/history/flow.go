@@ -109,19 +109,19 @@ func (c *chain) readFlow(log []observation) {
 	}
 }
 
-// followAggregators puts the results of a query's aggregators on the chain, if rows on the chain have reached them. It
-// skips those with several results, such as the groups of a GroupBy, because the rest of the chain selects one.
+// followAggregators puts the aggregator that computed a query's result on the chain, if the chain has a row of that
+// query. Without one, the statement that stopped the rows matters more.
 func (c *chain) followAggregators() {
-	ofRows := map[*trail]float64{}
-	for e, relevance := range c.relevance {
-		if r := c.trail(e.ID); e.Kind == journal.Row && r.start.Kind == journal.Ask {
-			ofRows[r] = max(ofRows[r], relevance)
+	isRowOnChain := func(e *journal.Entry) bool { return e.Kind == journal.Row && c.relevance[e] > 0 }
+	for _, id := range c.Results {
+		answer, r := c.Entry(id), c.trail(id)
+		if answer.Kind != journal.Answer || r == nil || !slices.ContainsFunc(r.entries, isRowOnChain) {
+			continue
 		}
-	}
-	for r, relevance := range ofRows {
-		for _, e := range c.unrecorded[r] {
-			if e.Why == whyAggregated && c.originOf(e).row.fan.size == 1 {
-				c.relevance[e] = relevance
+		for _, e := range slices.Backward(c.unrecorded[r]) {
+			if e.Why == whyAggregated && hasAny(e.Vals, []any{answer.New}) {
+				c.relevance[e] = 1
+				break
 			}
 		}
 	}
