@@ -12,12 +12,24 @@ type loggingProgram struct {
 	*rand.Rand
 	lines []string
 	// pending writes the declarations that the code so far has named.
-	pending      []func()
-	names        int
-	isMicrobatch bool
+	pending []func()
+	names   int
+	shape   programShape
+	// panics is set if the Go functions may panic, and staysOnTask where partitioners are not allowed.
+	panics, staysOnTask bool
 	// function has the first line of the function around each line.
 	function map[int]int
 }
+
+type programShape uint64
+
+const (
+	streamShape programShape = iota
+	batchShape
+	queryShape
+	microbatchShape
+	numShapes
+)
 
 func (g *loggingProgram) line(format string, args ...any) (number int) {
 	number = len(g.lines) + 1
@@ -27,25 +39,32 @@ func (g *loggingProgram) line(format string, args ...any) (number int) {
 
 func generateLoggingProgram(seed uint64) *loggingProgram {
 	g := &loggingProgram{Rand: rand.New(rand.NewPCG(seed, 91)), function: map[int]int{}}
+	g.shape, g.panics = programShape(seed)%numShapes, seed%3 == 0
 	g.line(`package main`)
-	g.line(`import ("sync"; . "%s"; "%[1]s/ops")`, "github.com/ramaworkshop/ramaworkshop/rama")
-	g.line(`var (mu sync.Mutex; calls int; cache = map[int]int{}; _ = ops.Inc)`)
-	faults := []string{"", "", "lose hop 1", "lose hop 3", "lose hop 6"}
-	g.line(`const choice, faults = %d, %q`, g.IntN(1000), faults[g.IntN(len(faults))])
-	g.line(`var App = Module("App", func(setup *Setup, topologies *Topologies) {`)
-	g.line(`setup.DeclareDepot("*in", HashBy("id"))`)
-	kind, source := "Stream", `Keys("*id", "*n")`
-	g.isMicrobatch = g.IntN(3) == 0
-	if g.isMicrobatch {
-		kind, source = "Microbatch", `"%mb", Invoke("%mb").Out(Keys("*id", "*n"))`
+	g.line(`import ("sync"; . "%s"; "%[1]s/aggs"; "%[1]s/ops")`, "github.com/ramaworkshop/ramaworkshop/rama")
+	g.line(`var (mu sync.Mutex; calls int; cache = map[int]int{}; _ = aggs.Sum)`)
+	faults := g.oneOf("", "", "lose hop 1", "lose hop 3", "lose hop 6")
+	if g.shape == queryShape {
+		faults = ""
 	}
-	g.line(`s := topologies.%s("core")`, kind)
-	g.line(`s.DeclarePState("$$p", MapSchema(Long, Long))`)
-	g.line(`s.DeclarePState("$$m", MapSchema(Long, MapSchema(String, Long).Subindexed()))`)
-	g.line(`s.Source("*in", %s, Attempt(),`, source)
-	g.line(`ops.Inc("*n").Out("*v"), Ran(#, " *v = %%v", "*v"),`)
-	g.write()
-	g.dataflow(2+g.IntN(4), 2)
+	g.line(`const choice, faults, isQuery = %d, %q, %v`, g.IntN(1000), faults, g.shape == queryShape)
+	g.line(`var App = Module("App", func(setup *Setup, topologies *Topologies) {`)
+	switch g.shape {
+	case streamShape:
+		g.source("Stream", `Keys("*id", "*n"), Attempt()`)
+		g.body("*n", 2+g.IntN(4), 2)
+	case microbatchShape:
+		g.source("Microbatch", `"%mb", BeginMicrobatch()`)
+		g.line(`Invoke("%%mb").Out(Keys("*id", "*n")), BeginRecord(#),`)
+		g.body("*n", 2+g.IntN(4), 2)
+	case batchShape:
+		g.source("Microbatch", `"%mb", BeginMicrobatch()`)
+		for range 1 + g.IntN(2) {
+			g.batch()
+		}
+	case queryShape:
+		g.query()
+	}
 	g.line(`)})`)
 	for i := 0; i < len(g.pending); i++ {
 		g.pending[i]()
@@ -53,7 +72,82 @@ func generateLoggingProgram(seed uint64) *loggingProgram {
 	return g
 }
 
+func (g *loggingProgram) oneOf(texts ...string) string { return texts[g.IntN(len(texts))] }
+
+func (g *loggingProgram) source(topology, start string) {
+	g.line(`setup.DeclareDepot("*in", HashBy("id"))`)
+	g.line(`s := topologies.%s("core")`, topology)
+	g.line(`s.DeclarePState("$$p", MapSchema(Long, Long))`)
+	g.line(`s.DeclarePState("$$m", MapSchema(Long, MapSchema(String, Long).Subindexed()))`)
+	g.line(`s.Source("*in", %s,`, start)
+}
+
+// body computes *v from a variable, writes it, and continues with dataflow.
+func (g *loggingProgram) body(from string, n, fans int) {
+	g.line(`ops.Inc(%q).Out("*v"), Ran(#, " *v = %%v", "*v"),`, from)
+	g.write()
+	g.dataflow(n, fans)
+}
+
+func (g *loggingProgram) batch() {
+	block := g.line(`Batch(`)
+	g.line(`Invoke("%%mb").Out(Keys("*id", "*n")), Scope(BeginRecord(#),`)
+	g.body("*n", g.IntN(3), 1)
+	if g.IntN(3) == 0 {
+		g.aggregate("GlobalPartition")
+	} else {
+		g.groupBy(block)
+	}
+	g.staysOnTask = true
+	g.body("*t", g.IntN(3), 1)
+	g.staysOnTask = false
+	g.line(`)()),`)
+}
+
+func (g *loggingProgram) query() {
+	block := g.line(`topologies.Query("q", In("*id", "*n", "*m"), "*result",`)
+	if g.IntN(3) == 0 {
+		inner := g.line(`SubBatch(Vars("*t", "*group"), Scope(Copy("*m", "*p"),`)
+		g.body("*n", 1+g.IntN(3), 2)
+		g.groupBy(block)
+		g.line(`Copy("*p", "*group"))("*group")).Out("*u", "*group"), Scope(Copy("*group", "*p"),`)
+		g.line(`Ran(%d, " *u = %%v", "*u"), Did(" *group = %%v", "*p"),`, inner)
+		g.body("*u", g.IntN(2), 1)
+	} else {
+		g.line(`HashPartition("*id"), Scope(Copy("*m", "*p"), Ran(#, "to task ~"),`)
+		g.body("*n", 1+g.IntN(4), 2)
+	}
+	g.aggregate("OriginPartition")
+	if g.IntN(2) == 0 {
+		g.line(`Begin(#), Call(%s, "*t", "*s").Out("*result"), Did(" *result = %%v", "*result"),`, g.goFunction(false, 1))
+	} else {
+		g.line(`Copy("*t", "*result"),`)
+	}
+	g.line(`)("*result"),`)
+}
+
+// aggregate ends a Scope, binds *t to the sum of all rows, and starts another Scope.
+func (g *loggingProgram) aggregate(partitioner string) {
+	g.line(`Ran(#+1, " *x = %%v, collected on task ~", "*v"), Copy("*v", "*x"))("*x"), %s(),`, partitioner)
+	g.line(`aggs.Sum("*x").Out("*t"), Scope(Copy("*m", "*p"), Ran(#, "result: *t = %%v", "*t"),`)
+}
+
+// groupBy is like aggregate, but binds *t for each group. block is the line of the Batch or query.
+func (g *loggingProgram) groupBy(block int) {
+	g.line(`ops.Mod("*v", 3).Out("*k"), Ran(#, " *k = %%v", "*k"), Copy("*v", "*x"),`)
+	g.line(`Ran(#, " *k = %%v, *x = %%v, collected on task ~", "*k", "*x"))("*k", "*x"), GroupBy("*k",`)
+	count := g.line(`aggs.Count().Out("*c"),`)
+	total := g.line(`aggs.%s("*x").Out("*t")),`, g.oneOf("Sum", "Max", "Last"))
+	g.line(`Scope(Copy("*m", "*p"), Inside("row", %d),`, block)
+	g.line(`Ran(%d, "result: *k = %%v, *c = %%v", "*k", "*c"),`, count)
+	g.line(`Ran(%d, "result: *k = %%v, *t = %%v", "*k", "*t"),`, total)
+}
+
 func (g *loggingProgram) write() {
+	if g.shape == queryShape {
+		g.line(`Begin(#), WritesTemp(), LocalTransform("$$q$$", TermVal("*v")),`)
+		return
+	}
 	g.line(`Begin(#), Did(" $$p[%%v]: wrote %%v", "*s", "*v"), LocalTransform("$$p", Key("*s"), TermVal("*v")),`)
 }
 
@@ -81,6 +175,8 @@ func (g *loggingProgram) dataflow(n, fans int) {
 			g.line(`Atomic(`)
 			g.dataflow(n/2, fans)
 			g.line(`),`)
+		case kind == 8 && g.shape == queryShape:
+			g.line(`LocalSelect("$$q$$", NilToVal(1)).Out("*v"), Ran(#, " *v = %%v", "*v"),`)
 		case kind == 8:
 			g.line(`Ran(#, " $$m~"), LocalTransform("$$m", Key("*p"), TermVal(M{"k1": 2, "k2": "*v", "k3": 2})),`)
 			g.line(`Begin(#), LocalTransform("$$m", Key("*p"), MapVals, Term(%s, "*s")),`, g.goFunction(false, 1))
@@ -96,7 +192,11 @@ func (g *loggingProgram) dataflow(n, fans int) {
 	g.write()
 }
 
-func (g *loggingProgram) hop() { g.line(`Ran(#, " %%v to task ~", "*v"), HashPartition("*v"),`) }
+func (g *loggingProgram) hop() {
+	if !g.staysOnTask {
+		g.line(`Ran(#, " %%v to task ~", "*v"), HashPartition("*v"),`)
+	}
+}
 
 // fan writes a statement that emits *i several times, and one that adds it to *v.
 func (g *loggingProgram) fan() {
@@ -156,8 +256,13 @@ func (g *loggingProgram) goFunction(unlocks bool, depth int) string {
 		if unlocks {
 			g.line(`defer unlock(at(#, p))()`)
 		}
+		if g.IntN(3) == 0 {
+			g.line(`defer later(at(#, p), func() {`)
+			g.line(`calls = set(at(#, p), "calls", calls+1)`)
+			g.line(`})()`)
+		}
 		g.goStatements(1+g.IntN(3), depth+1)
-		g.line(`return ret(at(#, p), %s)`, []string{"x", "x", "x % 2", "6"}[g.IntN(4)])
+		g.line(`return ret(at(#, p), %s)`, g.oneOf("x", "x", "x % 2", "6"))
 		g.line("%s", end)
 	})
 }
@@ -190,6 +295,9 @@ func (g *loggingProgram) goStatements(n, depth int) {
 			g.line(`x = twice(at(#, p), %s, x)`, g.goFunction(false, 0))
 		default:
 			g.line(`x = set(at(#, p), "x", (x*3+%d)%%1000)`, g.IntN(9))
+		}
+		if g.panics && g.IntN(2) == 0 {
+			g.line(`x = x / divisor(at(#, p), x)`)
 		}
 	}
 }

@@ -50,7 +50,8 @@ func TestTracesAgainstLogs(t *testing.T) {
 	}
 }
 
-// A logged statement has a Path such as "r1:2/row@14:3": record r1, attempt 2, and row 3 of line 14.
+// A logged statement has a Path such as "r1:2/row@14:3": record r1, attempt 2, and row 3 of line 14. In a
+// microbatch topology, "r1@12" is r1 as read by line 12, and "m5" is microbatch 5 itself.
 type logged struct {
 	Line  int
 	Path  string
@@ -68,15 +69,26 @@ type traceReader struct {
 	// call is the label of the next line's function, and next the first entry of the log that the line can be.
 	call string
 	next int
+	// statement is the entry of the last dataflow statement, which is listed again if it fails after a write.
+	statement int
+	// latest is the highest value of next under any earlier heading, and barrier its lowest value under later ones.
+	latest, barrier int
+	// shown has the lines of each record. isWhole is set if its heading reports no omitted line.
+	shown   map[string][]int
+	isWhole map[string]bool
 }
 
 var (
-	headingText = regexp.MustCompile(`"(r\d)".*? on task \d(?:, attempt (\d))?`)
+	headingText = regexp.MustCompile(`(?:"(r\d)".*? on task \d|microbatch (\d+) of core)(?:, attempt (\d))?`)
 	labelText   = regexp.MustCompile(`(row|iteration|call) (\d+ of \d+)(?: from line (\d+))?`)
 	// asides are the parts of a text that are not values.
 	asides = regexp.MustCompile(`^iteration \d+ of \d+, | ?\((rolled back|[^()]*\d of \d[^()]*)\)|` +
 		`; (the first attempt|only in the retry|written on task|the record ended here)[^;(]*`)
-	writtenKey = regexp.MustCompile(`\["k(\d)"\]: `)
+	// subjectText is the part of the grader's finding that the trace must contain.
+	subjectText = regexp.MustCompile(`\$\$.\[\d+\]|failed here|the query q`)
+	// neverRoutine matches the logged patterns of aggregators and of writes to a temporary PState.
+	neverRoutine = regexp.MustCompile(`^result: |^\\\$\\\$q`)
+	writtenKey   = regexp.MustCompile(`\["k(\d)"\]: `)
 )
 
 func checkAgainstLog(g *loggingProgram, v *exercises.Verdict) error {
@@ -84,7 +96,8 @@ func checkAgainstLog(g *loggingProgram, v *exercises.Verdict) error {
 	if i < 0 {
 		return fmt.Errorf("no trace: %+v", v.Result)
 	}
-	r, trace := traceReader{loggingProgram: g, totals: map[string]int{}}, *v.Checks[i].Trace
+	trace := *v.Checks[i].Trace
+	r := traceReader{loggingProgram: g, totals: map[string]int{}, shown: map[string][]int{}, isWhole: map[string]bool{}}
 	for _, e := range v.Journal {
 		if e.Kind != journal.Print {
 			continue
@@ -109,24 +122,62 @@ func checkAgainstLog(g *loggingProgram, v *exercises.Verdict) error {
 			return fmt.Errorf("%w: %s %s\n%s", err, s.At, s.Text, text)
 		}
 	}
-	place := regexp.MustCompile(`\$\$.\[\d+\]`).FindString(v.Checks[i].Finding)
-	// Each key is an index of the log. A microbatch rolls back all but its last attempt.
-	key, _ := strconv.Atoi(strings.Trim(place, "$pm[]"))
+	subject := subjectText.FindString(v.Checks[i].Finding)
+	if !strings.Contains(text, subject) && !r.isRolledBack(subject) || len(trace) > history.MaxSteps {
+		return fmt.Errorf("the trace is too long, or lacks %q:\n%s", subject, text)
+	}
+	for _, l := range r.log {
+		record, _, _ := strings.Cut(l.Path, "/")
+		isNeeded := r.isWhole[record] && slices.ContainsFunc(l.Texts, neverRoutine.MatchString)
+		if isNeeded && !slices.Contains(r.shown[record], l.Line) {
+			return fmt.Errorf("line %d of %s is omitted without a note:\n%s", l.Line, record, text)
+		}
+	}
+	return nil
+}
+
+// isRolledBack reports whether a subject is a write in an attempt of a microbatch other than the last.
+func (r *traceReader) isRolledBack(subject string) bool {
+	key, err := strconv.Atoi(strings.Trim(subject, "$pm[]")) // each key is an index of the log
+	if err != nil || r.shape == streamShape {
+		return false
+	}
 	record, _, _ := strings.Cut(r.log[key].Path, ":")
-	isRolledBack := g.isMicrobatch && !strings.HasPrefix(r.log[key].Path, fmt.Sprint(record, ":", r.totals[record]))
-	if !strings.Contains(text, place) && !isRolledBack || len(trace) > history.MaxSteps {
-		return fmt.Errorf("the trace is too long, or lacks the write of %s:\n%s", place, text)
+	return !strings.HasPrefix(r.log[key].Path, fmt.Sprint(record, ":", r.totals[record]))
+}
+
+// readHeading starts a record, a query or a microbatch. Records may overlap in time, but the lines of a microbatch
+// itself must be in order with all others.
+func (r *traceReader) readHeading(line int, text string) error {
+	m := headingText.FindStringSubmatch(text)
+	if m == nil {
+		return fmt.Errorf("an unknown heading")
+	}
+	name, microbatch, attempt := m[1], m[2], cmp.Or(m[3], "1")
+	r.latest = max(r.latest, r.next)
+	if microbatch != "" || strings.HasPrefix(r.record, "m") {
+		r.barrier = r.latest
+	}
+	if microbatch != "" {
+		name = "m" + microbatch
+	} else if r.shape == microbatchShape || r.shape == batchShape {
+		name += fmt.Sprint("@", line)
+	}
+	r.record, r.labels, r.next = name+":"+attempt, map[string]string{}, r.barrier
+	if !strings.HasSuffix(text, "continued") {
+		r.isWhole[r.record] = !strings.Contains(text, "omitted")
 	}
 	return nil
 }
 
 func (r *traceReader) read(s history.Step) error {
-	if m := headingText.FindStringSubmatch(s.Text); s.Depth == 0 && m != nil {
-		r.record, r.labels, r.next = m[1]+":"+cmp.Or(m[2], "1"), map[string]string{}, 0
-		return nil
-	}
 	var line int
 	_, _ = fmt.Sscanf(s.At, "main.go:%d", &line) // a note has no line
+	if s.Depth == 0 {
+		return r.readHeading(line, s.Text)
+	}
+	r.shown[r.record] = append(r.shown[r.record], line)
+	s.Text = strings.ReplaceAll(s.Text, "of at least", "of") // the log also ends at a panic
 	if r.call != "" && s.Depth > 1 {
 		r.labels[fmt.Sprint("call@", r.function[line])] = r.call
 	}
@@ -139,10 +190,10 @@ func (r *traceReader) read(s history.Step) error {
 		}
 	}
 	if m := writtenKey.FindStringSubmatch(s.Text); m != nil {
-		if r.call != "" && r.call != m[1]+" of 3" {
+		if r.call != "" && !strings.HasPrefix(r.call, m[1]+" of ") {
 			return fmt.Errorf("the call for another key")
 		}
-		r.call = m[1] + " of 3"
+		r.call = cmp.Or(r.call, m[1]+" of 3")
 	}
 	switch {
 	case s.Text == "did not run":
@@ -163,16 +214,20 @@ func (r *traceReader) find(line int, text string) error {
 		isFalse := func(part string) bool {
 			return !regexp.MustCompile("^(" + strings.Join(l.Texts, "|") + ")$").MatchString(part)
 		}
+		failsAfterWrite := i == r.statement && strings.Contains(text, "failed in call")
 		switch {
 		case l.Line != line || !strings.HasPrefix(l.Path, r.record):
 		case slices.ContainsFunc(strings.Split(text, "; "), isFalse):
 			nearest = max(nearest, 1)
-		case i < r.next:
+		case i < r.next && !failsAfterWrite:
 			nearest = max(nearest, 2)
 		case !r.isLabeled(l.Path):
 			nearest = 3
 		default:
-			r.next = i
+			r.next = max(r.next, i)
+			if r.function[line] == 0 {
+				r.statement = i
+			}
 			return nil
 		}
 	}

@@ -85,6 +85,8 @@ func (x *Index) isRoutine(e *journal.Entry) bool {
 	case journal.Hop:
 		return e.Why == "AllPartition" && e.To > 0 && x.faults[e.ID] == nil || e.Why == "Batch" ||
 			e.Why == "AllowYield" || e.Why == "YieldIfOvertime"
+	case journal.Rows: // it describes a buffer, not a statement
+		return true
 	}
 	return false
 }

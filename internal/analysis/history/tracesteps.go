@@ -40,13 +40,19 @@ func (t *tracer) sections() (all []*section) {
 
 // steps returns the trace.
 func (t *tracer) steps() (out []Step) {
-	// A label applies until another row of its fan is named. A view can show the deciding statement by itself.
-	named := map[*fan]*row{}
+	// A label applies until another row from the same statement is named, even by another execution of it. A view can
+	// show the deciding statement by itself.
+	type rowSource struct {
+		at    string
+		scope dataflow.Scope
+	}
+	named := map[rowSource]*row{}
 	labelsOf := func(e *journal.Entry) (labels []string) {
 		for _, w := range slices.Backward(t.originOf(e).row.context()) {
 			isOnlyUnify := w.fan.scope == dataflow.MergeScope && w.fan.at == "" && len(t.rows[w.fan]) == 1
-			if (named[w.fan] != w || e == t.deciding) && !isOnlyUnify {
-				labels, named[w.fan] = append(labels, t.label(w, t.statementAt(e))), w
+			source := rowSource{w.fan.at, w.fan.scope}
+			if (named[source] != w || e == t.deciding) && !isOnlyUnify {
+				labels, named[source] = append(labels, t.label(w, t.statementAt(e))), w
 			}
 		}
 		return append(labels, t.whichWrite(e)...)
