@@ -67,8 +67,8 @@ func (s testState) Transform(p *path.Compiled, e *path.Env) error {
 }
 
 func (s testState) Clear(e *path.Env) error {
-	return s.t.commit(func() error {
-		defer s.t.told.transformed(nil, false)
+	return s.t.commit(func(told tested) error {
+		defer told.transformed(nil, false)
 		return s.t.p.Clear(e)
 	})
 }
@@ -82,7 +82,8 @@ func (t *TestPState) values(ns []Nav) ([]any, error) {
 		return nil, err
 	}
 	out := []any{}
-	env := t.told.env()
+	told := t.told.atCaller()
+	env := told.env()
 	steps := env.Steps
 	err = guard(func() error {
 		return t.p.Select(pstate.Pending, c, env, func(v any) error {
@@ -90,7 +91,7 @@ func (t *TestPState) values(ns []Nav) ([]any, error) {
 			return nil
 		})
 	})
-	t.told.read(c, out, steps, err)
+	told.read(c, out, steps, err)
 	if report := task.OnVisit.Load(); report != nil && err == nil {
 		program := &task.Program{PStates: []task.PState{{Definition: t.def}}}
 		(*report)(task.Visit{Program: program, Path: c.Nav(), Client: true})
@@ -152,9 +153,9 @@ func (t *TestPState) Transform(path ...Nav) error {
 
 func (t *TestPState) transform(c *path.Compiled, e *path.Env) error {
 	steps := e.Steps
-	return t.commit(func() error {
+	return t.commit(func(told tested) error {
 		succeeded := false
-		defer func() { t.told.transformed(steps, succeeded) }()
+		defer func() { told.transformed(steps, succeeded) }()
 		err := t.p.Transform(c, e)
 		succeeded = err == nil
 		return err
@@ -162,13 +163,14 @@ func (t *TestPState) transform(c *path.Compiled, e *path.Env) error {
 }
 
 // commit makes a change, or leaves everything as it is.
-func (t *TestPState) commit(change func() error) error {
+func (t *TestPState) commit(change func(told tested) error) error {
 	if t.err != nil {
 		return t.err
 	}
-	if err := guard(change); err != nil {
+	told := t.told.atCaller()
+	if err := guard(func() error { return change(told) }); err != nil {
 		t.p.Abort()
-		t.told.ended(err)
+		told.ended(err)
 		return err
 	}
 	b := t.db.NewBatch()
@@ -176,11 +178,11 @@ func (t *TestPState) commit(change func() error) error {
 	t.p.Flush(b)
 	if err := t.db.Apply(b); err != nil {
 		t.p.Abort()
-		t.told.ended(err)
+		told.ended(err)
 		return err
 	}
 	t.p.Settle()
-	t.told.ended(nil)
+	told.ended(nil)
 	return nil
 }
 

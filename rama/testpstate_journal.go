@@ -19,6 +19,8 @@ type tested struct {
 	// pendingWrites buffers a transform's journal entries until the transform ends. They must wait because the first
 	// entry lists every step that the transform took.
 	pendingWrites *[]journal.Entry
+	// at is the position of the entries.
+	at string
 }
 
 // testObject is the PState's name in the journal.
@@ -33,7 +35,16 @@ func newTested() tested {
 	if t.journal != nil {
 		t.pendingWrites = &[]journal.Entry{}
 		t.module = fmt.Sprintf("TestPState %d", runenv.NextTest())
-		t.add(journal.Entry{Kind: journal.Launch, To: 1, Partition: 1, Vals: []any{testObject}})
+		t.atCaller().add(journal.Entry{Kind: journal.Launch, To: 1, Partition: 1, Vals: []any{testObject}})
+	}
+	return t
+}
+
+// atCaller returns a writer for the access that is about to start. Afterward, the position of an interpreted program
+// can be in a function that the path has called.
+func (t tested) atCaller() tested {
+	if t.journal != nil {
+		t.at = cmp.Or(string(here()), runenv.Where())
 	}
 	return t
 }
@@ -42,8 +53,7 @@ func (t tested) add(e journal.Entry) {
 	if t.journal == nil {
 		return
 	}
-	e.Module, e.Millis = t.module, runenv.NowMillis()
-	e.At = cmp.Or(string(here()), runenv.Where())
+	e.Module, e.At, e.Millis = t.module, t.at, runenv.NowMillis()
 	t.journal.Add(e)
 }
 

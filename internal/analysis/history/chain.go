@@ -462,11 +462,12 @@ func locationOf(e *journal.Entry) location {
 // located returns an entry with the position of the code behind it. That is a copy for a client's access whose path the
 // program has returned.
 func (c *chain) located(e *journal.Entry) *journal.Entry {
-	if c.withPaths[e] != nil || e.Event != 0 || e.Steps == nil {
+	hasPath := e.Steps != nil || e.Kind == journal.Write && IsTestPState(e)
+	if c.withPaths[e] != nil || e.Event != 0 || !hasPath {
 		return cmp.Or(c.withPaths[e], e)
 	}
 	var names []string
-	for _, step := range e.Steps {
+	for _, step := range c.Steps(e) {
 		names = append(names, step.Nav)
 	}
 	c.withPaths[e] = e

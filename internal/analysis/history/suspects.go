@@ -121,6 +121,7 @@ func (x *Index) Explain(code *Code, q Question) Explanation {
 		out.Suspects = append(out.Suspects, Suspect{positionOf(e), c.result(e), isCertain, e.ID})
 		out.Lesson = cmp.Or(out.Lesson, c.remarks[e].lesson)
 	}
+	c.followAggregators() // their results have no entry in the journal, which a Suspect needs
 	return out
 }
 

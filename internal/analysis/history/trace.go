@@ -280,7 +280,7 @@ func (t *tracer) show(limit int, e *journal.Entry) {
 func (t *tracer) repeats(e *journal.Entry) bool {
 	return slices.ContainsFunc(t.shown, func(shown *journal.Entry) bool {
 		switch {
-		case e.At != shown.At:
+		case e.At != shown.At || (e.Why == whyAggregated) != (shown.Why == whyAggregated):
 			return false
 		case t.owner[e] == t.owner[shown]:
 			isSameRow := slices.Equal(t.originOf(e).row.context(), t.originOf(shown).row.context())
