@@ -37,7 +37,7 @@ func TestReason(t *testing.T) {
 		for _, e := range c.entries {
 			g.journal.Add(e)
 		}
-		if got, at := g.withReason(nothing, ""); got != c.want || at != c.at {
+		if got, at := g.withReason(nothing, "", nil); got != c.want || at != c.at {
 			t.Errorf("%s: %q at %q, want %q at %q", c.name, got, at, c.want, c.at)
 		}
 	}

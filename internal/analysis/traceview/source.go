@@ -30,6 +30,9 @@ func (t Trace) WithCode(files map[string][]byte) Trace {
 		first := lines[line-1]
 		indent := first[:len(first)-len(strings.TrimLeft(first, " \t"))]
 		start := max(len(indent), column-1)
+		if strings.HasPrefix(first[start:], `"`) { // the position of a declaration is that of its name
+			start = len(indent)
+		}
 		code := strings.TrimRight(first[start:], " \t\r\n,{")
 		t[i].Code = value.Cut(strings.Join(strings.Fields(strings.ToValidUTF8(code, "")), " "), maxCode)
 		source := statementAt(parsed[file], text, len(strings.Join(lines[:line-1], ""))+start)
