@@ -59,6 +59,8 @@ type chain struct {
 	skipped map[*journal.Entry]string
 	// withPaths caches the results of located.
 	withPaths map[*journal.Entry]*journal.Entry
+	// queried has the values that the wrong query has read.
+	queried []Place
 	// lastWrite is the latest write to the wrong value since it was correct, or nil.
 	lastWrite *journal.Entry
 	// work is the number of entries that may still be examined.
@@ -165,6 +167,7 @@ func (c *chain) followQuery(entries []*journal.Entry) {
 		}
 		c.follow(e, 1)
 		if isRead(e) {
+			c.queried = append(c.queried, PlaceOf(e))
 			c.markIdleSources(e)
 		}
 	}
@@ -206,10 +209,12 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 			continue
 		}
 		share := relevance * math.Pow(toOlder, float64(followed))
-		switch isOld := entries[len(entries)-1].ID <= c.Since; {
+		isOld := entries[len(entries)-1].ID <= c.Since
+		hasElement := isResult && !isOld && contains(r.record, c.Elements)
+		switch {
 		case r.batch == nil && r.attempt > 1: // a retry stands out, however many records follow it
 			share = relevance
-		case isResult && !isOld && contains(r.record, c.Elements):
+		case hasElement:
 			share = relevance
 		case followed >= maxRecordsPerValue:
 			continue
@@ -220,7 +225,10 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 			return
 		}
 		wrote := c.followWrites(p, read, entries, share)
-		if len(key) > 0 && !wrote && !mentions(r, entries, key) {
+		// A post that never found its readers has the missing element, but not the key.
+		isLost := hasElement && read == nil && last(entries, journal.Write) == nil
+		mayMatter := wrote || isLost || len(key) == 0
+		if !mayMatter && !mentions(r, entries, key) {
 			continue
 		}
 		if wrote { // what else the record did is less likely to matter

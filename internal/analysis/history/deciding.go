@@ -25,6 +25,7 @@ func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
 	if t.Unfocused {
 		return nil
 	}
+	failing = slices.DeleteFunc(failing, t.isBystander)
 	ends := []journal.Kind{
 		journal.Write, journal.Unchanged, journal.Stop, journal.Error, journal.AckReturn, journal.Select,
 	}
@@ -44,6 +45,28 @@ func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
 	}
 	return slices.MaxFunc(candidates, func(a, b *journal.Entry) int {
 		return cmp.Or(cmp.Compare(t.relevance[a], t.relevance[b]), hasWrongPart(a)-hasWrongPart(b), t.inOrder(a, b))
+	})
+}
+
+// isBystander reports whether an entry is too remote to be singled out. It either wrote to a PState that the query
+// did not read, or changed nothing before a check that passed.
+func (t *tracer) isBystander(e *journal.Entry) bool {
+	r := t.owner[e]
+	if r == nil || !r.isRecord() || t.ended[e] || t.levelOf(e) > note {
+		return false
+	}
+	if e.Kind != journal.Write {
+		return e.ID <= t.Since
+	}
+	return len(t.queried) > 0 && !slices.ContainsFunc(t.queried, func(p Place) bool { return p.PState == e.Object })
+}
+
+// withoutOtherGroups removes what a microbatch has done for keys other than the one in question.
+func (t *tracer) withoutOtherGroups(ranked []*journal.Entry) []*journal.Entry {
+	return lists.Filter(ranked, func(e *journal.Entry) bool {
+		r := t.owner[e]
+		isGroup := r != nil && r.batch == r && (e.Kind == journal.Write || e.Why == whyAggregated)
+		return !isGroup || t.relevance[e] > 0 || t.concernsSubject(e)
 	})
 }
 
@@ -88,7 +111,7 @@ func (t *tracer) concernsSubject(e *journal.Entry) bool {
 		return true
 	case isAt(e, t.Pointed) && len(e.Path) > 0 && strings.Contains(t.Finding, t.format(e.Path[0])):
 		return true // the finding is about a write to the wrong key
-	case contains(r.record, key) || contains(r.record, lists.Filter(t.Elements, isName)):
+	case contains(r.record, key) || contains(r.record, t.Elements):
 		return true
 	}
 	// A tick or a microbatch has rows for many keys.
@@ -99,16 +122,18 @@ func (t *tracer) concernsSubject(e *journal.Entry) bool {
 
 // reasonFor returns the sentence that introduces the deciding statement if it has no caret.
 func (t *tracer) reasonFor(e *journal.Entry) string {
-	isWrongValue := slices.ContainsFunc(t.Places, func(p Place) bool { return p.isWrittenBy(e) && p.isOn(e) })
+	isWritten := func(p Place) bool { return p.isWrittenBy(e) && p.isOn(e) }
 	switch {
 	case e.Kind == journal.Error:
 		return "This statement failed"
 	case e == t.lastWrite:
 		return "This statement last wrote the value"
-	case isWrongValue:
+	case slices.ContainsFunc(t.Places, isWritten):
 		return "This statement wrote to the value"
 	case t.ended[e]:
 		return "This is the last statement that the record ran"
+	case slices.ContainsFunc(t.queried, isWritten):
+		return "This statement wrote to a value that the query read"
 	case e.Kind == journal.Stop:
 		return "This statement emitted nothing"
 	case e.Kind == journal.Unchanged:

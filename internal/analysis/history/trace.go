@@ -104,7 +104,7 @@ func (t *tracer) choose(ranked []*journal.Entry) {
 			repeated[attempt] = true
 		}
 	}
-	ranked = t.withoutOtherRows(ranked)
+	ranked = t.withoutOtherGroups(t.withoutOtherRows(ranked))
 	t.deciding = t.decidingEntry(ranked)
 	if t.deciding != nil {
 		t.add(MaxSteps, t.deciding)
@@ -200,13 +200,15 @@ func (t *tracer) firstPartitioner(r *trail) []*journal.Entry {
 }
 
 // ofRecordWithElement returns the most relevant entry of a record that has the element in question, if the first
-// of ranked belongs to an earlier record without it.
+// of ranked belongs to a record without it that ran earlier or changed nothing.
 func (t *tracer) ofRecordWithElement(ranked []*journal.Entry) []*journal.Entry {
 	hasElement := func(e *journal.Entry) bool { return t.owner[e] != nil && contains(t.owner[e].record, t.Elements) }
 	if len(ranked) == 0 || hasElement(ranked[0]) || t.levelOf(ranked[0]) > note {
 		return nil
 	}
-	i := slices.IndexFunc(ranked, func(e *journal.Entry) bool { return e.ID > ranked[0].ID && hasElement(e) })
+	i := slices.IndexFunc(ranked, func(e *journal.Entry) bool {
+		return (e.ID > ranked[0].ID || isDeadEnd(ranked[0]) && e.ID > t.Since) && hasElement(e)
+	})
 	return ranked[max(0, i) : i+1]
 }
 

@@ -69,7 +69,7 @@ func (c *coverage) gaps(d *replay.Definitions) (out []Gap) {
 			case c.sampled:
 				add(dataflow.Pos(at), "This %s never ran in the sample of Main's records.", what)
 			case c.failed:
-				add(dataflow.Pos(at), "This %s never ran.", what)
+				add(dataflow.Pos(at), "This %s never completed.", what)
 			default:
 				add(dataflow.Pos(at), "This %s never ran. Add a call to Main that reaches it.", what)
 			}
