@@ -234,6 +234,9 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 		if wrote { // what else the record did is less likely to matter
 			share *= toOlder
 		}
+		if e := last(entries, journal.Unchanged); !wrote && e != nil && p.hasOtherKey(e) {
+			share *= toBystander
+		}
 		isDuplicate := c.firstAttempt(r) != nil && r.attempt == 1
 		if isDuplicate { // it is usually meant to stop
 			share *= toBystander * toOlder

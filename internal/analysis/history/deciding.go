@@ -17,9 +17,8 @@ import (
 // if no statement ran for the key in question.
 func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
 	ranked = lists.Filter(ranked, func(e *journal.Entry) bool { return !t.isHeading(e) })
-	ofSubject := lists.Filter(ranked, t.concernsSubject)
-	failing := lists.Filter(ofSubject, func(e *journal.Entry) bool { return t.failing[t.owner[e]] })
-	if e := cmp.Or(entryAt(ofSubject, t.Caret), entryAt(ranked, t.Caret), entryAt(failing, t.Pointed)); e != nil {
+	failing := lists.Filter(ranked, func(e *journal.Entry) bool { return t.failing[t.owner[e]] && t.concernsSubject(e) })
+	if e := cmp.Or(entryAt(ranked, t.Caret), entryAt(failing, t.Pointed)); e != nil {
 		return e
 	}
 	if t.Unfocused {
@@ -111,7 +110,9 @@ func (t *tracer) concernsSubject(e *journal.Entry) bool {
 		return true
 	case isAt(e, t.Pointed) && len(e.Path) > 0 && strings.Contains(t.Finding, t.format(e.Path[0])):
 		return true // the finding is about a write to the wrong key
-	case contains(r.record, key) || contains(r.record, t.Elements):
+	case contains(r.record, key):
+		return true
+	case contains(r.record, t.Elements) && len(t.originOf(e).row.context()) == 0:
 		return true
 	}
 	// A tick or a microbatch has rows for many keys.

@@ -97,7 +97,7 @@ func Unavailable(because string) []Step {
 // choose fills t.shown from the entries that can be shown, of which the most relevant come first.
 func (t *tracer) choose(ranked []*journal.Entry) {
 	// The latest record with the missing or extra element is the failing one, even if it wrote only elsewhere.
-	t.failing = t.failingTrails(slices.Concat(t.ofRecordWithElement(ranked), ranked))
+	t.failing = t.failingTrails(slices.Concat(t.ofRecordWithElement(ranked), t.ofUnhandledRecord(ranked), ranked))
 	repeated := map[*trail]bool{} // the failing records, and those that are equal to them
 	for r := range t.failing {
 		for _, attempt := range t.attempts[r] {
@@ -210,6 +210,14 @@ func (t *tracer) ofRecordWithElement(ranked []*journal.Entry) []*journal.Entry {
 		return (e.ID > ranked[0].ID || isDeadEnd(ranked[0]) && e.ID > t.Since) && hasElement(e)
 	})
 	return ranked[max(0, i) : i+1]
+}
+
+// ofUnhandledRecord returns the ends of the records that lack a write, if the first of ranked is only a bystander.
+func (t *tracer) ofUnhandledRecord(ranked []*journal.Entry) []*journal.Entry {
+	if len(ranked) == 0 || !t.isBystander(ranked[0]) {
+		return nil
+	}
+	return lists.Filter(ranked, func(e *journal.Entry) bool { return t.ended[e] })
 }
 
 // failingTrails returns the trails to show whole: the most relevant query, microbatch and record.

@@ -205,6 +205,12 @@ func (p Place) isUsedBy(e *journal.Entry) bool {
 	return e.Object == p.PState && slices.EqualFunc(e.Path[:n], p.Keys[:n], value.Equal)
 }
 
+// hasOtherKey reports whether an entry accesses the place's PState under another first key.
+func (p Place) hasOtherKey(e *journal.Entry) bool {
+	hasKeys := len(e.Path) > 0 && len(p.Keys) > 0
+	return e.Object == p.PState && hasKeys && !value.Equal(e.Path[0], p.Keys[0])
+}
+
 // isWrittenBy reports whether an entry writes to the place or to a part of it, or changes it by writing around it.
 func (p Place) isWrittenBy(e *journal.Entry) bool {
 	if e.Kind != journal.Write || !p.isUsedBy(e) {
