@@ -45,6 +45,15 @@ func TestFailedCheckHasOneSubject(t *testing.T) {
 	}, {
 		"a field has the name of its variable", "mend-the-counts",
 		[]string{`AckReturn("*count")`, `AckReturn(M{"count": "*count"})`}, "set the ack return", "literal string",
+	}, {
+		"a join drops the key", "stocktaking", []string{"**inStock", "*inStock"}, `no row has *product = "hats"`, "(marked)",
+	}, {
+		"a scan reads the key", "parking", []string{`ops.Lt("*until", ops.NowMillis())`, `ops.Lt("*until", 0)`},
+		`NilToVal replaced nil from $$serials["car 0"]`, `Ticket{"van`,
+	}, {
+		"an element is added again", "groups", []string{`TermVal("*text")`, `TermVal("*text")), LocalTransform("$$inbox",
+			Key("*person"), NoneElem, TermVal("?")), LocalTransform("$$inbox", Key("*person"), NoneElem, TermVal("?")`},
+		`the set already had "?"`, "the value was already",
 	}}
 	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
 		t.Run(c.name, func(t *testing.T) {

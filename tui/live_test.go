@@ -151,10 +151,10 @@ func TestFailedCheckOpensAtThePrompt(t *testing.T) {
 	g := program.NewGrader()
 	defer g.Close()
 	d := start(t, 80, 24, func(o *Options) { o.Grader, o.Console = g, realConsoles() }).open(id)
-	d.save(id, d.wrongAnswer(id, "only-owners")).sees("not yet · ", "got #{bobs}", "8 try it")
-	d.press("8").sees(`ShareList{"alice", home, "bob"}`, "bobs  want [home bobs]", "These inputs reproduce")
+	d.save(id, d.wrongAnswer(id, "only-owners")).sees("not yet · ", "got #{garage}", "8 try it")
+	d.press("8").sees(`ShareList{"alice", home, "bob"}`, "garage  want [home garage]", "These inputs reproduce")
 	d.press(`select Key(home, "name")`, "enter").sees(`▸ $$lists[home]["name"]`)
-	d.save(id, string(d.exercise(id).Solution)).sees("[home bobs] (was bobs) ✓", "✓ passed")
+	d.save(id, string(d.exercise(id).Solution)).sees("[home garage] (was garage) ✓", "✓ passed")
 }
 
 func TestPlainTriesFailedCheck(t *testing.T) {

@@ -219,7 +219,7 @@ func TestLateTraceMovesNothingAboveIt(t *testing.T) {
 	c.Trace = &grade.Trace{{Text: "a record"}, {At: c.At, Code: "f()", Depth: 1, Deciding: true}}
 	after := rows()
 	at := slices.IndexFunc(after, func(row string) bool { return strings.Contains(row, "f()") })
-	inOrder := regexp.MustCompile(`(?s)Wrong.*want.*got.*f\(\).*a record.*Fix it`)
+	inOrder := regexp.MustCompile(`(?s)Wrong.*want.*got.*f\(\).*Fix it.*a record`)
 	if !inOrder.MatchString(tuitest.PlainLines(after)) || !slices.Equal(before[:at], after[:at]) {
 		t.Errorf("before:\n%s\nafter:\n%s", tuitest.PlainLines(before), tuitest.PlainLines(after))
 	}

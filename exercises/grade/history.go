@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -229,6 +230,8 @@ func (e *evidence) histories(
 	case read.Kind == journal.Answer && !returned(read, e.got): // the check is about a part of the result
 		row := e.namedRow(read)
 		o.Focus, q.Elements = slices.Concat(row, o.Focus), slices.Concat(row, q.Elements)
+	case read.Kind == journal.Answer && len(q.Fields) > 0: // follow one of the keys in which two maps differ
+		o.Focus = slices.Concat(lists.Filter(o.Focus, e.mentions), o.Focus)[:1]
 	}
 	return of(read.ID), certain
 }

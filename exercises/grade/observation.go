@@ -161,14 +161,16 @@ func (e *evidence) isNamed(read *journal.Entry) bool {
 			break
 		}
 	}
-	if len(keys) == 0 {
-		return false
+	return len(keys) > 0 && e.mentions(keys[0])
+}
+
+// mentions reports whether the finding has a value as a whole word.
+func (e *evidence) mentions(v any) bool {
+	text := e.shorten(value.Text(v))
+	if len(text) <= 1 { // "a" is also an article
+		return strings.Contains(e.finding, value.String(v))
 	}
-	key := e.shorten(value.Text(keys[0]))
-	if len(key) <= 1 { // "a" is also an article
-		return strings.Contains(e.finding, value.String(keys[0]))
-	}
-	return strings.Contains(words(e.finding), words(key))
+	return strings.Contains(words(e.finding), words(text))
 }
 
 // words replaces the punctuation of a text with spaces, and adds one at each end.

@@ -104,12 +104,12 @@ func TestFailedCheckAtThePrompt(t *testing.T) {
 	p.want(p.offer(f), "Enter load failure to replace your 1 input")
 	p.want(p.enter(`select $$profiles Key("zoe", "name")`), `"Zoe"`)
 	p.want(p.enter("load failure"), `> append *userDepot ShareList{"alice", home, "bob"}`,
-		"> select $$profiles Key(\"bob\", \"lists\"), All\nbobs  want [home bobs]\nThese inputs reproduce the failed check.")
-	p.want(p.save(e.Solution), "[home bobs] (was bobs) ✓")
+		"> select $$profiles Key(\"bob\", \"lists\"), All\ngarage  want [home garage]\nThese inputs reproduce the failed check.")
+	p.want(p.save(e.Solution), "[home garage] (was garage) ✓")
 	p.want(p.enter("undo"), "Removed select $$profiles")
 	p.want(p.enter(`select Key(home, "name")`), `"At home"`)
 	p.enter("reset")
-	p.want(p.enter(`select $$lists Key(bobs)`), "bobs is not declared")
+	p.want(p.enter(`select $$lists Key(garage)`), "garage is not declared")
 }
 
 // TestFindingAtThePrompt compares a wrong run with a correct one, as a review does.

@@ -49,7 +49,7 @@ func (c *chain) markMisplaced(write, read *journal.Entry, p Place, relevance flo
 	home := value.TaskOf(p.Keys[0], max(1, c.tasks[p.Module]))
 	if read == nil || write.Task != home {
 		text := fmt.Sprintf("written on task %d, but read on task %d", write.Task, p.Task)
-		c.markTask(write, relevance, text)
+		c.markTask(write, max(relevance, c.relevance[read]), text) // no earlier check could have seen this write
 	}
 	if read != nil && read.Task != home {
 		text := fmt.Sprintf("read on task %d, but written on task %d", p.Task, write.Task)

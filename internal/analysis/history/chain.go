@@ -406,7 +406,11 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 		if slices.ContainsFunc(r.entries, elsewhere) { // the value has a part on each task
 			p.Task = AnyTask
 		}
-		p.Keys = c.focused(p, Options{Until: e.ID, Focus: c.Focus}).Keys
+		focus := c.Focus
+		if len(p.Keys) == 0 { // a scan
+			focus = slices.Concat(c.subjectKey(), focus)
+		}
+		p.Keys = c.focused(p, Options{Until: e.ID, Focus: focus}).Keys
 		c.followValue(p, e, e.ID-1, relevance)
 	}
 }

@@ -113,7 +113,7 @@ func (t *tracer) concernsSubject(e *journal.Entry) bool {
 	case contains(r.record, key):
 		return true
 	case contains(r.record, t.Elements) && len(t.originOf(e).row.context()) == 0:
-		return true
+		return t.diverted[e] || t.ended[e] // it never reached the key
 	}
 	// A tick or a microbatch has rows for many keys.
 	return t.relevance[e] > 0 && slices.ContainsFunc(t.preceding(e), func(p *journal.Entry) bool {

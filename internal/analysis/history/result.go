@@ -64,7 +64,7 @@ func (c *chain) effect(e *journal.Entry) string {
 	case e.Kind == journal.Select && len(e.Vals) == 0 && len(e.Steps) > 0:
 		return c.shortDeadEnd(e.Steps)
 	case e.Kind == journal.Select:
-		return "selected " + c.format(value.NewList(e.Vals...)) + " from " + place
+		return "selected " + c.format(value.NewList(e.Vals...)) + readFrom(place, e.Steps)
 	case e.Kind == journal.Bind && e.Names == nil && verbs[e.Why] != "":
 		return verbs[e.Why] + " " + c.list(e.Vals)
 	case e.Kind == journal.Bind && e.Names == nil && (len(c.callsOf(e)) > 0 || e.Vals[0] == nil):
@@ -72,7 +72,7 @@ func (c *chain) effect(e *journal.Entry) string {
 	case e.Kind == journal.Bind && e.Names == nil:
 		return "dropped the result " + c.list(e.Vals)
 	case e.Kind == journal.Bind && e.Object != "":
-		return c.variables(e) + " from " + place
+		return c.variables(e) + readFrom(place, e.Steps)
 	case e.Kind == journal.Bind && c.code.at(e.At).computes:
 		return c.variables(e)
 	case e.Kind == journal.Hop:
@@ -85,7 +85,7 @@ func (c *chain) effect(e *journal.Entry) string {
 	case e.Why == journal.WhySelect && len(e.Steps) > 0 && stopped:
 		return "stopped: " + c.shortDeadEnd(e.Steps)
 	case e.Why == journal.WhySelect && len(e.Steps) > 0:
-		return "continued: " + c.found(e.Steps[len(e.Steps)-1]) + " from " + place
+		return "continued: " + c.found(e.Steps[len(e.Steps)-1]) + readFrom(place, e.Steps)
 	case e.Why == journal.WhyFilter && stopped:
 		return "stopped: false" + with
 	case e.Why == journal.WhyElse:
@@ -94,6 +94,18 @@ func (c *chain) effect(e *journal.Entry) string {
 		return "true" + with
 	}
 	return c.Decision(e)
+}
+
+// readFrom names the place that a path has read. It mentions a default, which would otherwise look like stored data.
+func readFrom(place string, steps []path.Step) string {
+	for i := 1; i < len(steps); i++ {
+		before := steps[i-1]
+		isNil := before.Visited == 1 && len(before.First) == 1 && before.First[0] == nil
+		if isNil && strings.HasPrefix(steps[i].Nav, "NilToVal(") {
+			return "; NilToVal replaced nil from " + place
+		}
+	}
+	return " from " + place
 }
 
 // found describes the values that the last navigator of a select has visited.
@@ -114,7 +126,11 @@ func (x *Index) shortDeadEnd(steps []path.Step) string {
 		return fmt.Sprintf("all %d values stayed the same", steps[len(steps)-1].Visited)
 	}
 	if i < 0 && len(steps) > 0 && len(steps[len(steps)-1].First) > 0 {
-		return "the value was already " + x.list(steps[len(steps)-1].First[:1])
+		written := x.list(steps[len(steps)-1].First[:1])
+		if len(steps) > 1 && steps[len(steps)-2].Nav == "NoneElem" {
+			return "the set already had " + written
+		}
+		return "the value was already " + written
 	}
 	return x.deadEnd(steps[max(0, i-1):])
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -22,20 +23,30 @@ type section struct {
 }
 
 // sections groups the shown entries by trail, in the order of their first lines. A microbatch continues in a new
-// section after each of its records, because its next Batch aggregates what the record has computed.
+// section after each of its records, because its next Batch aggregates what the record has computed. A record
+// continues after another one that has written a value which it then uses.
 func (t *tracer) sections() (all []*section) {
 	open := map[*trail]*section{}
 	for _, e := range slices.SortedStableFunc(slices.Values(t.shown), t.inOrder) {
 		r := t.owner[e]
 		s := open[r]
 		isMicrobatch := r != nil && r.batch == r
-		if s == nil || isMicrobatch && s != all[len(all)-1] {
+		later := all[slices.Index(all, s)+1:]
+		isInterrupted := isMicrobatch && len(later) > 0 || r != nil && writeValueOf(later, e)
+		if s == nil || isInterrupted {
 			s = &section{trail: r, continues: s != nil}
 			all, open[r] = append(all, s), s
 		}
 		s.entries = append(s.entries, e)
 	}
 	return all
+}
+
+// writeValueOf reports whether one of the sections has a write to the value that e reads or writes.
+func writeValueOf(sections []*section, e *journal.Entry) bool {
+	return slices.ContainsFunc(sections, func(s *section) bool {
+		return slices.ContainsFunc(s.entries, PlaceOf(e).isWrittenBy)
+	})
 }
 
 // steps returns the trace.
@@ -55,7 +66,7 @@ func (t *tracer) steps() (out []Step) {
 				labels, named[source] = append(labels, t.label(w, t.statementAt(e))), w
 			}
 		}
-		return append(labels, t.whichWrite(e)...)
+		return slices.Concat(labels, t.whichWrite(e), t.lacksRow(e))
 	}
 	for _, s := range t.sections() {
 		switch r := s.trail; {
@@ -160,6 +171,28 @@ func (t *tracer) whichWrite(e *journal.Entry) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("write %d of %d", slices.Index(writes, t.Entry(e.ID))+1, len(writes))}
+}
+
+// lacksRow returns a label for a query's row if its statement has no row for the key in question, as after a join that
+// has dropped the key. Another statement must have bound that key to the same variable.
+func (t *tracer) lacksRow(e *journal.Entry) []string {
+	isRow := func(o *journal.Entry) bool { return o.Kind == journal.Bind || o.Kind == journal.Row }
+	key := lists.Filter(t.Focus, isName)
+	if len(key) != 1 || !t.isOfQuery(e) || !isRow(e) {
+		return nil
+	}
+	var label []string
+	for _, o := range slices.Concat(t.owner[e].entries, t.unrecorded[t.owner[e]]) {
+		i := slices.IndexFunc(o.Vals, func(v any) bool { return value.Equal(v, key[0]) })
+		switch {
+		case !isRow(o) || i < 0:
+		case o.At == e.At:
+			return nil
+		case i < len(o.Names) && slices.Contains(e.Names, o.Names[i]):
+			label = []string{"no row has " + o.Names[i] + " = " + t.format(key[0])}
+		}
+	}
+	return label
 }
 
 func (t *tracer) heading(r *trail) Step {

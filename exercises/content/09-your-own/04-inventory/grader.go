@@ -273,7 +273,7 @@ func (s *shop) survives() (ok bool) {
 	t.Check("an order is filled once after any single fault", func(k *grade.C) {
 		got := M{"stock": left, "orders": orders, "sold out": soldOut}
 		want := M{"stock": 6, "orders": L{"o1"}, "sold out": L{true, false}}
-		what := "The stock was 10. alice placed order o1 for 4 units and order o2 for 7 units, and then resent o1."
+		what := "With 10 in stock, alice placed order o1 for 4 units and order o2 for 7 units, and then resent o1."
 		switch ok = Equal(got, want); {
 		case ok:
 		case Equal(left, 6) && len(orders) == 0 && t.Retried():
@@ -301,9 +301,10 @@ func (s *shop) attempts() string {
 // *arrivals is tested first, and then *orders.
 func (s *shop) duplicates() bool {
 	t := s.t
-	m := comparison{t, "concurrent duplicates count once",
-		"Three arrivals of 10 and then three orders for 2 were each sent three times, without waiting for responses."}
+	sent := []string{"Three arrivals of 10", "Three arrivals of 10 and then three orders for 2"}
 	for round, depot := range []string{"*arrivals", "*orders"} {
+		m := comparison{t, "concurrent duplicates count once",
+			sent[round] + " were each sent three times, without waiting for responses."}
 		t.Slow(2 * time.Second)
 		for i := range 9 {
 			record := M{"id": fmt.Sprint("a", i/3), "product": tea, "amount": 10}
