@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 	"github.com/ramaworkshop/ramaworkshop/workshop/internal/protocol"
 )
 
@@ -261,7 +262,8 @@ func ShareProblem(err error) string {
 // saved reason. File errors are ignored, so that the learner is not interrupted.
 func (f *Folder) setShareProblem(err error) {
 	if err != nil {
-		_ = os.WriteFile(f.state(shareProblemFile), []byte(ShareProblem(err)), 0o644)
+		// The write must be atomic, because a reader takes an empty file for success.
+		_ = durable.WriteFile(f.state(shareProblemFile), []byte(ShareProblem(err)), 0o644)
 		return
 	}
 	_ = os.Remove(f.state(shareProblemFile))
