@@ -144,9 +144,9 @@ func (m *appMerger) addBuiltIn(e *exercises.Exercise, from, to []byte) {
 	if slices.Contains(conflicts, e.Handler) { // the learner has begun the handler in an earlier exercise
 		if m.passes(e, app) {
 			conflicts = nil
-		} else if supplied, _, launches := m.merge(base.source(), theirs, m.app); launches && m.passes(e, supplied) {
+		} else if supplied, replaced, launches := m.merge(base.source(), theirs, m.app); launches && m.passes(e, supplied) {
 			app, conflicts = supplied, nil
-			m.gaps.Labels = append(slices.Clip(m.gaps.Labels), e.Handler)
+			m.gaps.Labels = slices.Concat(m.gaps.Labels, replaced)
 		}
 	}
 	if ok {

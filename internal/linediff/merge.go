@@ -3,6 +3,7 @@ package linediff
 import (
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // maxMergeLines limits the input of Diff, whose cost is quadratic.
@@ -10,7 +11,7 @@ const maxMergeLines = 2000
 
 // Merge applies the changes between base and theirs to ours. Indentation is no change. It returns ours and false if
 // the sides change the same or adjacent lines differently, or if a text is too long. Lines that one side adds next to
-// those that the other deletes are kept.
+// those that the other deletes are kept. Next to lines that it moves, they conflict, because they may be their guard.
 func Merge(base, ours, theirs string) (string, bool) {
 	b, o, t := strings.Split(base, "\n"), strings.Split(ours, "\n"), strings.Split(theirs, "\n")
 	if max(len(b), len(o), len(t)) > maxMergeLines {
@@ -31,7 +32,8 @@ func Merge(base, ours, theirs string) (string, bool) {
 			out = append(out, t[fromT:k]...)
 		default:
 			added, ok := around(slices.Concat(o[fromO:j], t[fromT:k]), b[fromB:i])
-			if deleted := fromO == j || fromT == k; !ok || !deleted {
+			deleted := fromO == j && !moves(b, o, b[fromB:i]) || fromT == k && !moves(b, t, b[fromB:i])
+			if !ok || !deleted {
 				return ours, false
 			}
 			out = append(out, added...)
@@ -42,6 +44,21 @@ func Merge(base, ours, theirs string) (string, bool) {
 		fromB, fromO, fromT = i+1, j+1, k+1
 	}
 	return strings.Join(out, "\n"), true
+}
+
+// moves reports whether a side that has removed some lines of base has one of them elsewhere. Punctuation, such as a
+// closing parenthesis, does not count.
+func moves(base, side, removed []string) bool {
+	surplus := map[string]int{}
+	for _, line := range trimmed(side) {
+		surplus[line]++
+	}
+	for _, line := range trimmed(base) {
+		surplus[line]--
+	}
+	return slices.ContainsFunc(trimmed(removed), func(line string) bool {
+		return surplus[line] >= 0 && strings.ContainsFunc(line, unicode.IsLetter)
+	})
 }
 
 // around returns the lines before and after an occurrence of inner, and whether there is one.
