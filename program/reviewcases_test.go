@@ -111,7 +111,7 @@ const (
 
 var lastWins = reviewCase{module: batch + setM + ") // !invariant", main: highest + sendOne, want: []string{
 	`The last record wrote $$m`, `["ana"] is 1 instead of 2.`,
-	`Input: 1. *d R{"r1", "ana", 2} 2. *d R{"r1", "ana", 1} History of`, "!Results were not checked",
+	`Input: 1. *d R{"r1", "ana", 2} 2. *d R{"r1", "ana", 1} Remedy`, "!Results were not checked",
 }}
 
 var reviewCases = []reviewCase{
@@ -224,6 +224,10 @@ var reviewCases = []reviewCase{
 	{"retry after a later record", source + `If(ops.IsPos("*n"),` + setA + `).Else(
 		LocalSelect("$$a", Key("*k")).Out("*a"), AckReturn(ops.Inc("*a"))))`,
 		sendZero + `c.send("*d", R{"r1", "bob", 1})`, []string{"; 1 record failed"}, true},
+	{"retries that wait for each other", source + `Select("$$a", Key("*id")).Out("*parent"), HashPartition("*k"),
+		LocalTransform("$$a", Key("*k"), TermVal(IfExpr(ops.IsPos("*n"), 1, ops.Min(1, "*parent")))))`,
+		`for _, r := range []R{{"mid", "leaf", 0}, {"root", "mid", 0}, {"", "root", 1}} { c.c.Depot("M", "*d").Append(ctx, r) }`,
+		[]string{"; 2 records failed", "!Main itself sends"}, false},
 	{"retry after an update", source + `If(version == 1,` + divideA + "))",
 		sendZero + `c.print(nil, c.c.Update(ctx, module(2)))`, nil, true},
 

@@ -22,9 +22,9 @@ func TestTraceIsOfTheCheckedInput(t *testing.T) {
 		trace        string // "" for no trace
 		finding      string
 	}{
-		{"four-queries", "All, Pred(isNumber)", "Pred(isNumber), All", "[9 3 6]", "Your path selects nothing."},
-		{"four-queries", "v.(int64)", "v.(int)", "9, 3, 6", "v.(int)"},
-		{"four-queries", "Pred(isNumber)", "Pred(isNumber), PredLt(1000)", "selected [0 0 2 4", "another value"},
+		{"four-queries", "All, Pred(isNumber)", "Pred(isNumber), All", "[9 3 6]", "The result is incorrect."},
+		{"four-queries", "v.(int64)", "v.(int)", "9, 3, 6", "int64(6)"},
+		{"four-queries", "Pred(isNumber)", "Pred(isNumber), PredLt(1000)", "selected [0 0 2 4", "works for the example value"},
 		{"fib", `ops.Minus("*n", 2)`, `ops.Minus("*n", 3)`, "4 in *calls", "starts with [1 1 2 3 4 6]"},
 		{"explode-map", `ops.Seq("*m")`, `ops.Next(ops.Seq("*m"))`, `{"a": 1, "b": 2, "c": 3} in *maps`, ""},
 		{"arithmetic", "ops.Minus(", "ops.Plus(", "L{1, 2} in *calls", ""},

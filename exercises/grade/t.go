@@ -138,9 +138,10 @@ func (t *T) DiagnoseAt(at string, event int64, code, format string, args ...any)
 // which holds when all of them do.
 func (t *T) Check(name string, f func(c *C)) {
 	c := &C{t: t, check: Check{Name: name, Status: Passed}}
+	outer := t.checking
 	t.checking = c
 	f(c)
-	t.checking = nil
+	t.checking = outer
 	t.finish(c)
 	if t.options.FailFast && c.check.Status == NotYet {
 		t.stop("")

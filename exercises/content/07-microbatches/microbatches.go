@@ -71,20 +71,20 @@ func hopsBeforeInvoke(t *grade.T, since int64) bool {
 	return false
 }
 
-// diagnoseNestedInvoke reports whether an Invoke has run on several tasks after the event "since". A correct Invoke
-// runs on one task, and emits on all.
-func diagnoseNestedInvoke(t *grade.T, since int64) bool {
-	from := map[string]int{}
+// diagnoseNestedInvoke reports whether an Invoke has run too often in the microbatches after the event "since". A
+// correct Invoke hops to each task once per microbatch.
+func diagnoseNestedInvoke(t *grade.T, since int64, microbatches int) bool {
+	hops := map[string]int{}
 	for _, h := range t.Hops() {
 		if h.Event <= since || !isInvokeHop(h) {
 			continue
 		}
-		if task, seen := from[h.At]; seen && task != h.From {
+		hops[h.At]++
+		if hops[h.At] > tasks*microbatches {
 			t.DiagnoseAt(h.At, h.Event, "invoked-inside", "An Invoke ran more than once in a microbatch, and emitted all "+
 				"the records each time.")
 			return true
 		}
-		from[h.At] = h.From
 	}
 	return false
 }

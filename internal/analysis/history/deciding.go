@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -149,8 +150,10 @@ func (t *tracer) reasonFor(e *journal.Entry) string {
 		return "This statement produced the result"
 	case t.isOfQuery(e):
 		return "The query ran this statement"
+	case slices.ContainsFunc(t.Places, func(p Place) bool { return p.isWrittenBy(e) }):
+		return fmt.Sprintf("This statement wrote on task %d, which the check did not read", e.Task)
 	case e.Kind == journal.Write && len(t.Places) > 0:
-		return "This write ran, but not to the checked value"
+		return "This write did not change the checked value"
 	}
 	return "This statement ran before the check"
 }

@@ -18,6 +18,7 @@ func (g *inputSearch) checkFailedRecords() {
 	for _, o := range suspects {
 		others = lists.Filter(others, func(c *replay.Call) bool { return c != o.Call })
 	}
+	suspects, others = g.withoutRecovered(suspects, others)
 	reported := map[string]bool{}
 	for _, o := range suspects {
 		at := o.Failure.At
@@ -31,6 +32,29 @@ func (g *inputSearch) checkFailedRecords() {
 			g.reportFailure(t, true)
 		}
 	}
+}
+
+// maxDependent is the number of failed records that are tested for waiting on each other. The cost is quadratic.
+const maxDependent = 12
+
+// withoutRecovered moves the suspects that succeed after the other calls to their end, so that more can succeed.
+func (g *inputSearch) withoutRecovered(
+	suspects []*replay.Outcome, others []*replay.Call,
+) ([]*replay.Outcome, []*replay.Call) {
+	succeeds := func(o *replay.Outcome) bool {
+		in := append(inputs.FromCalls(&g.Runner, others), inputs.Step{Call: o.Call})
+		return !g.exhausted(maxWorkPerFaultCheck) && g.try(in, trialOptions{long: true}).Poison == nil
+	}
+	for len(suspects) > 1 {
+		from := max(0, len(suspects)-maxDependent)
+		i := slices.IndexFunc(suspects[from:], succeeds)
+		if i < 0 {
+			break
+		}
+		others = append(others, suspects[from+i].Call)
+		suspects = slices.Delete(suspects, from+i, from+i+1)
+	}
+	return suspects, others
 }
 
 // shortestPoison returns a traced trial with only the steps that a topology needs to keep failing, or nil if none keeps

@@ -34,8 +34,9 @@ func Grade(t *grade.T) {
 		v, err := c.PState("Guestbook", "$$visits").SelectOne(ctx, Key(n))
 		t.NoError("the guestbook can be read", err)
 		t.Check(n+" is counted", func(k *grade.C) {
+			reads := t.Reads("$$visits")
 			for _, w := range t.Writes("$$visits") {
-				misplaced := Equal(w.Path, L{n}) && w.Task != grade.TaskOf(n, tasks)
+				misplaced := Equal(w.Path, L{n}) && len(reads) > 0 && w.Task != reads[len(reads)-1].Task
 				if misplaced && !Equal(v, want[n]) {
 					k.FailAt(w.At, w.Event, "no-hop", "Your topology counted a visit on the wrong task. Clients use the hash "+
 						"of the visitor's name to choose which task to read from.")

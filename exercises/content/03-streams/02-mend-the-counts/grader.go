@@ -120,7 +120,8 @@ func explainCount(t *grade.T, key any) {
 // explainPartitioner diagnoses a misplaced write that follows AllPartition or GlobalPartition.
 func explainPartitioner(t *grade.T, w grade.Write) {
 	last, _ := t.HopTo(w)
-	isGlobal := !slices.ContainsFunc(t.Reads("$$counts"), func(r grade.Read) bool { return r.Task != 0 })
+	reads := t.Reads("$$counts")
+	isGlobal := len(reads) > 0 && !slices.ContainsFunc(reads, func(r grade.Read) bool { return r.Task != 0 })
 	switch {
 	case last.Why == "AllPartition":
 		t.DiagnoseAt(w.At, w.Event, "counted-on-every-task", "The statements after AllPartition run on every task, but "+

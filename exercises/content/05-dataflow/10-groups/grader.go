@@ -369,7 +369,7 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 	writes, reads := o.t.Writes("$$inbox")[o.written:], o.t.Reads("$$inbox")
 	for _, w := range writes {
-		if len(w.Path) == 0 || !missing {
+		if len(w.Path) == 0 || len(reads) == 0 || !missing {
 			continue
 		}
 		const toGroup = "%s is missing a message. The module wrote to the inbox of %s, which is a group."

@@ -406,6 +406,9 @@ func (d *desk) disagreement(books ...string) (wrong *conflict) {
 // the write's source position, event and task, or zero values if there is no such write.
 func (d *desk) strayed(pstate, key string) (at string, event int64, task int) {
 	reads := d.t.Reads(pstate)
+	if len(reads) == 0 { // the journal is full
+		return "", 0, 0
+	}
 	for _, w := range d.t.Writes(pstate) {
 		if len(w.Path) > 0 && Equal(w.Path[0], key) && w.Task != reads[len(reads)-1].Task {
 			return w.At, w.Event, w.Task

@@ -76,6 +76,7 @@ type radio struct {
 	c      *Cluster
 	want   map[string]map[string]int // the expected counts, by PState and key
 	all    int
+	loads  int // how often play() has been called
 	failed bool
 	// The "repeated" flag is set if the module has already passed on another cluster. If a count is wrong now, the
 	// module probably carried state over from that cluster in Go variables.
@@ -100,6 +101,7 @@ func (r *radio) batched() bool {
 
 // play appends the given Play records in one microbatch, and checks the counts.
 func (r *radio) play(ps ...Play) {
+	r.loads++
 	r.t.Together(r.c, Plays, func() {
 		for _, p := range ps {
 			r.want["$$songs"][p.Song]++
@@ -197,7 +199,7 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 	}) {
 		return
 	}
-	if got > want && diagnoseNestedInvoke(r.t, 0) {
+	if got > want && diagnoseNestedInvoke(r.t, 0, r.loads) {
 		return
 	}
 	ws := writesToKey(r.t, pstate, key, 0)

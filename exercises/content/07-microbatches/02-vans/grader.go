@@ -261,7 +261,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	case len(made) > 1 && made[1].At == made[0].At && made[1].Event > counted[0].Event:
 		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "%s A write reset the count after a parcel had "+
 			"been counted. The statements after Invoke run once per parcel.", fact)
-	case int(n) > want && diagnoseNestedInvoke(o.t, o.begun):
+	case int(n) > want && diagnoseNestedInvoke(o.t, o.begun, 1):
 	case int(n) > want:
 		o.t.Diagnose("another-step", "%s", fact)
 	case o.invoked(counted[0]) && n > 1:

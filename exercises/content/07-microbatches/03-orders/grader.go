@@ -151,7 +151,7 @@ func (s *shop) diagnose() {
 	if s.again {
 		s.t.Diagnose("not-dropped", "%s", notDropped)
 	} else {
-		diagnoseNestedInvoke(s.t, s.begun)
+		diagnoseNestedInvoke(s.t, s.begun, 1)
 	}
 }
 

@@ -246,7 +246,7 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		a.t.Diagnose("not-dropped", "%s", notDropped)
 		return
 	}
-	if diagnoseNestedInvoke(a.t, a.begun) {
+	if diagnoseNestedInvoke(a.t, a.begun, 1) {
 		return
 	}
 	for _, of := range slices.Sorted(maps.Keys(want)) {

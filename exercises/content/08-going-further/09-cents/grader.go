@@ -173,6 +173,7 @@ func (s *shop) wrong(p Price, got any, want int) {
 	euros := Equal(got, p.Euros)
 	again, migrates, err := s.t.Migrate(After, "$$prices", want)
 	changesCents := migrates && err == nil && !Equal(again, want)
+	once, _, _ := s.t.Migrate(After, "$$prices", p.Euros)
 	code := "wrong-price"
 	switch {
 	case got == nil:
@@ -181,7 +182,7 @@ func (s *shop) wrong(p Price, got any, want int) {
 		code = "still-euros"
 	case euros:
 		code = "new-ones-only"
-	case changesCents:
+	case changesCents && Equal(once, want):
 		s.t.Diagnose("made-new-twice", convertsCents, want, Value(again))
 	case Equal(got, want-1) && p.Euros == 19.99:
 		code = "cents-cut-off"

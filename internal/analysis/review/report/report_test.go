@@ -29,7 +29,7 @@ func TestFindingLeadsWithItsStatement(t *testing.T) {
 	}}}
 	var b strings.Builder
 	r.Write(&b, nil, nil)
-	if !regexp.MustCompile(`(?s)is wrong.*f\(\).*wrote.*a record.*was retried.*Remedy`).MatchString(b.String()) {
+	if !regexp.MustCompile(`(?s)is wrong.*f\(\).*wrote.*was retried.*Remedy.*a record`).MatchString(b.String()) {
 		t.Errorf("got\n%s", &b)
 	}
 }
