@@ -126,7 +126,7 @@ func faultsOfVerdict(v *exercises.Verdict) (faults []string) {
 	return faults
 }
 
-// keySet has the words of the strings in a run's records, and the names of its IDs.
+// keySet has the strings in a run's records, and the names of its IDs.
 type keySet map[string]bool
 
 var (
@@ -145,6 +145,11 @@ func keysOfRun(v *exercises.Verdict) keySet {
 		}
 		for _, match := range stringValue.FindAllStringSubmatch(value.String(e.New), -1) {
 			keys[match[1]] = keys[match[1]] || match[2] == ""
+		}
+	}
+	for _, s := range stepsOf(failedCheck(v)) { // a record can also name a field, as EditTodo does
+		for _, match := range stringValue.FindAllStringSubmatch(s.Source, -1) {
+			delete(keys, match[1])
 		}
 	}
 	return keys
@@ -172,7 +177,7 @@ func decidingStep(trace grade.Trace) (statement traceview.Step, record string) {
 		}
 		record += s.Text + "\n"
 		if s.Deciding {
-			return s, record + s.Source
+			return s, record
 		}
 	}
 	return traceview.Step{}, ""

@@ -226,7 +226,8 @@ var reviewCases = []reviewCase{
 		sendZero + `c.send("*d", R{"r1", "bob", 1})`, []string{"; 1 record failed"}, true},
 	{"retries that wait for each other", source + `Select("$$a", Key("*id")).Out("*parent"), HashPartition("*k"),
 		LocalTransform("$$a", Key("*k"), TermVal(IfExpr(ops.IsPos("*n"), 1, ops.Min(1, "*parent")))))`,
-		`for _, r := range []R{{"mid", "leaf", 0}, {"root", "mid", 0}, {"", "root", 1}} { c.c.Depot("M", "*d").Append(ctx, r) }`,
+		`//review:accept-file hot-task not the subject
+		for _, r := range []R{{"mid", "leaf", 0}, {"root", "mid", 0}, {"", "root", 1}} { c.c.Depot("M", "*d").Append(ctx, r) }`,
 		[]string{"; 2 records failed", "!Main itself sends"}, false},
 	{"retry after an update", source + `If(version == 1,` + divideA + "))",
 		sendZero + `c.print(nil, c.c.Update(ctx, module(2)))`, nil, true},

@@ -110,11 +110,13 @@ func (o outcome) withHistory(options Options) (_ outcome, why history.Explanatio
 		hs, certain = e.histories(x, failed, pointedAt, q)
 	}
 	if len(hs) == 0 { // the trace can only show what has run lately
+		isChecked := q.Recent >= q.Until // by another check, which has passed
+		q.Unfocused = e.span.to == 0 && (!e.compared || isChecked)
 		if e.compared {
 			q.Recent = max(e.span.from, min(q.Recent, e.lastInput()))
 		}
 		if !e.quiet {
-			q.Pointed, q.Unfocused = "", !e.compared && e.span.to == 0
+			q.Pointed = ""
 			why = x.Explain(e.code, *q)
 		}
 		return o, why

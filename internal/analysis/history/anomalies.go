@@ -52,7 +52,11 @@ func (c *chain) markMisplaced(write, read *journal.Entry, p Place, relevance flo
 		c.markTask(write, max(relevance, c.relevance[read]), text) // no earlier check could have seen this write
 	}
 	if read != nil && read.Task != home {
-		text := fmt.Sprintf("read on task %d, but written on task %d", p.Task, write.Task)
+		written := "written"
+		if len(read.Path) == 0 { // a scan shows other keys
+			written = c.format(p.Keys[0]) + " was written"
+		}
+		text := fmt.Sprintf("read on task %d, but %s on task %d", p.Task, written, write.Task)
 		c.markTask(read, c.relevance[read], text)
 	}
 }

@@ -224,6 +224,10 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 		if !c.spend(len(entries) + len(c.attempts[r])) {
 			return
 		}
+		isDuplicate := c.firstAttempt(r) != nil && r.attempt == 1
+		if isDuplicate && read != nil && last(entries, journal.Write) == nil { // it was probably right to change nothing
+			share *= toBystander
+		}
 		wrote := c.followWrites(p, read, entries, share)
 		// A post that never found its readers has the missing element, but not the key.
 		isLost := hasElement && read == nil && last(entries, journal.Write) == nil
@@ -237,7 +241,6 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 		if e := last(entries, journal.Unchanged); !wrote && e != nil && p.hasOtherKey(e) {
 			share *= toBystander
 		}
-		isDuplicate := c.firstAttempt(r) != nil && r.attempt == 1
 		if isDuplicate { // it is usually meant to stop
 			share *= toBystander * toOlder
 		}
@@ -251,7 +254,7 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 				continue
 			}
 			c.follow(last(entries, journal.Write), share*toBystander)
-			if isResult && followed == 0 {
+			if isResult && followed == 0 && !isDuplicate {
 				c.followEnd(entries, "write to "+c.place(p.PState, p.Keys), share*toBystander)
 			}
 		}

@@ -36,7 +36,8 @@ func (t Trace) WithCode(files map[string][]byte) Trace {
 		code := strings.TrimRight(first[start:], " \t\r\n,{")
 		t[i].Code = value.Cut(strings.Join(strings.Fields(strings.ToValidUTF8(code, "")), " "), maxCode)
 		source := statementAt(parsed[file], text, len(strings.Join(lines[:line-1], ""))+start)
-		if source == "" || column == 0 && !strings.HasPrefix(source, code) { // any statement on the line may be meant
+		if source == "" || column == 0 && !strings.HasPrefix(source, strings.TrimRight(code, " }")) {
+			// Any statement on the line may be meant.
 			source = code
 		}
 		source = strings.NewReplacer("\n"+indent, "\n", "\t", "    ", "\r", "").Replace(source)

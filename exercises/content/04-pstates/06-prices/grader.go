@@ -260,8 +260,8 @@ func (s *site) look(what string, p price) bool {
 		}
 		s.mistake(what, p, day, got, want)
 		s.t.Check(s.name(), func(k *grade.C) {
-			k.Equal(L(got), want, "%s, the prices for %s on day %d are incorrect. Expected one price per "+
-				"shop.", what, p.product, day)
+			k.Equal(L(got), want, "%s, the prices for %s on day %d are incorrect. Their order does not matter.",
+				what, p.product, day)
 		})
 		return false
 	}

@@ -301,10 +301,10 @@ func (s *shop) attempts() string {
 // *arrivals is tested first, and then *orders.
 func (s *shop) duplicates() bool {
 	t := s.t
+	m := comparison{t, "concurrent duplicates count once", ""}
 	sent := []string{"Three arrivals of 10", "Three arrivals of 10 and then three orders for 2"}
 	for round, depot := range []string{"*arrivals", "*orders"} {
-		m := comparison{t, "concurrent duplicates count once",
-			sent[round] + " were each sent three times, without waiting for responses."}
+		m.after = sent[round] + " were each sent three times, without waiting for responses."
 		t.Slow(2 * time.Second)
 		for i := range 9 {
 			record := M{"id": fmt.Sprint("a", i/3), "product": tea, "amount": 10}

@@ -30,7 +30,7 @@ func Grade(t *grade.T) {
 		c.expect("title returns a post's title", c.query("title", "p3"), "Dogs", "title-missing",
 			`The post "p3" was appended, but the query title did not return its title.`)
 		c.expect("title returns a post's title", c.query("title", "p2"), "", "another-title",
-			`The post "p2" has an empty title.`)
+			`The title of "p2" must be the empty string, as it was posted.`)
 		c.expect("title returns a post's title", c.query("title", "p1"), "Cats", "missing-post-cached",
 			`The title of "p1" was requested before the post was appended, and again afterwards.`)
 	}
