@@ -145,7 +145,7 @@ var variants = []variant{{
 }, {
 	exercise: "share-list", name: "stops unless the sharer is an owner",
 	replace:  []string{`SetElem("*toUsername")`, `SetElem("*username")`},
-	wantCode: "late-repeat", wantText: "check whether *toUsername is an owner",
+	wantCode: "late-repeat", wantText: "must not depend on whether alice is still an owner",
 }}
 
 func (v variant) text(t *testing.T) string {

@@ -115,7 +115,7 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 		{"subindex", "NoneElem", "AfterElem", "AfterElem", "use NoneElem"},
 		{"add-todo", "AfterElem", "NoneElem", `"items"`, "use AfterElem"},
 		{"four-queries", "Pred(ops.IsEven)", "Pred(ops.Gt(ops.Count, 2))", "ops.Gt", "not a call"},
-		{"four-queries", "MapVals, MapKeys", "All, MapKeys", "", "Use MapVals"},
+		{"four-queries", "MapVals, MapKeys", "All, MapKeys", "", "applies MapKeys to a list"},
 	}
 	for _, c := range cases[:suite.Size(4, len(cases))] {
 		text := strings.ReplaceAll(string(exercises.All().Find(c.id).Solution), c.right, c.wrong)

@@ -51,8 +51,10 @@ func TestFailedCheckHasOneSubject(t *testing.T) {
 		"a scan reads the key", "parking", []string{`ops.Lt("*until", ops.NowMillis())`, `ops.Lt("*until", 0)`},
 		`NilToVal replaced nil from $$serials["car 0"]`, `Ticket{"van`,
 	}, {
-		"an element is added again", "groups", []string{`TermVal("*text")`, `TermVal("?")`},
-		`the set already had "alice"`, "the value was already",
+		"an element is added again", "groups", []string{
+			".Subindexed()", "", `TermVal("*text")),`,
+			`TermVal("?")), LocalTransform("$$inbox", Key("*person"), NoneElem, TermVal("?")),`,
+		}, `the set already had "?"`, "the value was already",
 	}}
 	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
 		t.Run(c.name, func(t *testing.T) {

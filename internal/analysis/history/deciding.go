@@ -111,9 +111,9 @@ func (t *tracer) concernsSubject(e *journal.Entry) bool {
 		return true
 	case isAt(e, t.Pointed) && len(e.Path) > 0 && strings.Contains(t.Finding, t.format(e.Path[0])):
 		return true // the finding is about a write to the wrong key
-	case contains(r.record, key):
+	case t.hasKey[r]:
 		return true
-	case contains(r.record, t.Elements) && len(t.originOf(e).row.context()) == 0:
+	case t.hasElement[r] && len(t.originOf(e).row.context()) == 0:
 		return t.diverted[e] || t.ended[e] // it never reached the key
 	}
 	// A tick or a microbatch has rows for many keys.

@@ -39,6 +39,8 @@ type tracer struct {
 	owner map[*journal.Entry]*trail
 	// failing has the trails to show whole.
 	failing map[*trail]bool
+	// hasKey and hasElement have the trails whose records contain the key and the element in question.
+	hasKey, hasElement map[*trail]bool
 	// shown has the selected entries, rows has their rows, and size is the number of steps that they take.
 	shown    []*journal.Entry
 	rows     selection
@@ -59,6 +61,7 @@ func (e Explanation) Trace(o TraceOptions) []Step {
 		t := &tracer{
 			chain: e.chain, TraceOptions: o, ran: map[*trail][]*journal.Entry{}, owner: map[*journal.Entry]*trail{},
 			nested: map[*journal.Entry][]Step{}, listed: map[string]bool{}, rows: selection{},
+			hasKey: map[*trail]bool{}, hasElement: map[*trail]bool{},
 		}
 		t.choose(t.collect())
 		return t.withReason(t.steps())
@@ -165,6 +168,7 @@ func (t *tracer) collect() (all []*journal.Entry) {
 			add(nil, e)
 		} else if len(trails) < maxTrails && !slices.Contains(trails, r) {
 			trails = append(trails, r)
+			t.hasKey[r], t.hasElement[r] = contains(r.record, t.subjectKey()), contains(r.record, t.Elements)
 			add(r, slices.Concat(t.firstPartitioner(r), r.until(t.Until), t.unrecorded[r])...)
 		}
 		if slices.Contains(trails, r) && t.relevance[e] > 0 { // a line that a remark has added
@@ -202,7 +206,7 @@ func (t *tracer) firstPartitioner(r *trail) []*journal.Entry {
 // ofRecordWithElement returns the most relevant entry of a record that has the element in question, if the first
 // of ranked belongs to a record without it that ran earlier or changed nothing.
 func (t *tracer) ofRecordWithElement(ranked []*journal.Entry) []*journal.Entry {
-	hasElement := func(e *journal.Entry) bool { return t.owner[e] != nil && contains(t.owner[e].record, t.Elements) }
+	hasElement := func(e *journal.Entry) bool { return t.hasElement[t.owner[e]] }
 	if len(ranked) == 0 || hasElement(ranked[0]) || t.levelOf(ranked[0]) > note {
 		return nil
 	}
