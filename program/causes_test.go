@@ -143,6 +143,9 @@ var variants = []variant{{
 	replace:  []string{`Key("*poll", "*by")`, `Key(Call(strings.ToLower, "*poll"), "*by")`},
 	wantText: "no count is stored",
 }, {
+	exercise: "my-lists", name: "count as a string",
+	replace: []string{`"open": "*open"`, `"open": ops.Str("*open")`}, wantCode: "open-is-a-text", wantText: `"2"`,
+}, {
 	exercise: "share-list", name: "stops unless the sharer is an owner",
 	replace:  []string{`SetElem("*toUsername")`, `SetElem("*username")`},
 	wantCode: "late-repeat", wantText: "must not depend on whether alice is still an owner",

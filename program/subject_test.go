@@ -46,6 +46,9 @@ func TestFailedCheckHasOneSubject(t *testing.T) {
 		"a field has the name of its variable", "mend-the-counts",
 		[]string{`AckReturn("*count")`, `AckReturn(M{"count": "*count"})`}, "set the ack return", "literal string",
 	}, {
+		"too many writes", "mend-the-counts", []string{countK2, `ops.Range(0, 10).Out("*i"),` + countK2},
+		"wrote 132 counts for 12 records", "AllPartition",
+	}, {
 		"a join drops the key", "stocktaking", []string{"**inStock", "*inStock"}, `no row has *product = "hats"`, "(marked)",
 	}, {
 		"a scan reads the key", "parking", []string{`ops.Lt("*until", ops.NowMillis())`, `ops.Lt("*until", 0)`},

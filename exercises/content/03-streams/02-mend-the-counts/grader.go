@@ -99,8 +99,8 @@ func concurrently(t *grade.T) {
 
 var items = []Item{{"a", "b"}, {"carol", "dave"}, {"b", "carol"}, {"dave", "dave"}}
 
-// explainCount diagnoses a record that has counted the key on the wrong task, or has not counted it as its k2. The
-// finding names no key, because the same statement counts the keys of the later checks.
+// explainCount diagnoses a record that has counted the key on the wrong task, or has not counted it as its k2, and a
+// surplus of writes. The finding names no key, because the same statement counts the keys of the later checks.
 func explainCount(t *grade.T, key any) {
 	if p, w, ok := firstMisplaced(t, "k1", key, tasks); ok {
 		explainPartitioner(t, w)
@@ -114,6 +114,10 @@ func explainCount(t *grade.T, key any) {
 		if Equal(p.field("k2"), key) && len(p.writesOf(key)) == 0 {
 			t.Diagnose("k2-not-counted", "A record did not change the count of its k2.")
 		}
+	}
+	if writes, records := len(t.Writes("$$counts")), len(t.Records("*depot")); writes > 4*records {
+		t.Diagnose("counted-too-often", "Your topology wrote %d counts for %d records. Each record must be counted "+
+			"once for *k1 and once for *k2.", writes, records)
 	}
 }
 

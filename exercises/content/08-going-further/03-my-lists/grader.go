@@ -206,6 +206,7 @@ func (a *app) incomplete(user string, got any, want M, binds []grade.Bind) {
 		}
 	}
 	open := func(list string) any { return grade.Field(page[a.id(list)], "open") }
+	text, isText := open("home").(string)
 	// Alice's lists "home" and "trip" each have 2 open items. Only "home" also has a completed item.
 	switch {
 	case len(page) < len(want):
@@ -215,6 +216,8 @@ func (a *app) incomplete(user string, got any, want M, binds []grade.Bind) {
 		a.t.Diagnose("counts-all-items", `In your result, "open" is the number of all items, including completed ones.`)
 	case Equal(open("home"), 1) && Equal(open("trip"), 0):
 		a.t.Diagnose("counts-done-items", `A list has two open items and one completed item, but its "open" is 1.`)
+	case isText:
+		a.t.Diagnose("open-is-a-text", `"open" is the string %q, but it must be a number.`, text)
 	case !Equal(open("home"), 2):
 		a.t.Diagnose("open-is-another-number", `A list has two open items, but its "open" is %v.`, quoted(open("home")))
 	}
