@@ -30,6 +30,7 @@ type evidence struct {
 	entries []*journal.Entry // up to the failure
 	passes  []int64          // the length of the journal at each check that had passed
 	names   []NamedID
+	table   *idnames.Table // caches the result of idNames
 	place   *history.Place
 	span    Span // zero if the check has not named one
 	// compared is set if the check compared got with want.
@@ -181,11 +182,13 @@ func (e *evidence) shorten(text string) string {
 
 // idNames returns the names that the panes use at the failure.
 func (e *evidence) idNames() *idnames.Table {
-	names := idnames.New(e.entries)
-	for _, n := range e.names {
-		names.Set(n.UUID(), n.Name)
+	if e.table == nil {
+		e.table = idnames.New(e.entries)
+		for _, n := range e.names {
+			e.table.Set(n.UUID(), n.Name)
+		}
 	}
-	return names
+	return e.table
 }
 
 // histories explains the value that a check is about, and describes it in q. certain is false if that value is only

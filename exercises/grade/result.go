@@ -17,7 +17,7 @@ const (
 	Passed Status = "passed"
 	// NotYet says that it is not right yet.
 	NotYet Status = "not-yet"
-	// CouldNotJudge says that grading stopped before any check had failed.
+	// CouldNotJudge says that grading did not reach a verdict. Result.Reason says why.
 	CouldNotJudge Status = "could-not-judge"
 )
 

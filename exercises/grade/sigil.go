@@ -43,7 +43,7 @@ func (t *T) DiagnoseSign(literals ...string) bool {
 				if !bound || slices.Contains(literals, text) || slices.Contains(vs, any(text)) {
 					continue
 				}
-				if slices.ContainsFunc(vs, func(v any) bool { return storesUnder(e, text, v) }) {
+				if storesUnder(e, text, vs) {
 					continue
 				}
 				t.DiagnoseAt(e.At, e.ID, "no-sign", "%q is a literal string here; did you mean %q? A literal string is the same "+
@@ -55,13 +55,13 @@ func (t *T) DiagnoseSign(literals ...string) bool {
 	return t.diagnoseHashBy(entries)
 }
 
-// storesUnder reports whether an entry uses a string as the name of a field that holds v, as M{"n": "*n"} does.
-func storesUnder(e *journal.Entry, name string, v any) bool {
+// storesUnder reports whether an entry stores one of the values in a field of that name, as M{"n": "*n"} does.
+func storesUnder(e *journal.Entry, name string, values []any) bool {
 	stored := Field(e.New, name)
 	if n := len(e.Path); n > 1 && e.Path[n-1] == name {
 		stored = e.New
 	}
-	return stored != nil && value.Equal(stored, v)
+	return stored != nil && slices.ContainsFunc(values, equalTo(stored))
 }
 
 // diagnoseHashBy reports whether the learner passed HashBy a variable ("*k") instead of a field name ("k"). If so, it

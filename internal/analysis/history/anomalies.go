@@ -68,7 +68,7 @@ func (c *chain) isKeptPerTask(write, read *journal.Entry, p Place) bool {
 		return false
 	}
 	c.spend(int(read.ID) / 8)
-	return slices.ContainsFunc(c.entries[:read.ID], func(e *journal.Entry) bool { return p.isWrittenBy(e) && p.isOn(e) })
+	return slices.ContainsFunc(c.entries[:read.ID], p.isChangedBy)
 }
 
 // markTask marks a statement that ran on the wrong task, and the partitioner or the depot that chose the task.
@@ -182,7 +182,7 @@ func (c *chain) otherWriter(p Place, from, to *journal.Entry) *trail {
 		return nil
 	}
 	for _, e := range c.entries[from.ID:to.ID] {
-		if r := c.trail(e.ID); p.isWrittenBy(e) && p.isOn(e) && r.source != c.trail(to.ID).source && !c.isUndone(e) {
+		if r := c.trail(e.ID); p.isChangedBy(e) && r.source != c.trail(to.ID).source && !c.isUndone(e) {
 			return r
 		}
 	}

@@ -132,7 +132,7 @@ func (c *chain) followLastWrite(p Place) {
 		case e.Module != p.Module:
 		case e.Kind == journal.Launch:
 			return
-		case p.isWrittenBy(e) && p.isOn(e) && !c.isUndone(e):
+		case p.isChangedBy(e) && !c.isUndone(e):
 			c.lastWrite = e
 			c.follow(e, minRelevance)
 			return

@@ -124,7 +124,7 @@ func (t *tracer) concernsSubject(e *journal.Entry) bool {
 
 // reasonFor returns the sentence that introduces the deciding statement if it has no caret.
 func (t *tracer) reasonFor(e *journal.Entry) string {
-	isWritten := func(p Place) bool { return p.isWrittenBy(e) && p.isOn(e) }
+	isWritten := func(p Place) bool { return p.isChangedBy(e) }
 	switch {
 	case e.Kind == journal.Error:
 		return "This statement failed"

@@ -220,6 +220,9 @@ func (p Place) isWrittenBy(e *journal.Entry) bool {
 	return len(rest) == 0 || !value.Equal(dig(e.Old, rest), dig(e.New, rest))
 }
 
+// isChangedBy reports whether an entry writes to the place on the place's task.
+func (p Place) isChangedBy(e *journal.Entry) bool { return p.isWrittenBy(e) && p.isOn(e) }
+
 // dig returns the part of v under some keys, or nil. The part of a set is the element itself.
 func dig(v any, keys []any) any {
 	for _, k := range keys {
@@ -387,7 +390,7 @@ func (x *Index) expand(r *trail, p Place, o Options, deciding *journal.Entry) []
 	if n := len(all) - len(entries); n > 0 {
 		lines = append(lines, Line{Nested: true, Text: "… " + plural.Count(n, "step") + " for other elements"})
 	}
-	wrote := slices.ContainsFunc(entries, func(e *journal.Entry) bool { return p.isWrittenBy(e) && p.isOn(e) })
+	wrote := slices.ContainsFunc(entries, p.isChangedBy)
 	for i, l := range lines {
 		if e := x.Entry(l.Entry); e != nil && p.isWrittenBy(e) && !wrote && len(p.Keys) > 0 {
 			lines[i].Text = x.write(e, p.missed(e))

@@ -115,7 +115,8 @@ func (p *polls) burst(n int, choices ...string) (ok bool) {
 		p.what = fmt.Sprintf("After each of %d people voted for %v in quick succession", n, Value(choices))
 	}
 	t.Check(named(t, "only a voter's latest vote counts"), func(k *grade.C) {
-		if ok = Equal(got, want); !ok {
+		ok = Equal(got, want)
+		if !ok {
 			k.About("Polls", "$$counts", grade.TaskOf(lunch, tasks), lunch)
 			p.reordered(k, voters, Equal(got[choices[0]], n) && Equal(got[p.last.choice], 0))
 		}
