@@ -204,7 +204,8 @@ var reviewCases = []reviewCase{
 	{"poison among other records", source + divideA + ") // !poison-record", sendOne + sendZero + sendZero,
 		[]string{`Input: 1. *d R{"r0", "bob", 0} Remedy`, "; 2 records failed"}, true},
 	{"poison in a sample", source + divideA + ") // !poison-record",
-		`for i := range 80 { c.send("*d", R{K: fmt.Sprint(i)}) }; c.err = nil`, []string{"!No errors"}, false},
+		`for i := range 80 { c.send("*d", R{K: fmt.Sprint(i)}) }; c.err = nil`,
+		[]string{"!No errors", "In the sample of Main's records, this statement fails"}, false},
 	{"poison that Main returns", source + divideA + ") // !poison-record", anyState + `c.send("*d", R{K: "bob"})`,
 		[]string{"error: poison-record", "Main failed"}, true},
 	{"poison without an ack", source + divideA + ") // !poison-record",
@@ -251,7 +252,7 @@ var reviewCases = []reviewCase{
 	{"sample follows the data", source + `If(ops.IsPos("*n"), LocalTransform("$$a", Key(ops.Str("*n")), TermVal(0))).Else(
 		LocalTransform("$$a", Key(ops.Str(ops.Minus(0, "*n"))), Term(ops.Inc)))) // !rerun`,
 		`for i := range 70 { c.send("*d", R{K: "k", N: i + 1}) }; c.send("*d", R{K: "k", N: -70})` + accepting("hot-task") + accepting("wrong-task"),
-		[]string{`It skipped R{"", "k", 49}`, "; incomplete."}, false},
+		[]string{`The sample omits R{"", "k", 49}`, "; incomplete."}, false},
 	{"sample counts repeated records", source + setA + `)`,
 		`for i := range 80 { c.send("*d", R{K: "k", N: i % 2}) }`,
 		[]string{"50 of Main's 80 records", "and 28 more"}, true},

@@ -360,8 +360,7 @@ func (r *reviewer) baseline(wallMillis int64) bool {
 		if o.Failure == nil {
 			r.gap(o.At, "Even without a fault, %s returns %s.", o.Call, o.Answer())
 		} else if r.Base.Err == nil && r.sampled {
-			r.gap(o.Failure.At, "This statement fails on %s in the review's sample, which may lack a record that it "+
-				"needs: %s", o.Call, o.Failure.Text)
+			r.gap(o.Failure.At, "In the sample of Main's records, this statement fails on %s: %s", o.Call, o.Failure.Text)
 		} else if r.Base.Err == nil {
 			r.gap(o.Failure.At, "Even without a fault, this statement fails on %s: %s", o.Call, o.Failure.Text)
 		}

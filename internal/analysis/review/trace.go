@@ -48,7 +48,7 @@ func (r *reviewer) prepare(rec *recorder) {
 	if records < rec.appends {
 		r.sampled, r.covered.sampled = true, true
 		r.ranOut("The review replayed a sample of %d of Main's %d records: the first ones that run each set of "+
-			"statements, and those whose data they read. It skipped %s.", records, rec.appends,
+			"statements, and those whose data they read. The sample omits %s.", records, rec.appends,
 			someOf(lists.Filter(skipped, (*replay.Call).IsAppend), rec.appends-records))
 	}
 	if others := lists.Filter(skipped, func(c *replay.Call) bool { return c.IsRead() || c.Busy }); len(others) > 0 {
