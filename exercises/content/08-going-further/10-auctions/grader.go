@@ -330,7 +330,7 @@ func (h *hall) elsewhere(k *grade.C, when, item string) {
 	bids := h.t.Records("*bids")
 	if i := slices.IndexFunc(bids, away); i >= 0 {
 		k.FailAt("", bids[i].Event, "bids-elsewhere", `%s, the "sold" query has the wrong result for %q. That item was `+
-			"appended on task %d, but a bid for it on task %d.", when, item, home, bids[i].Task)
+			"appended on task %d, but at least one of its bids was appended on another task.", when, item, home)
 	}
 }
 
