@@ -11,13 +11,15 @@ const maxMergeLines = 2000
 
 // Merge applies the changes between base and theirs to ours. Indentation is no change. It returns ours and false if
 // the sides change the same or adjacent lines differently, or if a text is too long. Lines that one side adds next to
-// those that the other deletes are kept. Next to lines that it moves, they conflict, because they may be their guard.
+// those that the other deletes are kept. Next to lines that it moves, they conflict, because either may guard the
+// other. A line that is both moved and edited counts as deleted.
 func Merge(base, ours, theirs string) (string, bool) {
 	b, o, t := strings.Split(base, "\n"), strings.Split(ours, "\n"), strings.Split(theirs, "\n")
 	if max(len(b), len(o), len(t)) > maxMergeLines {
 		return ours, false
 	}
 	inOurs, inTheirs := kept(b, o), kept(b, t)
+	oursInserted, theirsInserted := insertedCode(o, inOurs), insertedCode(t, inTheirs)
 	same := func(x, y []string) bool { return slices.Equal(trimmed(x), trimmed(y)) }
 	var out []string
 	var fromB, fromO, fromT int
@@ -32,8 +34,9 @@ func Merge(base, ours, theirs string) (string, bool) {
 			out = append(out, t[fromT:k]...)
 		default:
 			added, ok := around(slices.Concat(o[fromO:j], t[fromT:k]), b[fromB:i])
-			deleted := fromO == j && !moves(b, o, b[fromB:i]) || fromT == k && !moves(b, t, b[fromB:i])
-			if !ok || !deleted {
+			oursDeleted := fromO == j && !slices.ContainsFunc(b[fromB:i], oursInserted)
+			theirsDeleted := fromT == k && !slices.ContainsFunc(b[fromB:i], theirsInserted)
+			if !ok || !oursDeleted && !theirsDeleted {
 				return ours, false
 			}
 			out = append(out, added...)
@@ -46,19 +49,20 @@ func Merge(base, ours, theirs string) (string, bool) {
 	return strings.Join(out, "\n"), true
 }
 
-// moves reports whether a side that has removed some lines of base has one of them elsewhere. Punctuation, such as a
-// closing parenthesis, does not count.
-func moves(base, side, removed []string) bool {
-	surplus := map[string]int{}
-	for _, line := range trimmed(side) {
-		surplus[line]++
+// insertedCode returns a function that reports whether a side has inserted a line, apart from its comment. Punctuation,
+// such as a closing parenthesis, does not count. fromBase has the indexes of the side's other lines.
+func insertedCode(side []string, fromBase []int) func(line string) bool {
+	codeOf := func(line string) string {
+		code, _, _ := strings.Cut(line, "//")
+		return strings.TrimSpace(code)
 	}
-	for _, line := range trimmed(base) {
-		surplus[line]--
+	inserted := map[string]bool{}
+	for i, line := range side {
+		if code := codeOf(line); !slices.Contains(fromBase, i) && strings.ContainsFunc(code, unicode.IsLetter) {
+			inserted[code] = true
+		}
 	}
-	return slices.ContainsFunc(trimmed(removed), func(line string) bool {
-		return surplus[line] >= 0 && strings.ContainsFunc(line, unicode.IsLetter)
-	})
+	return func(line string) bool { return inserted[codeOf(line)] }
 }
 
 // around returns the lines before and after an occurrence of inner, and whether there is one.
