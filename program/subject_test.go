@@ -58,12 +58,33 @@ func TestFailedCheckHasOneSubject(t *testing.T) {
 			".Subindexed()", "", `TermVal("*text")),`,
 			`TermVal("?")), LocalTransform("$$inbox", Key("*person"), NoneElem, TermVal("?")),`,
 		}, `the set already had "?"`, "the value was already",
+	}, {
+		"a record has two keys", "mend-the-counts",
+		[]string{countK2, `ops.Range(0, 4).Out("*i"), AllPartition(),` + "\n" + countK2},
+		"This statement wrote to the value", "did not change the checked value",
+	}, {
+		"a view returns nil", "mend-the-counts",
+		[]string{`Key("*k1")).Out`, `Key("*k1"), View(func(any) any { return nil }), NilToVal(0)).Out`},
+		"*count = 0", "replaced nil from",
+	}, {
+		"a microbatch is retried", "exactly-once",
+		[]string{"if cuts == 0 {", "if cuts++; cuts != 1 {", "cuts--", "", "NilToVal(0)", "NilToVal(1)"},
+		"last wrote the value", "Invoke ran more than once",
+	}, {
+		"an ID is a list", "create-user", []string{
+			`"registrationID": UUID`, `"registrationID": Object`,
+			`TermVal("*registrationID")`, `TermVal(L{"*registrationID"})`,
+		}, `"registrationID"`, "the grader failed",
+	}, {
+		"an item is a string", "add-todo",
+		[]string{"ListSchema(ClassOf(TodoItem{}))", "ListSchema(Object)", `TermVal("*item")`, `TermVal("*content")`},
+		`got ["milk"]`, "todoID: nil",
 	}}
 	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
 		t.Run(c.name, func(t *testing.T) {
 			v := verdictOn(t, exercise(t, c.id), c.replace...)
 			failed, faults := failedCheck(v), faultsOfVerdict(v)
-			text := strings.Join(traceview.Spoken(stepsOf(failed), failed.Finding), "\n")
+			text := strings.Join(traceview.Spoken(stepsOf(failed), failed.Finding), "\n") + "\ngot " + failed.Got
 			if !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) || faults != nil {
 				t.Errorf("want %q without %q, got %q in\n%s", c.want, c.unwanted, faults, text)
 			}

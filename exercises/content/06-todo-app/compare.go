@@ -91,8 +91,8 @@ func (r *run) shown(field string, v any) any {
 		out := L{}
 		for _, it := range v {
 			m := it.(M)
-			if len(m) == 0 { // see readable
-				out = append(out, nil)
+			if other, ok := m["other"]; ok { // see readable
+				out = append(out, other)
 				continue
 			}
 			out = append(out, TodoItem{r.shown("todoID", m["todoID"]), m["content"], m["completed"]})
@@ -303,7 +303,10 @@ func timesDiffer(runs []*run) bool {
 			continue
 		}
 		t := runs[len(runs)-1].t
-		w := t.Writes(p)[0]
+		var w grade.Write
+		if writes := t.Writes(p); len(writes) > 0 { // a full journal omits writes
+			w = writes[0]
+		}
 		t.DiagnoseAt(w.At, w.Event, "time-of-definition", `Every entry in %s has the same "createdAtMillis", no matter `+
 			"when it was created. A plain Go call, such as time.Now() or NowMillis(), runs only once, when the module is "+
 			"defined.", p)
@@ -322,13 +325,7 @@ func (r *run) home(p, key string) int {
 
 // nameOf is a key as it is shown: of a list the name that it has here.
 func (r *run) nameOf(key any) string {
-	if s, ok := key.(string); ok {
-		return s
-	}
-	if name, ok := r.names[key]; ok {
-		return name
-	}
-	return fmt.Sprint(key)
+	return fmt.Sprint(r.named(key))
 }
 
 // readable is a profile or list without the time, and without what is empty; with names for ids.
@@ -343,8 +340,8 @@ func (r *run) readable(v any) M {
 			items := L{}
 			elems, _ := v.([]any)
 			for _, it := range elems {
-				if it == nil { // an item without fields, so that findings can look into every item
-					items = append(items, M{})
+				if grade.Field(it, "todoID") == nil && grade.Field(it, "content") == nil {
+					items = append(items, M{"other": it}) // a map, so that findings can look into every item
 					continue
 				}
 				items = append(items, M{
@@ -374,6 +371,9 @@ func (r *run) readable(v any) M {
 }
 
 func (r *run) named(id any) any {
+	if _, isUUID := id.(UUIDValue); !isUUID { // a list or a map cannot be looked up
+		return id
+	}
 	if name, ok := r.names[id]; ok {
 		return name
 	}

@@ -72,8 +72,11 @@ func hopsBeforeInvoke(t *grade.T, since int64) bool {
 }
 
 // diagnoseNestedInvoke reports whether an Invoke has run too often in the microbatches after the event "since". A
-// correct Invoke hops to each task once per microbatch.
+// correct Invoke hops to each task once per attempt at a microbatch.
 func diagnoseNestedInvoke(t *grade.T, since int64, microbatches int) bool {
+	if t.Retried() {
+		return false
+	}
 	hops := map[string]int{}
 	for _, h := range t.Hops() {
 		if h.Event <= since || !isInvokeHop(h) {

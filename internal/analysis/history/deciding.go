@@ -19,7 +19,11 @@ import (
 func (t *tracer) decidingEntry(ranked []*journal.Entry) *journal.Entry {
 	ranked = lists.Filter(ranked, func(e *journal.Entry) bool { return !t.isHeading(e) })
 	failing := lists.Filter(ranked, func(e *journal.Entry) bool { return t.failing[t.owner[e]] && t.concernsSubject(e) })
-	if e := cmp.Or(entryAt(ranked, t.Caret), entryAt(failing, t.Pointed)); e != nil {
+	pointed := entryAt(failing, t.Pointed)
+	if pointed != nil && len(t.Places) == 1 && t.Places[0].hasOtherKey(pointed) {
+		pointed = cmp.Or(entryAt(lists.Filter(ranked, t.Places[0].isWrittenBy), t.Pointed), pointed)
+	}
+	if e := cmp.Or(entryAt(ranked, t.Caret), pointed); e != nil {
 		return e
 	}
 	if t.Unfocused {

@@ -100,6 +100,9 @@ func (c *chain) effect(e *journal.Entry) string {
 func readFrom(place string, steps []path.Step) string {
 	for i := 1; i < len(steps); i++ {
 		before := steps[i-1]
+		if !strings.HasPrefix(before.Nav, "Key(") && !strings.HasPrefix(before.Nav, "Must(") {
+			break // the path has left the place
+		}
 		isNil := before.Visited == 1 && len(before.First) == 1 && before.First[0] == nil
 		if isNil && strings.HasPrefix(steps[i].Nav, "NilToVal(") {
 			return "; NilToVal replaced nil from " + place

@@ -390,8 +390,10 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 	// Choose the event that the diagnosis links to. It is normally the last write to the inbox. An undelivered message
 	// has no write, so link to the last append to *mails in that case.
-	mails := o.t.Records("*mails")
-	last := grade.Write{Event: mails[len(mails)-1].Event}
+	var last grade.Write
+	if mails := o.t.Records("*mails"); len(mails) > 0 { // a full journal omits records
+		last.Event = mails[len(mails)-1].Event
+	}
 	replaced := len(got) == 1 && len(want) > 1 && Equal(got[0], text)
 	for _, w := range writes {
 		if (replaced || len(got) >= len(want)) && len(w.Path) > 0 && Equal(w.Path[0], person) {
