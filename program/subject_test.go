@@ -144,3 +144,19 @@ func TestFailedCheckSurvivesPanicOfGrader(t *testing.T) {
 		}
 	}
 }
+
+func TestVerdictAdmitsFullJournal(t *testing.T) {
+	t.Parallel()
+	const check = `t.Check("the count", func(k *grade.C) { k.Equal(got, 2, "It is low.") })`
+	for body, isAdmitted := range map[string]bool{
+		check:                                false,
+		`t.Writes("$$counts");` + check:      true,
+		`_, _ = got, t.Reads("$$counts")[0]`: true,
+	} {
+		v := verdictOn(t, withGrader(t, body), `HashPartition("*k2"),`, `ops.Range(0, 100_000).Out("*i"), Filter(false),`)
+		text := failedCheck(v).Finding + v.Reason
+		if v.Status == grade.Passed || strings.Contains(text, "The journal was full") != isAdmitted {
+			t.Errorf("%s: got %s: %s", body, v.Status, text)
+		}
+	}
+}

@@ -170,6 +170,7 @@ func (t *T) recorded() []*journal.Entry {
 	if t.trial != nil {
 		t.trial.wantedJournal = true
 	}
+	t.readFullJournal = t.journal.Note() != ""
 	return t.journal.Entries()
 }
 

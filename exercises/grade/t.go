@@ -56,7 +56,12 @@ type T struct {
 
 	budgeted bool // set by Budget
 	quiet    bool // set by Quiet
+	// readFullJournal is set if the grader has read a journal that had dropped entries.
+	readFullJournal bool
 }
+
+const fullJournal = "The journal was full, so the grader did not see the whole run, and this report may be wrong. " +
+	"Make your code run fewer statements."
 
 // finding is what Diagnose recognised first.
 type finding struct {
@@ -155,6 +160,9 @@ func (t *T) finish(c *C) {
 		if d.at != "" {
 			c.check.At = d.at
 		}
+	}
+	if c.check.Status == NotYet && t.readFullJournal && !c.errorOnly {
+		c.check.Finding += "\n" + fullJournal
 	}
 	if !c.errorOnly {
 		t.call = Call{}
@@ -416,6 +424,9 @@ func (t *T) graderPanicked(text string) (reason string) {
 	if statusOf(t.checks) == NotYet {
 		t.defect = text
 		return ""
+	}
+	if t.readFullJournal {
+		return text + "\n" + fullJournal
 	}
 	return text + "\nIf you have changed the given code, restore it. Otherwise, report this to the course's author."
 }
