@@ -235,7 +235,7 @@ func (p *parking) left(fines []int) bool {
 	ok := true
 	until := make([]any, tasks)
 	copy(until, p.t.Partitions("Parking", "$$until"))
-	p.t.Check("when the fines are correct, $$until has exactly the valid tickets", func(k *grade.C) {
+	p.t.Check("$$until contains exactly the valid tickets whenever the fines are correct", func(k *grade.C) {
 		for i, car := range cars {
 			there, _ := until[i%tasks].(map[any]any)
 			end, in := there[car]
