@@ -78,7 +78,9 @@ func Compile(ctx context.Context, dir string, files map[string][]byte) (program 
 		program += ".exe"
 	}
 	// The program runs once, without a debugger. Leaving out its debug information makes linking much faster.
-	cmd := sandbox.Apart(exec.CommandContext(ctx, "go", "build", "-ldflags=-w", "-overlay", list, "-o", program, pkg))
+	// Without -e, the compiler stops after ten errors, which can all be a grader's uses of one missing name.
+	args := []string{"build", "-ldflags=-w", "-gcflags=-e", "-overlay", list, "-o", program, pkg}
+	cmd := sandbox.Apart(exec.CommandContext(ctx, "go", args...))
 	cmd.Dir = root
 	cmd.Env = append(cmd.Environ(), goFlags(ctx, root)...)
 	var out bytes.Buffer

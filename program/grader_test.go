@@ -324,8 +324,8 @@ func TestManyAtOnce(t *testing.T) {
 // share is one of so many texts that a long run compiles: each takes the compiler some seconds.
 const share = 16
 
-// The compiler comes to the same verdicts. RAMAWORKSHOP_LONG=SEED compiles some of all start files, solutions and wrong
-// answers, which the seed chooses.
+// The compiler comes to the same verdicts. RAMAWORKSHOP_LONG=SEED compiles all start files, and those solutions and
+// wrong answers that the seed chooses.
 func TestNative(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
@@ -338,7 +338,7 @@ func TestNative(t *testing.T) {
 				texts[w.Name] = w.Text
 			}
 			maps.DeleteFunc(texts, func(name string, _ []byte) bool {
-				return xxhash.Sum64String(seed+e.ID+name)%share != 0
+				return name != "start" && xxhash.Sum64String(seed+e.ID+name)%share != 0
 			})
 		} else if e.ID != "mend-the-counts" {
 			continue
