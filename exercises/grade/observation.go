@@ -7,7 +7,6 @@ import (
 	"unicode"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
@@ -228,10 +227,7 @@ func keysWith(m, v any) (keys []any) {
 // narrow returns the place that a select read, extended by the keys that lead to the first difference.
 func (e *evidence) narrow(read *journal.Entry, o *history.Options) history.Place {
 	p := history.Place{Module: read.Module, PState: read.Object, Task: read.Task, Keys: slices.Clone(read.Path)}
-	onlyKeys := !slices.ContainsFunc(read.Steps, func(s path.Step) bool {
-		return !strings.HasPrefix(s.Nav, "Key(") && !strings.HasPrefix(s.Nav, "Must(")
-	})
-	if !onlyKeys || len(read.Vals) != 1 {
+	if slices.ContainsFunc(read.Steps, history.LeavesPlace) || len(read.Vals) != 1 {
 		return p
 	}
 	if !value.Equal(read.Vals[0], e.got) {

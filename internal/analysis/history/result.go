@@ -96,12 +96,17 @@ func (c *chain) effect(e *journal.Entry) string {
 	return c.Decision(e)
 }
 
+// LeavesPlace reports whether a step of a path does more than look up keys, so that a Place may not name its result.
+func LeavesPlace(s path.Step) bool {
+	return !strings.HasPrefix(s.Nav, "Key(") && !strings.HasPrefix(s.Nav, "Must(")
+}
+
 // readFrom names the place that a path has read. It mentions a default, which would otherwise look like stored data.
 func readFrom(place string, steps []path.Step) string {
 	for i := 1; i < len(steps); i++ {
 		before := steps[i-1]
-		if !strings.HasPrefix(before.Nav, "Key(") && !strings.HasPrefix(before.Nav, "Must(") {
-			break // the path has left the place
+		if LeavesPlace(before) {
+			break
 		}
 		isNil := before.Visited == 1 && len(before.First) == 1 && before.First[0] == nil
 		if isNil && strings.HasPrefix(steps[i].Nav, "NilToVal(") {
