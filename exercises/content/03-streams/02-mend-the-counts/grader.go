@@ -99,8 +99,8 @@ func concurrently(t *grade.T) {
 
 var items = []Item{{"a", "b"}, {"carol", "dave"}, {"b", "carol"}, {"dave", "dave"}}
 
-// explainCount diagnoses a record that has counted the key on the wrong task, or has not counted it as its k2, and a
-// surplus of writes. The finding names no key, because the same statement counts the keys of the later checks.
+// explainCount diagnoses a count on the wrong task, a k2 that was not counted, or too many writes. The finding names no
+// key, because the same statement counts the keys of the later checks.
 func explainCount(t *grade.T, key any) {
 	if p, w, ok := firstMisplaced(t, "k1", key, tasks); ok {
 		explainPartitioner(t, w)
