@@ -29,7 +29,9 @@ var Echo = Module("Echo", func(setup *Setup, topologies *Topologies) {
 	s := topologies.Stream("core")
 	s.DeclarePState("$$p", MapSchema(String, String))
 	s.Source("*in", "*v", LocalTransform("$$p", Key("*v"), TermVal("*v")))
-	topologies.Stream("refuse").Source("*bad", "*v", Call(func(v string) error { return fmt.Errorf("no %q", v) }, "*v"))
+	refuse := topologies.Stream("refuse")
+	refuse.DeclarePState("$$behind", Long)
+	refuse.Source("*bad", "*v", Call(func(v string) error { return fmt.Errorf("no %q", v) }, "*v"))
 })
 `
 
@@ -65,11 +67,23 @@ func TestBrowserShowsText(t *testing.T) {
 		b.evalNumber(fmt.Sprintf(`{ const f = document.querySelector("[name=key]"); f.value = %s; f.form.submit() }; 0`, typed))
 		b.awaitText("All entries / " + q)
 	}
+	// A refresh must leave the focus on its key when the rows shift.
+	links := map[string]string{"/pstates/$$p": "tbody tr:last-child a", "/depots/*in": ".values li:first-child a"}
+	for page, link := range links {
+		shows(page, `"`)
+		b.evalNumber(fmt.Sprintf(`document.querySelector(%q).focus(); window.focused = document.activeElement.href; 0`, link))
+		key := strconv.Quote(" first in " + page)
+		l.expect("stored and processed", "append", "Echo", "*in", key)
+		b.awaitText(key)
+		if b.evalNumber(`+(document.activeElement.href === window.focused)`) != 1 {
+			t.Errorf("%s: the focus has moved", page)
+		}
+	}
 	shows("", `"a  b "`)
 	const spaced = `"  no  <b>  key "`
 	shows("/pstates/$$p?key=++no++<b>++key+", "not found on any task: "+spaced)
 	l.expect("!the record is being retried", "append", "Echo", "*bad", spaced)
-	for _, page := range []string{"", "/topologies/refuse", "/workers/0"} {
+	for _, page := range []string{"", "/topologies/refuse", "/workers/0", "/pstates/$$behind"} {
 		shows(page, spaced)
 	}
 }

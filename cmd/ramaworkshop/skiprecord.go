@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -20,6 +21,11 @@ type skipResult struct {
 	Source    string `json:"source,omitempty"`
 	Partition int    `json:"partition"`
 	Offset    int64  `json:"offset"`
+}
+
+func isMicrobatch(ctx context.Context, c *client.Opened, module, topology string) bool {
+	p, err := c.ProgramContext(ctx, module)
+	return err == nil && slices.ContainsFunc(p.Microbatches, func(t task.Microbatch) bool { return t.Name == topology })
 }
 
 func newSkipRecord() *cobra.Command {
@@ -44,6 +50,8 @@ func newSkipRecord() *cobra.Command {
 		err = c.Skip(ctx, s.Module, s.Topology, s.Depot, s.Source, s.Partition, s.Offset)
 		if errors.Is(err, task.ErrNotFailing) {
 			err = fmt.Errorf(`%w; run "ramaworkshop status %s" to list the failing records`, err, s.Module)
+		} else if err != nil && isMicrobatch(ctx, c, s.Module, s.Topology) {
+			err = fmt.Errorf("%w\n%s is a microbatch topology, which cannot skip a record. %s", err, s.Topology, unblockAdvice)
 		}
 		return s, err
 	}, func(cmd *cobra.Command, s skipResult) error {

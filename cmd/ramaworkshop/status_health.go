@@ -15,6 +15,9 @@ import (
 // maxShownRecords is the maximum number of failing records to print. A few suffice, because they often share a cause.
 const maxShownRecords = 5
 
+const unblockAdvice = "To unblock the topology, change its code to handle the failing record or to drop the record " +
+	"with Filter. Then run: ramaworkshop deploy --action update --source ..."
+
 func printHealth(w io.Writer, h *status.Health, module string) {
 	if h.Silent != "" {
 		fmt.Fprintf(w, "\nThe state of the topologies is unknown: %s\n", hangingIndent(h.Silent))
@@ -51,8 +54,7 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 			fmt.Fprintf(w, "\n%s is blocked after %s:\n  %s\n", value.Escape(b.Topology),
 				plural.Count(b.Failed, "failed attempt"), hangingIndent(b.Why))
 			if b.Blame == status.BlameRecord && !stopped {
-				fmt.Fprintln(w, "To unblock the topology, change its code to handle the failing record or to drop the record "+
-					"with Filter. Then run: ramaworkshop deploy --action update --source ...")
+				fmt.Fprintln(w, unblockAdvice)
 			}
 		}
 	}

@@ -24,9 +24,26 @@ function become(now, next) {
 	if (now.matches("pre") && !getSelection().isCollapsed && getSelection().containsNode(now, true)) return
 	for (const a of [...now.attributes]) if (!next.hasAttribute(a.name)) now.removeAttribute(a.name)
 	for (const a of next.attributes) if (now.getAttribute(a.name) !== a.value) now.setAttribute(a.name, a.value)
+	if (now.matches("[data-keyed]")) return becomeRows(now, next)
 	const old = [...now.childNodes], fresh = [...next.childNodes]
 	fresh.forEach((f, i) => i < old.length ? become(old[i], f) : now.append(f))
 	old.slice(fresh.length).forEach(o => o.remove())
+}
+
+// A row is identified by its ID, or by the link or the text in its first cell.
+const keyOf = row => row.id || row.firstElementChild?.querySelector("a")?.getAttribute("href") ||
+	row.firstElementChild?.textContent
+
+// becomeRows matches sorted rows by their keys. It moves none, so the focus and the selection stay with their key.
+function becomeRows(now, next) {
+	const fresh = [...next.children], keys = new Set(fresh.map(keyOf))
+	for (const row of [...now.children]) if (!keys.has(keyOf(row))) row.remove()
+	fresh.forEach((row, i) => {
+		const old = now.children[i]
+		if (old && keyOf(old) === keyOf(row)) become(old, row)
+		else now.insertBefore(row, old ?? null)
+	})
+	while (now.children.length > fresh.length) now.lastElementChild.remove()
 }
 
 // follow calls change and keeps the log scrolled to its end, unless the user has scrolled up.
