@@ -91,7 +91,10 @@ func (d *appDock) watchCluster(w *clusterWatch, previous *app.Snapshot) {
 	defer c.Close()
 	for w.ctx.Err() == nil {
 		s := app.Read(w.ctx, c, previous)
-		w.send(func() { d.view.Update(s, live.State{Names: d.bench.conn.data.Travel.Keys.Names()}) })
+		w.send(func() {
+			s.NameIDs(d.bench.conn.data.Names)
+			d.view.Update(s, live.State{Names: d.bench.conn.data.Names})
+		})
 		previous = s
 		select {
 		case <-w.ctx.Done():
@@ -112,7 +115,7 @@ func (d *appDock) send(r *prompt.Request) tea.Cmd {
 	b := d.bench
 	p := b.prompt.live.pane
 	if b.conn.connected {
-		p.AcceptNames(b.conn.data.Travel.Keys.Names().Clone())
+		p.AcceptNames(b.conn.data.Names.Clone())
 		if b.conn.commands.Module() != app.Module {
 			r.Text = "use " + app.Module + "\n" + r.Text
 		}

@@ -31,6 +31,8 @@ type fakeCluster struct {
 	watches  int // the number of active watches of the nodes
 	// visits is the count of the word "hello" in the samples.
 	visits int64
+	lanes  clusterview.Lanes
+	health status.Health
 }
 
 func newFakeCluster() *fakeCluster {
@@ -67,7 +69,9 @@ func (f *fakeCluster) Watch(ctx context.Context, report func(clusterview.Snapsho
 	}
 }
 
-func (f *fakeCluster) WatchModule(ctx context.Context, module string, report func(clusterview.Sample)) {
+func (f *fakeCluster) WatchModule(
+	ctx context.Context, module string, resized <-chan clusterview.Lanes, report func(clusterview.Sample),
+) {
 	for ctx.Err() == nil {
 		f.mu.Lock()
 		s, changed := f.sample(cmp.Or(module, "Words")), f.changed
@@ -75,6 +79,10 @@ func (f *fakeCluster) WatchModule(ctx context.Context, module string, report fun
 		report(s)
 		select {
 		case <-time.After(time.Second): // as on a real cluster; after a slow read, the inspector skips samples
+		case lanes := <-resized:
+			f.mu.Lock()
+			f.lanes = lanes
+			f.mu.Unlock()
 		case <-changed:
 		case <-ctx.Done():
 		}
@@ -89,8 +97,10 @@ func (f *fakeCluster) sample(module string) clusterview.Sample {
 	instance.Tasks, instance.Threads = 4, 2
 	s := clusterview.Sample{
 		At: f.snapshot.At, Module: module, Modules: []string{"Other", "Words"}, Instance: &instance,
+		Health: f.health,
 		Program: &task.Program{
 			Name: module, Tasks: 4, Depots: []task.Depot{{Definition: &depot.Definition{Name: "*words"}}},
+			Microbatches: []task.Microbatch{{Topology: task.Topology{Name: "count"}, Sources: []task.Source{{}}}},
 			PStates: []task.PState{
 				{Definition: &pstate.Definition{Name: "$$counts"}},
 				{Definition: &pstate.Definition{Name: "$$secret", Private: true}},
@@ -102,22 +112,23 @@ func (f *fakeCluster) sample(module string) clusterview.Sample {
 	}
 	if instance.Workers[1].State != meta.Serving {
 		s.Tasks[1].Silent = 12 * time.Second
-		s.Tasks[2].Failing = []task.FailingRecord{{
-			Depot: "*words", Partition: 2, Offset: 6, Attempts: 3, Why: &task.Failure{At: "words.go:7:3", Text: "no number"},
+		s.Health.Failing = []status.Failing{{
+			Depot: "*words", Partition: 2, Offset: 6, Attempts: 3, Why: "words.go:7:3: no number",
 		}}
 	}
 	// The sample stands in for all the data.
 	data := clusterview.NewData()
 	data.Update(s)
 	s.Reader = browse.OfJournal(data.Travel.Module(""))
+	s.Reader.Sources = browse.SourcesOf(s.Program)
 	s.Reader.Objects[2].Private = true
 	return s
 }
 
 func wordSample(word string, count int64, more bool) clusterview.TaskSample {
 	return clusterview.TaskSample{Partitions: map[string]clusterview.Partition{
-		"*words":   {Records: []depot.Record{{Offset: count - 1, Value: word}}, Older: count - 1},
-		"$$counts": {Entries: []pstate.Entry{{Path: []any{word}, Value: count}}, More: more},
+		"*words":   {Page: browse.Page{Elements: []browse.Element{{Key: count - 1, Value: word}}, Size: int(count)}},
+		"$$counts": {Page: browse.Page{Elements: []browse.Element{{Key: word, Value: count}}, MoreAfter: more}},
 	}}
 }
 
@@ -263,6 +274,33 @@ func TestClusterData(t *testing.T) {
 	d.press("o").sees("is private: only its module")
 	d.press("m").sees("Other · sampled")
 	d.press("5").misses("sampled at")
+}
+
+func TestFromAKeyToItsRecords(t *testing.T) {
+	t.Parallel()
+	d, f := withCluster(t, 80, 24)
+	readsLanes := func(want bool) {
+		t.Helper()
+		if !d.poll(func() bool {
+			f.mu.Lock()
+			defer f.mu.Unlock()
+			return (f.lanes.Height > 0) == want
+		}) {
+			t.Fatalf("the lanes are read: %v", !want)
+		}
+	}
+	d.press("7").sees("worker 1").press("o").sees("task 0 · node1").press("v").sees("Select a key in the PStates")
+	readsLanes(true)
+	d.press("4", "/", "$$nope", "enter").sees("it has *words, $$counts, $$secret")
+	readsLanes(false)
+	d.press("/", "$$secret", "enter").sees("is private").press("/", "$$counts many", "enter").sees(`▸  "many"`)
+	d.press("v").sees(`Records that contain "many"`, "1 found · done").golden("cluster-records")
+	d.press("enter").sees("*words · 1 record").press("esc").sees("1 found").press("esc").sees("task 2 · node1 · live")
+	for state, b := range map[string]status.Microbatch{"paused": {Paused: true}, "blocked": {Failed: 2, Why: "by zero"}} {
+		b.Topology = "count"
+		f.set(5, func(*clusterview.Snapshot, *meta.Module) { f.health.Microbatches = []status.Microbatch{b} })
+		d.press("4").sees("node1 · topology "+state).misses("· live").press("3").sees("✗ count is "+state, b.Why)
+	}
 }
 
 // TestNodeMenu checks that the menu only fills the prompt.

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"context"
+	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -26,6 +27,22 @@ type clusterWatch struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	updates chan func()
+	// lanes is the last size that was sent on resized.
+	lanes   clusterview.Lanes
+	resized chan clusterview.Lanes
+}
+
+// resize replaces the size that the watch has not received yet, if any.
+func (w *clusterWatch) resize(lanes clusterview.Lanes) {
+	if w == nil || w.lanes == lanes {
+		return
+	}
+	select {
+	case <-w.resized:
+	default:
+	}
+	w.lanes = lanes
+	w.resized <- lanes
 }
 
 func (w *clusterWatch) send(update func()) {
@@ -53,8 +70,8 @@ func (c *connection) findLocal(then applyMsg) tea.Cmd {
 	})
 }
 
-// follow starts and stops the watches. The nodes are watched while their pane is visible. The data is also sampled
-// while the prompt is connected, so that changes are marked and names can be completed.
+// follow starts and stops the watches. The nodes are watched while their pane is visible. The module is also
+// watched while the prompt is connected, so that names can be completed.
 func (c *connection) follow() tea.Cmd {
 	if c.commands == nil {
 		return nil
@@ -75,17 +92,38 @@ func (c *connection) follow() tea.Cmd {
 	if watchNodes != nil {
 		c.view.Reset()
 	}
-	return tea.Batch(watchNodes, c.replaceWatch(&c.dataWatch, data, func(w *clusterWatch) {
-		cluster.WatchModule(w.ctx, data.module, func(s clusterview.Sample) { w.send(func() { c.sampled(w, s) }) })
-	}))
+	watchData := c.replaceWatch(&c.dataWatch, data, func(w *clusterWatch) {
+		cluster.WatchModule(w.ctx, data.module, w.resized, func(s clusterview.Sample) { w.send(func() { c.sampled(w, s) }) })
+	})
+	c.dataWatch.resize(c.visibleLanes())
+	return tea.Batch(watchNodes, watchData)
+}
+
+// visibleLanes returns the lanes to read. A focused prompt reads hidden lanes once, because they appear after an
+// append, and need an earlier state to mark its effects.
+func (c *connection) visibleLanes() clusterview.Lanes {
+	b := c.bench
+	if b.Kind != runview.Cluster || b.Records.IsOpen() || b.ui.tooSmall() {
+		return clusterview.Lanes{}
+	}
+	for _, p := range b.layout().panes {
+		if p.id == pane.Partitions {
+			return clusterview.Lanes{Width: p.inner().w, Height: p.inner().h, OnlyDepots: b.Partitions.Table}
+		}
+	}
+	isRead := func(t clusterview.TaskSample) bool { return t.Partitions != nil }
+	if b.prompt.isFocused() && !slices.ContainsFunc(c.data.Sample.Tasks, isRead) {
+		return clusterview.Lanes{Width: b.focused().w, Height: b.focused().h}
+	}
+	return clusterview.Lanes{}
 }
 
 // sampled shows a sample. If no module is selected yet, the commands adopt the one that is shown.
 func (c *connection) sampled(w *clusterWatch, s clusterview.Sample) {
 	if c.commands.Replace(w.module, s.Module) {
 		w.module = s.Module
-		c.commands.SetCatalog(s.Catalog())
 		c.data.Update(s)
+		c.commands.SetCatalog(c.data.Catalog())
 	}
 }
 
@@ -101,7 +139,7 @@ func (c *connection) replaceWatch(current **clusterWatch, key watchKey, watch fu
 	if !key.active {
 		return nil
 	}
-	w, u := &clusterWatch{watchKey: key, updates: make(chan func())}, c.bench.ui
+	w, u := &clusterWatch{watchKey: key, updates: make(chan func()), resized: make(chan clusterview.Lanes, 1)}, c.bench.ui
 	w.ctx, w.cancel = context.WithCancel(c.bench.ctx)
 	*current = w
 	return tea.Batch(u.background(func(context.Context) applyMsg {

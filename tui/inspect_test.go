@@ -41,6 +41,9 @@ func TestInspectorOnASimulation(t *testing.T) {
 	d.press("8", `append M{"user": "u77", "list": "l77", "name": "new"}`, "enter").sees(`"new"  (was "old")`)
 	d.save(countsID, strings.Replace(misplacedList, "// fix", `HashPartition("*list"),`, 1)).sees(`+ "l77"`)
 	d.misses("but clients ask task")
+	d.press("browse $$users u15, l15", "enter").sees(`$$users["u15"]`, `▸  "l15"`, "/ find")
+	d.press("8", "browse $$lists l9:", "enter").sees("Not found on any task: l9:")
+	d.press("8", "browse *in 0, 3", "enter").sees("▸3 Partitions", "▸  #3")
 }
 
 func TestPlainBrowse(t *testing.T) {

@@ -3,7 +3,9 @@ package tui
 import (
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
@@ -14,18 +16,30 @@ func (b *workbench) historyAction() *action {
 	return &action{
 		id: "history", keys: []string{"v"}, in: scope.Stepper, short: "history", rank: 10,
 		why: func() string {
-			if b.paneHistory() != "" {
+			switch {
+			case b.paneHistory() != "", b.searchesDepots():
 				return ""
+			case b.Kind == runview.Cluster:
+				return "Select a key in the PStates pane to list the records that contain it."
 			}
 			return b.noJournal()
 		},
-		long: "list the records behind the selected value, read, ack or query result",
+		long: "list the records behind the selection; on a cluster, those with its key",
 		do: func() tea.Cmd {
 			b.Playing = 0
-			b.showHistory()
+			if b.searchesDepots() {
+				b.Entries.Do(browse.FindRecords)
+			} else {
+				b.showHistory()
+			}
 			return nil
 		},
 	}
+}
+
+// searchesDepots reports whether the selection is in a PState of a cluster, which has no journal to explain it.
+func (b *workbench) searchesDepots() bool {
+	return b.Kind == runview.Cluster && b.focus == pane.PStates && b.inspectors.shown(b.focus) != nil
 }
 
 // paneHistory returns the history that the focused pane supplies, or "".

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"cmp"
+	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -34,7 +35,7 @@ func (in inspectors) keys() []*action {
 	return []*action{
 		find(pane.PStates, "find key: ", "There is no PState to search.", action{
 			id: "find.key", in: scope.PStates, short: "find", rank: 3,
-			long: "in the PStates pane: go to a key, a string's prefix or an ID's name",
+			long: "in the PStates pane: go to a key or its prefix, or to $$PSTATE KEY",
 		}),
 		find(pane.Partitions, "go to offset: ", "There is no depot to search.", action{
 			id: "find.offset", in: scope.Partitions, short: "offset", rank: 11,
@@ -50,9 +51,31 @@ func (in inspectors) find(id pane.ID, text string) {
 	in.finishPlayback()
 	wasOpen := in.of(id).IsOpen()
 	v := in.open(id)
-	v.Do(browse.Find(browse.Query{Text: text, Names: in.bench.Travel.Keys.Names().Clone()}))
+	if names := in.bench.Travel.Keys.Names().Clone(); id == pane.PStates {
+		v.Do(inspector.Find(text, names))
+	} else {
+		v.Do(browse.Find(browse.Query{Text: text, Names: names}))
+	}
 	if !wasOpen {
 		v.Do(inspector.Detach)
+	}
+}
+
+// browse leaves the prompt for the inspector, and goes to an address unless that is "".
+func (in inspectors) browse(address string) {
+	b, id := in.bench, pane.PStates
+	if strings.HasPrefix(address, "*") {
+		id = pane.Partitions
+	}
+	if in.object(id) == "" {
+		b.ui.notice = cmp.Or(b.nothingRecorded(), "There is nothing to browse.")
+		return
+	}
+	in.finishPlayback()
+	b.prompt.close()
+	b.turnTo(id)
+	if v := in.open(id); address != "" {
+		v.Do(inspector.GoTo(address, b.Travel.Keys.Names().Clone()))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/inspector"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -98,7 +99,7 @@ func (l *liveRun) await(u *window) tea.Cmd {
 				if changed && b.Run == l.run {
 					cmd = tea.Batch(cmd, b.prompt.showInput(old, oldPane))
 				}
-				b.prompt.obey(news.Word)
+				b.prompt.obey(news.Word, news.Address)
 			}
 			return cmd
 		}
@@ -243,13 +244,22 @@ func (d *promptDock) showInput(old live.State, oldPane pane.ID) tea.Cmd {
 }
 
 // obey does what a word of the front end asks for, unless the user has left the prompt.
-func (d *promptDock) obey(word string) {
+func (d *promptDock) obey(word, address string) {
 	switch {
 	case !d.isFocused():
 	case word == live.Step:
 		d.stepInput()
 	case word == live.Exit:
 		d.close()
+	case word == live.Browse:
+		d.bench.inspectors.browse(address)
+	case word == live.History:
+		d.bench.inspectors.browse(address)
+		if d.bench.searchesDepots() && address != "" {
+			d.bench.Entries.Do(inspector.FindRecordsAt(address, d.bench.Travel.Keys.Names().Clone()))
+		} else if d.bench.ui.notice == "" {
+			d.bench.ui.notice = "Press v for the history of the selected key."
+		}
 	}
 }
 

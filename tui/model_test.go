@@ -58,9 +58,10 @@ func newHarness(t *testing.T, w, h int) *harness {
 // noCluster is a cluster that does not exist, and whose watches end at once.
 type noCluster struct{ clusterview.Cluster }
 
-func (noCluster) Exists() bool                                                  { return false }
-func (noCluster) Watch(context.Context, func(clusterview.Snapshot))             {}
-func (noCluster) WatchModule(context.Context, string, func(clusterview.Sample)) {}
+func (noCluster) Exists() bool                                      { return false }
+func (noCluster) Watch(context.Context, func(clusterview.Snapshot)) {}
+func (noCluster) WatchModule(context.Context, string, <-chan clusterview.Lanes, func(clusterview.Sample)) {
+}
 
 // send delivers messages, and after each the events of the gradings that it has started.
 func (h *harness) send(msgs ...tea.Msg) {

@@ -1,13 +1,12 @@
 package browse
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
@@ -27,53 +26,68 @@ type Browser struct {
 	// Unasked has the tasks that could not be searched for links.
 	Unasked Missing
 	ReadAt  time.Time
-	// Err is the reason why the place cannot be read, and Note the outcome of a search, or "".
+	// Err is the reason why the place cannot be read, and Note the outcome of a lookup, or "".
 	Err  error
 	Note string
 	// Parent is what Back returns to, or nil.
 	Parent *Browser
+	// Scan is set if the rows are the depot records that contain a key of the Parent. Page is then empty.
+	Scan *Scan
 
-	at     Position // of the selected element
-	found  Position // of the expanded element, if its Edge is AtKey
-	isRead bool
-	before Page // the page before the latest change
-	// retry repeats the search that has failed, or is nil.
+	selection selection
+	lookup    lookup
+	// expanded is the position of the element that was looked up, if its Edge is AtKey.
+	expanded Position
+	// before is the page before the latest change. If it is nil, the next read marks no changes.
+	before *Page
+	// isResult is set if Find has opened the place, and isStopped if Back has stopped the scan.
+	isResult, isStopped bool
+}
+
+// A lookup is a key that the user has asked for, but that is not selected.
+type lookup struct {
+	state lookupState
+	// in, query and retry are set in the states absent and unsure, and key in the state carried.
+	in    Place
+	query Query
 	retry Action
-	// wasAbsent is set if every task has answered that search. isResult is set if a search has opened the place.
-	wasAbsent, isResult bool
+	key   any
 }
 
-// An Action changes a Browser.
-type Action func(ctx context.Context, r *Reader, b *Browser)
+type lookupState int
 
-// Selected returns the selected row, if there are any.
-func (b *Browser) Selected() (Row, bool) {
-	if b.Cursor < len(b.Rows) {
-		return b.Rows[b.Cursor], true
+const (
+	noLookup lookupState = iota
+	absent               // every task has answered without the key
+	unsure               // a task that may have the key has not answered
+	carried              // the open PState cannot have the key, but Next takes it to the following one
+)
+
+func (l lookup) hasFailed() bool { return l.state == absent || l.state == unsure }
+
+// fail records that a lookup has failed.
+func (b *Browser) fail(err error, in Place, q Query, retry Action) {
+	b.Note, b.lookup = err.Error(), lookup{state: absent, in: in, query: q, retry: retry}
+	if errors.Is(err, errUnsure) {
+		b.lookup.state = unsure
 	}
-	return Row{}, false
 }
 
-// Refresh reads the open place again, and repeats a search that has failed.
-func Refresh(ctx context.Context, r *Reader, b *Browser) {
-	if b.retry != nil {
-		next := *b
-		b.retry(ctx, r, &next)
-		if i, found := next.Page.search(next.at); next.retry == nil && found && b.wasAbsent {
-			next.before.Elements = slices.Delete(slices.Clone(next.Page.Elements), i, i+1)
-		}
-		b.Note, b.wasAbsent = next.Note, next.wasAbsent
-		if next.retry == nil {
-			*b = next
-		}
+func (b *Browser) clearLookup() { b.Note, b.lookup, b.Links = "", lookup{}, nil }
+
+// retryLookup goes to the key if it can be found now. If it was absent before, it is marked as new.
+func (b *Browser) retryLookup(ctx context.Context, r *Reader) {
+	next := *b
+	b.lookup.retry(ctx, r, &next)
+	if next.lookup.state != noLookup {
+		b.Note, b.lookup = next.Note, next.lookup
+		return
 	}
-	b.read(ctx, r)
-	FindLinks(ctx, r, b)
-}
-
-// fail records that a search has failed.
-func (b *Browser) fail(err error, retry Action) {
-	b.Note, b.retry, b.wasAbsent = err.Error(), retry, !errors.Is(err, errUnsure)
+	if i, found := next.Page.search(next.selection.at); found && b.lookup.state == absent && b.before != nil {
+		next.before = new(next.Page)
+		next.before.Elements = slices.Delete(slices.Clone(next.Page.Elements), i, i+1)
+	}
+	*b = next
 }
 
 // IsStale reports whether a row remains from an earlier read.
@@ -83,50 +97,66 @@ func (b *Browser) IsStale(row Row) bool {
 
 // Unmark makes the next read of each open place mark no changes.
 func (b *Browser) Unmark() {
-	b.isRead, b.wasAbsent = false, false
+	b.before = nil
 	if b.Parent != nil {
 		b.Parent = new(*b.Parent)
 		b.Parent.Unmark()
 	}
 }
 
-func (b *Browser) read(ctx context.Context, r *Reader) {
-	n := b.Height + 1
-	page, err := r.Page(ctx, b.Place, b.at, n, n)
-	if o, _ := r.Object(b.Place.Object); !page.Exists && len(page.Missing) == 0 && o.Keyed && len(b.Place.Keys) > 0 {
+// read reads a screen of elements on each side of the selection.
+func (b *Browser) read(ctx context.Context, r *Reader) { b.readAround(ctx, r, b.Height+1, b.Height+1) }
+
+func (b *Browser) readAround(ctx context.Context, r *Reader, before, after int) {
+	if b.Scan != nil {
+		return
+	}
+	o, _ := r.Object(b.Place.Object)
+	page, err := r.Page(ctx, b.Place, b.selection.at, before, after)
+	if !page.Exists && len(page.Missing) == 0 && o.Keyed && len(b.Place.Keys) > 0 {
 		// A replay or a new launch may have stored the entry on another task.
 		m, lost := r.Find(ctx, Place{Object: o.Name, Task: NoTask}, Exactly(b.Place.Keys[0]))
 		if lost == nil && m.Task != b.Place.Task {
-			b.Place.Task, b.isRead = m.Task, false
-			page, err = r.Page(ctx, b.Place, b.at, n, n)
+			b.Place.Task, b.before = m.Task, nil
+			page, err = r.Page(ctx, b.Place, b.selection.at, before, after)
 		}
 	}
+	r.deepen(ctx, o, b.Place, &page, b.expanded)
 	b.Err, b.Missing, b.ReadAt, b.Page.alone = err, page.Missing, time.Now(), page.alone
-	if !page.Exists && len(page.Missing) > 0 {
-		return
+	if page.Exists || len(page.Missing) == 0 {
+		b.update(page)
 	}
+	b.layOut()
+	followsEnd := o.IsDepot && len(b.Place.Keys) == 0 && b.selection.at.Edge == End
+	if b.selection.state == floating && len(b.Rows) > 0 && page.Exists && !followsEnd {
+		if b.selection.at.Edge == Start {
+			b.Line = b.Height - 1 // keys that appear before the first one must be visible
+		}
+		b.selectRow(b.Cursor, initial)
+	}
+	if err != nil {
+		b.before = nil
+	}
+}
+
+// update replaces the page, but keeps the elements of the tasks that have not answered.
+func (b *Browser) update(page Page) {
 	page.Elements = slices.Concat(page.Elements, lists.Filter(b.Page.Elements, func(e Element) bool {
 		return page.Missing[e.Task] != nil && page.covers(e) && e.Position().Compare(page.alone) != 0
 	}))
 	page.sort()
-	if len(page.Missing) > 0 && b.isRead {
+	if len(page.Missing) > 0 && b.before != nil {
 		page.lastWhole = b.Page.lastWhole
 		if len(b.Page.Missing) == 0 {
 			page.lastWhole = new(b.Page)
 		}
 	}
-	if !b.isRead || err != nil {
-		b.before = page
-	} else if slices.ContainsFunc(compare(b.Page, page), func(r Row) bool { return r.Change != Unchanged }) {
-		b.before = b.Page
-		if i, _ := page.search(Position{Edge: AtKey, Key: b.at.Key}); b.at.Edge == AtKey && i < len(page.Elements) {
-			if _, stays := page.search(b.at); !stays && value.Equal(page.Elements[i].Key, b.at.Key) {
-				b.at.Task = page.Elements[i].Task // the selected entry has moved
-			}
-		}
+	if b.before == nil || b.Err != nil {
+		b.before = &page
+	} else if Differs(b.Page, page) {
+		b.before = new(b.Page)
 	}
-	b.Page, b.isRead = page, err == nil
-	b.layOut()
+	b.Page = page
 }
 
 // maxFields is the size up to which the collections within an open map are all expanded.
@@ -134,247 +164,19 @@ const maxFields = 8
 
 // layOut derives the rows from the page, and finds the selection among them.
 func (b *Browser) layOut() {
-	old, _ := b.Selected()
 	isSmall := len(b.Place.Keys) > 0 && b.Page.Kind != value.KindList && 0 <= b.Page.Size && b.Page.Size <= maxFields
 	b.Rows = nil
-	for _, row := range compare(b.before, b.Page) {
+	for _, row := range Compare(*cmp.Or(b.before, &b.Page), b.Page) {
 		row.Place, row.anchor = b.Place.Of(row.Element), row.Position()
-		isFound := b.found.Edge == AtKey && value.Equal(b.found.Key, row.Key)
+		isFound := b.expanded.Edge == AtKey && value.Equal(b.expanded.Key, row.Key)
 		if isFound || isSmall && value.KindOf(value.Unmarked(row.Value)) != value.KindRecord {
 			b.Rows = expand(b.Rows, row)
 		} else {
 			b.Rows = append(b.Rows, row)
 		}
 	}
-	for _, selects := range []func(Row) bool{
-		func(r Row) bool {
-			return r.anchor.Compare(b.at) == 0 && r.Depth == old.Depth &&
-				slices.EqualFunc(r.Place.Keys, old.Place.Keys, value.Equal)
-		},
-		func(r Row) bool { return r.anchor.Compare(b.at) == 0 },
-		func(r Row) bool { return r.anchor.Compare(Position{Edge: b.at.Edge, Key: b.at.Key}) >= 0 },
-	} {
-		if b.Cursor = slices.IndexFunc(b.Rows, selects); b.Cursor >= 0 {
-			return
-		}
-	}
-	b.Cursor = max(0, len(b.Rows)-1)
-}
-
-// FindLinks sets Links. The element's value is tried before the key of a nested map.
-func FindLinks(ctx context.Context, r *Reader, b *Browser) {
-	b.Links, b.Unasked = nil, nil
-	row, ok := b.Selected()
-	if !ok || row.Omitted != 0 || row.In == value.KindString || row.In == value.KindBytes {
-		return
-	}
-	kind := value.KindOf(row.Value)
-	if row.Value != nil && (!row.Expanded || kind == value.KindList || kind == value.KindRecord) {
-		b.Links, b.Unasked = r.Links(ctx, row.Place, row.Value)
-	}
-	if b.Links == nil && row.In == value.KindMap && !row.CanOpen() && len(row.Place.Keys) > 1 && !r.mayBeField(row.Place) {
-		links, unasked := r.Links(ctx, row.Place, row.Key)
-		maps.Copy(unasked, b.Unasked)
-		b.Links, b.Unasked = links, unasked
-	}
-}
-
-// mayBeField reports whether the last key of a place can be the name of a field, which refers to nothing.
-func (r *Reader) mayBeField(p Place) bool {
-	o, _ := r.Object(p.Object)
-	last := len(p.Keys) - 1
-	if s := o.SchemaAt(p.Keys[:last]); s != nil && s.Kind != pstate.ClassSchema {
-		return s.Kind == pstate.FixedSchema
-	}
-	return value.KindOf(p.Keys[last]) == value.KindString
+	b.findSelection()
 }
 
 // Top returns the index of the first of h visible rows.
 func (b *Browser) Top(h int) int { return max(0, min(b.Cursor-min(b.Line, h-1), len(b.Rows)-h)) }
-
-// Move moves the selection by d rows, but by at most one screen. It reads only when it runs out of rows.
-func Move(d int) Action {
-	return func(ctx context.Context, r *Reader, b *Browser) {
-		b.Note, b.retry, b.Links = "", nil, nil
-		lacks := func(from, to int) bool { return from < 0 && b.Page.MoreBefore || to >= len(b.Rows) && b.Page.MoreAfter }
-		d := max(-b.Height, min(d, b.Height))
-		b.Line = b.Cursor - b.Top(b.Height)
-		if d == 1 || d == -1 {
-			b.Line = max(0, min(b.Line+d, b.Height-1))
-		}
-		if lacks(b.Cursor+d, b.Cursor+d) {
-			b.read(ctx, r)
-		}
-		if len(b.Rows) == 0 {
-			return
-		}
-		b.Cursor = max(0, min(b.Cursor+d, len(b.Rows)-1))
-		b.at = b.Rows[b.Cursor].anchor
-		if top := b.Cursor - b.Line; lacks(top, top+b.Height-1) {
-			b.read(ctx, r)
-		}
-	}
-}
-
-// Jump selects the first or the last element. At the end of a depot, the selection follows new records.
-func Jump(to Edge) Action {
-	return func(ctx context.Context, r *Reader, b *Browser) {
-		b.Note, b.retry, b.Links, b.at = "", nil, nil, Position{Edge: to}
-		b.read(ctx, r)
-		if o, _ := r.Object(b.Place.Object); !o.IsDepot && len(b.Rows) > 0 {
-			b.at = b.Rows[b.Cursor].anchor
-		}
-	}
-}
-
-// push opens a place. If at is the position of an element, that is expanded.
-func (b *Browser) push(ctx context.Context, r *Reader, p Place, at Position) {
-	parent := *b
-	parent.Note, parent.retry = "", nil
-	*b = Browser{Place: p, Height: b.Height, Parent: &parent, at: at, found: at}
-	if parent.Place.Object == "" {
-		b.Parent = nil
-	}
-	b.read(ctx, r)
-}
-
-// CanOpen reports whether the selected row can be opened as a place.
-func (b *Browser) CanOpen() bool {
-	row, ok := b.Selected()
-	return ok && row.CanOpen() && row.In != value.KindString && row.In != value.KindBytes
-}
-
-// Enter follows the first link of the selected row, or else opens its value.
-func Enter(ctx context.Context, r *Reader, b *Browser) {
-	if b.Links == nil {
-		FindLinks(ctx, r, b)
-	}
-	if len(b.Links) > 0 {
-		to := b.Links[0]
-		b.push(ctx, r, Place{Object: to.Object, Task: NoTask}, Position{AtKey, to.Keys[0], to.Task})
-	} else if b.CanOpen() {
-		row, at := b.Rows[b.Cursor], Position{}
-		if shown, _ := pageOf(row.Value, row.Element); row.Omitted != 0 {
-			at = shown.Elements[len(shown.Elements)-1].Position()
-		}
-		b.push(ctx, r, row.Place, at)
-	} else if len(b.Unasked) > 0 {
-		b.Note = "cannot tell whether this value is a key of a PState (" + b.Unasked.String() + ")"
-	}
-}
-
-// Back returns to the parent. Without one, it closes the place.
-func Back(ctx context.Context, r *Reader, b *Browser) {
-	height := b.Height
-	if b.Parent == nil {
-		*b = Browser{Height: height}
-		return
-	}
-	*b = *b.Parent
-	b.Height = height
-	b.read(ctx, r)
-}
-
-// Find goes to a key of the open collection, or else of the PState's top level. An equal key precedes a prefix.
-func Find(q Query) Action {
-	return func(ctx context.Context, r *Reader, b *Browser) {
-		p, note := b.Place, ""
-		m, err := r.Find(ctx, p, q)
-		if o, _ := r.Object(p.Object); (err != nil || m.IsPrefix) && o.Keyed && p.Task != NoTask {
-			top := Place{Object: p.Object, Task: NoTask}
-			if outer, failed := r.Find(ctx, top, q); failed == nil && (err != nil || !outer.IsPrefix) {
-				p, m, err, note = top, outer, nil, "this is a top-level key, outside the value that was open"
-			} else if err != nil && errors.Is(failed, errUnsure) {
-				err = failed
-			}
-		}
-		if m.Edge == AtKey {
-			replaces := b.isResult && p.Task == b.Place.Task
-			b.push(ctx, r, p, m.Position)
-			b.isResult = true
-			if replaces {
-				b.Parent = b.Parent.Parent
-			}
-		}
-		if m.IsPrefix && note == "" {
-			note = "this key only starts with " + q.String()
-		}
-		b.Note = note
-		if err != nil {
-			b.fail(err, Find(q))
-		}
-	}
-}
-
-// Open replaces what is open with a depot partition at its end, or with a PState, and goes to the value under some
-// keys. If task is not NoTask, the first key is looked for there first.
-func Open(object string, task int, keys ...Query) Action {
-	return func(ctx context.Context, r *Reader, b *Browser) {
-		o, _ := r.Object(object)
-		p, at := Place{Object: object, Task: task}, Position{}
-		if o.IsDepot {
-			at.Edge, p.Task = End, min(task, o.Partitions-1)
-		} else if o.Keyed || len(keys) == 0 {
-			p.Task = NoTask
-		} else if o.Partitions == 1 {
-			p.Task = 0
-		}
-		var err error
-		for i, in := 0, p; i < len(keys) && err == nil; i++ {
-			first := in
-			if i == 0 && task != NoTask {
-				first.Task = task
-			}
-			var m Match
-			if m, err = r.Find(ctx, first, keys[i]); err != nil && first.Task != in.Task {
-				m, err = r.Find(ctx, in, keys[i])
-			}
-			if err == nil {
-				p, at, in = in, m.Position, in.Of(Element{Key: m.Key, Task: m.Task})
-			}
-		}
-		*b = Browser{Height: b.Height}
-		b.push(ctx, r, p, at)
-		if err != nil && b.Err == nil {
-			b.fail(err, Open(object, task, keys...))
-		}
-	}
-}
-
-// OpenRouted is Open on the task to which a client sends a partitioning key.
-func OpenRouted(object string, pkey Query, keys ...Query) Action {
-	return func(ctx context.Context, r *Reader, b *Browser) {
-		o, err := r.Object(object)
-		if err != nil {
-			return // the select has reported it
-		}
-		task := NoTask
-		if meanings, _ := pkey.meanings(nil); len(meanings) > 0 {
-			task = r.Home(ctx, o, meanings[0], NoTask)
-		}
-		Open(object, task, keys...)(ctx, r, b)
-	}
-}
-
-// Next opens the next depot on the same task, or the next PState. It goes to the key that is open, if that PState has
-// it too.
-func Next(ctx context.Context, r *Reader, b *Browser) {
-	own, _ := r.Object(b.Place.Object)
-	all := lists.Filter(r.Objects, func(o Object) bool {
-		return o.IsDepot == own.IsDepot && (!o.IsDepot || b.Place.Task < o.Partitions)
-	})
-	if len(all) == 0 {
-		return
-	}
-	next := all[(slices.IndexFunc(all, func(o Object) bool { return o.Name == own.Name })+1)%len(all)]
-	row, _ := b.Selected()
-	if own.Keyed && len(row.Place.Keys) > 0 && (b.Place.Task != NoTask || b.found.Edge == AtKey) {
-		top := Place{Object: next.Name, Task: NoTask}
-		if m, err := r.Find(ctx, top, Exactly(row.Place.Keys[0])); err == nil {
-			*b = Browser{Place: top, Height: b.Height, Parent: b.Parent, at: m.Position, found: m.Position}
-			b.read(ctx, r)
-			return
-		}
-	}
-	Open(next.Name, b.Place.Task)(ctx, r, b)
-}

@@ -100,6 +100,16 @@ func TestScrollingMarksNothing(t *testing.T) {
 	}
 }
 
+func TestNewFirstKeyIsVisible(t *testing.T) {
+	u := newUser(t, 25)
+	u.put("$$p", "a", true)
+	u.put("$$p", "b", true)
+	u.do(Refresh).shows("$$p[u00] +[a] +[b]")
+	if top := u.Top(u.Height); top != 0 {
+		t.Errorf("the first visible row is %d", top)
+	}
+}
+
 func TestFindOpenAndFollow(t *testing.T) {
 	u := newUser(t, 60)
 	u.do(find("u42")).shows("$$p[u42]")
@@ -186,7 +196,7 @@ func TestLinkIntoAnUnavailableTask(t *testing.T) {
 	if u.do(Enter); !strings.Contains(u.Note, "cannot tell") {
 		t.Errorf("got the note %q", u.Note)
 	}
-	Back(t.Context(), Unreachable(OfJournal(u.m).Objects), &u.Browser)
+	Back(t.Context(), OfJournal(u.m).Unreachable(), &u.Browser)
 	if u.shows("$$p[u00]"); !u.IsStale(u.Rows[0]) {
 		t.Error("the rows are not stale")
 	}

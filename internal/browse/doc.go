@@ -4,5 +4,6 @@
 // so it works with the workers of earlier releases, and it runs the same paths on the state of a journal. A value that
 // it has not read whole is marked with value.Shortened.
 //
-// A [Browser] adds what a user has opened and selected, and marks the differences between two reads.
+// A [Browser] adds what a user has opened and selected, and marks the differences between two reads. A [Scan]
+// searches depots for the records that contain a key.
 package browse

@@ -77,6 +77,8 @@ type window struct {
 	only []any
 	// keysOnly omits the values, and uncounted the size.
 	keysOnly, uncounted bool
+	// extraLevels is the number of nested subindexed collections that a summary enters after the first.
+	extraLevels int
 }
 
 // indexes returns the range of a list that the window covers. It is empty for a position that needs the list's size.
@@ -126,7 +128,7 @@ func excerptPath(s *pstate.Schema, w window, widths []int, isSummary bool) navs 
 		if w.keysOnly || len(widths) == 0 {
 			return unread
 		}
-		return summaryPath(s, widths)
+		return summaryPath(s, widths, w.extraLevels)
 	}
 	var cases []navs
 	for _, kind := range []value.Kind{value.KindMap, value.KindSet, value.KindList} {
@@ -166,9 +168,17 @@ func excerptPath(s *pstate.Schema, w window, widths []int, isSummary bool) navs 
 	return navs{nested("CondPath", append(cases, navs{nav("Stay")}, whole)...)}
 }
 
-// summaryPath returns the path that reads the beginning of a value.
-func summaryPath(s *pstate.Schema, widths []int) navs {
-	return excerptPath(s, window{after: widths[0], uncounted: s != nil && s.NoSize}, widths[1:], true)
+// summaryPath returns the path that reads the beginning of a value. Each subindexed collection costs a seek, and a row
+// has no room for those within another one, so it usually only counts them.
+func summaryPath(s *pstate.Schema, widths []int, extraLevels int) navs {
+	if s != nil && s.Subindexed {
+		if extraLevels < 0 {
+			widths = []int{0}
+		}
+		extraLevels--
+	}
+	w := window{after: widths[0], uncounted: s != nil && s.NoSize, extraLevels: extraLevels}
+	return excerptPath(s, w, widths[1:], true)
 }
 
 // An excerpt is the decoded result of an excerptPath.

@@ -1,6 +1,7 @@
 package browse
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -94,22 +95,9 @@ func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 		return Match{}, fmt.Errorf("%s has one value on each task; open a task's value to search it", o.Name)
 	}
 	s := search{Reader: r, o: o, place: p, missing: Missing{}}
-	class := keyClass(o, p)
-	var examples []any
-	if class != nil && class.Record != nil {
-		examples = append(examples, value.NewRecord(class.Record, make([]any, len(class.Record.Fields))...))
-	}
-	if strings.Contains(q.Text, "{") { // the screen shows neither the package nor the fields of a record's type
-		examples = append(examples, s.outermostKeys(ctx, 50)...)
-	}
-	keys, prefix := q.meanings(examples)
-	keys = slices.DeleteFunc(keys, func(k any) bool { return !allows(class, value.KindOf(k)) })
-	if len(keys) == 0 && class != nil {
-		name := class.Class.String()
-		if class.Record != nil {
-			name = class.Record.Short()
-		}
-		return Match{}, wrongType(q, name, s.outermostKeys(ctx, 1))
+	keys, prefix, err := s.parse(ctx, q)
+	if err != nil {
+		return Match{}, err
 	}
 	for _, key := range keys {
 		if at, found := s.exact(ctx, key); found {
@@ -118,7 +106,7 @@ func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 	}
 	// A longer key must not stand in for an equal one whose task is unavailable.
 	homeAnswered := len(s.missing) == 0 || p.Task == NoTask && s.missing[r.Home(ctx, o, prefix, 0)] == nil
-	if prefix != "" && allows(class, value.KindString) {
+	if prefix != "" && allows(keyClass(o, p), value.KindString) {
 		for _, e := range s.keys(ctx, p, window{at: Position{Edge: AtKey, Key: prefix}, after: 1}) {
 			switch key, _ := e.Key.(string); {
 			case !strings.HasPrefix(key, prefix):
@@ -135,6 +123,43 @@ func (r *Reader) Find(ctx context.Context, p Place, q Query) (Match, error) {
 		return Match{Position: Position{Edge: AtKey, Key: keys[0]}}, err
 	}
 	return Match{}, err
+}
+
+// Key returns the key that a query stands for at a place, even if it is not stored. A prefix stands for itself.
+func (r *Reader) Key(ctx context.Context, p Place, q Query) (Element, error) {
+	m, err := r.Find(ctx, p, q)
+	o, unknown := r.Object(p.Object)
+	if err == nil && !m.IsPrefix || unknown != nil || len(q.Text) > maxKeyText {
+		return Element{Key: m.Key, Task: m.Task}, err
+	}
+	s := search{Reader: r, o: o, place: p, missing: Missing{}}
+	keys, _, wrong := s.parse(ctx, q)
+	if len(keys) == 0 {
+		return Element{}, cmp.Or(wrong, err)
+	}
+	return Element{Key: keys[0], Task: max(0, p.Task)}, nil
+}
+
+// parse returns those meanings of a query that the schema allows.
+func (s *search) parse(ctx context.Context, q Query) (keys []any, prefix string, err error) {
+	class := keyClass(s.o, s.place)
+	var examples []any
+	if class != nil && class.Record != nil {
+		examples = append(examples, value.NewRecord(class.Record, make([]any, len(class.Record.Fields))...))
+	}
+	if strings.Contains(q.Text, "{") { // the screen shows neither the package nor the fields of a record's type
+		examples = append(examples, s.outermostKeys(ctx, 50)...)
+	}
+	keys, prefix = q.meanings(examples)
+	keys = slices.DeleteFunc(keys, func(k any) bool { return !allows(class, value.KindOf(k)) })
+	if len(keys) == 0 && class != nil {
+		name := class.Class.String()
+		if class.Record != nil {
+			name = class.Record.Short()
+		}
+		return nil, "", wrongType(q, name, s.outermostKeys(ctx, 1))
+	}
+	return keys, prefix, nil
 }
 
 // keyClass returns the class of the keys at a place, or nil if the schema allows any.

@@ -62,7 +62,7 @@ type Element struct {
 	IsPartition bool
 	// Home is the task that clients ask for the top-level key. It equals Task unless the key is known to be misplaced.
 	Home int
-	// Problem explains why a depot record has no value, or is "".
+	// Problem explains why the element has no value, or is "".
 	Problem string
 
 	// isPreview is set for a large depot record. Even the keys within its Value may be shortened.

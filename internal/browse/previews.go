@@ -57,6 +57,14 @@ func (p *Previews) store(key previewKey, records map[int64]Record) {
 	p.pages[key] = previewPage{records, time.Now()}
 }
 
+// preview shortens a large record.
+func (r Record) preview() Record {
+	if value.Size(r.Value) > maxPreviewBytes {
+		r.Value, r.isShortened = value.Beginning(r.Value, new(maxPreviewBytes)), true
+	}
+	return r
+}
+
 // Preview reads the offsets [from, to) of a depot partition, and shortens the large records. After an error, the next
 // call does not transfer the large records that this one has read.
 func (r *Reader) Preview(ctx context.Context, depot string, task int, from, to int64) (records []Record, err error) {
@@ -83,8 +91,7 @@ func (r *Reader) Preview(ctx context.Context, depot string, task int, from, to i
 		}
 		from, batch = end, minBatch*(end-from)
 		for _, record := range read {
-			if value.Size(record.Value) > maxPreviewBytes {
-				record.Value, record.isShortened = value.Beginning(record.Value, new(maxPreviewBytes)), true
+			if record = record.preview(); record.isShortened {
 				large[record.Offset], batch = record, minBatch
 			}
 			records = append(records, record)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"unicode/utf8"
 
@@ -22,11 +23,15 @@ type Reader struct {
 	// migrate the records.
 	Previews *Previews
 	Version  string
+	// Sources has, for each PState, the depots that its topology reads. Mirrors among them are not in Objects.
+	Sources map[string][]string
 }
 
 // Object returns a depot or PState that clients may read.
 func (r *Reader) Object(name string) (Object, error) {
 	switch i := slices.IndexFunc(r.Objects, func(o Object) bool { return o.Name == name }); {
+	case i < 0 && slices.Contains(slices.Concat(slices.Collect(maps.Values(r.Sources))...), name):
+		return Object{Name: name, IsDepot: true, Partitions: math.MaxInt}, nil // the other module checks the partition
 	case i < 0:
 		return Object{}, fmt.Errorf("the module has no depot or PState %s", name)
 	case r.Objects[i].Private:
@@ -68,6 +73,35 @@ func (r *Reader) Page(ctx context.Context, p Place, at Position, before, after i
 		}
 	}
 	return page, err
+}
+
+// Head reads the first n entries of a PState's partition, or its only value if it is not Keyed. For a depot, it reads
+// the last n records. It waits until the context ends.
+func (r *Reader) Head(ctx context.Context, o Object, task, n int) (Page, error) {
+	switch {
+	case o.IsDepot:
+		page, err := r.readDepot(ctx, o, task, window{at: Position{Edge: End}, before: n})
+		for _, e := range page.Elements {
+			if e.Problem != "" && e.Problem != droppedProblem {
+				err = errors.New(e.Problem)
+			}
+		}
+		return page, err
+	case !o.Keyed:
+		return r.readPartition(ctx, o, task)
+	}
+	page, err := r.readValue(ctx, o, Place{Task: task}, window{after: n + 1})
+	page.trim(window{after: n})
+	return page, err
+}
+
+// readPartition reads the summary of a task's value in a PState that is not Keyed.
+func (r *Reader) readPartition(ctx context.Context, o Object, task int) (Page, error) {
+	e, _, err := r.excerpt(ctx, o, Place{Task: task}, summaryPath(o.Schema, summaryWidths, 0))
+	if err != nil || e.value == nil {
+		return Page{}, err
+	}
+	return Page{Elements: []Element{{Value: e.summary(), Task: task, IsPartition: true}}}, nil
 }
 
 // Home returns the task that clients ask for a key, or otherwise if that is unknown.
@@ -118,11 +152,7 @@ func (r *Reader) merge(ctx context.Context, o Object, p Place, tasks []int, aske
 		case o.IsDepot && len(p.Keys) == 0:
 			return r.readDepot(ctx, o, task, asked)
 		case p.Task == NoTask && !o.Keyed:
-			e, _, err := r.excerpt(ctx, o, Place{Task: task}, summaryPath(o.Schema, summaryWidths))
-			if err != nil || e.value == nil {
-				return Page{}, err
-			}
-			return Page{Elements: []Element{{Value: e.summary(), Task: task, IsPartition: true}}}, nil
+			return r.readPartition(ctx, o, task)
 		}
 		return r.readValue(ctx, o, Place{o.Name, task, p.Keys}, asked)
 	}
@@ -159,6 +189,30 @@ func (r *Reader) addValues(ctx context.Context, o Object, page *Page) {
 		page.Elements = append(page.Elements, a.value.Elements...)
 	}
 	page.sort()
+}
+
+// deepen reads more of the entries of a page that have the key of a position, because their parts get their own rows.
+func (r *Reader) deepen(ctx context.Context, o Object, p Place, page *Page, at Position) {
+	if at.Edge != AtKey || o.Schema == nil || page.Kind != value.KindMap {
+		return
+	}
+	readTask := func(ctx context.Context, task int) (Page, error) {
+		return r.readValue(ctx, o, Place{o.Name, task, p.Keys}, window{only: []any{at.Key}, extraLevels: 1})
+	}
+	for _, e := range slices.Clone(page.Elements) {
+		if !value.Equal(e.Key, at.Key) || e.IsPartition || !e.CanOpen() {
+			continue
+		}
+		a := ask(ctx, r.Timeouts, e.Task, readTask)
+		i, _ := page.search(e.Position())
+		a.value.sort()
+		if j, found := a.value.search(e.Position()); found {
+			page.Elements[i].Value = a.value.Elements[j].Value
+		} else if a.err != nil { // the shallow value would look like a change
+			page.Missing[e.Task], page.alone = a.err, Position{}
+			page.Elements = slices.DeleteFunc(page.Elements, func(other Element) bool { return other.Task == e.Task })
+		}
+	}
 }
 
 // excerpt runs an excerptPath on the value at a place, and reports whether that exists.

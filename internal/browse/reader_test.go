@@ -291,6 +291,20 @@ func TestCostDoesNotGrow(t *testing.T) {
 	}
 }
 
+func TestOnlyAnExpandedEntryIsReadDeeply(t *testing.T) {
+	s, v := class(value.KindLong), any(int64(7))
+	for level := range 3 {
+		s = &pstate.Schema{Kind: pstate.MapSchema, Key: class(value.KindString), Elem: s, Subindexed: level < 2}
+		v = value.MapOf("a", v, "b", v)
+	}
+	b := Browser{Height: 20}
+	Open("$$p", NoTask, Exactly("a"))(t.Context(), stored(t, s, v), &b)
+	expanded, other := value.String(b.Page.Elements[0].Value), value.String(b.Page.Elements[1].Value)
+	if strings.Count(expanded, "7") != 4 || strings.Contains(other, "7") {
+		t.Errorf("got %s and %s", expanded, other)
+	}
+}
+
 func TestFind(t *testing.T) {
 	id, names := uuid.MustParse("01941f29-7c00-7000-8000-000000007115"), idnames.New()
 	names.Add(id)

@@ -22,10 +22,12 @@ type Record struct {
 	isShortened bool // set by Reader.Preview
 }
 
+const droppedProblem = "dropped by a migration"
+
 // Problem explains why the record has no value, or returns "".
 func (r Record) Problem() string {
 	if r.Dropped {
-		return "dropped by a migration"
+		return droppedProblem
 	}
 	return r.Why
 }

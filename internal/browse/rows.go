@@ -33,6 +33,7 @@ type Row struct {
 	Was     any // set if Change is Changed
 
 	anchor Position // of the page's element
+	inner  []any    // the keys from that element to this one
 }
 
 // CanOpen reports whether the value has more to show than its row can.
@@ -67,9 +68,9 @@ func (p Page) lacks(e Element) bool {
 	return p.covers(e)
 }
 
-// compare returns a row for each element of now, and for each one that has been removed since was. An element that only
+// Compare returns a row for each element of now, and for each one that has been removed since was. An element that only
 // one of the pages covers is not marked.
-func compare(was, now Page) (rows []Row) {
+func Compare(was, now Page) (rows []Row) {
 	for _, e := range now.Elements {
 		row := Row{Element: e, In: now.Kind}
 		if i, found := was.search(e.Position()); found && !value.Equal(was.Elements[i].Value, e.Value) {
@@ -86,6 +87,11 @@ func compare(was, now Page) (rows []Row) {
 	}
 	slices.SortFunc(rows, func(a, b Row) int { return a.Position().Compare(b.Position()) })
 	return rows
+}
+
+// Differs reports whether Compare would mark a row.
+func Differs(was, now Page) bool {
+	return slices.ContainsFunc(Compare(was, now), func(r Row) bool { return r.Change != Unchanged })
 }
 
 // pageOf returns the elements that a summary has, and the number of the others.
@@ -119,14 +125,15 @@ func expand(rows []Row, row Row) []Row {
 	if row.Change != Unchanged {
 		was, _ = pageOf(row.Was, row.Element)
 	}
-	elements := compare(was, now)
+	elements := Compare(was, now)
 	if r, ok := row.Value.(*value.Record); ok && now.Kind == value.KindRecord { // in the order in which they are typed
 		index := func(field Row) int { return value.TypeOf(r).Index(value.Text(field.Key)) }
 		slices.SortFunc(elements, func(a, b Row) int { return index(a) - index(b) })
 	}
-	for _, inner := range elements {
-		inner.Place, inner.Depth, inner.anchor = row.Place.Of(inner.Element), row.Depth+1, row.anchor
-		rows = expand(rows, inner)
+	for _, part := range elements {
+		part.Place, part.Depth, part.anchor = row.Place.Of(part.Element), row.Depth+1, row.anchor
+		part.inner = append(slices.Clip(row.inner), part.Key)
+		rows = expand(rows, part)
 	}
 	if omitted != 0 {
 		row.Depth, row.Omitted, row.Change = row.Depth+1, omitted, Unchanged

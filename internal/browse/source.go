@@ -2,6 +2,7 @@ package browse
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -56,6 +57,29 @@ func ObjectsOf(p *task.Program) (all []Object) {
 	return all
 }
 
+// SourcesOf returns the value of Reader.Sources for a module.
+func SourcesOf(p *task.Program) map[string][]string {
+	var topologies [][]task.Source
+	for _, t := range p.Streams {
+		topologies = append(topologies, t.Sources)
+	}
+	for _, t := range p.Microbatches {
+		topologies = append(topologies, t.Sources)
+	}
+	depots := map[string][]string{}
+	for _, s := range p.PStates {
+		if s.Mirror != nil {
+			continue
+		}
+		for _, source := range topologies[s.Owner] {
+			if d := p.Depots[source.Depot]; d.Every == 0 && !slices.Contains(depots[s.Name], d.Name) {
+				depots[s.Name] = append(depots[s.Name], d.Name)
+			}
+		}
+	}
+	return depots
+}
+
 // A Source reads the partitions of one module. Its methods are called concurrently.
 type Source interface {
 	Select(ctx context.Context, pstate string, partition int, p *path.Compiled) ([]any, error)
@@ -63,35 +87,79 @@ type Source interface {
 	Locate(ctx context.Context, pstate string, key any) (int, error)
 	Offsets(ctx context.Context, depot string, partition int) (task.Offsets, error)
 	Records(ctx context.Context, depot string, partition int, from, to int64) ([]Record, error)
+	// RecordPage is like Records, but limited in size. It covers the offsets before next, and may omit dropped records.
+	RecordPage(ctx context.Context, depot string, partition int, from, to int64) (_ []Record, next int64, _ error)
+	Partitions(ctx context.Context, depot string) (int, error)
 }
 
 // OfModule returns a Reader for a running module.
 func OfModule(c *engine.Router, p *task.Program, t *Timeouts) *Reader {
-	return &Reader{Objects: ObjectsOf(p), Source: routerSource{c, p.Name}, Timeouts: t}
+	return &Reader{Objects: ObjectsOf(p), Source: routerSource{c, p}, Timeouts: t}
 }
 
-// Unreachable returns a Reader none of whose tasks answers.
-func Unreachable(objects []Object) *Reader { return &Reader{Objects: objects, Timeouts: &Timeouts{}} }
+// Unreachable returns a Reader for the same objects, none of whose tasks answers.
+func (r *Reader) Unreachable() *Reader {
+	return &Reader{Objects: r.Objects, Sources: r.Sources, Version: r.Version, Timeouts: &Timeouts{}}
+}
 
 type routerSource struct {
-	c      *engine.Router
-	module string
+	c *engine.Router
+	p *task.Program
 }
 
 func (s routerSource) Select(ctx context.Context, name string, n int, p *path.Compiled) ([]any, error) {
-	return s.c.SelectOn(ctx, s.module, name, n, p)
+	return s.c.SelectOn(ctx, s.p.Name, name, n, p)
 }
 
 func (s routerSource) Locate(ctx context.Context, name string, key any) (int, error) {
-	return s.c.TaskOfKey(ctx, s.module, name, key)
+	return s.c.TaskOfKey(ctx, s.p.Name, name, key)
 }
 
 func (s routerSource) Offsets(ctx context.Context, name string, n int) (task.Offsets, error) {
-	return s.c.PartitionInfo(ctx, s.module, name, n)
+	module, name := s.resolve(name)
+	return s.c.PartitionInfo(ctx, module, name, n)
 }
 
 func (s routerSource) Records(ctx context.Context, name string, n int, from, to int64) ([]Record, error) {
-	return Records(ctx, s.c, s.module, name, n, from, to)
+	module, name := s.resolve(name)
+	return Records(ctx, s.c, module, name, n, from, to)
+}
+
+func (s routerSource) RecordPage(ctx context.Context, name string, n int, from, to int64) ([]Record, int64, error) {
+	module, name := s.resolve(name)
+	p, err := s.c.ProgramContext(ctx, module)
+	if err != nil {
+		return nil, 0, err
+	}
+	if p.Exports && from < to {
+		page, err := s.c.DepotPage(ctx, module, name, n, from, to)
+		if !errors.Is(err, task.ErrMigration) {
+			records := make([]Record, len(page.Records))
+			for i, r := range page.Records {
+				records[i] = Record{Offset: r.Offset, Value: r.Value}
+			}
+			return records, page.Next, err
+		}
+	}
+	const maxUnpaged = 50
+	to = min(to, from+maxUnpaged)
+	records, err := Records(ctx, s.c, module, name, n, from, to)
+	return records, to, err
+}
+
+func (s routerSource) Partitions(ctx context.Context, name string) (int, error) {
+	module, name := s.resolve(name)
+	return s.c.DepotInfo(ctx, module, name)
+}
+
+// resolve returns the depot that stores the records of a depot or a mirror.
+func (s routerSource) resolve(name string) (module, depot string) {
+	for _, d := range s.p.Depots {
+		if d.Name == name && d.Mirror != nil {
+			return d.Mirror.Module, d.Mirror.Object
+		}
+	}
+	return s.p.Name, name
 }
 
 // OfJournal returns a Reader for the state of a recorded module, which must not change during a read.
@@ -124,6 +192,13 @@ func selectFrom(root any, p *path.Compiled) (results []any, err error) {
 }
 
 func (journalSource) Locate(context.Context, string, any) (int, error) { return NoTask, nil }
+
+func (s journalSource) Partitions(context.Context, string) (int, error) { return s.Tasks, nil }
+
+func (s journalSource) RecordPage(ctx context.Context, name string, n int, from, to int64) ([]Record, int64, error) {
+	records, err := s.Records(ctx, name, n, from, to)
+	return records, to, err
+}
 
 func (s journalSource) Offsets(_ context.Context, name string, n int) (o task.Offsets, err error) {
 	if all := s.Depots[name].Records[n]; len(all) > 0 {

@@ -17,8 +17,8 @@ import (
 type Outcome struct {
 	// Failed is set if an input has failed.
 	Failed bool
-	// Word is Step or Exit if the front end must do that.
-	Word string
+	// Word is Step, Exit, Browse or History if the front end must do that. Address is the text after the last two.
+	Word, Address string
 }
 
 // paste is text that was entered at once, and how far it has run.
@@ -233,8 +233,7 @@ func (r *Run) route(ctx context.Context, p *paste, text string) (c *clustercmd.C
 	short, _ := syntax.Parse(text)
 	switch kind := r.Scope().Classify(text); {
 	case kind == syntax.Word:
-		r.word(p, text)
-		return nil, true, nil
+		return nil, r.problem(r.word(p, text)), nil
 	case kind == syntax.Line:
 		return r.routeLine(ctx, p, text)
 	case kind == syntax.Go:

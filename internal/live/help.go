@@ -2,6 +2,7 @@ package live
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
@@ -15,28 +16,45 @@ const (
 	Step = "step"
 	// Exit leaves the prompt, as does "quit".
 	Exit = "exit"
+	// Browse shows a place in a depot or PState, and History the records behind a key.
+	Browse, History = "browse", "history"
 )
 
 // word runs help, or passes another word to the front end.
-func (r *Run) word(p *paste, text string) {
+func (r *Run) word(p *paste, text string) error {
 	switch word, topic := syntax.FirstWord(text); word {
 	case "help":
 		r.o.Emit(r.help(topic))
 	case Step:
 		p.Word, p.stopped = Step, "ran"
+	case Browse, History:
+		if r.o.BrowseHint == "" {
+			return fmt.Errorf(`%s works only in the workshop and in "ramaworkshop inspect"; use select here`, word)
+		}
+		p.Word, p.Address, p.stopped = word, strings.TrimSpace(strings.TrimPrefix(text, word)), "ran"
 	default:
 		p.Word, p.stopped = Exit, "ran"
 	}
+	return nil
 }
 
 // help returns the answer to "help" or "help WORD".
 func (r *Run) help(word string) Output {
 	c, isCommand := syntax.Parse(word)
+	browsing := ""
+	if r.o.BrowseHint != "" {
+		browsing = "\nEnter \"browse $$PSTATE KEY\" to inspect a key."
+		if r.Scope().Connected {
+			browsing += "\nEnter \"history $$PSTATE KEY\" for the depot records that contain it."
+		}
+	}
 	switch {
 	case word == "" && r.Scope().Connected:
-		return Output{Kind: Result, Text: clustercmd.Usage()}
+		return Output{Kind: Result, Text: clustercmd.Usage() + browsing}
 	case word == "":
-		return Output{Kind: Result, Text: usage()}
+		return Output{Kind: Result, Text: usage() + browsing}
+	case browsing != "" && (word == Browse || word == History && r.Scope().Connected):
+		return Output{Kind: Result, Text: strings.TrimSpace(browsing)}
 	case isCommand:
 		return Output{Kind: Result, Text: c.Usage()}
 	case r.o.Help != nil && r.o.Help(word) != "":

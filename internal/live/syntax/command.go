@@ -44,7 +44,7 @@ const (
 	Go    Kind = iota
 	Short      // see Parse
 	Line       // see CommandLines
-	Word       // help, step, exit or quit; see FirstWord
+	Word       // help, step, browse, history, exit or quit; see FirstWord
 )
 
 // Scope is what the meaning of an input depends on.
@@ -64,7 +64,7 @@ func (s Scope) Classify(text string) Kind {
 	c, isShort := Parse(text)
 	isLine := isCommandLine(text)
 	switch {
-	case !s.Connected:
+	case !s.Connected, addressed.MatchString(text):
 	case isLine, isShort && c.namesModule(), twoWords.MatchString(text) && !isShort && !token.IsKeyword(word) &&
 		near.Name(word, CLICommands) != "":
 		return Line
@@ -78,16 +78,22 @@ func (s Scope) Classify(text string) Kind {
 		return Line
 	case isShort:
 		return Short
-	case rest == "" && slices.Contains([]string{"exit", "quit", "step"}, word), isHelpForName(text),
+	case rest == "" && slices.Contains([]string{"exit", "quit", "step"}, word), takesLine(text),
 		word == "help" && !strings.ContainsAny(rest, "=(+/;\n"):
 		return Word
 	}
 	return Go
 }
 
-// isHelpForName reports whether an input is help and one word. A name such as local-select>, +compound or = looks like
-// part of a Go expression.
-func isHelpForName(text string) bool {
+// addressed matches the words that are followed by a depot or PState, and by keys.
+var addressed = regexp.MustCompile(`^(browse|history)([ \t]+([\pL$]|\*\S).*)?\s*$`)
+
+// takesLine reports whether the rest of an input's line is text, although it may look like unfinished Go. That is a key
+// such as user: or a/, or the name after help, such as local-select> or +compound.
+func takesLine(text string) bool {
+	if addressed.MatchString(text) {
+		return true
+	}
 	word, name := FirstWord(text)
 	return word == "help" && len(strings.Fields(name)) == 1 && !strings.Contains(name, ":=")
 }

@@ -77,7 +77,7 @@ func (s *Scanner) add(scope Scope, line string) string {
 		s.state, s.example = lineState{shell: isCommandLine(line), short: isShort}, m[1] == ">"
 		if scope.Declares != nil && scope.Classify(line) == Go {
 			s.state = lineState{}
-		} else if isHelpForName(line) {
+		} else if takesLine(line) {
 			return line
 		}
 	} else if s.example && strings.HasPrefix(line+" ", ". ") { // the marker of a continuation line

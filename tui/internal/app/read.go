@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -43,6 +44,13 @@ type Snapshot struct {
 }
 
 func (s *Snapshot) simulated() bool { return s.lastID != uuid.Nil }
+
+// NameIDs adds the IDs that the snapshot has read to a table.
+func (s *Snapshot) NameIDs(names *idnames.Table) {
+	for _, r := range s.reads {
+		names.Add(r.values...)
+	}
+}
 
 // entry identifies a top-level entry of a PState.
 type entry struct {

@@ -24,9 +24,9 @@ type Data struct {
 	*runview.Run
 	Sample  Sample
 	changes map[partitionKey]change
-	// names outlives the samples, so that a name keeps its meaning.
-	names   *idnames.Table
-	objects []browse.Object // as of the last sample that had any
+	// Names outlives the samples, so that a name keeps its meaning.
+	Names  *idnames.Table
+	reader *browse.Reader // of the last sample that had one
 }
 
 type partitionKey struct {
@@ -48,7 +48,9 @@ const markWindow = 5 * sampleInterval / 2
 const maxNames = 20_000
 
 // NewData returns a Data without a sample.
-func NewData() *Data { return &Data{Run: runview.New(runview.Cluster), names: idnames.New()} }
+func NewData() *Data {
+	return &Data{Run: runview.New(runview.Cluster), Names: idnames.New(), reader: &browse.Reader{}}
+}
 
 // Update shows a sample, and marks its differences from the previous one. The marks stay until the next change.
 func (d *Data) Update(s Sample) {
@@ -64,7 +66,7 @@ func (d *Data) Update(s Sample) {
 			if now.Err != nil { // keep the last data, as when a worker dies during a request
 				before.Err = now.Err
 				s.Tasks[n].Partitions[name] = before
-			} else if known && !before.equal(now) {
+			} else if known && browse.Differs(before.Page, now.Page) {
 				d.changes[partitionKey{name, n}], changed = change{before, s.At}, true
 			}
 		}
@@ -79,12 +81,12 @@ func (d *Data) Update(s Sample) {
 	}
 	d.Sample = s
 	if s.Reader != nil {
-		d.objects = s.Reader.Objects
+		d.reader = s.Reader
 	}
 	t := s.travel(d.changes)
-	d.names.Limit(maxNames)
-	d.names.AddEntries(t.All)
-	t.Keys.UseNames(d.names)
+	d.Names.Limit(maxNames)
+	d.Names.AddEntries(t.All)
+	t.Keys.UseNames(d.Names)
 	d.Load(t, nil, "")
 }
 
@@ -106,7 +108,7 @@ func (d *Data) Status() string {
 		return ""
 	}
 	for n, t := range s.Tasks {
-		if err := t.Err(); err != nil {
+		if err := t.Err(); err != nil && !t.IsOld {
 			return draw.Failure.Render(value.Escape(fmt.Sprintf("✗ task %d: %v", n, err)))
 		}
 	}
@@ -119,22 +121,30 @@ func (s Sample) NextModule() string {
 	return s.Modules[(slices.Index(s.Modules, s.Module)+1)%len(s.Modules)]
 }
 
-// Catalog returns the names and keys in the sample, for completion.
-func (s Sample) Catalog() clustercmd.Catalog {
+// Catalog returns the names in the sample and the top-level keys that the panes have read, for completion.
+func (d *Data) Catalog() clustercmd.Catalog {
+	s := d.Sample
 	c := clustercmd.Catalog{Modules: s.Modules, Nodes: s.LocalNodes, Program: s.Program, Paths: map[string][]string{}}
+	add := func(name string, p browse.Page) {
+		for _, e := range p.Elements {
+			path := ""
+			switch key := e.Key.(type) {
+			case string:
+				path = fmt.Sprintf("Key(%q)", key)
+			case int64, uuid.UUID:
+				path = fmt.Sprintf("Key(%v)", key)
+			}
+			if path != "" && p.Kind == value.KindMap && !slices.Contains(c.Paths[name], path) {
+				c.Paths[name] = append(c.Paths[name], path)
+			}
+		}
+	}
+	if open := d.Entries.Place; len(open.Keys) == 0 {
+		add(open.Object, d.Entries.Page)
+	}
 	for _, t := range s.Tasks {
 		for name, p := range t.Partitions {
-			for _, e := range p.Entries {
-				if len(e.Path) == 0 {
-					continue
-				}
-				switch key := e.Path[0].(type) {
-				case string:
-					c.Paths[name] = append(c.Paths[name], fmt.Sprintf("Key(%q)", key))
-				case int64, uuid.UUID:
-					c.Paths[name] = append(c.Paths[name], fmt.Sprintf("Key(%v)", key))
-				}
-			}
+			add(name, p.Page)
 		}
 	}
 	return c
@@ -152,12 +162,22 @@ func (s Sample) Nodes() (nodes []string) {
 	return nodes
 }
 
+// Setting returns what a sample knows about the module's tasks and topologies.
+func (s Sample) Setting() inspector.Setting {
+	setting := inspector.Setting{Nodes: s.Nodes(), Unreachable: s.Reader == nil}
+	if s.Program != nil {
+		setting.Holdups = s.Health.Holdups(s.Program)
+	}
+	return setting
+}
+
 // Reader returns the reader of the inspectors. They can move and return even if the module is unreachable.
-func (d *Data) Reader() *browse.Reader { return cmp.Or(d.Sample.Reader, browse.Unreachable(d.objects)) }
+func (d *Data) Reader() *browse.Reader { return cmp.Or(d.Sample.Reader, d.reader.Unreachable()) }
 
 // Setting returns what the inspectors need to draw the data. It names each ID when that is first drawn.
 func (d *Data) Setting() inspector.Setting {
-	s := inspector.Setting{Objects: d.objects, Nodes: d.Sample.Nodes(), Unreachable: d.Sample.Reader == nil}
-	s.Printer.Names, s.Warning = d.names.Show, d.Placeholder()
+	s := d.Sample.Setting()
+	s.Objects = d.reader.Objects
+	s.Printer.Names, s.Warning = d.Names.Show, d.Placeholder()
 	return s
 }

@@ -12,6 +12,6 @@
 // restarts and elections, are found by comparing consecutive snapshots. Throughput is also computed from consecutive
 // snapshots.
 //
-// Watching must not burden or modify the cluster: it only reads, samples have a fixed maximum size, and polling slows
-// down when responses are slow. Text from the cluster is escaped before it is drawn.
+// Watching must not burden or modify the cluster: it only reads, a sample has only what the lanes can show, and
+// polling slows down when responses are slow. Text from the cluster is escaped before it is drawn.
 package clusterview

@@ -5,11 +5,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -38,14 +38,14 @@ func (s Sample) travel(changes map[partitionKey]change) *stepper.Travel {
 				j.addRecords(e, before, now)
 				continue
 			}
-			j.addEntries(e, o.Schema, before, now)
+			j.addEntries(e, before, now)
 		}
 	}
 	for n, t := range s.Tasks {
 		last = append(last, journal.Entry{Kind: journal.Commit, Task: n, Names: slices.Collect(maps.Keys(t.Partitions))})
-		for _, r := range t.Failing {
-			last = append(last, failEntry(n, r))
-		}
+	}
+	for _, r := range s.Health.Failing {
+		last = append(last, failEntry(r, s.Instance.Tasks))
 	}
 	// The panes prefer the last entries, so those are the records that were seen most recently.
 	rank := map[journal.Kind]int{journal.Append: 1}
@@ -62,10 +62,13 @@ func (s Sample) travel(changes map[partitionKey]change) *stepper.Travel {
 
 // addRecords adds an append for each record. e identifies the partition.
 func (j *sampleJournal) addRecords(e journal.Entry, before, now Partition) {
-	e.Kind, e.To, e.Vals = journal.Append, e.Task, []any{now.Older}
-	for _, r := range now.Records {
-		e.Offset, e.New = r.Offset, r.Value
-		if r.Offset > before.newestOffset() {
+	records := lists.Filter(browse.Compare(before.Page, now.Page), func(r browse.Row) bool {
+		return r.Change != browse.Removed && r.Problem == ""
+	})
+	e.Kind, e.To, e.Vals = journal.Append, e.Task, []any{int64(now.Size - len(records))}
+	for _, r := range records {
+		e.Offset, e.New = r.Key.(int64), r.Value
+		if r.Change == browse.Added {
 			j.marked = append(j.marked, e)
 		} else {
 			j.unmarked = append(j.unmarked, e)
@@ -74,63 +77,37 @@ func (j *sampleJournal) addRecords(e journal.Entry, before, now Partition) {
 }
 
 // addEntries adds the writes that lead from an empty partition to before, and from there to now.
-func (j *sampleJournal) addEntries(e journal.Entry, schema *pstate.Schema, before, now Partition) {
-	write := func(entry pstate.Entry, old any) journal.Entry {
-		e.Kind, e.Path, e.Old, e.New, e.Container = journal.Write, entry.Path, old, entry.Value, containerOf(entry, schema)
-		return e
-	}
-	unchanged := before.equal(now)
-	for i, entry := range now.Entries {
-		if unchanged {
-			j.unmarked = append(j.unmarked, write(entry, nil))
-			continue
+func (j *sampleJournal) addEntries(e journal.Entry, before, now Partition) {
+	for _, r := range browse.Compare(before.Page, now.Page) {
+		e.Kind, e.Path, e.Container, e.New = journal.Write, []any{r.Key}, journal.InMap, r.Value
+		if r.IsPartition {
+			e.Path, e.Container = nil, journal.AtTop
 		}
-		switch at := before.find(entry); {
-		case at >= 0:
-			j.unmarked = append(j.unmarked, write(before.Entries[at], nil))
-			if old := before.Entries[at].Value; !value.Equal(old, entry.Value) {
-				j.marked = append(j.marked, write(entry, old))
-			}
-		case before.covers(now.Entries[i:]):
-			j.marked = append(j.marked, write(entry, nil))
-		default:
-			j.unmarked = append(j.unmarked, write(entry, nil))
+		earlier, change := e, e
+		switch r.Change {
+		case browse.Changed:
+			earlier.New, change.Old = r.Was, r.Was
+		case browse.Removed:
+			change.Old, change.New, change.Removed = r.Value, nil, true
 		}
-	}
-	for i, entry := range before.Entries {
-		if !unchanged && now.find(entry) < 0 && now.covers(before.Entries[i:]) {
-			removal := write(entry, entry.Value)
-			removal.New, removal.Removed = nil, true
-			j.unmarked, j.marked = append(j.unmarked, write(entry, nil)), append(j.marked, removal)
+		if r.Change != browse.Added {
+			j.unmarked = append(j.unmarked, earlier)
+		}
+		if r.Change != browse.Unchanged {
+			j.marked = append(j.marked, change)
 		}
 	}
 }
 
-func containerOf(e pstate.Entry, schema *pstate.Schema) journal.Container {
-	for i := 0; i < len(e.Path)-1 && schema != nil; i++ {
-		schema = schema.At(e.Path[i])
-	}
-	switch {
-	case len(e.Path) == 0:
-		return journal.AtTop
-	case e.InSet:
-		return journal.InSet
-	case schema != nil && schema.Kind == pstate.ListSchema:
-		return journal.InList
-	}
-	return journal.InMap
-}
-
-func failEntry(n int, r task.FailingRecord) journal.Entry {
+func failEntry(r status.Failing, tasks int) journal.Entry {
 	e := journal.Entry{
-		Kind: journal.Fail, Topology: r.Topology, Object: r.Depot, Why: r.Source, Task: n, Partition: r.Partition,
-		Offset: r.Offset, To: r.Attempts,
+		Kind: journal.Fail, Topology: r.Topology, Object: r.Depot, Why: r.Source, Task: r.Partition % tasks,
+		Partition: r.Partition, Offset: r.Offset, To: r.Attempts, Text: escapeText(r.Why),
 	}
-	if !r.GivenUp {
-		e.Key = r.NextMillis
-	}
-	if r.Why != nil {
-		e.At, e.Text = value.Escape(r.Why.At), escapeText(r.Why.Text)
+	if r.Next != nil {
+		e.Key = r.Next.UnixMilli()
+	} else if !r.GivenUp {
+		e.Key = int64(0)
 	}
 	return e
 }
@@ -143,43 +120,23 @@ func (s Sample) notes() *stepper.Sampled {
 			notes.Private = append(notes.Private, o.Name)
 		}
 	}
+	for _, b := range s.Health.Microbatches {
+		if why := s.Health.HoldupOf(b).Why; why != "" {
+			notes.Holdups = append(notes.Holdups, escapeText(why))
+		}
+	}
 	for n, node := range s.Nodes() {
 		var t TaskSample
 		if n < len(s.Tasks) {
 			t = s.Tasks[n]
 		}
-		notes.Tasks[n] = stepper.SampledTask{Node: value.Escape(node), Silent: t.Silent, Unread: t.Partitions == nil}
+		isUnread := t.Partitions == nil || t.IsOld
+		notes.Tasks[n] = stepper.SampledTask{Node: value.Escape(node), Silent: t.Silent, Unread: isUnread}
 		for _, o := range objects {
-			if t.Partitions[o.Name].More {
+			if t.Partitions[o.Name].MoreAfter {
 				notes.Tasks[n].Truncated = append(notes.Tasks[n].Truncated, value.Escape(o.Name))
 			}
 		}
 	}
 	return notes
-}
-
-func (p Partition) newestOffset() int64 {
-	if len(p.Records) == 0 {
-		return -1
-	}
-	return p.Records[len(p.Records)-1].Offset
-}
-
-func (p Partition) equal(q Partition) bool {
-	return p.newestOffset() == q.newestOffset() && slices.EqualFunc(p.Entries, q.Entries, func(a, b pstate.Entry) bool {
-		return slices.EqualFunc(a.Path, b.Path, value.Equal) && value.Equal(a.Value, b.Value)
-	})
-}
-
-// find returns the index of the entry that has the same path as e, or -1.
-func (p Partition) find(e pstate.Entry) int {
-	return slices.IndexFunc(p.Entries, func(own pstate.Entry) bool {
-		return slices.EqualFunc(own.Path, e.Path, value.Equal)
-	})
-}
-
-// covers reports whether the first of some consecutive entries is in the range of keys that p was read from. An entry
-// outside that range can enter or leave a truncated sample without having been written.
-func (p Partition) covers(entries []pstate.Entry) bool {
-	return !p.More || slices.ContainsFunc(entries, func(e pstate.Entry) bool { return p.find(e) >= 0 })
 }

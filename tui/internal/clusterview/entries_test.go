@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 )
 
 // TestMarkedEntries compares the journal with a model of a changing partition. It must rebuild the sample, mark only
@@ -22,19 +22,19 @@ func TestMarkedEntries(t *testing.T) {
 			stored[random.Int64N(keys)] = random.Int64N(2)
 		}
 		for _, k := range slices.Sorted(maps.Keys(stored))[:min(limit, len(stored))] {
-			p.Entries = append(p.Entries, pstate.Entry{Path: []any{k}, Value: stored[k]})
+			p.Elements = append(p.Elements, browse.Element{Key: k, Value: stored[k]})
 		}
-		p.More = len(stored) > limit
+		p.MoreAfter = len(stored) > limit
 		return stored, p
 	}
 	for range 1000 {
 		old, before := generate()
 		stored, now := generate()
 		var j sampleJournal
-		j.addEntries(journal.Entry{Object: "$$p"}, nil, before, now)
+		j.addEntries(journal.Entry{Object: "$$p"}, before, now)
 		for k := range int64(keys) {
 			marked := slices.ContainsFunc(j.marked, func(e journal.Entry) bool { return e.Path[0] == k })
-			changed, whole := old[k] != stored[k], !before.More && !now.More
+			changed, whole := old[k] != stored[k], !before.MoreAfter && !now.MoreAfter
 			if marked != changed && (marked || whole) {
 				t.Fatalf("from %v to %v: key %d is marked: %v", old, stored, k, marked)
 			}
@@ -43,8 +43,8 @@ func TestMarkedEntries(t *testing.T) {
 		for _, e := range slices.Concat([]journal.Entry{{Kind: journal.Launch, Vals: []any{"$$p"}}}, j.unmarked, j.marked) {
 			fold.Apply(&e)
 		}
-		for _, e := range now.Entries {
-			want = want.Set(e.Path[0], e.Value)
+		for _, e := range now.Elements {
+			want = want.Set(e.Key, e.Value)
 		}
 		if got := fold.Modules[""].PStates["$$p"].Tasks[0]; !value.Equal(got, want) {
 			t.Fatalf("from %v to %v: the journal produces %v", old, stored, got)

@@ -112,13 +112,8 @@ func describeProblems(m *meta.Module, h status.Health) []string {
 			fail, f.Topology, f.Depot, f.Partition, f.Offset, attempts, f.Why)
 	}
 	for _, b := range h.Microbatches {
-		if b.Blame == status.BlameWorker {
-			add("%s is waiting for %s", b.Topology, h.Awaited())
-		} else if b.Failed > 0 {
-			add("%s is blocked after %s: %s", b.Topology, plural.Count(b.Failed, "failed attempt"), b.Why)
-		}
-		if b.Paused {
-			add("%s is paused", b.Topology)
+		if why := h.HoldupOf(b).Why; why != "" {
+			add("%s", why)
 		}
 	}
 	for _, g := range h.Migrations {

@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 )
 
 // partialSample returns a sample in which each task has 100,000 records, and more entries than were read.
@@ -27,11 +28,11 @@ func partialSample(tasks, second int) Sample {
 	}
 	s.Instance.Tasks, s.Instance.Threads = tasks, 1
 	for range tasks {
-		p := Partition{More: true}
+		p := Partition{Page: browse.Page{MoreAfter: true}}
 		for key := range int64(20) {
-			p.Entries = append(p.Entries, pstate.Entry{Path: []any{key}, Value: "old"})
+			p.Elements = append(p.Elements, browse.Element{Key: key, Value: "old"})
 		}
-		in := Partition{Records: []depot.Record{{Offset: 99_999, Value: "old"}}, Older: 99_999}
+		in := Partition{Page: browse.Page{Elements: []browse.Element{{Key: int64(99_999), Value: "old"}}, Size: 100_000}}
 		s.Tasks = append(s.Tasks, TaskSample{Partitions: map[string]Partition{"*in": in, "$$p": p}})
 	}
 	return s
@@ -40,7 +41,8 @@ func partialSample(tasks, second int) Sample {
 func (s Sample) withRecords(n int, records ...string) Sample {
 	p := s.Tasks[n].Partitions["*in"]
 	for _, r := range records {
-		p.Records = append(p.Records, depot.Record{Offset: p.newestOffset() + 1, Value: r})
+		p.Elements = append(p.Elements, browse.Element{Key: int64(p.Size), Value: r})
+		p.Size++
 	}
 	s.Tasks[n].Partitions["*in"] = p
 	return s
@@ -76,7 +78,7 @@ func TestNewsOfSeveralTasks(t *testing.T) {
 	long := strings.Repeat("new ", 20)
 	for _, tasks := range []int{4, 16, 64} {
 		s := partialSample(tasks, 1).withRecords(3, long, long, long, long, long).withRecords(2, "quiet")
-		s.Tasks[1].Partitions["$$p"].Entries[19].Value = "edited"
+		s.Tasks[1].Partitions["$$p"].Elements[19].Value = "edited"
 		s.Tasks[2].Silent = time.Minute
 		wantInPane(t, []Sample{partialSample(tasks, 0), s},
 			`task 1 · node1 ~ \$\$p\[19\] "old" → "edited"`, `"quiet".* silent for 1m0s.* task 3 · node1 \+ \*in #100004`)
@@ -110,7 +112,7 @@ func TestChangeWithinAShortenedEntry(t *testing.T) {
 	sample := func(second int, done bool, omitted int) Sample {
 		s := partialSample(16, second)
 		items := value.Shortened(value.NewList("first", value.MapOf("done", done)), omitted)
-		s.Tasks[1].Partitions["$$p"].Entries[0].Value = value.Shortened(value.MapOf("items", items), 2)
+		s.Tasks[1].Partitions["$$p"].Elements[0].Value = value.Shortened(value.MapOf("items", items), 2)
 		return s
 	}
 	wantInPane(t, []Sample{sample(0, false, 9), sample(1, true, 9)}, `\[0\]\["items"\]\[1\]\["done"\] false → true`)

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
@@ -45,20 +46,23 @@ type Sample struct {
 	Program    *task.Program
 	// Reader reads any part of the data while the watch lasts. It is nil if Err is set.
 	Reader *browse.Reader
+	Health status.Health
 	// Tasks holds the samples of up to maxTasks tasks.
 	Tasks []TaskSample
 	// Err is the reason why there are no tasks, or nil.
 	Err error
+
+	awaitsHealth bool // set while the request for Health is pending
 }
 
 // TaskSample holds a task's latest response.
 type TaskSample struct {
 	// Partitions is indexed by the name of the depot or PState. It is nil until the task has responded.
 	Partitions map[string]Partition
-	// Failing lists the records that stream topologies have failed to process.
-	Failing []task.FailingRecord
 	// Silent is how long a newer request has been unanswered, or 0.
 	Silent time.Duration
+	// IsOld is set if the task has not responded since the lanes were hidden.
+	IsOld bool
 }
 
 // Err returns the error of the first partition that cannot be read, or nil.
@@ -72,13 +76,14 @@ func (t TaskSample) Err() error {
 }
 
 // WatchModule implements Cluster.
-func (f Real) WatchModule(ctx context.Context, module string, report func(Sample)) {
+func (f Real) WatchModule(ctx context.Context, module string, resized <-chan Lanes, report func(Sample)) {
+	view := &lanesView{resized: resized}
 	withNodes := func(s Sample) {
 		s.LocalNodes, module = nodeNames(f.nodes()), s.Module
 		report(s)
 	}
 	for ctx.Err() == nil {
-		if err := f.pollModule(ctx, module, withNodes); ctx.Err() == nil {
+		if err := f.pollModule(ctx, module, view, withNodes); ctx.Err() == nil {
 			withNodes(Sample{Module: module, Err: err})
 		}
 		select {
@@ -88,8 +93,14 @@ func (f Real) WatchModule(ctx context.Context, module string, report func(Sample
 	}
 }
 
+// A lanesView is the latest size of the lanes, and the source of the next one.
+type lanesView struct {
+	Lanes
+	resized <-chan Lanes
+}
+
 // pollModule passes samples of a module to the callback, until the cluster stops responding.
-func (f Real) pollModule(ctx context.Context, module string, report func(Sample)) error {
+func (f Real) pollModule(ctx context.Context, module string, view *lanesView, report func(Sample)) error {
 	c, err := f.Open(ctx)
 	if err != nil {
 		return err
@@ -102,7 +113,11 @@ func (f Real) pollModule(ctx context.Context, module string, report func(Sample)
 	var previous time.Duration
 	for {
 		began := time.Now()
-		s, err := l.Sample(ctx)
+		select {
+		case view.Lanes = <-view.resized:
+		default:
+		}
+		s, err := l.Sample(ctx, view.Lanes)
 		if err == nil && l.state.pending != nil {
 			_, _, err = f.Resolve() // reports a local cluster that has been stopped
 		}
@@ -118,6 +133,7 @@ func (f Real) pollModule(ctx context.Context, module string, report func(Sample)
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
+		case view.Lanes = <-view.resized:
 		case <-time.After(pause):
 		}
 	}
@@ -128,7 +144,10 @@ func (f Real) Read(ctx context.Context, module string, use func(Sample) error) e
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var result *error
-	err := f.pollModule(ctx, module, func(s Sample) {
+	err := f.pollModule(ctx, module, &lanesView{}, func(s Sample) {
+		if s.awaitsHealth {
+			return
+		}
 		defer stop()
 		if result = &s.Err; s.Err == nil {
 			s.Reader.Timeouts.Usual = connectTimeout // there is no later read for a slow task
@@ -143,6 +162,7 @@ type Sampler struct {
 	c           *engine.Router
 	readState   func(context.Context) (*meta.State, error)
 	readProgram func(module string) (*task.Program, error)
+	readHealth  func(context.Context, *meta.Module) status.Health
 	timeouts    *browse.Timeouts
 	previews    browse.Previews
 	module      string
@@ -151,6 +171,7 @@ type Sampler struct {
 
 	state   asyncRequest[*meta.State]
 	program asyncRequest[*task.Program]
+	health  asyncRequest[status.Health]
 	tasks   []asyncRequest[TaskSample]
 }
 
@@ -165,12 +186,13 @@ func NewSampler(c *client.Opened, module string) *Sampler {
 	}
 	return &Sampler{
 		c: c.Router, module: module, readState: readState, readProgram: c.Program,
-		timeouts: &browse.Timeouts{Usual: responseTimeout},
+		readHealth: func(ctx context.Context, m *meta.Module) status.Health { return status.HealthOf(ctx, c, m) },
+		timeouts:   &browse.Timeouts{Usual: responseTimeout},
 	}
 }
 
-// Sample returns a new sample. Its cost does not depend on the amount of stored data.
-func (l *Sampler) Sample(ctx context.Context) (Sample, error) {
+// Sample returns a new sample. It reads only the data that the lanes have room for.
+func (l *Sampler) Sample(ctx context.Context, lanes Lanes) (Sample, error) {
 	state, err := refresh(ctx, l, &l.state, errNoNode, func() (*meta.State, error) { return l.readState(ctx) })
 	if err != nil {
 		return Sample{}, err
@@ -188,6 +210,7 @@ func (l *Sampler) Sample(ctx context.Context) (Sample, error) {
 	module, instance := l.module, state.Modules[l.module].Now()
 	if l.tasks == nil || l.store != instance.Store {
 		l.store, l.program = instance.Store, asyncRequest[*task.Program]{}
+		l.health = asyncRequest[status.Health]{last: status.Health{Silent: "not all workers have answered yet"}}
 		l.tasks = make([]asyncRequest[TaskSample], min(instance.Tasks, maxTasks))
 	}
 	p, err := refresh(ctx, l, &l.program, errSilent, func() (*task.Program, error) { return l.readProgram(module) })
@@ -195,13 +218,22 @@ func (l *Sampler) Sample(ctx context.Context) (Sample, error) {
 	if err != nil {
 		return s, nil
 	}
-	s.Reader = browse.OfModule(l.c, p, l.timeouts)
-	s.Reader.Previews, s.Reader.Version = &l.previews, instance.UniqueID()
+	r := browse.OfModule(l.c, p, l.timeouts)
+	r.Previews, r.Version, r.Sources = &l.previews, instance.UniqueID(), browse.SourcesOf(p)
+	if time.Since(l.health.began) >= healthInterval*time.Duration(max(1, p.Tasks/maxTasks)) { // it asks every task
+		l.health.start(&l.inFlight, func() (status.Health, error) { return l.readHealth(ctx, state.Modules[module]), nil })
+	}
 	for i := range l.tasks {
-		l.tasks[i].start(&l.inFlight, func() (TaskSample, error) { return taskReader{l.c, p, i}.read(ctx), nil })
+		if lanes == (Lanes{}) {
+			l.tasks[i].last.IsOld = true
+		} else {
+			l.tasks[i].start(&l.inFlight, func() (TaskSample, error) { return lanes.read(ctx, r, i, p.Tasks), nil })
+		}
 	}
 	waitCtx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
+	s.awaitsHealth = !l.health.wait(waitCtx)
+	s.Reader, s.Health = r, l.health.last
 	for i := range l.tasks {
 		responded := l.tasks[i].wait(waitCtx)
 		s.Tasks = append(s.Tasks, l.tasks[i].last)
@@ -252,6 +284,9 @@ func (l *asyncRequest[A]) start(wg *sync.WaitGroup, request func() (A, error)) {
 
 // wait waits for the request's result, and reports whether it arrived before the context was done.
 func (l *asyncRequest[A]) wait(ctx context.Context) bool {
+	if l.pending == nil {
+		return true
+	}
 	select {
 	case a := <-l.pending:
 		l.last, l.err = a()

@@ -10,8 +10,12 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
@@ -28,6 +32,8 @@ func TestSampler(t *testing.T) {
 		s := topologies.Stream("s")
 		s.DeclarePState("$$squares", rama.MapSchema(rama.Long, rama.Long))
 		s.DeclarePState("$$secret", rama.Long, rama.Private)
+		s.Source("*tick", "*t")
+		s.Source("*large", "*text")
 		s.Source("*in", "*n", rama.LocalTransform("$$squares", rama.Key("*n"), rama.TermVal("*n")))
 	}))
 	if err != nil {
@@ -40,8 +46,9 @@ func TestSampler(t *testing.T) {
 	defer c.Close()
 	state := &meta.State{}
 	l := &Sampler{c: c.Router, readProgram: c.Program, readState: func(context.Context) (*meta.State, error) { return state, nil }}
+	l.readHealth = func(context.Context, *meta.Module) status.Health { return status.Health{} }
 	t.Cleanup(l.inFlight.Wait) // the pending requests finish once c is closed
-	if s, _ := l.Sample(t.Context()); s.Err != clustercmd.ErrNoModule {
+	if s, _ := l.Sample(t.Context(), Lanes{Width: 78, Height: 16}); s.Err != clustercmd.ErrNoModule {
 		t.Errorf("without a module, the sample is %+v", s)
 	}
 	state.Modules = map[string]*meta.Module{"Numbers": {Name: "Numbers", Instances: []*meta.Instance{{Tasks: 4}}}}
@@ -69,14 +76,14 @@ func TestSampler(t *testing.T) {
 		t.Helper()
 		var got []string
 		for end := time.Now().Add(time.Minute); !slices.Equal(got, want); {
-			s, err := l.Sample(t.Context())
+			s, err := l.Sample(t.Context(), Lanes{Width: 78, Height: 16})
 			if err != nil || time.Now().After(end) {
 				t.Fatalf("%s: got %q, %v; want %q", when, got, err, want)
 			}
 			got = make([]string, len(s.Tasks))
 			for n, sampled := range s.Tasks {
-				for _, e := range sampled.Partitions["$$squares"].Entries {
-					got[n] += fmt.Sprint(e.Path[0], " ")
+				for _, e := range sampled.Partitions["$$squares"].Elements {
+					got[n] += fmt.Sprint(e.Key, " ")
 				}
 				if sampled.Silent > 0 {
 					got[n] += "silent"
@@ -108,11 +115,55 @@ func TestSampler(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	all := taskReader{c.Router, l.program.last, 0}.read(t.Context()).Partitions
+	s, err := l.Sample(t.Context(), Lanes{})
+	if got := s.Tasks[0].Partitions["*large"].Size; err != nil || got != 0 {
+		t.Fatalf("hidden lanes have read %d records: %v", got, err)
+	}
+	all := Lanes{Width: 78, Height: 16}.read(t.Context(), s.Reader, 0, 4).Partitions
 	in, squares, large := all["*in"], all["$$squares"], all["*large"]
-	got := fmt.Sprintf("%d %d+%d %d %v %d %d", len(all), in.Older, len(in.Records), len(squares.Entries), squares.More,
-		large.newestOffset(), int(large.Older)+len(large.Records))
-	if want := "3 57+5 50 true 5 6"; got != want {
+	got := fmt.Sprint(len(all), in.Size, len(in.Elements), len(squares.Elements), squares.MoreAfter, large.Elements[4].Key)
+	if want := "3 62 5 8 true 5"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+
+	// A worker returns the large records in several pages.
+	b := browse.Browser{Height: 9, Place: browse.Place{Object: "$$squares", Keys: []any{strings.Repeat("x", 200_000)}}}
+	for browse.FindRecords(t.Context(), s.Reader, &b); b.ScanState() == browse.Scanning; {
+		browse.Continue(t.Context(), s.Reader, &b)
+	}
+	got, gaps := b.Scan.Progress()
+	for _, row := range b.Rows {
+		got += fmt.Sprint(" ", row.Key)
+	}
+	if want := "searched back to the start: 74 records in *large, *in 5 4 3 2 1 0"; got != want {
+		t.Errorf("got %s %q, want %s", got, gaps, want)
+	}
+}
+
+// TestLanesSkipHiddenPStates checks that a lane reads no PState after the one that fills it.
+func TestLanesSkipHiddenPStates(t *testing.T) {
+	m := journal.At([]*journal.Entry{{Module: "M", To: 8, Vals: []any{"$$a", "$$b", "$$c"}}}, 1).Modules["M"]
+	for size, want := range map[int64]string{2: "2 2 2 ", 4: "4 4 0+ ", 6: "6 2+ unread ", 900: "8+ unread unread "} {
+		entries, got := value.EmptyMap, ""
+		for i := range size {
+			entries = entries.Set(i, i)
+		}
+		for _, p := range m.PStates {
+			p.Tasks[0] = entries
+		}
+		s := Lanes{Width: 78, Height: 16}.read(t.Context(), browse.OfJournal(m), 0, 8)
+		for _, name := range m.Objects() {
+			switch p := s.Partitions[name]; {
+			case !p.Exists:
+				got += "unread "
+			case p.MoreAfter:
+				got += fmt.Sprint(len(p.Elements), "+ ")
+			default:
+				got += fmt.Sprint(len(p.Elements), " ")
+			}
+		}
+		if got != want {
+			t.Errorf("with %d entries each: got %q, want %q", size, got, want)
+		}
 	}
 }

@@ -24,7 +24,8 @@ type Cluster interface {
 	Watch(ctx context.Context, report func(Snapshot))
 	// WatchModule reports a sample of a module about once a second, until ctx is cancelled. If module is "", it
 	// stays with the one that was deployed last.
-	WatchModule(ctx context.Context, module string, report func(Sample))
+	// It reads the data of the tasks for the latest size that it has received.
+	WatchModule(ctx context.Context, module string, resized <-chan Lanes, report func(Sample))
 	// Changes returns a channel that signals changes to the cluster, including appends. The channel is closed after ctx
 	// is cancelled.
 	Changes(ctx context.Context) <-chan struct{}

@@ -24,8 +24,10 @@ type View struct {
 	outdated, seeksLinks bool
 	cancelIdle           context.CancelFunc
 	drawn                int // the number of rows that had room in the last frame
+	matchLines           int // of the tallest match that was drawn
 	running              bool
 	readTime             time.Duration // of the last refresh
+	linkedAt             time.Time
 }
 
 // maxQueued limits the keys that wait for a slow cluster, as when one is held down.
@@ -38,7 +40,7 @@ func (v *View) IsOpen() bool { return v.Place.Object != "" || v.Busy() }
 func (v *View) Busy() bool { return len(v.queue) > 0 }
 
 // SeeksLinks reports whether the links of the selected row are not known yet.
-func (v *View) SeeksLinks() bool { return v.seeksLinks }
+func (v *View) SeeksLinks() bool { return v.linkedAt.IsZero() }
 
 // Do queues actions of the user.
 func (v *View) Do(actions ...browse.Action) {
@@ -59,7 +61,7 @@ func (v *View) Move(d int) {
 // Close queues the return to the usual content of the pane.
 func (v *View) Close() {
 	if v.IsOpen() {
-		v.Do(Detach, browse.Back)
+		v.Do(func(_ context.Context, _ *browse.Reader, b *browse.Browser) { *b = browse.Browser{} })
 	}
 }
 
@@ -68,7 +70,7 @@ func Detach(_ context.Context, _ *browse.Reader, b *browse.Browser) { b.Parent =
 
 // Invalidate records that the data may have changed. After a step back, the differences are not marked as changes.
 func (v *View) Invalidate(steppedBack bool) {
-	v.outdated = true
+	v.outdated, v.seeksLinks = true, true
 	if steppedBack {
 		v.Unmark()
 	}
@@ -81,18 +83,25 @@ func (v *View) Poll() {
 	if pause < minPause || len(v.Missing) > 0 || time.Since(v.ReadAt) > pause {
 		v.outdated = true
 	}
+	// Links are looked up in PStates that are not on the screen, so those of an unchanged row are rarely renewed.
+	v.seeksLinks = v.seeksLinks || time.Since(v.linkedAt) > maxPause
 }
 
 // Next returns the next work to do, or nil if there is none or the previous work is unfinished. The work may run on any
 // goroutine. Its result must be called on that of the view. h is the height of the pane.
 func (v *View) Next(ctx context.Context, r *browse.Reader, h int) (work func() (finish func())) {
 	height := max(1, h-otherRows)
+	if v.Scan != nil {
+		height = max(1, height/max(1, v.matchLines))
+	}
 	action, isQueued, refreshes := browse.FindLinks, v.Busy(), false
 	switch {
 	case v.running || !v.IsOpen():
 		return nil
 	case isQueued:
 		action = v.queue[0]
+	case v.ScanState() == browse.Scanning:
+		action = browse.Continue
 	case v.outdated || height != v.Height:
 		action, refreshes, v.outdated = browse.Refresh, true, false
 	case !v.seeksLinks:
@@ -114,15 +123,17 @@ func (v *View) Next(ctx context.Context, r *browse.Reader, h int) (work func() (
 			v.running, v.cancelIdle = false, nil
 			switch {
 			case isQueued:
-				v.queue = slices.Delete(v.queue, 0, 1)
+				v.queue, v.seeksLinks, v.linkedAt = slices.Delete(v.queue, 0, 1), true, time.Time{}
 			case ctx.Err() != nil:
 				v.outdated = v.outdated || refreshes
 				return
 			case refreshes:
 				// One slow read, as during a failover, does not show that reads are expensive.
 				v.readTime = min(took, 2*v.readTime+10*time.Millisecond)
+			default:
+				v.seeksLinks, v.linkedAt = false, time.Now()
 			}
-			v.Browser, v.seeksLinks = b, isQueued
+			v.Browser = b
 		}
 	}
 }

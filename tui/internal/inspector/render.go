@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
@@ -26,6 +27,8 @@ type Setting struct {
 	Notation brief.Notation
 	// Nodes has the node of each task. It is nil in a simulation.
 	Nodes []string
+	// Holdups says why PStates are not up to date.
+	Holdups map[string]status.Holdup
 	// Unreachable is set if the module cannot be read now. Warning is shown below the rows, unless it is "".
 	Unreachable bool
 	Warning     string
@@ -65,7 +68,13 @@ func (v *View) Render(w, h int, s Setting) []string {
 	d := drawing{View: v, Setting: s, w: w}
 	if i := slices.IndexFunc(s.Objects, func(o browse.Object) bool { return o.Name == v.Place.Object }); i >= 0 {
 		d.object = s.Objects[i]
+	} else if v.Err == nil { // a mirror, whose tasks are those of another module
+		d.object, d.Nodes = browse.Object{IsDepot: true}, nil
 	}
+	if v.Scan != nil {
+		return d.matches(h)
+	}
+	v.matchLines = 1
 	notes := draw.TruncateLines(d.notes(), max(1, h/3), w)
 	height := max(1, h-1-len(notes))
 	top := v.Top(height)
@@ -92,40 +101,45 @@ func (v *View) Render(w, h int, s Setting) []string {
 
 // header names the place, and the task and the freshness of the selection.
 func (d drawing) header() string {
-	p, status := d.View.Place, []string{}
+	p, labels := d.View.Place, []string{}
 	task, isStale := p.Task, d.Missing[p.Task] != nil
 	if row, ok := d.Selected(); ok {
 		task, isStale = row.Task, d.IsStale(row)
 	}
 	if task != browse.NoTask {
-		status = append(status, d.Task(task))
+		labels = append(labels, d.Task(task))
 	}
 	const maxLiveAge = 3 * time.Second
 	switch {
 	case d.Unreachable || isStale:
-		status = append(status, draw.Failure.Render("stale"))
+		labels = append(labels, draw.Failure.Render("stale"))
 	case d.Nodes == nil || d.Err != nil || task == browse.NoTask && len(d.Missing) > 0:
+	case d.Holdups[p.Object].State != "":
+		labels = append(labels, draw.Failure.Render("topology "+d.Holdups[p.Object].State))
 	case d.Busy():
-		status = append(status, draw.Muted.Render(draw.Pad(draw.BusyGlyph, len("live"))))
+		labels = append(labels, draw.Muted.Render(draw.Pad(draw.BusyGlyph, len("live"))))
 	case time.Since(d.ReadAt) > maxLiveAge:
-		status = append(status, draw.Warning.Render("read at "+d.ReadAt.Format(time.TimeOnly)))
+		labels = append(labels, draw.Warning.Render("read at "+d.ReadAt.Format(time.TimeOnly)))
 	default:
-		status = append(status, draw.Success.Render("live"))
+		labels = append(labels, draw.Success.Render("live"))
 	}
 	about := ""
 	if kind := d.Page.Kind; d.Page.Size > 0 && kind != value.KindString && kind != value.KindBytes {
 		about = " · " + plural.Count(d.Page.Size, d.noun())
 	}
 	peers := lists.Filter(d.Objects, func(o browse.Object) bool { return o.IsDepot == d.object.IsDepot })
-	if i := slices.Index(peers, d.object); i >= 0 && len(peers) > 1 && len(p.Keys) == 0 {
+	isMatch := d.Parent != nil && d.Parent.Scan != nil
+	if i := slices.Index(peers, d.object); i >= 0 && len(peers) > 1 && len(p.Keys) == 0 && !isMatch {
 		about += fmt.Sprintf(" · %d of %d", i+1, len(peers)) + d.hint(", o for next")
 	}
-	right := strings.Join(status, " · ")
+	right := strings.Join(labels, " · ")
 	left := draw.WithStyle(draw.Title, d.Setting.Place(p, d.w/3)) + draw.Muted.Render(about)
 	return draw.Justify(draw.Truncate(left, d.w-draw.Width(right)-2), right, d.w)
 }
 
-func (d drawing) showsRecords() bool { return d.object.IsDepot && len(d.View.Place.Keys) == 0 }
+func (d drawing) showsRecords() bool {
+	return d.object.IsDepot && len(d.View.Place.Keys) == 0
+}
 
 func (d drawing) noun() string {
 	if d.showsRecords() {
@@ -146,13 +160,10 @@ func (d drawing) notes() (lines []string) {
 	if selected && row.Home != row.Task {
 		texts = append(texts, fmt.Sprintf("this entry is stored on task %d, but clients ask task %d", row.Task, row.Home))
 	}
-	for _, text := range texts {
-		if text != "" {
-			for _, line := range draw.Wrap(sentence(text), d.w) {
-				lines = append(lines, draw.Warning.Render(line))
-			}
-		}
+	if why := d.Holdups[d.View.Place.Object].Why; why != "" {
+		texts = append(texts, "topology "+why)
 	}
+	lines = d.warnings(texts)
 	if _, isWhole := d.Printer.Whole(row.Key, d.w/2); selected && row.In == value.KindMap && !isWhole {
 		lines = append(lines, draw.Wrap("key "+d.Printer.Value(row.Key, 3*d.w), d.w)...)
 	}
@@ -165,16 +176,28 @@ func (d drawing) notes() (lines []string) {
 	return lines
 }
 
-func sentence(text string) string { return draw.Capitalize(value.Escape(text)) + draw.FullStop(text) }
+func (d drawing) warnings(texts []string) (lines []string) {
+	for _, text := range texts {
+		if text != "" {
+			for _, line := range draw.Wrap(Sentence(text), d.w) {
+				lines = append(lines, draw.Warning.Render(line))
+			}
+		}
+	}
+	return lines
+}
+
+// Sentence escapes a message, and turns it into a sentence.
+func Sentence(text string) string { return draw.Capitalize(value.Escape(text)) + draw.FullStop(text) }
 
 func (d drawing) emptyMessage() string {
 	switch {
 	case d.Err != nil:
-		return sentence(d.Err.Error())
+		return Sentence(d.Err.Error())
 	case len(d.Missing) > 0:
 		return ""
 	case !d.Page.Exists:
-		return "This value does not exist now."
+		return "This value does not exist on this task now."
 	case d.View.Place.Task == browse.NoTask:
 		return "Empty on all tasks."
 	case d.Page.Value != nil || d.Page.Kind == value.KindNil:
@@ -187,7 +210,7 @@ func (d drawing) emptyMessage() string {
 func (d drawing) label(row browse.Row) string {
 	switch {
 	case row.Omitted != 0 || row.IsPartition:
-	case row.In == value.KindMap:
+	case row.In == value.KindMap, row.In == value.KindSet && row.Problem != "":
 		return d.Printer.Value(row.Key, d.w/2)
 	case row.Depth == 0 && d.showsRecords():
 		return draw.Muted.Render("#" + value.Text(row.Key))

@@ -5,14 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
-	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/inspector"
@@ -24,31 +21,37 @@ const (
 	browseElements, browseWidth = 10, 400
 )
 
-// browseInput matches the inputs of the prompt that are the word browse, and not Go.
-var browseInput = regexp.MustCompile(`^\s*browse(\s+[\pL$*].*)?\s*$`)
-
 // browsed is the page that the word browse has printed last. next follows its last element.
 type browsed struct {
 	place       browse.Place
 	first, next browse.Position
+	// at is the position of the page's first element, and missing has the tasks that the page lacks.
+	at      browse.Position
+	missing browse.Missing
 }
 
-// browse prints a page of a depot or PState: from the prompt's cluster if it has one, or else from the current run.
-func (p *plain) browse(args string) {
+func (p *plain) isConnected() bool {
+	return p.live != nil && p.live.commands != nil && p.live.commands.Selection().Connected
+}
+
+// inspect runs a word that reads depots or PStates: of the prompt's cluster if it has one, or else of the current run.
+func (p *plain) inspect(word func(context.Context, *browse.Reader, inspector.Setting, string) error, args string) {
 	ctx, cancel := context.WithTimeout(p.ctx, plainInputLimit)
 	defer cancel()
 	var err error
 	m := p.run.Travel.Module("")
 	switch {
-	case p.live != nil && p.live.commands != nil && p.live.commands.Selection().Connected:
+	case p.isConnected():
 		target := p.live.commands.Selection()
 		err = clusterview.Real{Target: target.Target}.Read(ctx, target.Module, func(s clusterview.Sample) error {
-			return p.sayPage(ctx, s.Reader, inspector.Setting{Nodes: s.Nodes(), Notation: brief.Words}, args)
+			setting := s.Setting()
+			setting.Notation = brief.Words
+			return word(ctx, s.Reader, setting, args)
 		})
 	case m == nil:
 		p.say("No module is running yet.")
 	default:
-		err = p.sayPage(ctx, browse.OfJournal(m), inspector.Setting{}, args)
+		err = word(ctx, browse.OfJournal(m), inspector.Setting{}, args)
 	}
 	if err != nil {
 		p.say("%s.", draw.Capitalize(value.Escape(err.Error())))
@@ -57,29 +60,26 @@ func (p *plain) browse(args string) {
 
 // locate returns the collection that some keys lead to. If they lead to another value, or end with a prefix or an
 // offset, it returns that element's position in its collection.
-func (p *plain) locate(ctx context.Context, r *browse.Reader, o browse.Object, keys []string) (browsed, error) {
-	to := browsed{place: browse.Place{Object: o.Name, Task: browse.NoTask}}
-	if o.IsDepot || !o.Keyed && len(keys) > 0 {
-		task, err := strconv.Atoi(strings.Join(keys[:min(1, len(keys))], ""))
-		if err != nil || task < 0 {
-			return to, fmt.Errorf("name a task from 0 to %d after %s, and separate keys with commas", o.Partitions-1, o.Name)
-		}
-		to.place.Task, keys = task, keys[1:]
+func (p *plain) locate(ctx context.Context, r *browse.Reader, address string) (browsed, error) {
+	a, err := inspector.ParseAddress(ctx, r, address, p.run.Travel.Keys.Names())
+	if err != nil {
+		return browsed{}, err
 	}
-	if o.IsDepot {
+	to := browsed{place: browse.Place{Object: a.Name, Task: a.Task}}
+	if a.IsDepot {
 		to.first.Edge = browse.End
 	}
-	for i, key := range keys {
-		m, err := r.Find(ctx, to.place, browse.Query{Text: key, Names: p.run.Travel.Keys.Names()})
-		if err != nil && m.Edge == browse.AtKey && i == len(keys)-1 {
+	for i, key := range a.Keys {
+		m, err := r.Find(ctx, to.place, key)
+		if err != nil && m.Edge == browse.AtKey && i == len(a.Keys)-1 {
 			p.say("%s. These are the nearest keys.", draw.Capitalize(value.Escape(err.Error())))
 			return browsed{place: to.place, first: m.Position}, nil
 		} else if err != nil {
 			return to, err
 		}
 		page, err := r.Page(ctx, to.place, m.Position, 0, 1)
-		opens := len(page.Elements) == 1 && page.Elements[0].CanOpen() && !m.IsPrefix && (i > 0 || !o.IsDepot)
-		if i == len(keys)-1 && !opens {
+		opens := len(page.Elements) == 1 && page.Elements[0].CanOpen() && !m.IsPrefix && (i > 0 || !a.IsDepot)
+		if i == len(a.Keys)-1 && !opens {
 			return browsed{place: to.place, first: m.Position}, err
 		}
 		to = browsed{place: to.place.Of(browse.Element{Key: m.Key, Task: m.Task})}
@@ -88,7 +88,7 @@ func (p *plain) locate(ctx context.Context, r *browse.Reader, o browse.Object, k
 }
 
 func (p *plain) sayPage(ctx context.Context, r *browse.Reader, s inspector.Setting, args string) error {
-	name, keys, _ := strings.Cut(strings.TrimSpace(args), " ")
+	name, _, _ := strings.Cut(strings.TrimSpace(args), " ")
 	to, turns := p.browsed, name == "next" || name == "previous"
 	switch {
 	case name == "" || turns && to.place.Object == "":
@@ -99,15 +99,15 @@ func (p *plain) sayPage(ctx context.Context, r *browse.Reader, s inspector.Setti
 		p.say("%s The module has: %s.", browseUsage, strings.Join(names, ", "))
 		return nil
 	case name == "next" && to.next.Edge == browse.End, name == "previous" && to.first.Edge == browse.Start:
-		return errors.New("nothing further in that direction")
+		if len(to.missing) == 0 {
+			return errors.New("nothing further in that direction")
+		}
+		to.first = to.at // the tasks that were missing may have more
 	case name == "next":
 		to.first = to.next
 	case !turns:
-		o, err := r.Object(name)
-		if err == nil {
-			to, err = p.locate(ctx, r, o, syntax.SplitValues(keys))
-		}
-		if err != nil {
+		var err error
+		if to, err = p.locate(ctx, r, args); err != nil {
 			return err
 		}
 	}
@@ -122,15 +122,24 @@ func (p *plain) sayPage(ctx context.Context, r *browse.Reader, s inspector.Setti
 	if err != nil {
 		return err
 	}
-	p.browsed = browsed{place: to.place, next: browse.Position{Edge: browse.End}}
+	if len(page.Elements) == 0 && len(page.Missing) > 0 { // the position stays, so that the word can be repeated
+		return fmt.Errorf("cannot read this page of %s (%s); try again", to.place.Object, page.Missing)
+	}
+	p.browsed = browsed{place: to.place, missing: page.Missing, next: browse.Position{Edge: browse.End}}
 	if len(page.Elements) > browseElements {
 		p.browsed.next, page.Elements = page.Elements[browseElements].Position(), page.Elements[:browseElements]
 	} else if page.MoreAfter {
 		p.browsed.next = to.first
 	}
 	p.sayElements(s, to.place, page)
+	if len(page.Elements) > 0 {
+		p.browsed.at = page.Elements[0].Position()
+	}
+	if why := s.Holdups[to.place.Object].Why; why != "" {
+		p.say("%s", inspector.Sentence("topology "+why))
+	}
 	if page.MoreBefore && len(page.Elements) > 0 {
-		p.browsed.first = page.Elements[0].Position()
+		p.browsed.first = p.browsed.at
 		p.say(`Type "browse previous" for earlier elements.`)
 	}
 	if p.browsed.next.Edge != browse.End {

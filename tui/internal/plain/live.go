@@ -164,6 +164,9 @@ func (p *plain) promptWith(failure subject.Failure) error {
 	}
 	p.say(`Type append, select, browse, Go code, "help" or "exit". An empty line replays the inputs if you have saved ` +
 		"the file.")
+	if p.isConnected() {
+		p.say(`"history $$PSTATE KEY" lists the records that contain a key.`)
+	}
 	defer p.stopClusterCommands()
 	p.say("Code that runs for more than %v is interrupted. Ctrl+C quits the workshop.", plainInputLimit)
 	for {
@@ -189,10 +192,6 @@ func (p *plain) enterLive(text string) (word string) {
 	if !p.followLive(p.live.Reload(ctx)) {
 		return live.Exit
 	}
-	if m := browseInput.FindStringSubmatch(text); m != nil && !p.live.Scope().Declares("browse") {
-		p.browse(m[1])
-		return ""
-	}
 	outcome, err := p.live.Enter(ctx, text)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		p.say("Plain mode interrupts an input after %v.", plainInputLimit)
@@ -201,5 +200,13 @@ func (p *plain) enterLive(text string) (word string) {
 		return live.Exit
 	}
 	p.runClusterCommand(time.After(plainInputLimit))
+	switch {
+	case outcome.Word == live.Browse:
+		p.inspect(p.sayPage, outcome.Address)
+	case outcome.Word == live.History && p.isConnected():
+		p.inspect(p.sayRecords, outcome.Address)
+	case outcome.Word == live.History:
+		p.say(`For a simulation, type "exit" to leave the prompt, and then "history".`)
+	}
 	return outcome.Word
 }

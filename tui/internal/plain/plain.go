@@ -9,6 +9,7 @@ import (
 	"io"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/internal/lineinput"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -45,6 +46,8 @@ type plain struct {
 	live    *plainRun // nil until the prompt is opened
 	cluster plainCommands
 	browsed browsed
+	// scan is the unfinished search of the word history on a cluster, or nil.
+	scan *browse.Scan
 
 	refusedLines int  // the number of lines that were too long
 	atMarker     bool // the output ends with the marker of a prompt

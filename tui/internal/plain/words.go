@@ -29,7 +29,7 @@ func (p *plain) commonWords() []word {
 		{name: "prompt", does: "append records, read PStates and run Go", do: p.prompt},
 		{
 			name: "browse", args: "[NAME [KEY, ...]]", does: "show a page of a PState or depot, at any key",
-			takesKeys: true, do: func(args []string) error { p.browse(strings.Join(args, " ")); return nil },
+			takesKeys: true, do: func(args []string) error { p.inspect(p.sayPage, strings.Join(args, " ")); return nil },
 		},
 		{name: "clojure", does: "show the file in the syntax of Rama's Clojure API", do: p.clojure},
 		{name: "help", does: "list the commands", do: func([]string) error { p.help(); return nil }},

@@ -17,8 +17,8 @@ import (
 type News struct {
 	// State is the new state of the run, or nil.
 	State *live.State
-	// Word is live.Step or live.Exit if the user has entered it.
-	Word string
+	// Word and Address are those of the latest live.Outcome that had a word.
+	Word, Address string
 
 	hint    *live.Hint
 	history []string
@@ -250,7 +250,9 @@ func (w *worker) Enter(text string) {
 func (w *worker) addInput(run func(context.Context, Console) (live.Outcome, error)) {
 	w.add(job{label: "running", isInput: true, do: func(ctx context.Context, c Console) error {
 		outcome, err := run(ctx, c)
-		w.locked(func() { w.news.Word = cmp.Or(outcome.Word, w.news.Word) })
+		if outcome.Word != "" {
+			w.locked(func() { w.news.Word, w.news.Address = outcome.Word, outcome.Address })
+		}
 		return err
 	}})
 }

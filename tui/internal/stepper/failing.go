@@ -39,10 +39,17 @@ func in(millis int64) string {
 // failures says what fails here, in lines that stand under the partitions, about as many as most. With
 // canSkip it says which record is skipped.
 func failures(t *Travel, m *journal.Module, w, most int, canSkip bool) []string {
-	if len(m.Failing) == 0 {
-		return nil
-	}
 	var out []string
+	if t.Sampled != nil {
+		for _, text := range t.Sampled.Holdups {
+			for _, l := range draw.Indent(draw.TruncateLines(draw.Wrap(text, w-2), reasonLines, w-2), "✗ ") {
+				out = append(out, draw.Failure.Render(l))
+			}
+		}
+	}
+	if len(m.Failing) == 0 {
+		return out
+	}
 	now := t.Now()
 	next, _ := t.FailingRecord()
 	for i, f := range m.Failing {

@@ -13,6 +13,8 @@ type Sampled struct {
 	Tasks []SampledTask
 	// Private lists the PStates that clients cannot read.
 	Private []string
+	// Holdups describes the microbatch topologies that are paused or blocked.
+	Holdups []string
 }
 
 // SampledTask describes one task of a real cluster.
@@ -20,9 +22,9 @@ type SampledTask struct {
 	Node string
 	// Silent is how long the task has not responded, or 0.
 	Silent time.Duration
-	// Unread is set if nothing is known about the task's data.
+	// Unread is set if nothing is known about the task's current data.
 	Unread bool
-	// Truncated lists the PStates that have more entries than were read.
+	// Truncated lists the PStates that may have more entries than were read.
 	Truncated []string
 }
 
@@ -32,6 +34,15 @@ func NewSampledTravel(entries []*journal.Entry, changed int, s *Sampled) *Travel
 	t := NewTravel(entries)
 	t.Live, t.MarkFrom, t.Sampled = true, changed, s
 	return t
+}
+
+// BoxSize returns the room that each task's box would have for the objects of a cluster in w by h cells. It returns
+// zeros if the tasks must be drawn as lanes.
+func BoxSize(tasks, objects, w, h int) (width, lines int) {
+	if g := newGrid(tasks, h, w, h); g.boxHeight-2 >= 2*objects {
+		return g.boxWidth - draw.CardMargin, g.boxHeight - 2
+	}
+	return 0, 0
 }
 
 // label returns the text that follows a task's number. Like the other methods, it accepts a nil receiver.
