@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -57,8 +56,16 @@ func liveCluster(large, small int) func(context.Context) (Figure, error) {
 		if err := c.start(ctx, dir, node.Config{}, 1); err != nil {
 			return f, err
 		}
-		if err := errors.Join(c.launchWithRows(ctx, "Large", large), c.launchWithRows(ctx, "Small", small)); err != nil {
-			return f, err
+		_, unsupported := cpuTime(os.Getpid())
+		if unsupported == nil {
+			if err := c.measureInspectorLoad(ctx, &f); err != nil {
+				return f, err
+			}
+		}
+		for module, n := range map[string]int{"Large": large, "Small": small} {
+			if err := c.launchWithRows(ctx, inspectedSource, module, n); err != nil {
+				return f, err
+			}
 		}
 		ours, peer := c.inspect(ctx, "Large", large), c.inspect(ctx, "Small", small)
 		defer func() { err = errors.Join(err, ours.close()) }()
@@ -74,12 +81,15 @@ func liveCluster(large, small int) func(context.Context) (Figure, error) {
 		key := compare("a key", (*inspected).find)
 		f.Value, f.PeerValue, f.Ratio = key.Value, key.PeerValue, key.Ratio
 		compare("the next page", (*inspected).findAndPage)
-		ours.press("o\r", `$$sets["all"]`)
-		peer.press("o\r", `$$sets["all"]`)
+		ours.press("/$$sets\r\r", `$$sets["all"]`)
+		peer.press("/$$sets\r\r", `$$sets["all"]`)
 		compare("an element of the nested set", (*inspected).find)
 		compare("its next page", (*inspected).findAndPage)
-		ours.press("o", "$$counts ·")
-		err = errors.Join(peer.close(), ours.measureUpkeep(c, &f))
+		ours.press("/$$counts\r", "$$counts ·")
+		err = errors.Join(peer.close(), ours.measureScan(c, &f), ours.measureUpkeep(c, &f))
+		if unsupported == nil {
+			f.within("CPU for a typed key", ours.typingCPU(), 5, "ms")
+		}
 		return f, err
 	}
 }
@@ -120,27 +130,33 @@ func (s *inspected) page() float64 {
 	return s.press("\x1b[6~", selectedWord(s.selected))
 }
 
+// within notes a further measurement, which has an upper limit.
+func (f *Figure) within(what string, got, limit float64, unit string) {
+	f.note("%s %.2f %s", what, got, unit)
+	if got > limit {
+		f.miss("%s exceeds %g %s", what, limit, unit)
+	}
+}
+
+func liveHeapMB() float64 {
+	var stats runtime.MemStats
+	runtime.GC()
+	runtime.GC() // the first cycle keeps the contents of pools
+	runtime.ReadMemStats(&stats)
+	return float64(stats.HeapAlloc) / (1 << 20)
+}
+
 // measureUpkeep measures what an open inspector costs, and how soon it shows a write.
 func (s *inspected) measureUpkeep(c *nodeCluster, f *Figure) error {
-	within := func(what string, got, limit float64, unit string) {
-		f.note("%s %.1f %s", what, got, unit)
-		if got > limit {
-			f.miss("%s exceeds %g %s", what, limit, unit)
-		}
-	}
 	s.selected = 0
 	heapAfter := func(pages int) float64 {
 		for range pages {
 			s.page()
 		}
-		var stats runtime.MemStats
-		runtime.GC()
-		runtime.GC() // the first cycle keeps the contents of pools
-		runtime.ReadMemStats(&stats)
-		return float64(stats.HeapAlloc) / (1 << 20)
+		return liveHeapMB()
 	}
 	before := heapAfter(s.n / 1000)
-	within(fmt.Sprintf("heap growth after %d pages", s.n/100), heapAfter(s.n/100)-before, 1, "MB")
+	f.within(fmt.Sprintf("heap growth after %d pages", s.n/100), heapAfter(s.n/100)-before, 1, "MB")
 
 	var marks []float64 // each write follows a read, and so waits as long as possible for the next
 	for count := 1; count <= 7; count++ {
@@ -149,20 +165,8 @@ func (s *inspected) measureUpkeep(c *nodeCluster, f *Figure) error {
 		}
 		marks = append(marks, s.press("", fmt.Sprintf("(was %d)", count)))
 	}
-	within("from an ack to its mark", median(marks), 1200, "ms")
+	f.within("from an ack to its mark", median(marks), 1200, "ms")
 
-	workers, err := c.workers(s.ctx, s.module)
-	if err != nil {
-		return err
-	}
-	shares, err := cpuShares(s.ctx, workers, 10*time.Second)
-	if errors.Is(err, errors.ErrUnsupported) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	within("the busiest worker", slices.Max(shares), 3, "% of a core")
-	within("CPU for a typed key", s.typingCPU(), 5, "ms")
 	return nil
 }
 
@@ -182,9 +186,9 @@ func (s *inspected) typingCPU() float64 {
 	return (used("x") - used("")).Seconds() * 1000 / keys
 }
 
-// launchWithRows launches inspectedSource under a name, and appends n distinct words.
-func (c *nodeCluster) launchWithRows(ctx context.Context, module string, n int) error {
-	source := strings.ReplaceAll(inspectedSource, "Words", module)
+// launchWithRows launches the module Words under another name, and appends n distinct words.
+func (c *nodeCluster) launchWithRows(ctx context.Context, source, module string, n int) error {
+	source = strings.ReplaceAll(source, "Words", module)
 	if err := c.launch(ctx, source, module, deploy.Launched{Tasks: 8, Threads: 4, Workers: 2}); err != nil {
 		return err
 	}
