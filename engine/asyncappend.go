@@ -34,6 +34,7 @@ func (c *Router) AppendAsync(ctx context.Context, module, depot string, v any, l
 	}
 	defer a.backlog.unsent.Done()
 	var m task.Message = &a.m
+	var size int
 	var err error
 	r, unavailable := c.await(ctx, module)
 	switch {
@@ -42,7 +43,7 @@ func (c *Router) AppendAsync(ctx context.Context, module, depot string, v any, l
 	case r.sender == nil:
 		err = fmt.Errorf("%w: %w", task.ErrNotStored, unavailable)
 	case unavailable == nil:
-		m, err = a.Address(r.prog)
+		m, size, err = c.address(r, module, depot, &a.m)
 	case ctx.Err() == nil:
 		a.overdue = fmt.Errorf("%w: %w", task.ErrNotStored, unavailable)
 	}
@@ -50,7 +51,10 @@ func (c *Router) AppendAsync(ctx context.Context, module, depot string, v any, l
 		a.finish(nil, err, true)
 		return a, err
 	}
-	bytes := int64(value.Size(v) + AppendOverhead)
+	if unavailable != nil { // Address checks the record later
+		size = value.Size(v)
+	}
+	bytes := int64(size + AppendOverhead)
 	if err := a.backlog.reserve(ctx, bytes, r.pool != nil); err != nil {
 		a.finish(nil, fmt.Errorf("%w: %w", task.ErrNotStored, err), true)
 		return a, nil
@@ -179,5 +183,6 @@ func (a *asyncAppend) Overdue(timeoutError func() error) {
 
 // Address implements AsyncReply.
 func (a *asyncAppend) Address(p *task.Program) (task.Message, error) {
-	return a.c.address(&running{prog: p}, a.backlog.module, a.depot, &a.m)
+	m, _, err := a.c.address(&running{prog: p}, a.backlog.module, a.depot, &a.m)
+	return m, err
 }

@@ -170,7 +170,7 @@ func (c *Router) AppendContext(ctx context.Context, module, name string, v any, 
 		a.ctx = ctx
 	}
 	a.m = task.Append{Value: v, Level: level, Reply: a}
-	m, err := c.address(r, module, name, &a.m)
+	m, _, err := c.address(r, module, name, &a.m)
 	if err != nil {
 		return nil, err
 	}
@@ -178,28 +178,29 @@ func (c *Router) AppendContext(ctx context.Context, module, name string, v any, 
 	return a, nil
 }
 
-// address checks an append to the named depot, and returns the message that takes it to its partition.
-func (c *Router) address(r *running, module, name string, a *task.Append) (m task.Message, err error) {
+// address checks an append to the named depot, and returns the message that takes it to its partition, and the
+// record's size.
+func (c *Router) address(r *running, module, name string, a *task.Append) (m task.Message, size int, err error) {
 	if a.Depot, err = r.depotAt(module, name); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	d := &r.prog.Depots[a.Depot]
 	if d.Every > 0 {
-		return nil, fmt.Errorf("append to %s: %w: it is a tick depot", name, ErrDisallowed)
+		return nil, 0, fmt.Errorf("append to %s: %w: it is a tick depot", name, ErrDisallowed)
 	}
 	if d.Disallow {
-		return nil, fmt.Errorf("append to %s: %w: only topologies can append to it", name, ErrDisallowed)
+		return nil, 0, fmt.Errorf("append to %s: %w: only topologies can append to it", name, ErrDisallowed)
 	}
-	if err := value.CheckSent(a.Value); err != nil {
-		return nil, fmt.Errorf("append to %s: %w", name, err)
+	if size, err = value.SentSize(a.Value); err != nil {
+		return nil, 0, fmt.Errorf("append to %s: %w", name, err)
 	}
 	if d.IsRandom() {
 		a.Task = c.intN(r.prog.Tasks)
 	}
 	if m, err = r.prog.Address(a); err != nil {
-		return nil, fmt.Errorf("append to %s: %w", name, err)
+		return nil, 0, fmt.Errorf("append to %s: %w", name, err)
 	}
-	return m, nil
+	return m, size, nil
 }
 
 // DepotInfo implements Client.

@@ -13,16 +13,23 @@ var ErrTooLarge = fmt.Errorf("the value exceeds the size limit of %d MB: split i
 // CheckSent checks that v can be sent in a message. It returns an error if v contains a Reference, if v is nested too
 // deeply, or if its estimated size after encoding exceeds MaxSize.
 func CheckSent(v any) error {
+	_, err := SentSize(v)
+	return err
+}
+
+// SentSize is like CheckSent, but also returns the Size of v.
+func SentSize(v any) (int, error) {
 	if err := CheckPortable(v); err != nil {
-		return err
+		return 0, err
 	}
 	if TooDeep(v) {
-		return ErrTooDeep
+		return 0, ErrTooDeep
 	}
-	if subtractSize(v, MaxSize) < 0 {
-		return ErrTooLarge
+	size := Size(v)
+	if size > MaxSize {
+		return 0, ErrTooLarge
 	}
-	return nil
+	return size, nil
 }
 
 // Size estimates the size of v after encoding. The estimate stops soon after MaxSize.
