@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
-	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -250,9 +248,6 @@ func (r *Reader) syntaxError(expected string) error {
 	return fmt.Errorf("expected %s at line %d, column %d, but %s", expected, s.line, s.column, found)
 }
 
-// positionPattern matches the last "line N, column M" in an error message from value.CheckJSON.
-var positionPattern = regexp.MustCompile(`(?s)^(.*)line (\d+), column (\d+)(.*)$`)
-
 // decodeAt decodes the JSON value in text. line and column are where text starts in the input, so that errors can
 // report positions relative to the whole input.
 func (r *Reader) decodeAt(text []byte, line, column int64) (any, error) {
@@ -266,17 +261,11 @@ func (r *Reader) decodeAt(text []byte, line, column int64) (any, error) {
 		}
 		return v, nil
 	}
-	m := positionPattern.FindStringSubmatch(err.Error())
-	if m == nil || value.CheckJSON(text) == nil {
-		return nil, err
+	if e, ok := errors.AsType[*value.SyntaxError](err); ok {
+		if e.Line == 1 {
+			e.Column += column - 1
+		}
+		e.Line += line - 1
 	}
-	l, errLine := strconv.ParseInt(m[2], 10, 64)
-	c, errColumn := strconv.ParseInt(m[3], 10, 64)
-	if errors.Join(errLine, errColumn) != nil {
-		return nil, err
-	}
-	if l == 1 {
-		c += column - 1
-	}
-	return nil, fmt.Errorf("%sline %d, column %d%s", m[1], line+l-1, c, m[4])
+	return nil, err
 }

@@ -29,14 +29,14 @@ func CheckJSON(b []byte) error {
 	case context != "" && s.pos < len(b):
 		return syntaxError(b, s.pos, context)
 	case context != "":
-		return fmt.Errorf("unexpected end of JSON input at %s", position(b, len(bytes.TrimRight(b, jsonSpace))))
+		return positioned(b, len(bytes.TrimRight(b, jsonSpace)), "unexpected end of JSON input at ", "")
 	}
 	rest := bytes.TrimLeftFunc(b[s.pos:], unicode.IsSpace)
 	if len(rest) == 0 {
 		return checkDuplicateKeys(b)
 	}
-	return fmt.Errorf("unexpected data after the JSON value: %s at %s; only one value is allowed",
-		Brief(string(bytes.TrimSpace(rest[:min(len(rest), 4*Quoted)]))), position(b, len(b)-len(rest)))
+	what := "unexpected data after the JSON value: " + Brief(string(bytes.TrimSpace(rest[:min(len(rest), 4*Quoted)])))
+	return positioned(b, len(b)-len(rest), what+" at ", "; only one value is allowed")
 }
 
 const jsonSpace = " \t\r\n"
@@ -79,8 +79,8 @@ func checkDuplicateKeys(b []byte) error {
 			slices.SortFunc(own, func(x, y key) int { return cmp.Or(bytes.Compare(x.text, y.text), x.at-y.at) })
 			for j := 1; j < len(own); j++ {
 				if bytes.Equal(own[j-1].text, own[j].text) {
-					return fmt.Errorf("duplicate key %s at %s: a key can appear only once in an object",
-						Brief(string(own[j].text)), position(b, own[j].at))
+					return positioned(b, own[j].at, "duplicate key "+Brief(string(own[j].text))+" at ",
+						": a key can appear only once in an object")
 				}
 			}
 			keys, starts = keys[:start], starts[:len(starts)-1]
@@ -89,16 +89,26 @@ func checkDuplicateKeys(b []byte) error {
 	return nil
 }
 
-// position formats the line and column of b[i]. Both start at 1, and columns count characters.
-func position(b []byte, i int) string {
+// A SyntaxError is a mistake in a text. Line and Column start at 1, and columns count characters.
+type SyntaxError struct {
+	Line, Column  int64
+	before, after string // the message around the position
+}
+
+func (e *SyntaxError) Error() string {
+	return fmt.Sprintf("%sline %d, column %d%s", e.before, e.Line, e.Column, e.after)
+}
+
+// positioned returns a SyntaxError at b[i].
+func positioned(b []byte, i int, before, after string) error {
 	line := b[bytes.LastIndexByte(b[:i], '\n')+1 : i]
-	return fmt.Sprintf("line %d, column %d", 1+bytes.Count(b[:i], []byte("\n")), 1+utf8.RuneCount(line))
+	return &SyntaxError{int64(1 + bytes.Count(b[:i], []byte("\n"))), int64(1 + utf8.RuneCount(line)), before, after}
 }
 
 // syntaxError returns the error for the invalid character at b[i], with a position and advice.
 func syntaxError(b []byte, i int, context string) error {
 	errorAt := func(i int, what, advice string) error {
-		return fmt.Errorf("%s at %s: %s", what, position(b, i), advice)
+		return positioned(b, i, what+" at ", ": "+advice)
 	}
 	r, _ := utf8.DecodeRune(b[i:])
 	message := fmt.Sprintf("invalid character %q %s", r, context)
@@ -128,7 +138,7 @@ func syntaxError(b []byte, i int, context string) error {
 			return errorAt(start, "invalid literal "+word, "JSON has only true, false and null")
 		}
 	}
-	return fmt.Errorf("%s at %s", message, position(b, i))
+	return positioned(b, i, message+" at ", "")
 }
 
 // wordAt returns the word that contains b[i] or ends just before it, and the index where that word starts. A word
@@ -151,7 +161,7 @@ func checkUnicode(b []byte) error {
 			const escapeLen = len(`\ud83d`)
 			high, low := escapedRune(b[i:]), escapedRune(b[min(i+escapeLen, len(b)):])
 			if utf16.DecodeRune(high, low) == unicode.ReplacementChar {
-				return fmt.Errorf("unpaired surrogate %s at byte %d, %s", b[i:i+escapeLen], i, position(b, i))
+				return positioned(b, i, fmt.Sprintf("unpaired surrogate %s at byte %d, ", b[i:i+escapeLen], i), "")
 			}
 			i += 2 * escapeLen
 		case c == '\\':
@@ -161,7 +171,7 @@ func checkUnicode(b []byte) error {
 		default:
 			r, n := utf8.DecodeRune(b[i:])
 			if r == utf8.RuneError && n == 1 {
-				return fmt.Errorf("invalid UTF-8 at byte %d (0x%x), %s", i, c, position(b, i))
+				return positioned(b, i, fmt.Sprintf("invalid UTF-8 at byte %d (0x%x), ", i, c), "")
 			}
 			i += n
 		}

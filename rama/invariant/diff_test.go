@@ -12,6 +12,14 @@ import (
 	"time"
 )
 
+func TestLeadingKeysEndAtAField(t *testing.T) {
+	type row struct{ Counts []int }
+	err := Diff(map[string][]row{"a]": {{}, {[]int{1}}}}, map[string][]row{"a]": {{}, {[]int{2}}}})
+	if keys := err.(*difference).LeadingKeys(); !slices.Equal(keys, []any{"a]", 1}) {
+		t.Errorf("%v has the keys %v", err, keys)
+	}
+}
+
 func TestDiff(t *testing.T) {
 	type counts = map[string]int
 	type row struct{ tags []string }

@@ -2,7 +2,6 @@ package review
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -119,7 +118,7 @@ func (t *trial) question() *history.Question {
 		return nil
 	}
 	q := &history.Question{Since: entryBefore(t.Outcomes[t.last:])}
-	keys := keysNamed(v.err.Error())
+	keys := keysNamed(v.err)
 	for _, o := range v.read {
 		p := history.Place{Module: o.Module, PState: o.Name, Task: history.AnyTask}
 		for _, e := range t.Entries {
@@ -160,16 +159,18 @@ func (t *trial) question() *history.Question {
 	return q
 }
 
-var leadingKey = regexp.MustCompile(`^\[("(?:[^"\\]|\\.)*"|[^]]*)\]`)
-
 // keysNamed returns the keys with which an error of invariant.Diff starts, as in ["a"][2].
-func keysNamed(text string) (keys []any) {
-	for m := leadingKey.FindStringSubmatch(text); m != nil; m = leadingKey.FindStringSubmatch(text) {
-		key, err := value.Parse(m[1])
+func keysNamed(err error) (keys []any) {
+	d, ok := err.(interface{ LeadingKeys() []any }) // a wrapped error may be about only a part of a PState
+	if !ok {
+		return nil
+	}
+	for _, k := range d.LeadingKeys() {
+		key, err := value.From(k)
 		if err != nil {
 			break
 		}
-		keys, text = append(keys, key), text[len(m[0]):]
+		keys = append(keys, key)
 	}
 	return keys
 }
