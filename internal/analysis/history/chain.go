@@ -84,7 +84,7 @@ func (c *chain) groupAttempts() {
 	for _, r := range c.trails {
 		discarded := r.start.ID < launches[r.start.Module] || r.batch != nil && r.batch.failed
 		if r.record != nil && !discarded {
-			key := identity{r.start.Module, r.start.Topology, r.source.object, value.String(r.record)}
+			key := identity{r.start.Module, r.start.Topology, r.source.object, string(value.Encode(nil, r.record))}
 			groups[key] = append(groups[key], r)
 		}
 	}

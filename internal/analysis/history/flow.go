@@ -6,7 +6,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // This file merges a Code's log with the journal, in one pass over both.
@@ -82,8 +81,8 @@ type flowReader struct {
 }
 
 type sentKey struct {
-	event  int64
-	record string
+	event int64
+	depot string
 }
 
 func (c *chain) readFlow(log []observation) {
@@ -186,7 +185,7 @@ func (r *flowReader) evaluate(v evaluation) {
 		}
 	}
 	if v.statement == "DepotAppend" {
-		key := sentKey{e.Event, value.String(v.value)}
+		key := sentKey{e.Event, r.code.at(e.At).target}
 		r.sent[key] = append(r.sent[key], e)
 	}
 }
@@ -296,9 +295,9 @@ func (r *flowReader) stored(e *journal.Entry) {
 	if e.Cause == 0 {
 		return
 	}
-	key := sentKey{e.Cause, value.String(e.New)}
+	key := sentKey{e.Cause, e.Object}
 	queue := r.sent[key]
-	i := slices.IndexFunc(queue, func(s *journal.Entry) bool { return r.code.at(s.At).target == e.Object })
+	i := slices.IndexFunc(queue, func(s *journal.Entry) bool { return hasAny(s.Vals, []any{e.New}) })
 	if i < 0 {
 		return
 	}

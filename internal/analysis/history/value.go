@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -225,27 +226,8 @@ func (p Place) isChangedBy(e *journal.Entry) bool { return p.isWrittenBy(e) && p
 
 // dig returns the part of v under some keys, or nil. The part of a set is the element itself.
 func dig(v any, keys []any) any {
-	for _, k := range keys {
-		switch c := v.(type) {
-		case *value.Map:
-			v, _ = c.Get(k)
-		case *value.Record:
-			v, _ = c.Map().Get(k)
-		case *value.Set:
-			v = nil
-			if c.Has(k) {
-				v = k
-			}
-		case *value.List:
-			v = nil
-			if i, ok := k.(int64); ok && i >= 0 && i < int64(c.Len()) {
-				v = c.At(int(i))
-			}
-		default:
-			return nil
-		}
-	}
-	return v
+	part, _ := brief.At(v, keys...)
+	return part
 }
 
 func isDeadEnd(e *journal.Entry) bool { return e.Kind == journal.Stop || e.Kind == journal.Unchanged }
