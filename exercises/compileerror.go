@@ -31,7 +31,7 @@ const wholeFile = "main.go:1:1"
 func (e *CompileError) of(otherFiles []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {
-		file, _, _ := strings.Cut(m.At, ":")
+		file, _, _ := dataflow.Pos(m.At).Split()
 		if file == "main.go" || slices.ContainsFunc(otherFiles, func(f File) bool { return f.Name == file }) {
 			own = append(own, m)
 			continue

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 )
 
 // FuncSource describes where a function value of a program comes from.
@@ -65,10 +67,8 @@ type CallSite struct{ From, To token.Position }
 
 // Contains reports whether a position, given as file:line or file:line:column, is on one of the call's lines.
 func (c CallSite) Contains(position string) bool {
-	var line int
-	rest, ok := strings.CutPrefix(position, c.From.Filename+":")
-	_, err := fmt.Sscanf(rest, "%d", &line)
-	return ok && err == nil && c.From.Line <= line && line <= c.To.Line
+	file, line, _ := dataflow.Pos(position).Split()
+	return file == c.From.Filename && c.From.Line <= line && line <= c.To.Line
 }
 
 // CallsOf returns the calls of the function with the given full name, such as "net/url.Parse". It needs

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
@@ -70,8 +71,7 @@ func newIDNamer(files []exercises.File, where func() string) *idNamer {
 
 // made is for runenv.Settings.MadeUUID.
 func (n *idNamer) made(id [16]byte) {
-	at := filepath.Base(n.where())
-	line := at[:max(0, strings.LastIndex(at, ":"))]
+	line := string(dataflow.Pos(filepath.Base(n.where())).WithoutColumn())
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	names := n.pending[line]

@@ -2,8 +2,8 @@ package program
 
 import (
 	"slices"
-	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
@@ -12,7 +12,7 @@ type ownFiles []exercises.File
 
 // has reports whether a file name, or a position such as main.go:12:3, refers to one of the files.
 func (o ownFiles) has(pos string) bool {
-	file, _, _ := strings.Cut(pos, ":")
+	file, _, _ := dataflow.Pos(pos).Split()
 	return slices.ContainsFunc(o, func(f exercises.File) bool { return f.Name == file })
 }
 

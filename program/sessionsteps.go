@@ -3,8 +3,8 @@ package program
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
@@ -77,7 +77,7 @@ func (s *Session) Steps() (*Steps, error) {
 func (s *Session) sourceOf(es []*journal.Entry) (out exercises.File) {
 	maxCount, counts := 0, map[string]int{}
 	for _, e := range es {
-		name, _, _ := strings.Cut(e.At, ":")
+		name, _, _ := dataflow.Pos(e.At).Split()
 		if counts[name]++; name == "" || counts[name] <= maxCount {
 			continue
 		}

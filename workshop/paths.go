@@ -3,10 +3,10 @@ package workshop
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
@@ -40,13 +40,11 @@ func resolveSymlinks(path string) string {
 	return path
 }
 
-// positionSuffix matches the :line:column suffix of a position.
-var positionSuffix = regexp.MustCompile(`(:\d+){1,2}$`)
-
 // positionToPath converts a source position copied from a verdict, such as "fib/main.go:3:1", to a file path. It
 // accepts both slashes and backslashes as separators.
 func positionToPath(path string) string {
-	return filepath.FromSlash(strings.ReplaceAll(positionSuffix.ReplaceAllString(path, ""), `\`, "/"))
+	file, _, _ := dataflow.Pos(path).Split()
+	return filepath.FromSlash(strings.ReplaceAll(file, `\`, "/"))
 }
 
 // Shown returns the path of an exercise's file for display. If the working directory is inside the workshop folder, the

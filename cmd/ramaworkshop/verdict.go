@@ -11,6 +11,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
@@ -90,8 +91,8 @@ func at(file, place string) string {
 
 // sourceAt returns the text of the file that a position names, which is file or beside it. It returns "" if it cannot.
 func sourceAt(file, position string) string {
-	name, _, ok := strings.Cut(position, ":")
-	if file == "" || !ok {
+	name, line, _ := dataflow.Pos(position).Split()
+	if file == "" || line == 0 {
 		return ""
 	}
 	path := at(file, filepath.Base(name))

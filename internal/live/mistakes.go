@@ -10,7 +10,7 @@ import (
 
 // formatMistake formats an error, together with the input line that caused it.
 func (p *process) formatMistake(m dataflow.Mistake) string {
-	name, at, _ := strings.Cut(m.At, ":")
+	name, line, col := dataflow.Pos(m.At).Split()
 	if p.session == nil {
 		return m.String()
 	}
@@ -18,8 +18,7 @@ func (p *process) formatMistake(m dataflow.Mistake) string {
 	if !typed {
 		return m.String()
 	}
-	var line, col int
-	if _, err := fmt.Sscanf(at, "%d:%d", &line, &col); err != nil {
+	if col == 0 {
 		return m.Text
 	}
 	if name == SampleFile && p.sample.Code != "" {

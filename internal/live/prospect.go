@@ -3,8 +3,8 @@ package live
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -43,7 +43,7 @@ func ProspectOf(v *exercises.Verdict, c grade.Check, beside []exercises.File) Pr
 func (f *Failure) handlers(beside []exercises.File) (own, foreign bool) {
 	appends := map[int64]bool{}
 	for _, e := range f.entries {
-		file, _, _ := strings.Cut(e.At, ":")
+		file, _, _ := dataflow.Pos(e.At).Split()
 		switch {
 		case isClientAppend(e):
 			appends[e.ID] = true

@@ -211,8 +211,8 @@ func (c *chain) label(r *row, at string) string {
 
 // lineSeenFrom names the line of a position, with its file if that differs from the reader's.
 func lineSeenFrom(at, reader string) string {
-	if file, line, _ := strings.Cut(lineOf(at), ":"); strings.HasPrefix(reader, file+":") {
-		return "line " + line
+	if file, line, _ := dataflow.Pos(at).Split(); strings.HasPrefix(reader, file+":") {
+		return fmt.Sprint("line ", line)
 	}
 	return lineOf(at)
 }

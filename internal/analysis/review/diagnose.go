@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
@@ -83,7 +84,8 @@ func (r *reviewer) addTrace(f *Finding, p *replay.Replay, q *history.Question) {
 	q.Until, q.Sources = int64(len(p.Entries)), r.program.Sources
 	q.NameOf = r.program.NameOf
 	q.Own = func(at string) bool {
-		file, _, _ := strings.Cut(at, ":")
+		at, _ = report.SplitCaller(at)
+		file, _, _ := dataflow.Pos(at).Split()
 		return r.program.Sources[file] != nil || len(r.program.Sources) == 0 && runenv.IsOwn(at)
 	}
 	x := history.New(p.Entries).Explain(p.Code, *q)

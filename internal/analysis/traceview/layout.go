@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
@@ -32,7 +33,7 @@ type page struct {
 func Styled(t []Step, width int, style Style, advice ...string) []string {
 	p, files := &page{Style: style}, map[string]bool{}
 	for _, s := range t {
-		if file, line, _ := splitPosition(s.At); s.At != "" {
+		if file, line, _ := dataflow.Pos(s.At).Split(); s.At != "" {
 			p.digits, p.file, files[file] = max(p.digits, len(strconv.Itoa(line))), file, true
 		}
 	}
@@ -69,7 +70,7 @@ func (p *page) add(s Step, bar string, rows []string) {
 	if s.Marked {
 		mark = p.Accent("▸")
 	}
-	if file, line, _ := splitPosition(s.At); s.At != "" {
+	if file, line, _ := dataflow.Pos(s.At).Split(); s.At != "" {
 		number = strconv.Itoa(line)
 		if file != p.file {
 			p.rows, p.file = append(p.rows, value.Escape(file)+":"), file

@@ -1,13 +1,13 @@
 package traceview
 
 import (
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
@@ -18,7 +18,7 @@ const maxCode, maxSource = 90, 4000
 func (t Trace) WithCode(files map[string][]byte) Trace {
 	parsed := map[string]*ast.File{}
 	for i, s := range t {
-		file, line, column := splitPosition(s.At)
+		file, line, column := dataflow.Pos(s.At).Split()
 		text := string(files[file])
 		lines := strings.SplitAfterN(text, "\n", line+1)
 		if s.Depth == 0 || text == "" || line < 1 || line > len(lines) || column > len(lines[line-1]) {
@@ -44,12 +44,6 @@ func (t Trace) WithCode(files map[string][]byte) Trace {
 		t[i].Source = value.Cut(strings.ToValidUTF8(source, ""), maxSource)
 	}
 	return t
-}
-
-func splitPosition(at string) (file string, line, column int) {
-	file, rest, _ := strings.Cut(at, ":")
-	_, _ = fmt.Sscanf(rest, "%d:%d", &line, &column) // 0 for what is missing
-	return file, line, column
 }
 
 func parse(text string) (*ast.File, error) {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
@@ -283,19 +284,11 @@ type Location struct {
 
 // ParseLocation parses a position such as "main.go:12:3". The column is optional.
 func ParseLocation(at string) (Location, bool) {
-	parts := strings.Split(at, ":")
-	if len(parts) < 2 {
+	file, line, col := dataflow.Pos(at).Split()
+	if line < 1 {
 		return Location{}, false
 	}
-	p := Location{file: filepath.Base(parts[0])}
-	var err error
-	if p.Line, err = strconv.Atoi(parts[1]); err != nil || p.Line < 1 {
-		return Location{}, false
-	}
-	if len(parts) > 2 {
-		p.col, _ = strconv.Atoi(parts[2])
-	}
-	return p, true
+	return Location{filepath.Base(file), line, col}, true
 }
 
 // isTestPState reports whether a module of a journal is a TestPState: that is a PState by itself, which has no tasks.

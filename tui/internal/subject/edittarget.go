@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // EditTarget returns the file and line of the selected check, note or entry, or else the first line that the exercise
@@ -29,10 +29,9 @@ func (x *Exercise) EditTarget(shown *runview.Run, focus pane.ID) (file string, l
 			return x.pathOf(source), line
 		}
 	case c != nil && c.Status != grade.Passed && (focus == pane.Verdict || !a.Untouched):
-		at, _ := stepper.ParseLocation(c.Position())
-		name, _, _ := strings.Cut(filepath.Base(c.Position()), ":")
+		name, line, _ := dataflow.Pos(filepath.Base(c.Position())).Split()
 		if slices.ContainsFunc(withMain(nil, x.Files()), func(f exercises.File) bool { return f.Name == name }) {
-			return filepath.Join(filepath.Dir(x.prompt.File), name), at.Line
+			return filepath.Join(filepath.Dir(x.prompt.File), name), line
 		}
 	}
 	return x.prompt.File, workLine(x.Exercise, a.Files.Text)

@@ -6,9 +6,9 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
@@ -64,7 +64,7 @@ func (d *Checker) Gradable(ids []string) (gradable []string) {
 				"fixed", d.authorPosition(e, "solution.go", m.At), m.Text, e.ID))
 		}
 		for _, m := range grader {
-			name, _, _ := strings.Cut(m.At, ":")
+			name, _, _ := dataflow.Pos(m.At).Split()
 			d.report(fmt.Sprintf("%s: %s; exercise %s cannot be graded until this error is "+
 				"fixed", d.authorPosition(e, name, m.At), m.Text, e.ID))
 		}
@@ -97,12 +97,11 @@ func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 //
 // The author's copy is looked up in the exercise's directory, and then among the chapter's shared grader files.
 func (d *Checker) authorPosition(e *exercises.Exercise, file, at string) string {
-	_, at, _ = strings.Cut(at, ":")
-	line, col, _ := strings.Cut(at, ":")
+	_, line, col := dataflow.Pos(at).Split()
 	for _, name := range []string{path.Join(e.Dir, file), path.Join(path.Dir(e.Dir), file)} {
 		text, err := fs.ReadFile(d.Files, name)
-		if n, nerr := strconv.Atoi(line); err == nil && nerr == nil {
-			return strings.TrimSuffix(fmt.Sprintf("%s:%d:%s", name, n+exercises.Above(text), col), ":")
+		if err == nil && line > 0 {
+			return strings.TrimSuffix(fmt.Sprintf("%s:%d:%d", name, line+exercises.Above(text), col), ":0")
 		}
 	}
 	return path.Join(e.Dir, file)
