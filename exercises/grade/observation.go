@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
@@ -77,20 +78,17 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 // firstDifference returns the keys that lead to the first difference in two nested maps, and got's part there. If the
 // parts are collections, it also returns an element that only one of them has.
 func firstDifference(got, want any) (keys []any, part any, elements []any) {
-	for {
-		g, gotMap := got.(*value.Map)
-		w, wantMap := want.(*value.Map)
-		extra, missing := history.Differences(got, want)
-		differing := slices.Concat(extra, missing)
-		if !gotMap || !wantMap || len(differing) == 0 {
-			inGot, inWant := value.NewSet(extra...), value.NewSet(missing...)
-			elements = slices.Concat(history.Differences(inWant, inGot))
-			return keys, got, elements[:min(1, len(elements))]
+	c := brief.Change{Old: want, New: got}
+	for c.Old != nil && c.New != nil {
+		entries, _ := c.Entries()
+		if len(entries) == 0 {
+			break
 		}
-		keys = append(keys, differing[0])
-		got, _ = g.Get(differing[0])
-		want, _ = w.Get(differing[0])
+		c = entries[0]
 	}
+	extra, missing := history.Differences(c.New, c.Old)
+	elements = slices.Concat(history.Differences(value.NewSet(missing...), value.NewSet(extra...)))
+	return c.Path, c.New, elements[:min(1, len(elements))]
 }
 
 // ackInList returns the first wrong ack if the check has compared a list of all acks, and otherwise nil.

@@ -1,6 +1,7 @@
 package brief
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
@@ -114,10 +115,40 @@ type Change struct {
 
 // Parts returns the changes of the elements, or nil if the values cannot be compared element by element. It also
 // returns nil deep within a value, so that a descent takes linear time.
-func (c Change) Parts() (parts []Change) {
+func (c Change) Parts() []Change {
 	if !SameKind(c.Old, c.New) || len(c.Path) >= maxLevels {
 		return nil
 	}
+	return c.parts()
+}
+
+// Entries is like Parts for the maps of a PState, in which nil equals both a missing entry and an empty map. Removed
+// entries come last. areMaps is false if either value is neither a map nor nil.
+func (c Change) Entries() (entries []Change, areMaps bool) {
+	c.Old, c.New = cmp.Or[any](c.Old, value.EmptyMap), cmp.Or[any](c.New, value.EmptyMap)
+	if value.KindOf(c.Old) != value.KindMap || value.KindOf(c.New) != value.KindMap {
+		return nil, false
+	}
+	var removed []Change
+	for _, part := range c.parts() {
+		if part.Removed && part.Old != nil {
+			removed = append(removed, part)
+		} else if part.Old != nil || part.New != nil {
+			entries = append(entries, part)
+		}
+	}
+	return append(entries, removed...), true
+}
+
+// FirstEntry follows the first of the Entries through nested maps.
+func (c Change) FirstEntry() Change {
+	if entries, _ := c.Entries(); len(entries) > 0 {
+		return entries[0].FirstEntry()
+	}
+	return c
+}
+
+func (c Change) parts() (parts []Change) {
 	for _, m := range Align(c.Old, c.New) {
 		if m.Equal {
 			continue

@@ -101,30 +101,18 @@ type difference struct {
 
 // stateDifferences returns the first n differences in the modules that have as many tasks in both states.
 func stateDifferences(before, after *journal.Fold, n int) (all []difference) {
-	var compare func(p history.Place, was, is any)
-	compare = func(p history.Place, was, is any) {
-		if len(all) == n || value.Equal(was, is) {
+	var compare func(p history.Place, c brief.Change)
+	compare = func(p history.Place, c brief.Change) {
+		if len(all) == n || value.Equal(c.Old, c.New) {
 			return
 		}
-		wasMap, wasOK := was.(*value.Map)
-		isMap, isOK := is.(*value.Map)
-		if !wasOK && was != nil || !isOK && is != nil {
-			all = append(all, difference{p, was, is})
-			return
+		entries, areMaps := c.Entries()
+		if !areMaps {
+			p.Keys = c.Path
+			all = append(all, difference{p, c.Old, c.New})
 		}
-		at := func(key any) history.Place {
-			inner := p
-			inner.Keys = append(slices.Clip(p.Keys), key)
-			return inner
-		}
-		for k, v := range isMap.All() {
-			old, _ := wasMap.Get(k)
-			compare(at(k), old, v)
-		}
-		for k, old := range wasMap.All() {
-			if !isMap.Has(k) {
-				compare(at(k), old, nil)
-			}
+		for _, entry := range entries {
+			compare(p, entry)
 		}
 	}
 	for _, module := range slices.Sorted(maps.Keys(after.Modules)) {
@@ -135,7 +123,7 @@ func stateDifferences(before, after *journal.Fold, n int) (all []difference) {
 		for _, name := range is.Objects() {
 			for task := 0; task < is.Tasks && was.PStates[name] != nil && is.PStates[name] != nil; task++ {
 				place := history.Place{Module: module, PState: name, Task: task}
-				compare(place, was.PStates[name].Tasks[task], is.PStates[name].Tasks[task])
+				compare(place, brief.Change{Old: was.PStates[name].Tasks[task], New: is.PStates[name].Tasks[task]})
 			}
 		}
 	}

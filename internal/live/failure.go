@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
@@ -191,8 +192,9 @@ func isResponse(e *journal.Entry) bool { return e.Kind == journal.Ack && e.Topol
 
 // readPlace reads the part of a stored value in which got and want differ first.
 func (f *Failure) readPlace(p history.Place, got, want any) {
-	within, got, want := firstDifference(got, want)
-	keys := slices.Concat(p.Keys, within)
+	first := brief.Change{Old: got, New: want}.FirstEntry()
+	got, want = first.Old, first.New
+	keys := slices.Concat(p.Keys, first.Path)
 	var stored any
 	if m := journal.At(f.entries, math.MaxInt).Modules[p.Module]; m != nil && m.PStates[p.PState] != nil {
 		stored = m.PStates[p.PState].Tasks[p.Task]
@@ -219,11 +221,11 @@ func (f *Failure) readPlace(p history.Place, got, want any) {
 
 // findCompared looks for the read whose result is got, or the first part of got that differs from want.
 func (f *Failure) findCompared(got, want any) bool {
-	keys, gotPart, wantPart := firstDifference(got, want)
+	first := brief.Change{Old: got, New: want}.FirstEntry()
 	for _, c := range []struct {
 		got, want any
 		named     string
-	}{{got, want, f.finding}, {gotPart, wantPart, arguments(keys)}} {
+	}{{got, want, f.finding}, {first.Old, first.New, arguments(first.Path)}} {
 		e := f.mostLikely(lists.Filter(f.lastReads(), func(e *journal.Entry) bool { return gave(e, c.got) }), c.named)
 		if e != nil {
 			f.readAgain(e)
@@ -350,26 +352,6 @@ func gave(e *journal.Entry, got any) bool {
 		forms = append(forms, nil, int64(0), value.EmptyMap)
 	}
 	return slices.ContainsFunc(forms, func(v any) bool { return value.String(v) == value.String(got) })
-}
-
-// firstDifference follows the keys at which two maps differ, and returns the parts there. A missing map is empty.
-func firstDifference(got, want any) (keys []any, gotPart, wantPart any) {
-	g, gotMap := got.(*value.Map)
-	w, wantMap := want.(*value.Map)
-	if !gotMap && got != nil || !wantMap && want != nil {
-		return nil, got, want
-	}
-	for _, m := range []*value.Map{w, g} {
-		for key := range m.All() {
-			a, _ := g.Get(key)
-			b, _ := w.Get(key)
-			if !value.Equal(a, b) {
-				keys, a, b = firstDifference(a, b)
-				return append([]any{key}, keys...), a, b
-			}
-		}
-	}
-	return nil, got, want
 }
 
 // selected prints the results of a select as the prompt does.
