@@ -25,6 +25,16 @@ func Parse(text string, examples []any) (any, error) {
 	return nil, value.ErrParse
 }
 
+// ParseCompared reads the Want or Got of a check, and reports whether it is a value. ids has the printed UUID for each
+// name, which the text has as the string "<name>".
+func ParseCompared(text string, ids map[string]string) (any, bool) {
+	for name, id := range ids {
+		text = strings.ReplaceAll(text, `"<`+name+`>"`, id)
+	}
+	v, err := value.ParseExact(value.ExactPrefix + text) // unlike value.Parse, it accepts keys in any order
+	return v, err == nil && len(value.String(v)) == len(text)
+}
+
 type parser struct {
 	tokens []string
 	types  map[string]*value.RecordType // by the opening token

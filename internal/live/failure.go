@@ -65,13 +65,12 @@ func FailedCheck(v *exercises.Verdict, c grade.Check) *Failure {
 	for _, n := range l.IDs {
 		if n.From <= len(entries) {
 			f.names.Set(n.UUID(), n.Name)
-			ids[`"<`+n.Name+`>"`] = n.ID
+			ids[n.Name] = n.ID
 		}
 	}
-	got, gotErr := value.Parse(c.Got)
-	want, wantErr := value.Parse(c.Want)
-	got, want = withIDs(got, ids), withIDs(want, ids)
-	compared := gotErr == nil && wantErr == nil
+	got, gotValue := brief.ParseCompared(c.Got, ids)
+	want, wantValue := brief.ParseCompared(c.Want, ids)
+	compared := gotValue && wantValue
 	keys, _ := value.Parse(l.Keys)
 	place, isAbout := keys.(*value.List)
 	first := slices.IndexFunc(v.Checks, func(o grade.Check) bool { return o.Status == grade.NotYet })
@@ -84,32 +83,6 @@ func FailedCheck(v *exercises.Verdict, c grade.Check) *Failure {
 		f.findLast()
 	}
 	return f
-}
-
-// withIDs replaces the strings that stand for UUIDs in a compared value. ids maps from one printed form to the other.
-func withIDs(v any, ids map[string]string) any {
-	switch v := v.(type) {
-	case *value.Set: // it must be sorted again
-		out := value.EmptySet
-		for e := range v.All() {
-			out = out.Add(withIDs(e, ids))
-		}
-		return out
-	case *value.Map:
-		out := value.EmptyMap
-		for k, e := range v.All() {
-			out = out.Set(withIDs(k, ids), withIDs(e, ids))
-		}
-		return out
-	}
-	text := value.String(v)
-	for name, id := range ids {
-		text = strings.ReplaceAll(text, name, id)
-	}
-	if replaced, err := value.Parse(text); err == nil {
-		return replaced
-	}
-	return v
 }
 
 // Finding returns the run that shows a finding of a review. want is the correct run, or nil. The result is nil if no

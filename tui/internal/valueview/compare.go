@@ -49,19 +49,13 @@ type comparison struct {
 
 func newComparison(want, got string, ids []string) comparison {
 	// A name takes the place of a UUID again, so that it is measured without its quotes, and is never escaped.
-	names := map[string]string{}
-	var replacements []string
-	for i, name := range ids {
+	names, uuids := map[string]string{}, map[string]string{}
+	for i, name := range slices.Backward(ids) { // the first of equal names determines the order of keys
 		id := fmt.Sprintf("ffffffff-0000-0000-0000-%012x", i)
-		names[id], replacements = name, append(replacements, `"<`+name+`>"`, id)
+		names[id], uuids[name] = name, id
 	}
-	parse := func(text string) (any, bool) {
-		text = strings.NewReplacer(replacements...).Replace(text)
-		v, err := value.ParseExact(value.ExactPrefix + text) // unlike Parse, it accepts keys in any order
-		return v, err == nil && len(value.String(v)) == len(text)
-	}
-	a, okA := parse(want)
-	b, okB := parse(got)
+	a, okA := brief.ParseCompared(want, uuids)
+	b, okB := brief.ParseCompared(got, uuids)
 	if !okA || !okB || value.Equal(a, b) {
 		return comparison{want: UnquoteIDs(want, ids), got: UnquoteIDs(got, ids), isText: true}
 	}
