@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -110,9 +111,13 @@ type Difference struct {
 	Path   []string
 	// Task is the task whose partition contains the location.
 	Task int
-	// Values holds the location's formatted value in each of the two runs. An element is "" if the location has no
-	// value in that run.
-	Values [2]string
+	// change leads from the original run's value to the faulty run's.
+	change brief.Change
+}
+
+// isMissing reports whether the location has no value in one of the runs.
+func (d Difference) isMissing(side int) bool {
+	return side == Original && d.change.Added || side == Faulty && d.change.Removed
 }
 
 // Name names the location, as in $$profiles["bob"]["lists"].
@@ -144,8 +149,8 @@ func (f *FaultRuns) compareFinalStates() {
 					v[Faulty] = faulty.PStates[ps].Tasks[t]
 				}
 				if v[Original] != nil || v[Faulty] != nil {
-					valueview.WalkDiff(v[Original], v[Faulty], func(path []string, was, is string) {
-						f.Differences = append(f.Differences, Difference{ps, path, t, [2]string{was, is}})
+					valueview.WalkDiff(v[Original], v[Faulty], func(path []string, c brief.Change) {
+						f.Differences = append(f.Differences, Difference{ps, path, t, c})
 					})
 				}
 			}

@@ -168,7 +168,7 @@ func (f *FaultRuns) describeFinalState(diffPrefix, samePrefix string) string {
 	}
 	p := f.Differences[0]
 	original, faulty := p.Shown(f.ids, valueview.SentenceWidth)
-	if p.Values[Faulty] != "" && faulty != valueview.Present {
+	if !p.change.Removed && !p.change.InSet {
 		faulty = "as " + faulty
 	}
 	s := diffPrefix + " " + p.Name() + " ends up " + faulty + " (" + original + " without the fault)."
@@ -239,6 +239,16 @@ func (f *FaultRuns) describeRecord() (text, reason string) {
 
 // Shown shortens both values to w cells each. ids may be nil.
 func (p Difference) Shown(ids *idnames.Table, w int) (original, faulty string) {
-	original, faulty = cmp.Or(p.Values[Original], "missing"), cmp.Or(p.Values[Faulty], "missing")
-	return brief.Printer{Names: ids.Apply}.PrintedPair(original, faulty, w)
+	c, printer := p.change, brief.Printer{Names: ids.Apply}
+	if !c.Added && !c.Removed {
+		return printer.Pair(c.Old, c.New, w)
+	}
+	missing, present := brief.Text("missing", w), brief.Text("present", w)
+	if !c.InSet {
+		present = printer.Value(cmp.Or(c.Old, c.New), w)
+	}
+	if c.Added {
+		return missing, present
+	}
+	return present, missing
 }

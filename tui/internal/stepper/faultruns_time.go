@@ -53,8 +53,8 @@ func (t timeline) writesTo(d Difference) (n int) {
 func (f *FaultRuns) separateTimestamps() {
 	original, faulty := newTimeline(f.Journals[Original]), newTimeline(f.Journals[Faulty])
 	f.Differences = slices.DeleteFunc(f.Differences, func(d Difference) bool {
-		was, _ := strconv.ParseInt(d.Values[Original], 10, 64) // 0 is never a reading
-		is, _ := strconv.ParseInt(d.Values[Faulty], 10, 64)
+		was, _ := d.change.Old.(int64) // 0 is never a reading
+		is, _ := d.change.New.(int64)
 		delayed := is > was && original.times[was] && faulty.times[is] && faulty.writesTo(d) >= original.writesTo(d)
 		if delayed {
 			f.delayed = append(f.delayed, d)

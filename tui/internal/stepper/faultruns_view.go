@@ -256,7 +256,7 @@ func (v *FaultRunsView) differenceRow(p Difference, w int, sideBySide, selected 
 		shown[Original], shown[Faulty] = p.Shown(v.ids, room)
 		for side, text := range shown {
 			style := valueview.SideStyle(side)
-			if p.Values[side] == "" {
+			if p.isMissing(side) {
 				style = draw.Muted
 			}
 			shown[side] = style.Render(text)
