@@ -15,6 +15,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 const (
@@ -189,6 +190,18 @@ func (t *Table) Replace(text string, replacement func(name string, id uuid.UUID)
 // Expand replaces the names in typed text with printed UUIDs.
 func (t *Table) Expand(text string) string {
 	return t.Replace(text, func(_ string, id uuid.UUID) string { return id.String() })
+}
+
+// ParseKey reads a typed key: a value as the screen shows it, the output of value.Exact, or JSON. The examples supply
+// the types of records, as in brief.Parse.
+func (t *Table) ParseKey(text string, examples ...any) (any, error) {
+	if strings.HasPrefix(text, value.ExactPrefix) {
+		return value.ParseExact(text)
+	}
+	if key, err := brief.Parse(t.Expand(text), examples); err == nil {
+		return key, nil
+	}
+	return value.FromJSON([]byte(text))
 }
 
 // Apply replaces the UUIDs in printed values with their names. It leaves quoted strings as they are.

@@ -6,7 +6,25 @@ import (
 	"testing"
 
 	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
+
+func TestParseKey(t *testing.T) {
+	names, id := New(), uuid.UUID{15: 1}
+	names.Set(id, "home")
+	record := value.NewRecord(value.RecordTypeOf("main.Place", "home"), id)
+	for text, want := range map[string]any{
+		"home": id, id.String(): id, `"home"`: "home", "1.50": 1.5, "[home 2]": value.NewList(id, int64(2)),
+		"[null, 2]": value.NewList(nil, int64(2)), "Place{home}": record, value.Exact(record): record,
+		"work": nil, "[1": nil, "": nil,
+	} {
+		got, err := names.ParseKey(text, record)
+		if !value.Equal(got, want) || (err != nil) != (want == nil) {
+			t.Errorf("%q: got %v, %v; want %v", text, got, err, want)
+		}
+	}
+}
 
 func TestGeneratedNames(t *testing.T) {
 	for layout, longest := range map[string]int{

@@ -4,10 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/google/uuid"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -93,7 +90,7 @@ func (t *Travel) withGaps(hs Histories) Histories {
 // maxTypedKeys bounds the time for a pasted text of many words. The rest of such a text counts as one key.
 const maxTypedKeys = 32
 
-// parseKeys splits text at spaces. A key is a quoted string, JSON, a UUID as the panes show it, or else a bare string.
+// parseKeys splits text at spaces. A word that is not a value is a string without its quotes.
 func (t *Travel) parseKeys(text string) (keys []any) {
 	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
 		if len(keys) == maxTypedKeys {
@@ -106,22 +103,13 @@ func (t *Travel) parseKeys(text string) (keys []any) {
 		}
 		var word string
 		word, text, _ = strings.Cut(text, " ")
-		keys = append(keys, t.parseKey(word))
+		key, err := t.Keys.Names().ParseKey(word)
+		if err != nil {
+			key = word
+		}
+		keys = append(keys, key)
 	}
 	return keys
-}
-
-func (t *Travel) parseKey(word string) any {
-	if id, err := uuid.Parse(word); err == nil && id.String() == word {
-		return id
-	}
-	if v, err := value.FromJSON([]byte(word)); err == nil {
-		return v
-	}
-	if id, ok := t.Keys.Names().Lookup(word); ok {
-		return id
-	}
-	return word
 }
 
 // historyRow is a row of a history's outline.
