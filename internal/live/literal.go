@@ -45,7 +45,7 @@ func isConstant(text string) bool {
 	v, err := value.Parse(text)
 	switch value.KindOf(v) {
 	case value.KindString, value.KindLong, value.KindBool, value.KindUUID:
-		return err == nil && value.String(v) == text
+		return err == nil
 	}
 	return false
 }

@@ -149,15 +149,8 @@ var (
 // FirstKey returns the string or integer with which a printed path begins, or nil.
 func FirstKey(path string) any {
 	if m := firstKeyInPath.FindStringSubmatch(path); m != nil {
-		return parseLiteral(m[1])
-	}
-	return nil
-}
-
-// parseLiteral parses a string or integer literal. It returns nil if s is invalid.
-func parseLiteral(s string) any {
-	if v, err := value.Parse(s); err == nil {
-		return v
+		key, _ := value.Parse(m[1]) // nil after an error
+		return key
 	}
 	return nil
 }
@@ -258,7 +251,8 @@ func (k *KeyColors) FormatPath(text string) string {
 		if rest, ok := strings.CutPrefix(s, "Key("); ok {
 			lead, s = "Key(", rest
 		}
-		if style, ok := k.Style(parseLiteral(s)); ok {
+		key, _ := value.Parse(s) // nil after an error
+		if style, ok := k.Style(key); ok {
 			return lead + style.Render(s)
 		}
 		return lead + s
