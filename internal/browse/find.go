@@ -60,9 +60,7 @@ func (q Query) meanings(examples []any) (keys []any, prefix string) {
 			keys = append(keys, v)
 		}
 	}
-	add(brief.Parse(q.Names.Expand(text), examples))
-	add(value.ParseExact(text))
-	add(value.FromJSON([]byte(text)))
+	add(q.Names.ParseKey(text, examples...))
 	if q.Exact {
 		return keys, ""
 	}
