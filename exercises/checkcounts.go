@@ -10,7 +10,7 @@ import (
 )
 
 // checkCounts has a line for each built-in exercise that needs no cluster: its ID, and the number of checks that its
-// solution passes. The test of the solutions reports a line that is out of date.
+// solution passes. "go generate ./program" writes it.
 //
 //go:embed checkcounts.txt
 var checkCounts string

@@ -1,49 +1,66 @@
 package program_test
 
 import (
-	"bytes"
 	"flag"
+	"fmt"
 	"os"
+	"regexp"
 	"testing"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
-	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-//go:generate go test -vet=off . -run StoredCosts -rewrite
+//go:generate go test -vet=off . -run StoredCosts|StoredCheckCounts -rewrite
 
-var rewriteCosts = flag.Bool("rewrite", false, "regenerate exercises/referencecosts.txt")
+var rewrite = flag.Bool("rewrite", false, "regenerate referencecosts.txt and checkcounts.txt in package exercises")
 
-// TestStoredCosts notices a change in how the engine counts, after which learners would be compared with old figures.
-func TestStoredCosts(t *testing.T) {
-	t.Parallel()
-	const file = "../exercises/referencecosts.txt"
+// checkStored checks a file that has a line for each exercise. Without -rewrite, the default suite measures only a
+// sample, and the exercises that have no line.
+func checkStored(
+	t *testing.T, file string, all []*exercises.Exercise, measure func(*exercises.Exercise) (string, error),
+) {
 	stored, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := program.NewGrader()
-	defer g.Close()
 	var lines string
-	for i, id := range lists.Filter(exercises.All().IDs(), func(id string) bool { return exercises.All().Find(id).Workload != nil }) {
-		if !*rewriteCosts && i%suite.Size(20, 1) != 0 {
-			continue
-		}
-		line, err := exercises.All().Find(id).MeasureReference(t.Context(), g, exercises.Options{Timeout: 5 * time.Minute})
-		if err != nil {
-			t.Fatal(err)
+	for i, e := range all {
+		line := regexp.MustCompile(`(?m)^` + e.ID + ` .*\n`).FindString(string(stored))
+		if *rewrite || line == "" || i%suite.Size(20, 1) == 0 {
+			if line, err = measure(e); err != nil {
+				t.Fatal(err)
+			}
 		}
 		lines += line
-		if !*rewriteCosts && !bytes.Contains(stored, []byte(line)) {
-			t.Errorf("the stored costs of %s are outdated: run go generate ./...", id)
-		}
 	}
-	if *rewriteCosts {
-		if err := os.WriteFile(file, []byte(lines), 0o644); err != nil {
-			t.Fatal(err)
+	suite.Golden(t, file, lines)
+}
+
+// TestStoredCosts notices a change in how the engine counts, after which learners would be compared with old figures.
+func TestStoredCosts(t *testing.T) {
+	t.Parallel()
+	g := grader(t)
+	measured := lists.Filter(exercises.All().Exercises, func(e *exercises.Exercise) bool { return e.Workload != nil })
+	checkStored(t, "../exercises/referencecosts.txt", measured, func(e *exercises.Exercise) (string, error) {
+		return e.MeasureReference(t.Context(), g, patient)
+	})
+}
+
+func TestStoredCheckCounts(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	g := grader(t)
+	checkStored(t, "../exercises/checkcounts.txt", interpreted(), func(e *exercises.Exercise) (string, error) {
+		v, err := g.Grade(t.Context(), e, e.Solution, patient)
+		if err != nil {
+			return "", err
 		}
-	}
+		if v.Status != grade.Passed {
+			return "", fmt.Errorf("the solution of %s does not pass", e.ID)
+		}
+		return fmt.Sprintln(e.ID, len(v.Checks)), nil
+	})
 }

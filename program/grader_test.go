@@ -71,7 +71,7 @@ func TestCatalog(t *testing.T) {
 						t.Errorf("%s, %s: %s", r.Exercise, r.File, r.Problem)
 					}
 					if n := len(r.Verdict.Checks); r.File == "solution" && n != r.Verdict.SolutionChecks {
-						t.Errorf("exercises/checkcounts.txt needs the line \"%s %d\"", r.Exercise, n)
+						t.Errorf("exercises/checkcounts.txt needs the line \"%s %d\": run go generate ./...", r.Exercise, n)
 					}
 				},
 			}

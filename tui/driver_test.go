@@ -24,7 +24,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-//go:generate go test -vet=off . -run Documentation|Screens -rewrite
+//go:generate go test -vet=off . -run Documentation|Screens|PlainTranscript -rewrite
 
 var rewrite = flag.Bool("rewrite", false, "write the goldens anew")
 
@@ -303,21 +303,5 @@ func (d *driver) golden(name string) *driver {
 
 func compareGolden(t testing.TB, name, got string) {
 	t.Helper()
-	file := filepath.Join("testdata", name+".txt")
-	if *rewrite {
-		if err := os.MkdirAll("testdata", 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatalf("%v: run the tests with -rewrite", err)
-	}
-	if got != string(want) {
-		t.Errorf("%s: the screen is\n%s\nand was\n%s", name, got, want)
-	}
+	suite.Golden(t, filepath.Join("testdata", name+".txt"), got)
 }

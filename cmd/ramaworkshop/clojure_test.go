@@ -36,14 +36,7 @@ func TestClojure(t *testing.T) {
 			t.Errorf("%s: %v\n%s%s", file, err, got, &stderr)
 			continue
 		}
-		golden := strings.TrimSuffix(file, ".go") + ".clj"
-		if *rewrite {
-			if err := os.WriteFile(golden, got, 0o644); err != nil {
-				t.Fatal(err)
-			}
-		} else if want, err := os.ReadFile(golden); err != nil || string(got) != string(want) {
-			t.Errorf("%s differs (%v); run go generate ./..., and review it", golden, err)
-		}
+		suite.Golden(t, strings.TrimSuffix(file, ".go")+".clj", string(got))
 	}
 }
 

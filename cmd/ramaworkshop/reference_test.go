@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -12,9 +13,13 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-//go:generate go test -vet=off . -run Reference$|^TestClojure$|^TestScripts$/^first_start$ -rewrite
+// The DSL reference needs the stubs, whose package "go generate ./..." would reach later.
+//go:generate go generate ../../workshop
+//go:generate go test -vet=off . -run Reference$|^TestClojure$|ExerciseCount|^TestScripts$/^first_start$ -rewrite
 
 // generatedMark separates the introduction of a reference page from the part that is generated from the code.
 const generatedMark = "<!-- The rest is generated: go generate ./... -->\n"
@@ -26,14 +31,19 @@ func checkGenerated(t *testing.T, page, want string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	intro, got, _ := strings.Cut(string(text), generatedMark)
-	if *rewrite {
-		if err := os.WriteFile(file, []byte(intro+generatedMark+want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	} else if got != want {
-		t.Errorf("docs/reference/%s is out of date; run go generate ./...", page)
+	intro, _, _ := strings.Cut(string(text), generatedMark)
+	suite.Golden(t, file, intro+generatedMark+want)
+}
+
+func TestExerciseCountInReadme(t *testing.T) {
+	const file = "../../README.md"
+	text, err := os.ReadFile(file)
+	count := regexp.MustCompile(`The \d+ exercises`)
+	if err != nil || !count.Match(text) {
+		t.Fatalf("no match for %s: %v", count, err)
 	}
+	current := fmt.Sprintf("The %d exercises", len(exercises.All().IDs()))
+	suite.Golden(t, file, count.ReplaceAllString(string(text), current))
 }
 
 func TestCommandReference(t *testing.T) {

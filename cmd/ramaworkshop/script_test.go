@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rogpeppe/go-internal/diff"
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/rogpeppe/go-internal/txtar"
 
@@ -70,13 +71,15 @@ func eventually(holds func() bool) bool {
 // its own. Besides the commands of the library there are
 //
 //	solve EXERCISE [FILE]   write the solution, or that wrong answer, into the learner's file
+//	solveall                solve every exercise that needs no cluster, and set $SOLVED to their number
+//	skipcluster             skip every other exercise
 //	edit FILE OLD NEW       replace text in a file
 //	shows FILE              the last output is that file, but for times
 //	overrun FILE PATTERN    run a program that does not end, until it times out with that error
 //	unhurried ARGS...       run "ramaworkshop ARGS...", again if the grader's time limit cuts it short
 //
 // The condition [long] holds in the long suite. $WITHOUT_GO is a PATH without the go command.
-// The -rewrite flag regenerates the outputs in the scripts.
+// $EXERCISES is the number of exercises. The -rewrite flag regenerates the outputs in the scripts.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	// The compiler of --native needs its caches, which it looks for in the home folder.
@@ -97,6 +100,7 @@ func TestScripts(t *testing.T) {
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("USERPROFILE", e.WorkDir) // the home directory on Windows
 			e.Setenv("NO_COLOR", "1")
+			e.Setenv("EXERCISES", fmt.Sprint(len(exercises.All().Exercises)))
 			e.Setenv("WITHOUT_GO", filepath.Dir(self))
 			for name, value := range goEnv {
 				e.Setenv(name, value)
@@ -105,6 +109,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
 			"solve": solve, "edit": edit, "shows": shows, "overrun": overrun, "unhurried": unhurried,
+			"solveall": solveAll, "skipcluster": skipCluster,
 		},
 		Condition:     scriptCondition,
 		UpdateScripts: *rewrite,
@@ -172,6 +177,25 @@ func solve(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.WriteFile(file(ts, args[0]), text, 0o644))
 }
 
+func solveAll(ts *testscript.TestScript, _ bool, _ []string) {
+	solved := 0
+	for _, e := range exercises.All().Exercises {
+		if e.Commands == "" {
+			solve(ts, false, []string{e.ID})
+			solved++
+		}
+	}
+	ts.Setenv("SOLVED", fmt.Sprint(solved))
+}
+
+func skipCluster(ts *testscript.TestScript, _ bool, _ []string) {
+	for _, e := range exercises.All().Exercises {
+		if e.Commands != "" {
+			ts.Check(ts.Exec("ramaworkshop", "skip", e.ID))
+		}
+	}
+}
+
 // file is where a learner's file is, in the folder that is made by default.
 func file(ts *testscript.TestScript, id string) string {
 	for _, e := range exercises.All().Exercises {
@@ -207,7 +231,7 @@ func shows(ts *testscript.TestScript, neg bool, args []string) {
 		return
 	}
 	if (got == want) == neg {
-		ts.Fatalf("the output is\n%s\nand %s is\n%s", got, args[0], want)
+		ts.Fatalf("unexpected output:\n%s", diff.Diff(args[0], []byte(want), "stdout", []byte(got)))
 	}
 }
 
