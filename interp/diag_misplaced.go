@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
 // This file diagnoses DSL calls that have the wrong kind of argument, and suggests what to write instead.
@@ -176,7 +178,7 @@ func (c *checker) pathAround(a argument) string {
 	for i, e := range a.call.Args {
 		navs = append(navs, c.text(e))
 		name, _, _ := strings.Cut(c.text(e), "(")
-		if terminal := slices.Contains(terminals, name); terminal && i >= a.i {
+		if terminal := path.IsTerminal(name); terminal && i >= a.i {
 			return strings.Join(navs, ", ")
 		} else if terminal || !isDSL(c.info.TypeOf(e), "Nav") {
 			if navs = nil; i > a.i {
@@ -366,9 +368,6 @@ func formatCall(fn string, t types.Type) string {
 	return fn + "(...)"
 }
 
-// terminals lists the navigators that end the path of a transform.
-var terminals = []string{"Term", "TermVal", "None"}
-
 // explainNonNavigator returns an error message for an argument that should be a navigator but is not.
 func (c *checker) explainNonNavigator(a argument, text, callee string) string {
 	t := c.info.TypeOf(a.expr)
@@ -380,10 +379,8 @@ func (c *checker) explainNonNavigator(a argument, text, callee string) string {
 	}
 	// The last navigator of a transform specifies the value to write.
 	endsTransform := (strings.Contains(callee, "Transform") || callee == "Path") && a.i > 0 && a.i == len(a.call.Args)-1
-	afterTerminal := a.i > 0 && slices.ContainsFunc(terminals, func(n string) bool {
-		name, _, _ := strings.Cut(c.text(a.call.Args[a.i-1]), "(")
-		return name == n
-	})
+	previous, _, _ := strings.Cut(c.text(a.call.Args[max(0, a.i-1)]), "(")
+	afterTerminal := a.i > 0 && path.IsTerminal(previous)
 	isFunc := isFunction(t)
 	switch {
 	case c.dslName(a.expr) == "Filter" && !afterTerminal:

@@ -152,8 +152,9 @@ func (s *sessionChild) isPureNode(n ast.Node) bool {
 		return n.Op != token.ARROW
 	case *ast.CallExpr:
 		name, isDSL := strings.CutPrefix(types.ExprString(n.Fun), s.DSL(""))
+		isNavigator := path.DefOf(strings.TrimPrefix(name, "helpers.")).Name != ""
 		// Recursive calls its argument while the path is built.
-		return isDSL && name != "Recursive" && (slices.Contains(path.Names(), name) || slices.Contains(pureCalls, name))
+		return isDSL && name != "Recursive" && (isNavigator || slices.Contains(pureCalls, name))
 	}
 	return true
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"reflect"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -62,30 +61,15 @@ func (s shape) Keys() []string {
 // schemaAt returns the schema of the values that a path visits, or nil if it is not known.
 func schemaAt(s *pstate.Schema, ns []path.Nav) *pstate.Schema {
 	for _, n := range ns {
-		if s == nil {
-			break
-		}
-		switch n.Name {
-		case "Key", "Must":
-			for _, key := range n.Args {
-				s = pstate.Child(s, key)
-			}
-		case "All", "First", "Last", "Nth":
-			if s.Kind == pstate.MapSchema { // the value is a [key value] pair, and only its second part can have keys
-				s = &pstate.Schema{Kind: pstate.ListSchema, Elem: s.Elem}
-			} else {
-				s = s.Elem
-			}
-		case "MapVals":
-			s = s.Elem
-		case "Subselect":
+		switch {
+		case s == nil:
+		case s.Kind == pstate.MapSchema && path.DefOf(n.Name).Move == path.ToElements:
+			// The value is a [key value] pair, and only its second part can have keys.
+			s = &pstate.Schema{Kind: pstate.ListSchema, Elem: s.Elem}
+		case n.Name == "Subselect":
 			s = &pstate.Schema{Kind: pstate.ListSchema, Elem: schemaAt(s, n.Paths[0])}
-		case "Stay", "Selected", "NotSelected", "NilToVal", "NilToList", "NilToSet", "Submap", "SubmapOf", "SRange",
-			"SRangeDynamic", "Filtered":
 		default:
-			if !strings.HasPrefix(n.Name, "Pred") && !strings.HasPrefix(n.Name, "Sorted") {
-				return nil
-			}
+			s = pstate.Navigate(s, n)
 		}
 	}
 	return s

@@ -2,13 +2,9 @@ package dataflow
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
-
-// terminals lists the navigators that end a transform's path.
-var terminals = []string{"Term", "TermVal", "None"}
 
 // failOrWarn reports a problem in a path: as an error if the path always fails, and as a warning if failure depends on
 // the data.
@@ -39,7 +35,7 @@ func (c *checker) writes(at Pos, p *path.Compiled) {
 // The reads method checks that the path of a select contains no navigator that writes, such as TermVal.
 func (c *checker) reads(at Pos, p *path.Compiled) {
 	for i, n := range p.Nav() {
-		if !slices.Contains(terminals, n.Name) {
+		if !path.IsTerminal(n.Name) {
 			continue
 		}
 		before, err := path.Compile(p.Nav()[:i])
@@ -60,25 +56,17 @@ func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 		return path.Nav{}, true
 	}
 	n := nav[len(nav)-1]
-	branches := n.Paths
 	switch n.Name {
 	// A path may end with one of these navigators instead of a terminal such as TermVal. For example, a custom
 	// navigator may perform the write itself.
 	case "Stop", "Self", "RecursivePath", "CustomNav":
 		return n, false
-	case "MultiPath":
-	case "IfPath":
-		branches = branches[min(1, len(branches)):]
-	case "CondPath":
-		branches = nil
-		for i := 1; i < len(n.Paths); i += 2 {
-			branches = append(branches, n.Paths[i])
-		}
+	case "MultiPath", "IfPath", "CondPath":
 	default:
-		return n, !slices.Contains(terminals, n.Name)
+		return n, !path.IsTerminal(n.Name)
 	}
-	for _, w := range branches {
-		if last, ok := missingTerminal(w); ok {
+	for i, w := range n.Paths {
+		if last, ok := missingTerminal(w); ok && !path.IsCondition(n, i) {
 			if last.Name == "" {
 				last = n
 			}

@@ -57,18 +57,16 @@ func expanded(hs []hint) []hint {
 				hs = append(hs[:len(hs):len(hs)], hint{nav: slices.Concat(way, h.nav[1:])})
 			}
 		}
-		switch n.Name {
-		case "Stay", "Pred", "PredEq", "PredLt", "PredLe", "PredGt", "PredGe", "Selected", "NotSelected", "Val", "PutVal",
-			"Collect", "CollectOne", "Dispense", "NilToVal", "NilToList", "NilToSet", "NoneToVal":
+		if path.DefOf(n.Name).Move == path.Stays {
 			hs = append([]hint{h.rest()}, hs...)
-		case "Stop":
-		case "MultiPath", "WithFreshCollected":
-			then(n.Paths...)
-		case "IfPath":
-			then(n.Paths[min(1, len(n.Paths)):]...)
-		case "CondPath":
-			for i := 1; i < len(n.Paths); i += 2 {
-				then(n.Paths[i])
+			continue
+		}
+		switch n.Name {
+		case "Stop", "MultiPath", "WithFreshCollected", "IfPath", "CondPath":
+			for i, p := range n.Paths {
+				if !path.IsCondition(n, i) {
+					then(p)
+				}
 			}
 		case "ContinueThenStay", "StayThenContinue":
 			then(append([][]path.Nav{nil}, n.Paths...)...)
@@ -79,13 +77,7 @@ func expanded(hs []hint) []hint {
 	return out
 }
 
-func (h hint) terminal() bool {
-	switch h.name() {
-	case "Term", "TermVal", "None":
-		return true
-	}
-	return false
-}
+func (h hint) terminal() bool { return path.IsTerminal(h.name()) }
 
 // replaces reports whether the place that the hints have come to was given a new value: when all of them end there,
 // and not all with None.

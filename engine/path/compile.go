@@ -127,15 +127,9 @@ type handing func(e *Env, v any) (any, error)
 
 func compile(p []Nav) (*chain, error) { return compileTo(p, ending(p, false)) }
 
-// finds are the navigators that visit only what is there already, which nests no deeper than before.
-var finds = []string{
-	"Key", "Must", "Nth", "First", "Last", "All", "MapVals", "MapKeys", "MapKey", "SetElem", "Stay",
-	"Pred", "PredEq", "PredLt", "PredLe", "PredGt", "PredGe",
-}
-
 // nested is of, and refuses values that a path has made too deep.
 func nested(p []Nav, of handing) handing {
-	if !slices.ContainsFunc(p, func(n Nav) bool { return !slices.Contains(finds, n.Name) }) {
+	if !slices.ContainsFunc(p, func(n Nav) bool { return !DefOf(n.Name).Has(finds) }) {
 		return of
 	}
 	return func(e *Env, v any) (any, error) {
@@ -184,22 +178,23 @@ func compileTo(p []Nav, next *chain) (*chain, error) {
 	ch := next
 	for i := len(p) - 1; i >= 0; i-- {
 		n := &p[i]
-		def, ok := navs[n.Name]
-		if !ok {
+		def := DefOf(n.Name)
+		if def == &undefined {
 			return nil, fmt.Errorf("unknown navigator %q", n.Name)
 		}
 		a := at{p, i}
 		if err := def.check(n); err != nil {
 			return nil, a.err(err)
 		}
-		if def.terminal && i < len(p)-1 {
+		if def.Move == Writes && i < len(p)-1 {
 			return nil, a.errf("%s is a terminal and must be the last step of the path", n.Name)
 		}
+		build := def.build
 		if n.build != nil {
-			def.build = n.build
+			build = n.build
 		}
 		var err error
-		if ch, err = def.build(a, n, ch); err != nil {
+		if ch, err = build(a, n, ch); err != nil {
 			return nil, err
 		}
 	}

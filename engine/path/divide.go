@@ -13,7 +13,7 @@ func Divide(p []Nav, isLocal func(f *Func) bool) (prefix, suffix []Nav) {
 	if at < 0 {
 		return p, nil
 	}
-	collects := func(n Nav) bool { return slices.Contains([]string{"Val", "PutVal", "Collect", "CollectOne"}, n.Name) }
+	collects := func(n Nav) bool { return DefOf(n.Name).Has(Collects) }
 	if slices.ContainsFunc(p[:at], collects) {
 		return nil, nil
 	}

@@ -16,7 +16,7 @@ func listOf(a at, v any) ([]any, error) {
 	if l, ok := v.(*value.List); ok {
 		return value.ElemsOf(l), nil
 	}
-	if !isList(v) {
+	if !isStoredList(v) {
 		return nil, a.misfit(v, listLike)
 	}
 	kvs, err := collect(a, v.(Struct))

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -161,8 +160,9 @@ func (l *locator) build(a at, original *Nav, next *chain) (*chain, error) {
 			}}, nil
 		}})
 	}
-	ch, err := navs[n.Name].build(a, &n, &chain{xf: next.xf, sel: func(e *Env, v any) error {
-		o := now.originOf(a, &n, l.origin, v)
+	def := DefOf(n.Name)
+	ch, err := def.build(a, &n, &chain{xf: next.xf, sel: func(e *Env, v any) error {
+		o := def.locate(&now, l.origin, v)
 		now.emitted++
 		if subselect {
 			o, selecting = selecting[len(selecting)-1], selecting[:len(selecting)-1]
@@ -179,7 +179,7 @@ func (l *locator) build(a at, original *Nav, next *chain) (*chain, error) {
 			}
 			saved := now
 			defer func() { now = saved }()
-			now = navigation{input: v}
+			now = navigation{at: a, args: n.Args, input: v}
 			if subselect {
 				selecting = append(selecting, origin{kind: assembled})
 			}
@@ -219,6 +219,8 @@ func firstKeys(a at, v any, n int) (keys []any) {
 
 // A navigation is one run of a navigator.
 type navigation struct {
+	at      at
+	args    []any
 	input   any
 	keys    []any // the first keys of input
 	emitted int   // the number of values passed on so far
@@ -226,66 +228,77 @@ type navigation struct {
 
 // nextKey returns the key of the element that an iteration has reached. It reads keys in growing batches, because a
 // condition stops at its first match.
-func (r *navigation) nextKey(a at) any {
+func (r *navigation) nextKey() any {
 	if r.emitted == len(r.keys) {
-		r.keys = firstKeys(a, r.input, 4*(r.emitted+1))
+		r.keys = firstKeys(r.at, r.input, 4*(r.emitted+1))
 	}
 	return r.keys[r.emitted]
 }
 
-// originOf returns the origin of v, the next value that the navigator n passes on. from is the current origin.
-func (r *navigation) originOf(a at, n *Nav, from origin, v any) origin {
-	element := func(key any) origin {
-		if isMap(r.input) {
-			return from.child(key).entry()
-		}
-		return from.child(key)
+// element returns the origin of the input's element at a key. The elements of a map are its entries.
+func (r *navigation) element(from origin, key any) origin {
+	if isMap(r.input) {
+		return from.child(key).entry()
 	}
-	name := n.Name
-	if strings.HasPrefix(name, "Sorted") {
-		name = "Submap"
-	}
-	switch name {
-	case "Key", "Must", "Nth":
-		inner, found := r.input, false
-		for _, key := range n.Args {
-			if inner, found, _ = selectedChild(a, inner, key); !found {
-				return origin{kind: assembled}
-			}
-			from = from.child(key)
+	return from.child(key)
+}
+
+// A locate function returns the origin of v, the next value that a navigator passes on. from is the origin of the
+// navigator's input, or of the value that its branch has reached.
+type locate func(r *navigation, from origin, v any) origin
+
+// atInput is also for navigators that select nothing, and for those that locator.build tracks by their inner paths.
+func atInput(_ *navigation, from origin, _ any) origin { return from }
+
+func fromInput(_ *navigation, from origin, _ any) origin     { return from.derived() }
+func atMember(_ *navigation, from origin, v any) origin      { return from.child(v) }
+func atKey(_ *navigation, from origin, v any) origin         { return from.child(v).derived() }
+func atEachElement(r *navigation, from origin, _ any) origin { return r.element(from, r.nextKey()) }
+func atEachValue(r *navigation, from origin, _ any) origin   { return from.child(r.nextKey()) }
+func atEachIndex(r *navigation, from origin, _ any) origin {
+	return from.child(int64(r.emitted)).entry()
+}
+
+func atDefault(r *navigation, from origin, _ any) origin {
+	from.computed = from.computed || r.input == nil
+	return from
+}
+
+func atArgs(r *navigation, from origin, _ any) origin {
+	inner, found := r.input, false
+	for _, key := range r.args {
+		if inner, found, _ = selectedChild(r.at, inner, key); !found {
+			return origin{kind: assembled}
 		}
-	case "All":
-		return element(r.nextKey(a))
-	case "MapVals":
-		return from.child(r.nextKey(a))
-	case "MapKeys", "MapKey", "IndexNav":
-		return from.child(v).derived()
-	case "SetElem":
-		return from.child(v)
-	case "IndexedVals":
-		return from.child(int64(r.emitted)).entry()
-	case "First", "Last":
-		_, key, _, _ := endOf(a, r.input, name == "Last")
+		from = from.child(key)
+	}
+	return from
+}
+
+func atEnd(last bool) locate {
+	return func(r *navigation, from origin, v any) origin {
+		_, key, _, _ := endOf(r.at, r.input, last)
 		if isMap(r.input) {
 			key = v.(*value.List).At(0)
 		} else if key == nil {
 			key = v
 		}
-		return element(key)
-	case "Submap", "SubmapOf", "Subset", "SubsetOf", "SRange", "Beginning", "End":
-		part := origin{kind: assembled}
-		for _, key := range firstKeys(a, v, math.MaxInt) {
-			source := key
-			if name == "SRange" {
-				source = key.(int64) + n.Args[0].(int64)
-			}
-			part.add(key, from.child(source))
-		}
-		return part
-	case "NilToVal", "NilToList", "NilToSet":
-		from.computed = from.computed || r.input == nil
-	case "View", "Transformed", "CustomNav", "SRangeDynamic", "ContinuousSubseqs":
-		return from.derived()
+		return r.element(from, key)
 	}
-	return from
+}
+
+func atSameKeys(r *navigation, from origin, v any) origin {
+	part := origin{kind: assembled}
+	for _, key := range firstKeys(r.at, v, math.MaxInt) {
+		part.add(key, from.child(key))
+	}
+	return part
+}
+
+func atSublist(r *navigation, from origin, v any) origin {
+	part := origin{kind: assembled}
+	for _, index := range firstKeys(r.at, v, math.MaxInt) {
+		part.add(index, from.child(index.(int64)+r.args[0].(int64)))
+	}
+	return part
 }

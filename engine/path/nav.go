@@ -110,9 +110,8 @@ func (n Nav) print(b *strings.Builder) {
 	if s := n.rangeOptions(); s != "" {
 		item(s)
 	}
-	paths := navs[n.Name].paths
 	for _, p := range n.Paths {
-		if paths == onePath {
+		if DefOf(n.Name).Path {
 			item(String(p))
 		} else {
 			item("Path(" + String(p) + ")")

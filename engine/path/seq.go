@@ -6,10 +6,7 @@ import (
 )
 
 func buildNth(a at, n *Nav, next *chain) (*chain, error) {
-	for i := len(n.Args) - 1; i >= 0; i-- {
-		next = nthChain(a, argOf(n.Args[i]), next)
-	}
-	return next, nil
+	return nthChain(a, argOf(n.Args[0]), next), nil
 }
 
 // nthChain visits an element that has to be there.
@@ -125,7 +122,7 @@ func endOf(a at, v any, last bool) (elem, index any, ok bool, err error) {
 		}
 		return c.At(i), int64(i), true, nil
 	}
-	list := isList(v)
+	list := isStoredList(v)
 	err = each(a, v, last, "a List, Set, Map or nil", func(k, x any) (bool, error) {
 		switch {
 		case list:
@@ -151,7 +148,7 @@ func isMap(v any) bool {
 	return false
 }
 
-func isList(v any) bool {
+func isStoredList(v any) bool {
 	s, ok := v.(Struct)
 	return ok && s.Shape() == ShapeList
 }
@@ -227,7 +224,7 @@ func buildAll(a at, _ *Nav, next *chain) (*chain, error) {
 				}
 				return nil
 			}
-			kv, list := isMap(v), isList(v)
+			kv, list := isMap(v), isStoredList(v)
 			return each(a, v, false, anyColl, func(k, x any) (bool, error) {
 				switch {
 				case kv:

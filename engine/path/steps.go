@@ -2,6 +2,7 @@ package path
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -14,6 +15,12 @@ type Step struct {
 	// navigator writes values, as TermVal does, both fields describe the written values instead.
 	Visited int
 	First   []any
+}
+
+// Name returns the name of the navigator. Journals store it only as a part of Nav.
+func (s Step) Name() string {
+	name, _, _ := strings.Cut(s.Nav, "(")
+	return name
 }
 
 // Limits on the number and size of the values that a Step records.
@@ -94,15 +101,15 @@ func compileTraced(p []Nav, next *chain) (*chain, error) {
 	ch := next
 	for i := len(p) - 1; i >= 0; i-- {
 		n := &p[i]
-		def := navs[n.Name]
-		if !def.terminal {
+		def := DefOf(n.Name)
+		if def.Move != Writes {
 			ch = recordVisits(i, ch)
 		}
 		var err error
 		if ch, err = def.build(at{p, i}, n, ch); err != nil {
 			return nil, err
 		}
-		if def.terminal {
+		if def.Move == Writes {
 			ch = recordWrites(i, ch)
 		}
 	}

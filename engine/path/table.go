@@ -1,140 +1,98 @@
 package path
 
-import (
-	"fmt"
-	"maps"
-	"slices"
-)
-
-// navDef is what there is to know about a navigator.
-type navDef struct {
-	min, max int // number of arguments; max < 0: any
-	fn       bool
-	paths    pathsKind
-	terminal bool
-	build    build
-}
-
-// pathsKind says what paths a navigator takes.
-type pathsKind uint8
-
-const (
-	noPath  pathsKind = iota
-	onePath           // one, given as the navigator's arguments
-	anyPaths
-)
-
-const many = -1
-
-var navs map[string]navDef
-
 func init() {
-	navs = map[string]navDef{
-		"Key":                {1, many, false, noPath, false, buildKey},
-		"Must":               {1, many, false, noPath, false, buildMust},
-		"MapKey":             {1, 1, false, noPath, false, buildMapKey},
-		"Nth":                {1, many, false, noPath, false, buildNthOf},
-		"First":              {0, 0, false, noPath, false, buildEnd(false)},
-		"Last":               {0, 0, false, noPath, false, buildEnd(true)},
-		"All":                {0, 0, false, noPath, false, buildAll},
-		"MapVals":            {0, 0, false, noPath, false, ofMap(buildMapVals)},
-		"MapKeys":            {0, 0, false, noPath, false, ofMap(buildMapKeys)},
-		"SetElem":            {1, 1, false, noPath, false, ofSet(buildSetElem)},
-		"Stay":               {0, 0, false, noPath, false, buildStay},
-		"Stop":               {0, 0, false, noPath, false, buildStop},
-		"AfterElem":          {0, 0, false, noPath, false, ofList(buildAfterElem)},
-		"BeforeElem":         {0, 0, false, noPath, false, ofList(buildBeforeElem)},
-		"NoneElem":           {0, 0, false, noPath, false, ofSet(buildNoneElem)},
-		"BeforeIndex":        {1, 1, false, noPath, false, ofList(buildBeforeIndex)},
-		"NilToVal":           {1, 1, false, noPath, false, nilUnless(buildNilToVal)},
-		"NilToList":          {0, 0, false, noPath, false, nilUnless(buildNilToList)},
-		"NilToSet":           {0, 0, false, noPath, false, nilUnless(buildNilToSet)},
-		"Pred":               {0, many, true, noPath, false, buildPred},
-		"PredEq":             {1, 1, false, noPath, false, buildPredEq},
-		"PredLt":             {1, 1, false, noPath, false, buildOrder("PredLt", lt)},
-		"PredLe":             {1, 1, false, noPath, false, buildOrder("PredLe", le)},
-		"PredGt":             {1, 1, false, noPath, false, buildOrder("PredGt", gt)},
-		"PredGe":             {1, 1, false, noPath, false, buildOrder("PredGe", ge)},
-		"Selected":           {0, 0, false, onePath, false, buildSelected(true)},
-		"NotSelected":        {0, 0, false, onePath, false, buildSelected(false)},
-		"View":               {0, many, true, noPath, false, buildView},
-		"Subselect":          {0, 0, false, onePath, false, buildSubselect},
-		"Submap":             {0, many, false, noPath, false, ofMap(buildSubmap)},
-		"SubmapOf":           {1, 1, false, noPath, false, ofMap(buildSubmapOf)},
-		"Subset":             {0, many, false, noPath, false, ofSet(buildSubset)},
-		"SubsetOf":           {1, 1, false, noPath, false, ofSet(buildSubsetOf)},
-		"MultiPath":          {0, 0, false, anyPaths, false, buildMultiPath},
-		"IfPath":             {0, 0, false, anyPaths, false, buildIfPath},
-		"CondPath":           {0, 0, false, anyPaths, false, buildCondPath},
-		"IndexNav":           {1, 1, false, noPath, false, ofList(buildIndexNav)},
-		"IndexedVals":        {0, 1, false, noPath, false, ofList(buildIndexedVals)},
-		"SRange":             {2, 2, false, noPath, false, ofList(buildSRange)},
-		"SRangeDynamic":      {0, 2, true, noPath, false, ofList(buildSRangeIndirect)},
-		"Beginning":          {0, 0, false, noPath, false, ofList(buildEdge(false))},
-		"End":                {0, 0, false, noPath, false, ofList(buildEdge(true))},
-		"NoneToVal":          {1, 1, false, noPath, false, buildNoneToVal},
-		"Filtered":           {0, 0, false, onePath, false, buildFiltered},
-		"ContinuousSubseqs":  {0, many, true, noPath, false, ofList(buildContinuousSubseqs)},
-		"Walker":             {0, many, true, noPath, false, buildWalker},
-		"Transformed":        {0, 0, false, onePath, false, buildTransformed},
-		"Val":                {0, 0, false, noPath, false, buildVal},
-		"PutVal":             {1, 1, false, noPath, false, buildPutVal},
-		"Collect":            {0, 0, false, onePath, false, buildCollect},
-		"CollectOne":         {0, 0, false, onePath, false, buildCollectOne},
-		"Dispense":           {0, 0, false, noPath, false, buildDispense},
-		"WithFreshCollected": {0, 0, false, onePath, false, buildFreshCollected},
-		"ContinueThenStay":   {0, 0, false, onePath, false, buildBoth(false)},
-		"StayThenContinue":   {0, 0, false, onePath, false, buildBoth(true)},
-		"RecursivePath":      {0, 0, false, onePath, false, buildRecursive},
-		"Self":               {0, 0, false, noPath, false, buildSelf},
-		"CustomNav":          {0, many, true, noPath, false, buildCustom},
-		"Term":               {0, many, true, noPath, true, buildTerm},
-		"TermVal":            {1, 1, false, noPath, true, buildTermVal},
-		"None":               {0, 0, false, noPath, true, buildNone},
+	const filter = finds | few | Filters
+	table := []Def{
+		// Name, Clojure, Java, Form, Move, traits, locate, build
+		{"Key", "keypath", "key", args(1, many), ToKeys, finds | few, atArgs, buildKey},
+		{"Must", "must", "must", args(1, many), ToKeys, filter, atArgs, buildMust},
+		{"Nth", "nthpath", "nth", args(1, many), ToIndexes, finds | few, atArgs, buildNthOf},
+		{"First", "FIRST", "first", noArgs, ToElements, finds | few, atEnd(false), buildEnd(false)},
+		{"Last", "LAST", "last", noArgs, ToElements, finds | few, atEnd(true), buildEnd(true)},
+		{"All", "ALL", "all", noArgs, ToElements, finds, atEachElement, buildAll},
+		{"SetElem", "set-elem", "setElem", oneArg, ToElements, finds | few, atMember, ofSet(buildSetElem)},
+		{"AfterElem", "AFTER-ELEM", "afterElem", noArgs, ToElements, 0, atInput, ofList(buildAfterElem)},
+		{"BeforeElem", "BEFORE-ELEM", "beforeElem", noArgs, ToElements, 0, atInput, ofList(buildBeforeElem)},
+		{"BeforeIndex", "before-index", "beforeIndex", oneArg, ToElements, 0, atInput, ofList(buildBeforeIndex)},
+		{"NoneElem", "NONE-ELEM", "voidSetElem", noArgs, ToElements, 0, atInput, ofSet(buildNoneElem)},
+		{"MapVals", "MAP-VALS", "mapVals", noArgs, ToMapValues, finds, atEachValue, ofMap(buildMapVals)},
+		{"MapKeys", "MAP-KEYS", "mapKeys", noArgs, ToMapKeys, finds, atKey, ofMap(buildMapKeys)},
+		{"MapKey", "map-key", "mapKey", oneArg, ToMapKeys, finds | few, atKey, buildMapKey},
+
+		{"Submap", "submap", "subMap", args(0, many), ToPart, 0, atSameKeys, ofMap(buildSubmap)},
+		{"SubmapOf", "submap", "subMap", oneArg, ToPart, 0, atSameKeys, ofMap(buildSubmapOf)},
+		{"Subset", "subset", "subset", args(0, many), ToPart, 0, atSameKeys, ofSet(buildSubset)},
+		{"SubsetOf", "subset", "subset", oneArg, ToPart, 0, atSameKeys, ofSet(buildSubsetOf)},
+		{"Beginning", "BEGINNING", "beginning", noArgs, ToPart, 0, atSameKeys, ofList(buildEdge(false))},
+		{"End", "END", "end", noArgs, ToPart, 0, atSameKeys, ofList(buildEdge(true))},
+		{"SRange", "srange", "sublist", args(2, 2), ToPart, 0, atSublist, ofList(buildSRange)},
+		{"SRangeDynamic", "srange-dynamic", "sublistDynamic", Form{Fn: true, maxArgs: 2}, ToPart, 0, fromInput,
+			ofList(buildSRangeIndirect)},
+		{"Filtered", "filterer", "filteredList", onePath, ToPart, 0, atInput, buildFiltered},
+		sortedRange("Map", rangeBoth, "sorted-map-range", "sortedMapRange"),
+		sortedRange("Map", rangeFrom, "sorted-map-range-from", "sortedMapRangeFrom"),
+		sortedRange("Map", rangeTo, "sorted-map-range-to", "sortedMapRangeTo"),
+		sortedRange("Map", rangeFromStart, "sorted-map-range-from-start", "sortedMapRangeFromStart"),
+		sortedRange("Map", rangeToEnd, "sorted-map-range-to-end", ""),
+		sortedRange("Set", rangeBoth, "sorted-set-range", "sortedSetRange"),
+		sortedRange("Set", rangeFrom, "sorted-set-range-from", "sortedSetRangeFrom"),
+		sortedRange("Set", rangeTo, "sorted-set-range-to", "sortedSetRangeTo"),
+		sortedRange("Set", rangeFromStart, "sorted-set-range-from-start", ""),
+		sortedRange("Set", rangeToEnd, "sorted-set-range-to-end", ""),
+
+		{"Stay", "STAY", "stay", noArgs, Stays, finds | few, atInput, buildStay},
+		{"Pred", "pred", "filterPred", function, Stays, filter, atInput, buildPred},
+		{"PredEq", "pred=", "filterEqual", oneArg, Stays, filter, atInput, buildPredEq},
+		{"PredLt", "pred<", "filterLessThan", oneArg, Stays, filter, atInput, buildOrder("PredLt", lt)},
+		{"PredLe", "pred<=", "filterLessThanOrEqual", oneArg, Stays, filter, atInput, buildOrder("PredLe", le)},
+		{"PredGt", "pred>", "filterGreaterThan", oneArg, Stays, filter, atInput, buildOrder("PredGt", gt)},
+		{"PredGe", "pred>=", "filterGreaterThanOrEqual", oneArg, Stays, filter, atInput, buildOrder("PredGe", ge)},
+		{"Selected", "selected?", "filterSelected", onePath, Stays, few | Filters, atInput, buildSelected(true)},
+		{"NotSelected", "not-selected?", "filterNotSelected", onePath, Stays, few | Filters, atInput, buildSelected(false)},
+		{"NilToVal", "nil->val", "nullToVal", oneArg, Stays, few | Defaults, atDefault, nilUnless(buildNilToVal)},
+		{"NilToList", "NIL->VECTOR", "nullToList", noArgs, Stays, few | Defaults, atDefault, nilUnless(buildNilToList)},
+		{"NilToSet", "NIL->SET", "nullToSet", noArgs, Stays, few | Defaults, atDefault, nilUnless(buildNilToSet)},
+		{"NoneToVal", "NONE->val", "", oneArg, Stays, 0, atInput, buildNoneToVal},
+		{"Val", "VAL", "", noArgs, Stays, few | Collects, atInput, buildVal},
+		{"PutVal", "putval", "putCollected", oneArg, Stays, few | Collects, atInput, buildPutVal},
+		{"Collect", "collect", "collect", onePath, Stays, few | Collects, atInput, buildCollect},
+		{"CollectOne", "collect-one", "collectOne", onePath, Stays, few | Collects, atInput, buildCollectOne},
+		{"Dispense", "DISPENSE", "dispenseCollected", noArgs, Stays, few, atInput, buildDispense},
+
+		{"Stop", "STOP", "stop", noArgs, Delegates, few, atInput, buildStop},
+		{"MultiPath", "multi-path", "multiPath", anyPaths, Delegates, few | Forks, atInput, buildMultiPath},
+		{"IfPath", "if-path", "ifPath", anyPaths, Delegates, few | Forks, atInput, buildIfPath},
+		{"CondPath", "cond-path", "", anyPaths, Delegates, few | Forks, atInput, buildCondPath},
+		{"WithFreshCollected", "with-fresh-collected", "", onePath, Delegates, few, atInput, buildFreshCollected},
+		{"ContinueThenStay", "continue-then-stay", "", onePath, Delegates, Forks, atInput, buildBoth(false)},
+		{"StayThenContinue", "", "", onePath, Delegates, Forks, atInput, buildBoth(true)},
+		{"RecursivePath", "recursive-path", "", onePath, Delegates, Forks | NeedsCode, atInput, buildRecursive},
+		{"Self", "", "", noArgs, Delegates, NeedsCode, atInput, buildSelf},
+
+		{"View", "view", "view", function, Computes, few, fromInput, buildView},
+		{"Transformed", "multi-transformed", "transformed", onePath, Computes, 0, fromInput, buildTransformed},
+		{"ContinuousSubseqs", "continuous-subseqs", "", function, Computes, 0, fromInput, ofList(buildContinuousSubseqs)},
+		{"CustomNav", "", "", function, Computes, NeedsCode, fromInput, buildCustom},
+		{"IndexNav", "index-nav", "index", oneArg, Other, 0, atKey, ofList(buildIndexNav)},
+		{"IndexedVals", "INDEXED-VALS", "indexedVals", args(0, 1), Other, 0, atEachIndex, ofList(buildIndexedVals)},
+		{"Subselect", "subselect", "subselect", onePath, Other, 0, atInput, buildSubselect},
+		{"Walker", "", "", function, Other, 0, atInput, buildWalker},
+
+		{"Term", "term", "term", function, Writes, 0, atInput, buildTerm},
+		{"TermVal", "termval", "termVal", oneArg, Writes, 0, atInput, buildTermVal},
+		{"None", "NONE>", "termVoid", noArgs, Writes, 0, atInput, buildNone},
 	}
-	for _, kind := range []string{"Map", "Set"} {
-		set := kind == "Set"
-		for form, args := range map[rangeForm]int{
-			rangeBoth: 2, rangeFrom: 1, rangeTo: 1, rangeFromStart: 0, rangeToEnd: 0,
-		} {
-			name := "Sorted" + kind + "Range" + string(form)
-			of := ofMap
-			if set {
-				of = ofSet
-			}
-			navs[name] = navDef{args, args, false, noPath, false, of(buildRange(form, set))}
-		}
+	for i, d := range table {
+		byInitial[d.Name[0]] = append(byInitial[d.Name[0]], &table[i])
 	}
 }
 
-// check compares a navigator with its definition.
-func (d navDef) check(n *Nav) error {
-	switch {
-	case len(n.Args) < d.min || d.max >= 0 && len(n.Args) > d.max:
-		return fmt.Errorf("wrong number of arguments for %s: got %d", n.Name, len(n.Args))
-	case d.fn != (n.Fn != nil):
-		return fmt.Errorf("%s needs a function as its first argument", n.Name)
-	case d.paths == noPath && len(n.Paths) > 0, d.paths == onePath && len(n.Paths) != 1:
-		return fmt.Errorf("wrong number of inner paths for %s: got %d", n.Name, len(n.Paths))
+// sortedRange defines a range of a collection whose kind is "Map" or "Set".
+func sortedRange(kind string, form rangeForm, clojure, java string) Def {
+	b := ofMap(buildRange(form, false))
+	if kind == "Set" {
+		b = ofSet(buildRange(form, true))
 	}
-	return nil
-}
-
-// Form is what a navigator takes, for who reads paths that no program has written.
-type Form struct {
-	// Args is how many values it needs, and Fn says that a function stands in front of them.
-	Args int
-	Fn   bool
-	// Path says that its arguments are one path, and Paths that each of them is one.
-	Path, Paths bool
-	Terminal    bool
-}
-
-// Names returns the names of all navigators, in order.
-func Names() []string { return slices.Sorted(maps.Keys(navs)) }
-
-// FormOf returns what a navigator takes.
-func FormOf(name string) Form {
-	d := navs[name]
-	return Form{Args: d.min, Fn: d.fn, Path: d.paths == onePath, Paths: d.paths == anyPaths, Terminal: d.terminal}
+	bounds := map[rangeForm]int{rangeBoth: 2, rangeFrom: 1, rangeTo: 1}[form]
+	return Def{"Sorted" + kind + "Range" + string(form), clojure, java, args(bounds, bounds), ToPart, Range, atSameKeys, b}
 }

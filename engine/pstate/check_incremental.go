@@ -55,8 +55,9 @@ func (s *Schema) checkEdited(t steps, args []any, v any, keys []any, inMultiPath
 			}
 			s, v = schema, e
 		case t.stays():
-			uncheckedDefault = uncheckedDefault ||
-				t.nav[0].Name == "NilToVal" && (len(keys) > 0 || s.check(filled(t.nav[0].Args[0], args)) != nil)
+			if n := &t.nav[0]; len(n.Args) > 0 && path.DefOf(n.Name).Has(path.Defaults) {
+				uncheckedDefault = uncheckedDefault || len(keys) > 0 || s.check(filled(n.Args[0], args)) != nil
+			}
 		case t.nav[0].Name == "MultiPath" && len(t.nav) == 1 && !uncheckedDefault:
 			return !slices.ContainsFunc(t.nav[0].Paths, func(branch []path.Nav) bool {
 				return !s.checkEdited(steps{nav: branch}, args, v, keys, true)

@@ -276,7 +276,7 @@ func reach(watched, nav []path.Nav) (rest []path.Nav, how reached) {
 			t.next()
 		case t.stays():
 			t.next()
-		case t.nav[0].Name == "Term", t.nav[0].Name == "TermVal", t.nav[0].Name == "None":
+		case path.IsTerminal(t.nav[0].Name):
 			return t.nav, inside // of all that is below
 		default:
 			return nil, somewhere
@@ -309,14 +309,7 @@ func (s *steps) next() {
 }
 
 // stays reports whether the next navigator stays where it is.
-func (s *steps) stays() bool {
-	switch s.nav[0].Name {
-	case "Pred", "PredEq", "PredLt", "PredLe", "PredGt", "PredGe", "Selected", "NotSelected", "Stay",
-		"NilToVal", "NilToList", "NilToSet", "Val", "PutVal", "Collect", "CollectOne", "Dispense":
-		return true
-	}
-	return false
-}
+func (s *steps) stays() bool { return path.DefOf(s.nav[0].Name).Move == path.Stays }
 
 // left returns what is left of the path.
 func (s *steps) left() []path.Nav {

@@ -19,6 +19,7 @@ var forbiddenImports = []struct{ from, to, why string }{
 	{"engine/task", module + "engine/sched", "the state machine must not depend on a scheduler"},
 	{"workshop", "charm.land", "grading and the folder have no user interface"},
 	{"cluster/meta", module + "storage", "the metadata consists of plain values"},
+	{"cluster/node", module + "lessons", "the text of the course must not affect a server"},
 	{"rama", raftLibrary, "programs that use the DSL must not link Raft"},
 	{"cluster/api", raftLibrary, "clients must not link Raft"},
 	{"cluster/client", raftLibrary, "clients must not link Raft"},

@@ -49,24 +49,18 @@ func (r *Reads) explainPath(name string, s *pstate.Schema, navs []path.Nav, v ta
 					return ""
 				}
 			}
+			continue
 		case "Selected", "NotSelected", "MultiPath":
 			for _, inner := range n.Paths {
 				if why := r.explainPath(name, s, inner, v); why != "" {
 					return why
 				}
 			}
-			if n.Name == "MultiPath" {
-				return ""
-			}
-		case "All", "MapVals":
-			if (s.Kind == pstate.MapSchema) != (n.Name == "MapVals") {
-				return ""
-			}
-			s = s.Elem
-		case "Pred", "Stay", "NilToVal":
-		default:
-			return ""
 		}
+		if path.DefOf(n.Name).Move == path.ToPart { // the advice is about whole collections
+			break
+		}
+		s = pstate.Navigate(s, n)
 	}
 	return ""
 }

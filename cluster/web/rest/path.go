@@ -59,7 +59,7 @@ func firstWriteNav(p []path.Nav) string {
 		if n.Name == "Transformed" {
 			continue
 		}
-		if path.FormOf(n.Name).Terminal {
+		if path.IsTerminal(n.Name) {
 			return n.Name
 		}
 		for _, in := range n.Paths {
@@ -139,13 +139,13 @@ func parseNavigator(l []any) ([]path.Nav, error) {
 
 // parseArgs parses a navigator's arguments into n. Error messages use navName.
 func parseArgs(n *path.Nav, navName string, args []any) (err error) {
-	form := path.FormOf(n.Name)
+	def := path.DefOf(n.Name)
 	switch {
-	case form.Path:
+	case def.Path:
 		n.Paths = make([][]path.Nav, 1)
 		n.Paths[0], err = parseSteps(args)
 		return err
-	case form.Paths:
+	case def.Paths:
 		for _, g := range args {
 			p, err := parseSubpath(g)
 			if err != nil {
@@ -154,14 +154,14 @@ func parseArgs(n *path.Nav, navName string, args []any) (err error) {
 			n.Paths = append(n.Paths, p)
 		}
 		return nil
-	case form.Fn:
+	case def.Fn:
 		return parseFunction(n, navName, args)
-	case strings.HasPrefix(n.Name, "Sorted"):
-		if len(args) == form.Args+1 {
-			if n.Range, err = parseRangeOptions(n.Name, navName, args[form.Args]); err != nil {
+	case def.Has(path.Range):
+		if len(args) == def.Args+1 {
+			if n.Range, err = parseRangeOptions(n.Name, navName, args[def.Args]); err != nil {
 				return err
 			}
-			args = args[:form.Args]
+			args = args[:def.Args]
 		}
 	// A request may pass all keys as one list, as in Clojure. The navigator needs them as separate arguments.
 	case len(args) == 1 && (n.Name == "Submap" || n.Name == "Subset"):

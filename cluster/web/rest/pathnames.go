@@ -11,7 +11,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/op"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
-	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
 // A dictionary translates the name of a navigator or function from any of its spellings (Go, Clojure or Java) to the Go
@@ -46,37 +45,18 @@ func normalizeName(name string) string {
 	return name
 }
 
-var (
-	codeSpan = regexp.MustCompile("`[^`]+`")
-	// namespacePrefix matches the namespace prefixes of Rama's and Clojure's functions.
-	namespacePrefix = regexp.MustCompile(
-		`^(clojure\.core/|(com\.rpl\.rama\.)?ops/|(com\.rpl\.rama\.ops\.)?Ops\.|ops\.)`)
-	navNamePattern = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
-)
+// namespacePrefix matches the namespace prefixes of Rama's and Clojure's functions.
+var namespacePrefix = regexp.MustCompile(
+	`^(clojure\.core/|(com\.rpl\.rama\.)?ops/|(com\.rpl\.rama\.ops\.)?Ops\.|ops\.)`)
 
-// loadDictionary builds a dictionary that finds the Go name for a Clojure, Java or Go spelling. For example, "MAP-VALS"
-// and "mapVals" both give "MapVals". Only the names in goNames are included.
-//
-// The spellings come from a table in the given section of the DSL reference. The table's cells hold code snippets, and
-// extractName picks the name out of a snippet.
-func loadDictionary(section string, extractName func(code string) string, goNames []string) *dictionary {
+// newDictionary builds a dictionary from the Clojure and Java names of each Go name. In a conflict, a Go name wins:
+// "submap" means Submap, although it is also the Clojure name of SubmapOf.
+func newDictionary(ramaNames map[string][]string) *dictionary {
 	d := &dictionary{map[string]string{}, map[string]string{}}
-	for _, t := range lessons.NameTables() {
-		if t.Title != section {
-			continue
-		}
-		for _, r := range t.Rows {
-			inGo := codeSpan.FindAllString(r.Cells[0], -1)
-			for _, cell := range r.Cells[1:] {
-				if strings.HasPrefix(cell, "(") { // skip a cell that holds a remark instead of a name
-					continue
-				}
-				for i, c := range codeSpan.FindAllString(cell, -1) {
-					if i < len(inGo) && slices.Contains(goNames, extractName(inGo[i])) {
-						d.add(extractName(c), extractName(inGo[i]))
-					}
-				}
-			}
+	goNames := slices.Sorted(maps.Keys(ramaNames))
+	for _, n := range goNames {
+		for _, name := range ramaNames[n] {
+			d.add(name, n)
 		}
 	}
 	for _, n := range goNames {
@@ -87,19 +67,24 @@ func loadDictionary(section string, extractName func(code string) string, goName
 	return d
 }
 
-// navigators returns the navigators that a JSON path may use. It excludes those that need custom code or recursion.
+// navigators returns the navigators that a JSON path may use.
 var navigators = sync.OnceValue(func() *dictionary {
-	goNames := slices.DeleteFunc(path.Names(), func(n string) bool {
-		return n == "CustomNav" || n == "RecursivePath" || n == "Self"
-	})
-	return loadDictionary("Paths", navNamePattern.FindString, goNames)
+	names := map[string][]string{}
+	for _, def := range path.Defs() {
+		if !def.Has(path.NeedsCode) {
+			names[def.Name] = strings.Fields(def.Clojure + " " + def.Java)
+		}
+	}
+	return newDictionary(names)
 })
 
 // functions returns a dictionary of the functions in package ops, for use in JSON paths.
 var functions = sync.OnceValue(func() *dictionary {
-	return loadDictionary("Operations", func(code string) string {
-		return namespacePrefix.ReplaceAllString(strings.Trim(code, "`"), "")
-	}, op.Names())
+	names := map[string][]string{}
+	for _, n := range op.Names() {
+		names[n] = op.RamaNames(n)
+	}
+	return newDictionary(names)
 })
 
 // lookupOp returns the operation with the given name, or nil.

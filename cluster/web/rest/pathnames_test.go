@@ -48,10 +48,8 @@ func TestUnknownNames(t *testing.T) {
 	}
 }
 
-// TestNamesFromTheReference checks that Rama's Clojure and Java names translate to Go names, such as "+" to Plus. The
-// translations come from the tables in the DSL reference. Those tables also contain remarks, which must not be mistaken
-// for names.
-func TestNamesFromTheReference(t *testing.T) {
+// TestRamaNames checks that Rama's Clojure and Java names translate to Go names, such as "+" to Plus.
+func TestRamaNames(t *testing.T) {
 	for name, want := range map[string]string{
 		"+": "Plus", "-": "Minus", "/": "Div", "Ops.SIZE": "Count", "Ops.INC_LONG": "Inc", "some?": "NotNil", "<=": "Le",
 		"Ops.TO_STRING": "Str", "ops/range>": "Range", "Ops.RANGE": "Range", "class": "TypeName", "vec": "ToList",

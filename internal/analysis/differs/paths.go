@@ -2,7 +2,6 @@ package differs
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -22,9 +21,9 @@ func (c *checker) navigate(a access, v fact, navs []path.Nav) fact {
 	v = fact{schema: v.schema, stored: v.stored}
 	for _, n := range navs {
 		_, args := c.arguments(a.flow, n.Args, a.at)
-		isRange := strings.HasPrefix(n.Name, "Sorted")
+		def := path.DefOf(n.Name)
 		isList := func(v fact) bool { return kindOf(v.schema) == value.KindList }
-		if (isRange || n.Name == "First" || n.Name == "Last") && v.stored {
+		if (def.Has(path.Range) || n.Name == "First" || n.Name == "Last") && v.stored {
 			if isList(v.keys()) || slices.ContainsFunc(args, isList) {
 				c.warn(ListKeyRange, a.at, n.Name)
 			} else {
@@ -39,29 +38,24 @@ func (c *checker) navigate(a access, v fact, navs []path.Nav) fact {
 			c.navigate(a, v, p)
 		}
 		result := c.pathFunction(n.Fn, v)
-		switch n.Name {
-		case "Key", "Must", "Nth":
+		switch {
+		case def.Move == path.ToKeys, def.Move == path.ToIndexes:
 			for i, key := range n.Args {
 				c.store(a, args[i].schema, v.keys().schema)
 				v = v.at(key)
 			}
-		case "MapVals":
+		case def.Move == path.ToMapValues: // the inferred schema of a literal has fields instead of Elem
 			v = v.at(nil)
-		case "MapKeys":
-			v = v.keys()
-		case "All", "First", "Last", "NoneElem", "AfterElem", "BeforeElem", "BeforeIndex", "SetElem":
-			v = v.items()
-		case "TermVal":
+		case n.Name == "TermVal":
 			c.store(a, nth(args, 0).schema, v.schema)
-		case "Term":
+		case n.Name == "Term":
 			c.store(a, result.schema, v.schema)
-		case "View":
+		case n.Name == "View":
 			v = result
-		case "Stay", "Selected", "NotSelected", "Submap", "SubmapOf", "Subset":
 		default:
-			if !isRange && !strings.HasPrefix(n.Name, "NilTo") && !strings.HasPrefix(n.Name, "Pred") {
-				v.schema = nil
-			}
+			isEntry := def.Move == path.ToElements && kindOf(v.schema) == value.KindMap
+			v.stored = v.stored && !isEntry && def.Move != path.ToMapKeys
+			v.schema = pstate.Navigate(v.schema, n)
 		}
 	}
 	return v

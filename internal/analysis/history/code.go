@@ -176,8 +176,6 @@ func (w walker) call(c *dataflow.Call, before []string) []string {
 // lookups are the navigators that only follow keys or store a value.
 var lookups = []string{"Key", "Must", "NilToVal", "Stay", "All", "TermVal", "NoneElem", "AfterElem"}
 
-var branching = []string{"MultiPath", "IfPath", "CondPath", "RecursivePath", "ContinueThenStay", "StayThenContinue"}
-
 // add indexes the statement with some pieces of syntax, and returns its position.
 func (w walker) add(position dataflow.Pos, before []string, syntax ...any) string {
 	at := string(position)
@@ -195,7 +193,7 @@ func (w walker) add(position dataflow.Pos, before []string, syntax ...any) strin
 		}
 		switch part := part.(type) {
 		case dataflow.Var, string:
-			s.branches = s.branches || slices.Contains(branching, fmt.Sprint(part))
+			s.branches = s.branches || path.DefOf(fmt.Sprint(part)).Has(path.Forks)
 			if name := fmt.Sprint(part); strings.HasPrefix(name, "*") && !slices.Contains(s.uses, name) {
 				s.uses = append(s.uses, name)
 			}

@@ -97,9 +97,7 @@ func (c *chain) effect(e *journal.Entry) string {
 }
 
 // LeavesPlace reports whether a step of a path does more than look up keys, so that a Place may not name its result.
-func LeavesPlace(s path.Step) bool {
-	return !strings.HasPrefix(s.Nav, "Key(") && !strings.HasPrefix(s.Nav, "Must(")
-}
+func LeavesPlace(s path.Step) bool { return path.DefOf(s.Name()).Move != path.ToKeys }
 
 // readFrom names the place that a path has read. It mentions a default, which would otherwise look like stored data.
 func readFrom(place string, steps []path.Step) string {
@@ -109,7 +107,7 @@ func readFrom(place string, steps []path.Step) string {
 			break
 		}
 		isNil := before.Visited == 1 && len(before.First) == 1 && before.First[0] == nil
-		if isNil && strings.HasPrefix(steps[i].Nav, "NilToVal(") {
+		if isNil && steps[i].Name() == "NilToVal" {
 			return "; NilToVal replaced nil from " + place
 		}
 	}
@@ -127,7 +125,7 @@ func (c *chain) found(end path.Step) string {
 // shortDeadEnd is deadEnd with at most one navigator before the one that visited nothing.
 func (x *Index) shortDeadEnd(steps []path.Step) string {
 	i := slices.IndexFunc(steps, func(s path.Step) bool { return s.Visited == 0 })
-	if i < 0 && len(steps) > 0 && steps[len(steps)-1].Nav == "None" {
+	if i < 0 && len(steps) > 0 && steps[len(steps)-1].Name() == "None" {
 		return "there was no value to remove"
 	}
 	if i < 0 && len(steps) > 0 && steps[len(steps)-1].Visited > 1 {
@@ -135,7 +133,7 @@ func (x *Index) shortDeadEnd(steps []path.Step) string {
 	}
 	if i < 0 && len(steps) > 0 && len(steps[len(steps)-1].First) > 0 {
 		written := x.list(steps[len(steps)-1].First[:1])
-		if len(steps) > 1 && steps[len(steps)-2].Nav == "NoneElem" {
+		if len(steps) > 1 && steps[len(steps)-2].Name() == "NoneElem" {
 			return "the set already had " + written
 		}
 		return "the value was already " + written

@@ -179,7 +179,7 @@ func (e Explanation) Uses(name string) bool {
 	return slices.ContainsFunc(e.Suspects, func(s Suspect) bool {
 		entry := e.chain.Entry(s.Entry)
 		return entry.Why == name || slices.ContainsFunc(e.chain.Steps(entry), func(step path.Step) bool {
-			return step.Nav == name || strings.HasPrefix(step.Nav, name+"(")
+			return step.Name() == name
 		})
 	})
 }

@@ -52,7 +52,7 @@ func pathDifferences(n path.Nav, c cursor, endsPath bool) (notes []string) {
 		}
 	}
 	writes := !c.selecting && !c.reading
-	isRange := strings.HasPrefix(n.Name, "Sorted")
+	isRange := path.DefOf(n.Name).Has(path.Range)
 	isOrdered := c.at.isOnly(isList) || c.at.has(sorted) && c.at != c.unsorted
 	isAnnotated := c.at.has(isMap|isSet) && !c.at.has(sorted)
 	iterates := is("All MapVals MapKeys") && c.selecting && !isAnnotated

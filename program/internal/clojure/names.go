@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -52,6 +53,9 @@ func (t *translator) noEquivalent(goName string) *form {
 
 // name returns the Clojure symbol or keyword that corresponds to a name in the Go DSL, such as "Module".
 func (t *translator) name(goName string) *form {
+	if navigator := path.DefOf(goName).Clojure; navigator != "" {
+		return atom(navigator)
+	}
 	f := equivalent(goName, nil)
 	if f == nil {
 		return t.noEquivalent(goName)

@@ -59,7 +59,7 @@ func (t *translator) navigators(navs []path.Nav, c *cursor) (out []*form) {
 			out = append(out, t.keyPath(n.Name, keys)...)
 			c.missing += len(keys)
 		default:
-			hasDefault := strings.HasPrefix(c.previous, "NilTo") || c.at.has(sorted)
+			hasDefault := path.DefOf(c.previous).Has(path.Defaults) || c.at.has(sorted)
 			if name := nilDefaults[n.Name]; name != "" && t.exact && !hasDefault {
 				out = append(out, t.name(name))
 			}
@@ -98,7 +98,7 @@ func (t *translator) keyPath(name string, keys []*form) []*form {
 func annotate(f *form, name string, s *shape, selecting bool) *form {
 	unsorted := s.has(isMap|isSet) && !s.has(sorted)
 	switch {
-	case strings.HasPrefix(name, "Sorted"):
+	case path.DefOf(name).Has(path.Range):
 		if rangeKeys(name, s).has(isList) {
 			f.withNote(noteListKey)
 		}
@@ -123,12 +123,30 @@ func rangeKeys(name string, s *shape) *shape {
 	return s.mark(isMap).keys()
 }
 
+// destination returns the shape of what n visits in a value of shape s, as far as its definition tells.
+func (t *translator) destination(n path.Nav, s *shape) *shape {
+	switch path.DefOf(n.Name).Move {
+	case path.Stays, path.ToPart, path.Delegates, path.Writes:
+		return s
+	case path.ToKeys, path.ToIndexes:
+		for _, a := range n.Args {
+			s = s.at(a)
+		}
+		return s
+	case path.ToElements:
+		return s.items()
+	case path.ToMapValues:
+		return s.mark(isMap).values()
+	case path.ToMapKeys:
+		return s.mark(isMap).keys()
+	}
+	return t.place()
+}
+
 // move advances c over a navigator that has no function or subpath. It returns the shape of the navigator's arguments.
 func (t *translator) move(n path.Nav, c *cursor) *shape {
 	s, args := c.at, t.place()
 	switch n.Name {
-	case "All", "Last":
-		c.at = s.items()
 	case "First":
 		c.at = s.nth(0)
 	case "AfterElem", "BeforeElem", "BeforeIndex":
@@ -136,19 +154,9 @@ func (t *translator) move(n path.Nav, c *cursor) *shape {
 	case "SetElem", "NoneElem":
 		c.at = s.mark(isSet).items()
 		return c.at
-	case "MapVals":
-		c.at = s.mark(isMap).values()
-	case "MapKeys":
-		c.at = s.mark(isMap).keys()
-	case "Nth":
-		for _, a := range n.Args {
-			c.at = c.at.at(a)
-		}
 	case "IndexedVals":
 		c.at = t.place().mark(isList)
 		unify(c.at.nth(1), s.items())
-	case "IndexNav", "CustomNav":
-		c.at = t.place()
 	case "Val":
 		c.collected = append(slices.Clip(c.collected), s)
 	case "PutVal":
@@ -163,8 +171,10 @@ func (t *translator) move(n path.Nav, c *cursor) *shape {
 		unify(args.items(), s.mark(isSet).items())
 	case "TermVal", "NilToVal", "NoneToVal", "PredEq":
 		return s
+	default:
+		c.at = t.destination(n, s)
 	}
-	if strings.HasPrefix(n.Name, "Sorted") {
+	if path.DefOf(n.Name).Has(path.Range) {
 		return rangeKeys(n.Name, s)
 	}
 	return args
@@ -237,7 +247,7 @@ func (t *translator) nestedNavigator(n path.Nav, c *cursor) *form {
 		start, end := *c, t.place()
 		for i, p := range n.Paths {
 			inner = start
-			isCondition := n.Name == "IfPath" && i == 0 || n.Name == "CondPath" && i%2 == 0
+			isCondition := path.IsCondition(n, i)
 			inner.reading = start.reading || isCondition
 			f.add(t.path(p, &inner))
 			if !isCondition && !isTerminal(p) {
@@ -281,13 +291,14 @@ func (t *translator) nestedNavigator(n path.Nav, c *cursor) *form {
 		c.at, c.missing = inner.at, inner.missing
 	case "ContinueThenStay", "StayThenContinue":
 		unify(c.at, inner.at)
+	case "Transformed": // the result has the shape of the input
+	default:
+		c.at = t.destination(n, c.at)
 	}
 	return f
 }
 
-func isTerminal(p []path.Nav) bool {
-	return len(p) > 0 && slices.Contains([]string{"Term", "TermVal", "None"}, p[len(p)-1].Name)
-}
+func isTerminal(p []path.Nav) bool { return len(p) > 0 && path.IsTerminal(p[len(p)-1].Name) }
 
 // functionNavigator translates a navigator that calls a function, such as Term(ops.Plus, 1).
 func (t *translator) functionNavigator(n path.Nav, c *cursor) *form {
@@ -307,6 +318,8 @@ func (t *translator) functionNavigator(n path.Nav, c *cursor) *form {
 		ins[0] = c.at
 	case "ContinuousSubseqs":
 		ins[0] = c.at.items()
+	default:
+		c.at = t.destination(n, c.at)
 	}
 	if t.inClient {
 		return t.call(n.Name, t.clientFunction(callee, ins, args, out))

@@ -65,8 +65,8 @@ func TestExportedPathsKeepOrFlagResults(t *testing.T) {
 		var navs []path.Nav
 		selecting := true
 		for name := range strings.FieldsSeq(names) {
-			args := []any{dataflow.Const{V: "a"}}[:path.FormOf(name).Args]
-			navs, selecting = append(navs, path.Nav{Name: name, Args: args}), !path.FormOf(name).Terminal
+			args := []any{dataflow.Const{V: "a"}}[:path.DefOf(name).Args]
+			navs, selecting = append(navs, path.Nav{Name: name, Args: args}), !path.IsTerminal(name)
 		}
 		var f *form
 		infer(nil, nil, func(t *translator) {

@@ -1,7 +1,6 @@
 package stepper
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -57,22 +56,17 @@ func (b stepBranch) Label() string {
 // Summary implements valueview.Summarizer.
 func (b stepBranch) Summary() string { return b.formatVisited(nil) }
 
-func (b stepBranch) hasPrefix(prefixes ...string) bool {
-	name, _, _ := strings.Cut(b.Nav, "(")
-	return slices.ContainsFunc(prefixes, func(n string) bool { return strings.HasPrefix(name, n) })
-}
-
 // describe summarizes what the navigator did, such as "2 of 5 match" or "3 values". Instead of "1 value", it returns
 // "", because the value itself is shown.
 func (b stepBranch) describe() string {
 	switch {
 	case b.Visited == 0:
 		return "nothing"
-	case b.Nav == "None":
+	case b.Name() == "None":
 		return plural.Count(b.Visited, "value") + " removed"
-	case b.hasPrefix("Term"):
+	case path.IsTerminal(b.Name()):
 		return "writes " + b.countText()
-	case b.hasPrefix("Pred", "Selected", "NotSelected", "Must") && b.inputs > 1:
+	case path.DefOf(b.Name()).Has(path.Filters) && b.inputs > 1:
 		return strconv.Itoa(b.Visited) + " of " + strconv.Itoa(b.inputs) + " match"
 	}
 	return b.countText()
@@ -87,7 +81,7 @@ func (b stepBranch) countText() string {
 
 // formatVisited formats the first few values that the navigator visited.
 func (b stepBranch) formatVisited(keys *valueview.KeyColors) string {
-	if b.Visited == 0 || b.Nav == "None" {
+	if b.Visited == 0 || b.Name() == "None" {
 		return ""
 	}
 	out := make([]string, len(b.First))
@@ -110,7 +104,7 @@ func stepBranches(steps []path.Step) []valueview.Branch {
 	var out []valueview.Branch
 	inputs := 1
 	for _, s := range steps {
-		if s.Nav == "None" {
+		if s.Name() == "None" {
 			s.First = nil // the None navigator removes values, so there are no values to list
 		}
 		b := valueview.Branch{Key: stepBranch{s, inputs}}
