@@ -6,6 +6,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
+// Renamed serves ramabridge.Navigator.
+func (n navigator) Renamed(name string) Nav {
+	n.n.Name = name
+	return n
+}
+
 func init() {
 	ramabridge.Simulation = func(pstate any) *sched.Sim {
 		sim, _ := pstate.(*PState).c.sched.(*sched.Sim)

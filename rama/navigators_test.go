@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	gotypes "go/types"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -20,6 +21,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
+//go:generate go test -vet=off . -run NavNames -rewrite
 //go:generate go test -vet=off . -run NavigatorScripts -rewrite
 
 // The scripts in testdata/navigators say, for each navigator, what it visits and what a transform
@@ -65,7 +67,7 @@ func TestNavigatorScripts(t *testing.T) {
 	}
 }
 
-// Every navigator of the package has its name in navNames, and a case in a script.
+// Every navigator of the package and its subpackages has a case in a script.
 func TestEveryNavigator(t *testing.T) {
 	var cases strings.Builder
 	files, _ := filepath.Glob("testdata/navigators/*.txt")
@@ -85,26 +87,22 @@ func TestEveryNavigator(t *testing.T) {
 		t.Fatalf("only %d navigators were found: %v", len(names), names)
 	}
 	for _, name := range names {
-		if navNames[name] == nil {
-			t.Errorf("%s is not in navNames", name)
-		}
 		if !regexp.MustCompile(`\b` + name + `\b`).MatchString(cases.String()) {
 			t.Errorf("%s has no case in testdata/navigators", name)
 		}
 	}
 }
 
-// exportedNavs are the variables and functions of the package that are, or return, a navigator.
+// exportedNavs are the variables and functions that are, or return, a navigator. Those of subpackages are qualified.
 func exportedNavs(t *testing.T) (names []string) {
 	t.Helper()
 	files, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	named := func(x ast.Expr, name string) bool {
-		id, ok := x.(*ast.Ident)
-		return ok && id.Name == name
-	}
+	below, _ := filepath.Glob("*/*.go")
+	files = append(files, below...)
+	named := func(x ast.Expr, names ...string) bool { return slices.Contains(names, gotypes.ExprString(x)) }
 	for _, file := range files {
 		if strings.HasSuffix(file, "_test.go") {
 			continue
@@ -113,17 +111,19 @@ func exportedNavs(t *testing.T) (names []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		prefix := strings.TrimPrefix(f.Name.Name+".", "rama.")
 		ast.Inspect(f, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
-				if r := n.Type.Results; n.Recv == nil && n.Name.IsExported() && r != nil && named(r.List[0].Type, "Nav") {
-					names = append(names, n.Name.Name)
+				r := n.Type.Results
+				if n.Recv == nil && n.Name.IsExported() && r != nil && named(r.List[0].Type, "Nav", "rama.Nav") {
+					names = append(names, prefix+n.Name.Name)
 				}
 				return false
 			case *ast.ValueSpec:
 				if len(n.Values) == 1 && n.Names[0].IsExported() {
-					if c, ok := n.Values[0].(*ast.CallExpr); ok && named(c.Fun, "plainNav") {
-						names = append(names, n.Names[0].Name)
+					if c, ok := n.Values[0].(*ast.CallExpr); ok && named(c.Fun, "plainNav", "ramabridge.Navigator") {
+						names = append(names, prefix+n.Names[0].Name)
 					}
 				}
 			}
@@ -350,6 +350,9 @@ func (e *evaluator) eval(x ast.Expr) any {
 	case *ast.CompositeLit:
 		return e.literal(x)
 	case *ast.SelectorExpr:
+		if gotypes.ExprString(x.X) != "ops" {
+			return e.name(gotypes.ExprString(x))
+		}
 		return e.op(x.Sel.Name)
 	case *ast.CallExpr:
 		return e.call(x)
@@ -371,7 +374,7 @@ func (e *evaluator) name(s string) any {
 	if v, ok := navNames[s]; ok {
 		return v
 	}
-	e.t.Fatalf("no name %s", s)
+	e.t.Fatalf("no name %s; if it is a new navigator, run go generate ./...", s)
 	return nil
 }
 
@@ -404,7 +407,7 @@ func (e *evaluator) literal(x *ast.CompositeLit) any {
 }
 
 func (e *evaluator) call(x *ast.CallExpr) any {
-	name := x.Fun.(*ast.Ident).Name
+	name := gotypes.ExprString(x.Fun)
 	if name == "RecursivePath" {
 		fn := x.Args[0].(*ast.FuncLit)
 		self := fn.Type.Params.List[0].Names[0].Name

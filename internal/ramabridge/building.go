@@ -9,3 +9,9 @@ var Description func(v any) any
 // Building returns the engine.Module under construction, given its *rama.Topologies. It may be called only while the
 // module's definition function is running.
 var Building func(topologies any) *engine.Module
+
+// Navigator lets a subpackage of rama export a navigator of package path. The result has the given name, and the
+// arguments of like, which is a rama.Nav such as Stay, Key(values...), Pred(fn) or Selected(path...).
+func Navigator[Nav any](name string, like Nav) Nav {
+	return any(like).(interface{ Renamed(string) Nav }).Renamed(name)
+}

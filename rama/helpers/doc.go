@@ -15,7 +15,7 @@
 //		followers.Add("*followee", "*follower"),
 //	)
 //
-// The package is written with the public DSL only.
+// These helpers are written with the public DSL only.
 package helpers
 
 import (
