@@ -38,7 +38,6 @@
 //
 // Go files of the chapter's folder itself are part of the grader of each of its exercises.
 //
-// Grade runs a learner's file in a child process: Check, the author's and CI's tool, proves for
-// every exercise that the solution passes, the start file is not yet right, and each wrong
-// answer gets its finding.
+// program.Grader runs a learner's file in a child process. Proof.Check verifies for every exercise that the solution
+// passes, that the start file does not, and that each wrong answer gets its finding.
 package exercises

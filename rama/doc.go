@@ -25,7 +25,5 @@
 // A program that serves many clients does well to run with GOGC=400: most of what the engine allocates
 // lives as long as an event, and every garbage collection shows in the slowest answers.
 //
-// Beyond the contract there are AtStmt, AtExpr and AtName, with which a loader or a generator
-// of programs says where statements come from; and Cluster.Migrations, which tells how far the
-// migrations of an update have come, with UpdateError, why one is refused.
+// A loader or a generator of programs sets the source positions of statements with AtStmt, AtExpr and AtName.
 package rama

@@ -145,6 +145,9 @@ func below(pkg, door string) bool { return pkg == door || strings.HasPrefix(pkg,
 func TestImportsGoDown(t *testing.T) {
 	for _, file := range goFiles(t) {
 		pkg := filepath.ToSlash(filepath.Dir(file))
+		if pkg == "cluster" { // it has only a comment, and its floor would become the default of its subpackages
+			continue
+		}
 		floor, ok := floorOf(pkg)
 		if !ok {
 			t.Errorf("%s: the package %s is on no floor", file, pkg)
