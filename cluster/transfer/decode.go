@@ -48,11 +48,7 @@ func Untag(v any) (any, error) {
 			elems, err := untagElements(v, listKey)
 			return value.NewList(elems...), err
 		}
-		var out []any
-		for k, e := range v.All() {
-			out = append(out, k, e)
-		}
-		out, err := UntagAll(out)
+		out, err := UntagAll(slices.Collect(value.Children(v)))
 		if err != nil {
 			return nil, err
 		}

@@ -99,22 +99,12 @@ func estimateSize(v any, limit int) int {
 		return w + len(v)
 	case []byte:
 		return w + len(v)
-	case *value.Record:
-		for i := range value.TypeOf(v).Fields {
-			if w += estimateSize(v.At(i), limit-w); w > limit {
-				return w
-			}
-		}
-		return w
 	}
 	if size(v)*elementWeight > limit {
 		return size(v) * elementWeight
 	}
-	for k, e := range parts(v) {
-		w += estimateSize(k, limit-w)
-		if e != nil {
-			w += estimateSize(e, limit-w)
-		}
+	for child := range value.Children(v) {
+		w += estimateSize(child, limit-w)
 		if w > limit {
 			break
 		}
@@ -124,37 +114,10 @@ func estimateSize(v any, limit int) int {
 
 // size returns the number of elements in a collection, or 0 for any other value.
 func size(v any) int {
-	switch v := v.(type) {
-	case *value.List:
-		return v.Len()
-	case *value.Set:
-		return v.Len()
-	case *value.Map:
-		return v.Len()
+	if c, ok := v.(interface{ Len() int }); ok {
+		return c.Len()
 	}
 	return 0
-}
-
-// parts iterates over a collection. It yields (key, value) for a map, and (element, nil) for a list or set.
-func parts(v any) iter.Seq2[any, any] {
-	return func(yield func(k, e any) bool) {
-		switch v := v.(type) {
-		case *value.List:
-			for e := range v.All() {
-				if !yield(e, nil) {
-					return
-				}
-			}
-		case *value.Set:
-			for e := range v.All() {
-				if !yield(e, nil) {
-					return
-				}
-			}
-		case *value.Map:
-			v.All()(yield)
-		}
-	}
 }
 
 // truncateValue shortens a large value, leaving a placeholder such as "… (5000 bytes)" for each omitted part. *budget
@@ -171,11 +134,7 @@ func truncateValue(v any, budget *int) any {
 			return fmt.Sprintf("… (%d bytes)", len(v))
 		}
 	case *value.Record:
-		vals := make([]any, len(value.TypeOf(v).Fields))
-		for i := range vals {
-			vals[i] = truncateValue(v.At(i), budget)
-		}
-		return value.NewRecord(value.TypeOf(v), vals...)
+		return value.ReplaceChildren(v, func(field any) any { return truncateValue(field, budget) })
 	case *value.List, *value.Set, *value.Map:
 		return truncateCollection(v, budget)
 	}

@@ -2,7 +2,6 @@ package op
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -38,35 +37,8 @@ func hashable(name string, a any) error {
 	if r := value.ReferenceIn(a); r != nil {
 		return misfit(name, "a data value", r)
 	}
-	if !isValue(a) {
+	if !value.IsData(a) {
 		return fmt.Errorf("ops.%s takes a data value, but got a function, which cannot be hashed", name)
 	}
 	return nil
-}
-
-func isValue(v any) bool {
-	no := func(e any) bool { return !isValue(e) }
-	switch c := v.(type) {
-	case *value.List:
-		return !slices.ContainsFunc(value.ElemsOf(c), no)
-	case *value.Set:
-		for e := range c.All() {
-			if no(e) {
-				return false
-			}
-		}
-	case *value.Map:
-		for k, e := range c.All() {
-			if no(k) || no(e) {
-				return false
-			}
-		}
-	case *value.Record:
-		for i := range value.TypeOf(c).Fields {
-			if no(c.At(i)) {
-				return false
-			}
-		}
-	}
-	return value.KindOf(v) != value.KindNone
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"reflect"
-	"slices"
 )
 
 // A Decoder converts results to the Go types that a client or an invariant asks for. Unlike Into, it matches the key
@@ -134,6 +133,7 @@ func isMarshaled(t reflect.Type, v any) bool {
 
 func (d *decoding) decode(p place, v any, s Shape, declared *Interface) error {
 	dst, t, kind := p.Value, p.Type(), KindOf(v)
+	isListOrSet := kind == KindList || kind == KindSet
 	switch {
 	case v == nil && d.Lenient:
 		dst.SetZero()
@@ -162,22 +162,23 @@ func (d *decoding) decode(p place, v any, s Shape, declared *Interface) error {
 			return d.decodeMap(dst, r.Map(), s)
 		} else if kind == KindMap {
 			return d.decodeMap(dst, v.(*Map), s)
-		} else if elems, ok := elements(v); ok && t.Elem().Kind() == reflect.Bool {
+		} else if isListOrSet && t.Elem().Kind() == reflect.Bool {
 			var pairs []any
-			for _, e := range elems {
+			for _, e := range Elements(v) {
 				pairs = append(pairs, e, true)
 			}
 			return d.decodeMap(dst, MapOf(pairs...), s)
 		}
 	case reflect.Slice:
-		if elems, ok := elements(v); ok {
+		if isListOrSet {
+			elems := Elements(v)
 			if len(elems) > 0 || !d.Lenient { // an invariant compares the result with slices that it builds from nil
 				dst.Set(reflect.MakeSlice(t, len(elems), len(elems)))
 			}
 			return d.decodeElems(p, elems, s)
 		}
 	case reflect.Array:
-		if elems, _ := elements(v); kind == KindList && len(elems) == t.Len() {
+		if elems := Elements(v); kind == KindList && len(elems) == t.Len() {
 			return d.decodeElems(p, elems, s)
 		} else if kind == KindList {
 			return &ConvertError{"", fmt.Sprintf("%v: its length is %d", misfit(v, t), len(elems))}
@@ -193,17 +194,6 @@ func (d *decoding) decode(p place, v any, s Shape, declared *Interface) error {
 		return &ConvertError{"", err.Error() + ": use a pointer for a value that can be missing"}
 	}
 	return err
-}
-
-// elements returns the elements of a List or a Set.
-func elements(v any) (elems []any, ok bool) {
-	switch v := v.(type) {
-	case *List:
-		return ElemsOf(v), true
-	case *Set:
-		return slices.Collect(v.All()), true
-	}
-	return nil, false
 }
 
 func shapeAt(s Shape, key any) Shape {

@@ -102,21 +102,8 @@ func exactDepth(v any, seen map[any]int) int {
 		return n
 	}
 	inner := 0
-	add := func(e any) bool {
-		inner = max(inner, exactDepth(e, seen))
-		return true
-	}
-	switch v := v.(type) {
-	case *List:
-		v.All()(add)
-	case *Set:
-		v.All()(add)
-	case *Map:
-		v.All()(func(k, e any) bool { return add(k) && add(e) })
-	case *Record:
-		for _, e := range v.vals {
-			add(e)
-		}
+	for child := range Children(v) {
+		inner = max(inner, exactDepth(child, seen))
 	}
 	seen[v] = 1 + inner
 	return 1 + inner

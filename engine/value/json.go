@@ -24,15 +24,9 @@ func JSON(v any) any {
 			}
 			return json.Number(b)
 		}
-	case *List:
-		out := make([]any, 0, v.Len())
-		for e := range v.All() {
-			out = append(out, JSON(e))
-		}
-		return out
-	case *Set:
-		out := make([]any, 0, v.Len())
-		for e := range v.All() {
+	case *List, *Set:
+		out := []any{}
+		for e := range Children(v) {
 			out = append(out, JSON(e))
 		}
 		return out

@@ -28,25 +28,13 @@ func ReferenceIn(v any) Reference {
 	return firstReference(v)
 }
 
-func firstReference(v any) (r Reference) {
-	visit := func(e any) bool {
-		r = ReferenceIn(e)
-		return r == nil
-	}
-	switch v := v.(type) {
-	case Reference:
-		return v
-	case *List:
-		v.All()(visit)
-	case *Set:
-		v.All()(visit)
-	case *Map:
-		v.All()(func(k, e any) bool { return visit(k) && visit(e) })
-	case *Record:
-		for i := 0; i < len(v.vals) && r == nil; i++ {
-			visit(v.vals[i])
+func firstReference(v any) Reference {
+	for child := range Children(v) {
+		if r := ReferenceIn(child); r != nil {
+			return r
 		}
 	}
+	r, _ := v.(Reference)
 	return r
 }
 
@@ -64,33 +52,10 @@ func ReplaceReferences(v any, f func(r Reference) any) any {
 	if levelsOf(v) < referenceLevels {
 		return v
 	}
-	replaceAll := func(es []any) []any {
-		out := make([]any, len(es))
-		for i, e := range es {
-			out[i] = ReplaceReferences(e, f)
-		}
-		return out
+	if r, ok := v.(Reference); ok {
+		return f(r)
 	}
-	var es []any
-	switch v := v.(type) {
-	case Reference:
-		return f(v)
-	case *List:
-		return NewList(replaceAll(ElemsOf(v))...)
-	case *Set:
-		for e := range v.All() {
-			es = append(es, e)
-		}
-		return NewSet(replaceAll(es)...)
-	case *Map:
-		for k, e := range v.All() {
-			es = append(es, k, e)
-		}
-		return MapOf(replaceAll(es)...)
-	case *Record:
-		return NewRecord(TypeOf(v), replaceAll(v.vals)...)
-	}
-	return v
+	return ReplaceChildren(v, func(child any) any { return ReplaceReferences(child, f) })
 }
 
 // Recordable returns v with each Reference replaced by its printed form, so that v can be encoded.

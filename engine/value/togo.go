@@ -245,14 +245,8 @@ func storeSlice(dst reflect.Value, v any) error {
 			dst.SetBytes(append([]byte{}, c...))
 			return nil
 		}
-	case *List:
-		return storeElems(dst, ElemsOf(c))
-	case *Set:
-		es := make([]any, 0, c.Len())
-		for e := range c.All() {
-			es = append(es, e)
-		}
-		return storeElems(dst, es)
+	case *List, *Set:
+		return storeElems(dst, Elements(c))
 	}
 	return misfit(v, t)
 }

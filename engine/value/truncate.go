@@ -48,31 +48,7 @@ func Unmarked(v any) any {
 	if part, _, ok := AsShortened(v); ok {
 		v = part
 	}
-	var vals []any
-	switch v := v.(type) {
-	case *List:
-		for e := range v.All() {
-			vals = append(vals, Unmarked(e))
-		}
-		return NewList(vals...)
-	case *Set:
-		for e := range v.All() {
-			vals = append(vals, Unmarked(e))
-		}
-		return NewSet(vals...)
-	case *Map:
-		var es []Entry
-		for k, e := range v.All() {
-			es = append(es, Entry{K: Unmarked(k), V: Unmarked(e)})
-		}
-		return NewMap(es...)
-	case *Record:
-		for i := range TypeOf(v).Fields {
-			vals = append(vals, Unmarked(v.At(i)))
-		}
-		return NewRecord(TypeOf(v), vals...)
-	}
-	return v
+	return ReplaceChildren(v, Unmarked)
 }
 
 const (

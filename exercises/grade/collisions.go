@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // keyCollision is the code of a finding whose position is the write of the joined key.
@@ -34,7 +35,7 @@ func explainCollision(o outcome) outcome {
 		case journal.Write:
 			var path []string
 			for _, key := range e.Path {
-				path = append(path, keyText(key))
+				path = append(path, value.Text(key))
 				if _, ok := key.(string); ok {
 					site := writeSite{e.Object, e.At, len(path)}
 					if paths[site] == nil {
@@ -95,22 +96,11 @@ type (
 	pathFormat []keyFormat
 )
 
-func keyText(v any) string {
-	if s, ok := v.(string); ok {
-		return s
-	}
-	return value.String(v)
-}
-
 func keyFields(record any) (fields []keyPart) {
-	switch r := record.(type) {
-	case *value.Map:
-		for k, v := range r.All() {
-			fields = append(fields, keyPart{keyText(k), keyText(v)})
-		}
-	case *value.Record:
-		for _, name := range r.Type().Fields {
-			fields = append(fields, keyPart{name, keyText(r.Get(name))})
+	switch record.(type) {
+	case *value.Map, *value.Record:
+		for e := range brief.Elements(record) {
+			fields = append(fields, keyPart{value.Text(e.Key), value.Text(e.Value)})
 		}
 	}
 	return fields

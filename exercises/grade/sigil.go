@@ -1,7 +1,6 @@
 package grade
 
 import (
-	"iter"
 	"slices"
 	"strings"
 
@@ -38,7 +37,7 @@ func (t *T) DiagnoseSign(literals ...string) bool {
 			used = []any{e.New}
 		}
 		for _, u := range used {
-			for text := range stringsIn(u) {
+			for _, text := range stringsIn(u) {
 				vs, bound := values["*"+text]
 				if !bound || slices.Contains(literals, text) || slices.Contains(vs, any(text)) {
 					continue
@@ -91,33 +90,15 @@ func keyWithoutSigil(record any, key string) string {
 	return ""
 }
 
-// stringsIn iterates over the strings in a value.
-func stringsIn(v any) iter.Seq[string] {
-	return func(yield func(string) bool) { eachString(v, yield) }
-}
-
-func eachString(v any, yield func(string) bool) bool {
+// stringsIn returns the strings in a value, except for those in records.
+func stringsIn(v any) (texts []string) {
 	switch v := v.(type) {
 	case string:
-		return yield(v)
-	case *value.List:
-		for e := range v.All() {
-			if !eachString(e, yield) {
-				return false
-			}
-		}
-	case *value.Set:
-		for e := range v.All() {
-			if !eachString(e, yield) {
-				return false
-			}
-		}
-	case *value.Map:
-		for k, e := range v.All() {
-			if !eachString(k, yield) || !eachString(e, yield) {
-				return false
-			}
+		return []string{v}
+	case *value.List, *value.Set, *value.Map:
+		for child := range value.Children(v) {
+			texts = append(texts, stringsIn(child)...)
 		}
 	}
-	return true
+	return texts
 }

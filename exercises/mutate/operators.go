@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
 // swaps lists the mutations that replace one DSL name with another. For example, the mutation "shift-bound" replaces
@@ -21,9 +23,6 @@ var swaps = map[string]struct{ operator, with string }{
 var shiftedComparison = map[token.Token]token.Token{
 	token.LSS: token.LEQ, token.LEQ: token.LSS, token.GTR: token.GEQ, token.GEQ: token.GTR,
 }
-
-// pathFilters lists the navigators that only filter: they pass the current value on unchanged, or drop it.
-var pathFilters = strings.Fields("Pred PredEq PredLt PredLe PredGt PredGe Selected NotSelected")
 
 // mutate records the mutants of one syntax tree node.
 func (s *source) mutate(n ast.Node) {
@@ -66,7 +65,7 @@ func (s *source) mutateCall(call *ast.CallExpr) {
 		}
 		s.replace(swap.operator, call, from, call.Fun.End(), swap.with)
 	}
-	if slices.Contains(pathFilters, name) {
+	if def := path.DefOf(name); def.Move == path.Stays && def.Has(path.Filters) {
 		s.replace("remove-guard", call, call.Pos(), call.End(), s.ramaPrefix+"Stay")
 	}
 	if len(call.Args) == 0 {

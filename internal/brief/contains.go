@@ -11,9 +11,8 @@ func Contains(v any, parts ...any) bool {
 	if slices.ContainsFunc(parts, func(part any) bool { return value.Equal(v, part) }) {
 		return true
 	}
-	_, isMap := v.(*value.Map)
-	for e := range Elements(v) {
-		if isMap && Contains(e.Key, parts...) || Contains(e.Value, parts...) {
+	for child := range value.Children(v) {
+		if Contains(child, parts...) {
 			return true
 		}
 	}

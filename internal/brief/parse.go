@@ -44,11 +44,8 @@ func (p *parser) learn(v any) {
 	if r, ok := v.(*value.Record); ok {
 		p.types[r.TypeName()+"{"] = value.TypeOf(r)
 	}
-	for e := range Elements(v) {
-		p.learn(e.Value)
-		if value.KindOf(v) == value.KindMap {
-			p.learn(e.Key)
-		}
+	for child := range value.Children(v) {
+		p.learn(child)
 	}
 }
 

@@ -184,7 +184,7 @@ func (f *Failure) readPlace(p history.Place, got, want any) {
 	isSet := func(v any) bool { _, ok := v.(*value.Set); return ok }
 	if slices.ContainsFunc([]any{stored, got, want}, isSet) { // a subindexed set cannot be read as one value
 		path += ", All"
-		results = func(v any) string { return selected(elements(v)) }
+		results = func(v any) string { return selected(value.Elements(v)) }
 	}
 	f.read = read{input: "select " + p.PState + " " + path, got: results(stored), certain: true}
 	if f.got == results(got) { // otherwise the check looked at another task
@@ -207,7 +207,7 @@ func (f *Failure) findCompared(got, want any) bool {
 		}
 	}
 	// A list may have the response to each append.
-	responses, gots, wants := lists.Filter(f.entries, isResponse), elements(got), elements(want)
+	responses, gots, wants := lists.Filter(f.entries, isResponse), value.Elements(got), value.Elements(want)
 	for i := 0; len(gots) == len(responses) && i < min(len(gots), len(wants)); i++ {
 		if e := responses[i]; !value.Equal(gots[i], wants[i]) && gave(e, gots[i]) {
 			f.entries = f.entries[:slices.Index(f.entries, e)+1]
@@ -305,7 +305,7 @@ func (f *Failure) expect(e *journal.Entry, got, want any) {
 	f.want, f.certain = value.String(want), true
 	switch {
 	case e.Kind == journal.Select && len(e.Vals) == 1 && value.String(got) != f.got && e.Vals[0] != nil:
-		f.want = selected(elements(want))
+		f.want = selected(value.Elements(want))
 	case e.Kind == journal.Ack && len(e.Names) == 1 && want != nil:
 		f.want = value.String(value.EmptyMap.Set(e.Names[0], want))
 	}
@@ -333,17 +333,6 @@ func selected(results []any) string {
 		return value.String(results[0])
 	}
 	return value.String(value.NewList(results...))
-}
-
-// elements returns those of a list or set, and nil for any other value.
-func elements(v any) []any {
-	switch v := v.(type) {
-	case *value.List:
-		return slices.Collect(v.All())
-	case *value.Set:
-		return slices.Collect(v.All())
-	}
-	return nil
 }
 
 func arguments(values []any) string {

@@ -36,34 +36,12 @@ func (s *Source) Original(v any) any {
 	if s == nil || len(s.Renamed) == 0 {
 		return v
 	}
-	restoreAll := func(values []any) []any {
-		out := make([]any, len(values))
-		for i, v := range values {
-			out[i] = s.Original(v)
-		}
-		return out
-	}
-	switch v := v.(type) {
-	case *value.List:
-		return value.NewList(restoreAll(value.ElemsOf(v))...)
-	case *value.Set:
-		return value.NewSet(restoreAll(slices.Collect(v.All()))...)
-	case *value.Map:
-		out := value.EmptyMap
-		for key, elem := range v.All() {
-			out = out.Set(s.Original(key), s.Original(elem))
-		}
-		return out
-	case *value.Record:
-		t := value.TypeOf(v)
-		var fields []any
-		for i := range t.Fields {
-			fields = append(fields, v.At(i))
-		}
+	v = value.ReplaceChildren(v, s.Original)
+	if r, ok := v.(*value.Record); ok {
+		t := value.TypeOf(r)
 		if _, local, _ := strings.Cut(t.Name, "."); s.Renamed[local] != "" {
-			t = value.RecordTypeOf(s.Renamed[local], t.Fields...)
+			return value.NewRecord(value.RecordTypeOf(s.Renamed[local], t.Fields...), slices.Collect(value.Children(r))...)
 		}
-		return value.NewRecord(t, restoreAll(fields)...)
 	}
 	return v
 }

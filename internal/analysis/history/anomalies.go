@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
 // This file finds the statements that decided where and when the chain ran: partitioners, depots and sources.
@@ -64,7 +65,7 @@ func (c *chain) markMisplaced(write, read *journal.Entry, p Place, relevance flo
 // isKeptPerTask reports whether the tasks of a write and a read each have their own value under a key that does not
 // come from the record. An example is the queue of a scheduler.
 func (c *chain) isKeptPerTask(write, read *journal.Entry, p Place) bool {
-	if isName(p.Keys[0]) && contains(c.trail(write.ID).record, p.Keys[:1]) {
+	if isName(p.Keys[0]) && brief.Contains(c.trail(write.ID).record, p.Keys[:1]...) {
 		return false
 	}
 	c.spend(int(read.ID) / 8)

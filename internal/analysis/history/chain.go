@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
@@ -208,7 +209,7 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 		}
 		share := relevance * math.Pow(toOlder, float64(followed))
 		isOld := entries[len(entries)-1].ID <= c.Since
-		hasElement := isResult && !isOld && contains(r.record, c.Elements)
+		hasElement := isResult && !isOld && brief.Contains(r.record, c.Elements...)
 		switch {
 		case r.batch == nil && r.attempt > 1: // a retry stands out, however many records follow it
 			share = relevance

@@ -103,7 +103,7 @@ func onlyCalls(calls []*goCall, keep func(*goCall) bool) []*goCall {
 
 // concerned returns the calls that have received or returned the element in question.
 func (c *chain) concerned(calls []*goCall) []*goCall {
-	hasElement := func(v any) bool { return contains(v, c.Elements) }
+	hasElement := func(v any) bool { return brief.Contains(v, c.Elements...) }
 	return lists.Filter(calls, func(call *goCall) bool {
 		return slices.ContainsFunc(call.args[:min(1, len(call.args))], hasElement) ||
 			slices.ContainsFunc(call.results, hasElement)

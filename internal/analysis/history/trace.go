@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 )
@@ -168,7 +169,8 @@ func (t *tracer) collect() (all []*journal.Entry) {
 			add(nil, e)
 		} else if len(trails) < maxTrails && !slices.Contains(trails, r) {
 			trails = append(trails, r)
-			t.hasKey[r], t.hasElement[r] = contains(r.record, t.subjectKey()), contains(r.record, t.Elements)
+			t.hasKey[r] = brief.Contains(r.record, t.subjectKey()...)
+			t.hasElement[r] = brief.Contains(r.record, t.Elements...)
 			add(r, slices.Concat(t.firstPartitioner(r), r.until(t.Until), t.unrecorded[r])...)
 		}
 		if slices.Contains(trails, r) && t.relevance[e] > 0 { // a line that a remark has added

@@ -234,7 +234,7 @@ func isDeadEnd(e *journal.Entry) bool { return e.Kind == journal.Stop || e.Kind 
 
 // mentions reports whether a record, or a statement that ran for it, has one of the keys.
 func mentions(r *trail, entries []*journal.Entry, keys []any) bool {
-	return contains(r.record, keys) || slices.ContainsFunc(entries, func(e *journal.Entry) bool {
+	return brief.Contains(r.record, keys...) || slices.ContainsFunc(entries, func(e *journal.Entry) bool {
 		return e.Kind != journal.Bind && involves(e, keys) || e.Kind == journal.Bind && hasAny(e.Vals, keys)
 	})
 }
@@ -254,32 +254,6 @@ func hasAny(vs, keys []any) bool {
 	return false
 }
 
-// contains reports whether v is one of the keys, or has one as a part.
-func contains(v any, keys []any) bool {
-	if slices.ContainsFunc(keys, func(k any) bool { return value.Equal(v, k) }) {
-		return true
-	}
-	switch v := v.(type) {
-	case *value.Record:
-		for i := range value.TypeOf(v).Fields {
-			if contains(v.At(i), keys) {
-				return true
-			}
-		}
-	case *value.Map:
-		for k, e := range v.All() {
-			if contains(k, keys) || contains(e, keys) {
-				return true
-			}
-		}
-	case *value.Set:
-		return slices.ContainsFunc(keys, v.Has)
-	case *value.List:
-		return slices.ContainsFunc(value.ElemsOf(v), func(e any) bool { return contains(e, keys) })
-	}
-	return false
-}
-
 // deciding returns the item that most directly produced the value. A record can be right to stop, so a write is
 // preferred unless the wrong part of the value points to the record that stopped.
 func (x *Index) deciding(items []item, p Place, o Options) item {
@@ -294,7 +268,8 @@ func (x *Index) deciding(items []item, p Place, o Options) item {
 	}
 	if len(o.Focus) > 0 {
 		narrow(func(it item) bool {
-			return contains(it.trail.record, o.Focus) || it.wrote && (involves(it.entry, o.Focus) || it.trail.batch == it.trail)
+			return brief.Contains(it.trail.record, o.Focus...) ||
+				it.wrote && (involves(it.entry, o.Focus) || it.trail.batch == it.trail)
 		})
 	}
 	narrow(func(it item) bool { return it.wrote && !x.isUndone(it.entry) })
@@ -302,7 +277,7 @@ func (x *Index) deciding(items []item, p Place, o Options) item {
 		return it.wrote || it.entry != nil && it.entry.Object == p.PState && isDeadEnd(it.entry)
 	})
 	for i := 1; i < len(p.Keys) && !items[0].wrote; i++ {
-		narrow(func(it item) bool { return contains(it.trail.record, p.Keys[i:i+1]) })
+		narrow(func(it item) bool { return brief.Contains(it.trail.record, p.Keys[i:i+1]...) })
 	}
 	return items[len(items)-1]
 }

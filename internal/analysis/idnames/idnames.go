@@ -65,25 +65,14 @@ func (t *Table) Add(values ...any) {
 // search generates names for the UUIDs in v, and returns what remains of the budget.
 func (t *Table) search(v any, budget int) int {
 	budget--
-	part := func(v any) bool {
-		if budget > 0 {
-			budget = t.search(v, budget)
-		}
-		return budget > 0
+	if id, ok := v.(uuid.UUID); ok {
+		t.generate(id)
 	}
-	switch v := v.(type) {
-	case uuid.UUID:
-		t.generate(v)
-	case *value.List:
-		v.All()(part)
-	case *value.Set:
-		v.All()(part)
-	case *value.Map:
-		v.All()(func(k, e any) bool { return part(k) && part(e) })
-	case *value.Record:
-		for i := range value.TypeOf(v).Fields {
-			part(v.At(i))
+	for child := range value.Children(v) {
+		if budget <= 0 {
+			break
 		}
+		budget = t.search(child, budget)
 	}
 	return budget
 }

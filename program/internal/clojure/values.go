@@ -141,22 +141,14 @@ func literal(a any) (kind value.Kind, items []any) {
 		return template.Kind, template.Items
 	}
 	c, _ := a.(dataflow.Const)
-	switch v := c.V.(type) {
-	case *value.List:
-		items = slices.Collect(v.All())
-	case *value.Set:
-		items = slices.Collect(v.All())
-	case *value.Map:
-		for k, x := range v.All() {
-			items = append(items, k, x)
+	switch c.V.(type) {
+	case *value.List, *value.Set, *value.Map:
+		for child := range value.Children(c.V) {
+			items = append(items, dataflow.Const{V: child})
 		}
-	default:
-		return value.KindNone, nil
+		return value.KindOf(c.V), items
 	}
-	for i, item := range items {
-		items[i] = dataflow.Const{V: item}
-	}
-	return value.KindOf(c.V), items
+	return value.KindNone, nil
 }
 
 // classValue translates a class name that is passed as an argument. It drops the package from a record type's name, so

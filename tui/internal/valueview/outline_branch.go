@@ -1,6 +1,7 @@
 package valueview
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -167,25 +168,18 @@ func (b *Branch) children(w int) []Branch {
 		for _, l := range v(w) {
 			out = append(out, Branch{Key: Caption(l)})
 		}
-	case *value.Map:
-		out = make([]Branch, 0, v.Len())
-		for k, e := range v.All() {
-			out = append(out, Branch{Key: k, Value: e})
+	}
+	out = slices.Grow(out, brief.Len(b.Value))
+	for e := range brief.Elements(b.Value) {
+		switch b.Value.(type) {
+		case *value.Set:
+			e.Key = nil
+		case *value.List:
+			e.Key = Index(len(out))
+		case *value.Record:
+			e.Key = field(e.Key.(string))
 		}
-	case *value.Set:
-		out = make([]Branch, 0, v.Len())
-		for e := range v.All() {
-			out = append(out, Branch{Value: e})
-		}
-	case *value.List:
-		out = make([]Branch, 0, v.Len())
-		for e := range v.All() {
-			out = append(out, Branch{Key: Index(len(out)), Value: e})
-		}
-	case *value.Record:
-		for i, f := range v.Type().Fields {
-			out = append(out, Branch{Key: field(f), Value: v.At(i)})
-		}
+		out = append(out, Branch{Key: e.Key, Value: e.Value})
 	}
 	return out
 }

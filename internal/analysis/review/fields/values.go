@@ -82,14 +82,3 @@ func ScalarsOf(values ...any) (out []any) {
 	}
 	return out
 }
-
-// ElemsOf returns the elements of a list or a set.
-func ElemsOf(v any) []any {
-	switch v := v.(type) {
-	case *value.List:
-		return slices.Collect(v.All())
-	case *value.Set:
-		return slices.Collect(v.All())
-	}
-	return nil
-}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 )
 
 // RecordAs converts a record to the type t, if it is of that type. A map is of each struct type whose fields it has,
@@ -75,7 +74,7 @@ func Natural(v any) any {
 			}
 		}
 	case *value.List, *value.Set:
-		elems := fields.ElemsOf(v)
+		elems := value.Elements(v)
 		out := make([]any, len(elems))
 		for i, e := range elems {
 			out[i] = Natural(e)

@@ -173,7 +173,7 @@ func lacksKey(was, now any) bool {
 		}
 	}
 	// Only the elements that are in both lists can have lost a key.
-	a, b := fields.ElemsOf(was), fields.ElemsOf(now)
+	a, b := value.Elements(was), value.Elements(now)
 	for i := range min(len(a), len(b)) {
 		if lacksKey(a[i], b[i]) && !fields.Has(a, b[i]) {
 			return true

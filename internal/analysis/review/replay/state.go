@@ -48,12 +48,8 @@ func appendLeaves(out []Leaf, l Leaf) []Leaf {
 		for k, x := range v.All() {
 			out = appendLeaves(out, Leaf{l.Object, append(slices.Clip(l.Path), k), x, false})
 		}
-	case *value.Set:
-		for x := range v.All() {
-			out = append(out, Leaf{l.Object, l.Path, x, true})
-		}
-	case *value.List:
-		for x := range v.All() {
+	case *value.Set, *value.List:
+		for x := range value.Children(v) {
 			out = append(out, Leaf{l.Object, l.Path, x, true})
 		}
 	default:
@@ -187,24 +183,16 @@ func inserted(in any, s *pstate.Schema, path []any, v any) any {
 	}
 	switch s.Kind {
 	case pstate.SetSchema:
-		if set, ok := in.(*value.Set); ok {
-			return set.Add(path[0])
-		}
-		return value.NewSet(path[0])
+		set, _ := in.(*value.Set)
+		return set.Add(path[0])
 	case pstate.ListSchema:
-		list, ok := in.(*value.List)
-		if !ok {
-			list = value.EmptyList
-		}
+		list, _ := in.(*value.List)
 		if i, ok := path[0].(int64); ok && int(i) < list.Len() {
 			return list.Set(int(i), inserted(list.At(int(i)), s.Elem, path[1:], v))
 		}
 		return list.Append(inserted(nil, s.Elem, path[1:], v))
 	}
-	m, ok := in.(*value.Map)
-	if !ok {
-		m = value.EmptyMap
-	}
+	m, _ := in.(*value.Map)
 	old, _ := m.Get(path[0])
 	return m.Set(path[0], inserted(old, pstate.Child(s, path[0]), path[1:], v))
 }
