@@ -7,17 +7,14 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // CompileError holds the compiler's errors for a program.
 type CompileError struct{ Mistakes []dataflow.Mistake }
 
 func (e *CompileError) Error() string {
-	var lines []string
-	for _, m := range e.Mistakes {
-		lines = append(lines, m.String())
-	}
-	return strings.Join(lines, "\n")
+	return lists.Join(e.Mistakes, "\n", dataflow.Mistake.String)
 }
 
 // wholeFile is the position of an error about a declaration that the file lacks, also in the interpreter.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -130,11 +131,7 @@ func ReproducingFaults(exact, requested []Fault) []Fault {
 
 // FaultWords formats faults in the syntax that ParseFaults accepts.
 func FaultWords(faults []Fault) string {
-	var out []string
-	for _, f := range faults {
-		out = append(out, f.String())
-	}
-	return strings.Join(out, "; ")
+	return lists.Join(faults, "; ", Fault.String)
 }
 
 // String formats the fault in the syntax that ParseFaults accepts.

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // keyCollision is the code of a finding whose position is the write of the joined key.
@@ -201,9 +202,6 @@ func (f keyFormat) fields() (names []string) {
 
 // describe formats the fields of r that are part of the key, as in {"room": "a", "id": "b"}.
 func (f keyFormat) describe(r keyedRecord) string {
-	var parts []string
-	for _, name := range f.fields() {
-		parts = append(parts, strconv.Quote(name)+": "+strconv.Quote(r.field(name)))
-	}
-	return "{" + strings.Join(parts, ", ") + "}"
+	entry := func(name string) string { return strconv.Quote(name) + ": " + strconv.Quote(r.field(name)) }
+	return "{" + lists.Join(f.fields(), ", ", entry) + "}"
 }

@@ -210,10 +210,7 @@ func (e *evidence) isPartOf(result any) bool {
 
 // keysWith returns the keys under which a map has the value v.
 func keysWith(m, v any) (keys []any) {
-	entries, ok := m.(*value.Map)
-	if !ok {
-		return nil
-	}
+	entries, _ := m.(*value.Map)
 	for k, e := range entries.All() {
 		if value.Equal(e, v) {
 			keys = append(keys, k)

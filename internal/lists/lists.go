@@ -1,7 +1,10 @@
-// Package lists selects and orders the items of slices. Its functions never modify their arguments.
+// Package lists selects, orders and prints the items of slices. Its functions never modify their arguments.
 package lists
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Filter returns the items for which keep is true.
 func Filter[T any](list []T, keep func(T) bool) []T {
@@ -31,4 +34,13 @@ func FirstOfEach[T any](list []T, n int, group func(T) string) []T {
 		seen[g]++
 		return seen[g] <= n
 	})
+}
+
+// Join formats each item, and puts a separator between the results.
+func Join[T any](list []T, separator string, format func(T) string) string {
+	texts := make([]string, len(list))
+	for i, x := range list {
+		texts[i] = format(x)
+	}
+	return strings.Join(texts, separator)
 }

@@ -336,9 +336,5 @@ func selected(results []any) string {
 }
 
 func arguments(values []any) string {
-	var texts []string
-	for _, v := range values {
-		texts = append(texts, govalue.ForPrompt(v))
-	}
-	return strings.Join(texts, ", ")
+	return lists.Join(values, ", ", govalue.ForPrompt)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -169,11 +170,8 @@ func (p *process) summarizeAppend(entries []*journal.Entry) {
 		p.emit(Result, "%s", text)
 		return
 	}
-	var outcomes []string
-	for _, name := range microbatches {
-		outcomes = append(outcomes, name+" "+microbatchOutcome(entries, name))
-	}
-	p.emit(Result, "%s; after the ack, microbatch %s", text, strings.Join(outcomes, ", "))
+	outcome := func(name string) string { return name + " " + microbatchOutcome(entries, name) }
+	p.emit(Result, "%s; after the ack, microbatch %s", text, lists.Join(microbatches, ", ", outcome))
 	if !p.explainedAck && p.verbose {
 		p.explainedAck = true
 		p.emit(Note, "This prompt waits for the microbatch. A real client does not, and may miss it.")

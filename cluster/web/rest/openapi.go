@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // operation describes a route for the OpenAPI document.
@@ -92,11 +93,7 @@ var operations = []operation{
 }
 
 func windowNames() string {
-	var names []string
-	for _, w := range monitoring.Windows {
-		names = append(names, w.Name)
-	}
-	return strings.Join(names, ", ")
+	return lists.Join(monitoring.Windows, ", ", func(w monitoring.Window) string { return w.Name })
 }
 
 // openAPI is the OpenAPI 3.1 document. Its server URL is relative, so it is also correct behind a reverse proxy.

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -46,11 +47,7 @@ func (x *Index) place(name string, keys []any) string {
 }
 
 func (x *Index) list(vs []any) string {
-	out := make([]string, len(vs))
-	for i, v := range vs {
-		out[i] = x.format(v)
-	}
-	return strings.Join(out, ", ")
+	return lists.Join(vs, ", ", x.format)
 }
 
 // title names a trail.
@@ -233,11 +230,7 @@ func (x *Index) variables(e *journal.Entry) string {
 }
 
 func (x *Index) navigators(steps []path.Step) string {
-	out := make([]string, len(steps))
-	for i, s := range steps {
-		out[i] = s.Nav
-	}
-	return x.cut(strings.Join(out, ", "), maxCode)
+	return x.cut(lists.Join(steps, ", ", func(s path.Step) string { return s.Nav }), maxCode)
 }
 
 // deadEnd names the first navigator that visited nothing, and what it looked at.

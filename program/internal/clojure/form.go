@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // maxWidth is the maximum line length of the printed Clojure. A line of this length fits in 80 columns together with
@@ -87,11 +89,7 @@ func (f *form) flat() string {
 		return f.text
 	}
 	if f.flatCache == "" {
-		parts := make([]string, len(f.kids))
-		for i, k := range f.kids {
-			parts[i] = k.flat()
-		}
-		f.flatCache = f.open + strings.Join(parts, " ") + f.close
+		f.flatCache = f.open + lists.Join(f.kids, " ", (*form).flat) + f.close
 	}
 	return f.flatCache
 }

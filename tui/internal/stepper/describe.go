@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -270,11 +271,7 @@ func (t Describer) event(e *journal.Entry) string {
 }
 
 func texts(vs []any, sep string) string {
-	out := make([]string, len(vs))
-	for i, v := range vs {
-		out[i] = draw.Sanitize(value.Text(v))
-	}
-	return strings.Join(out, sep)
+	return lists.Join(vs, sep, func(v any) string { return draw.Sanitize(value.Text(v)) })
 }
 
 // why says how the partition of a record was found.
@@ -427,9 +424,5 @@ func (t Describer) results(vs []any) string {
 	if len(vs) == 0 {
 		return "nothing"
 	}
-	out := make([]string, len(vs))
-	for i, v := range vs {
-		out[i] = t.Keys.Format(v)
-	}
-	return strings.Join(out, ", ")
+	return lists.Join(vs, ", ", t.Keys.Format)
 }

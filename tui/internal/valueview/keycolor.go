@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -121,19 +122,10 @@ func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 			}
 		}
 	}
-	var out []string
 	if !restrict {
-		for n := range matches {
-			out = append(out, n)
-		}
-		return out
+		return slices.Collect(maps.Keys(matches))
 	}
-	for _, n := range candidates {
-		if matches[n] {
-			out = append(out, n)
-		}
-	}
-	return out
+	return lists.Filter(candidates, func(name string) bool { return matches[name] })
 }
 
 // trimSigil removes the prefix of a variable name, so that the variable "*user" matches the field "user".

@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // goTypeNames has the names of types in a program that imports package rama.
@@ -57,11 +58,7 @@ func (p *Printer) shortForm(v reflect.Value) string {
 	case []byte:
 		return fmt.Sprintf("[]byte(%q)", x)
 	case []any:
-		parts := make([]string, len(x))
-		for i, e := range x {
-			parts[i] = p.Literal(e)
-		}
-		return "L{" + strings.Join(parts, ", ") + "}"
+		return "L{" + lists.Join(x, ", ", p.Literal) + "}"
 	}
 	if v.CanUint() {
 		return strconv.FormatUint(v.Uint(), 10)
