@@ -1,10 +1,12 @@
 package stepper
 
 import (
+	"encoding/json"
 	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -47,7 +49,8 @@ func (t *Travel) HistoryOfRow(m *journal.Module, pstate string, task int, keys [
 
 // HistoryOfKeys is like HistoryOfRow for keys that the user has typed, on any task. The value need not exist.
 func (t *Travel) HistoryOfKeys(m *journal.Module, pstate, text string) Histories {
-	p, keys := m.PStates[pstate], t.parseKeys(text)
+	p := m.PStates[pstate]
+	keys := t.parseKeys(p, text)
 	parsedExists := strings.TrimSpace(text) == text && stores(p, keys...)
 	if !parsedExists && stores(p, text) {
 		keys = []any{text} // a string that was pasted without quotes
@@ -90,8 +93,9 @@ func (t *Travel) withGaps(hs Histories) Histories {
 // maxTypedKeys bounds the time for a pasted text of many words. The rest of such a text counts as one key.
 const maxTypedKeys = 32
 
-// parseKeys splits text at spaces. A word that is not a value is a string without its quotes.
-func (t *Travel) parseKeys(text string) (keys []any) {
+// parseKeys splits text at spaces. A word is JSON, a UUID as the panes show it, or else a bare string. Other
+// notations, such as nil and 0xab, count only if p has that key.
+func (t *Travel) parseKeys(p *journal.PState, text string) (keys []any) {
 	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
 		if len(keys) == maxTypedKeys {
 			return append(keys, text)
@@ -104,7 +108,9 @@ func (t *Travel) parseKeys(text string) (keys []any) {
 		var word string
 		word, text, _ = strings.Cut(text, " ")
 		key, err := t.Keys.Names().ParseKey(word)
-		if err != nil {
+		isUUID := value.KindOf(key) == value.KindUUID && t.Keys.Names().Expand(word) == value.String(key)
+		isAmbiguous := !isUUID && !json.Valid([]byte(word))
+		if err != nil || isAmbiguous && !stores(p, append(keys, key)...) {
 			key = word
 		}
 		keys = append(keys, key)
