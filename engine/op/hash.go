@@ -37,8 +37,17 @@ func hashable(name string, a any) error {
 	if r := value.ReferenceIn(a); r != nil {
 		return misfit(name, "a data value", r)
 	}
-	if !value.IsData(a) {
+	if !isValue(a) {
 		return fmt.Errorf("ops.%s takes a data value, but got a function, which cannot be hashed", name)
 	}
 	return nil
+}
+
+func isValue(v any) bool {
+	for child := range value.Children(v) {
+		if !isValue(child) {
+			return false
+		}
+	}
+	return value.KindOf(v) != value.KindNone
 }

@@ -51,13 +51,3 @@ func Elements(v any) []any {
 	}
 	return nil
 }
-
-// IsData reports whether v can be encoded and hashed: it contains no function and no Reference.
-func IsData(v any) bool {
-	for child := range Children(v) {
-		if !IsData(child) {
-			return false
-		}
-	}
-	return KindOf(v) != KindNone
-}

@@ -22,8 +22,5 @@ func TestChildren(t *testing.T) {
 		if children != c.children || replaced != c.replaced || elements != c.elements {
 			t.Errorf("%s: children %s, replaced %s, elements %s", c.in, children, replaced, elements)
 		}
-		if !IsData(v) || IsData(MapOf(v, NewList(t.Fail, v))) {
-			t.Errorf("%s: IsData must be false only with a function", c.in)
-		}
 	}
 }
