@@ -285,3 +285,18 @@ func TestIntoResetsAFieldWhoseKeyDoesNotFit(t *testing.T) {
 		}
 	}
 }
+
+func TestSelectIntoFollowsEveryIndex(t *testing.T) {
+	p := NewTestPState(MapSchema(String, ListSchema(ListSchema(FixedKeys{"a": Long, "b": Long}))))
+	defer p.Close()
+	if err := p.Transform(Key("k"), TermVal(L{L{M{"a": 1}}})); err != nil {
+		t.Fatal(err)
+	}
+	type row struct{ A, B, Note int }
+	for i, path := range [][]Nav{{Nth(0, 0)}, {Nth(0), Nth(0)}, {First, Dispense, First}} {
+		got := row{7, 7, 7}
+		if err := p.SelectInto(&got, append(Path(Key("k")), path...)...); err != nil || got != (row{1, 0, 7}) {
+			t.Errorf("path %d: got %v, %v", i, got, err)
+		}
+	}
+}
