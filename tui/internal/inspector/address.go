@@ -97,15 +97,16 @@ func GoTo(text string, names *idnames.Table) browse.Action {
 	}
 }
 
-// Find goes to a typed key, or to an address that starts with the name of a PState. A key that starts with "$$" needs
-// no quotes, unless it starts with such a name.
+// Find goes to a typed key, or to an address that starts with the name of a PState. A key of the open collection
+// that equals the whole text has priority.
 func Find(text string, names *idnames.Table) browse.Action {
 	return func(ctx context.Context, r *browse.Reader, b *browse.Browser) {
 		q := browse.Query{Text: text, Names: names}
 		isKey := !strings.HasPrefix(strings.TrimSpace(text), "$$")
-		if _, _, unknown := cutObject(r, text); !isKey && unknown != nil {
-			_, err := r.Find(ctx, b.Place, q)
-			isKey = err == nil
+		if !isKey {
+			_, _, unknown := cutObject(r, text)
+			m, err := r.Find(ctx, b.Place, q)
+			isKey = err == nil && (!m.IsPrefix || unknown != nil)
 		}
 		if isKey {
 			browse.Find(q)(ctx, r, b)
