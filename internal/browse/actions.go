@@ -142,19 +142,23 @@ func Enter(ctx context.Context, r *Reader, b *Browser) {
 	}
 }
 
+// returnTo replaces b with one of its ancestors, at the current height.
+func (b *Browser) returnTo(ancestor Browser) {
+	ancestor.Height = b.Height
+	*b = ancestor
+}
+
 // Back stops a running scan, or else returns to the parent. Without one, it closes the place.
 func Back(ctx context.Context, r *Reader, b *Browser) {
 	if state := b.ScanState(); state == Scanning || state == ScanWaiting {
 		b.isStopped = true
 		return
 	}
-	height := b.Height
 	if b.Parent == nil {
-		*b = Browser{Height: height}
+		*b = Browser{Height: b.Height}
 		return
 	}
-	*b = *b.Parent
-	b.Height = height
+	b.returnTo(*b.Parent)
 	b.read(ctx, r)
 }
 

@@ -89,9 +89,7 @@ func (b *Browser) advanceScan(ctx context.Context, r *Reader, step func(*Scan, c
 func (b *Browser) leaveMatches(r *Reader) {
 	for in := b; in != nil; in = in.Parent {
 		if in.Scan != nil {
-			height := b.Height
-			*b = *in.Parent
-			b.Height = height
+			b.returnTo(*in.Parent)
 			return
 		}
 		if o, _ := r.Object(in.Place.Object); !o.IsDepot {

@@ -91,7 +91,8 @@ func (r *Reader) Preview(ctx context.Context, depot string, task int, from, to i
 		}
 		from, batch = end, minBatch*(end-from)
 		for _, record := range read {
-			if record = record.preview(); record.isShortened {
+			record = record.preview()
+			if record.isShortened {
 				large[record.Offset], batch = record, minBatch
 			}
 			records = append(records, record)

@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -56,7 +57,9 @@ func (r *Reader) NewScan(ctx context.Context, p Place) (Scan, error) {
 	for i, key := range p.Keys {
 		in := o.SchemaAt(p.Keys[:i])
 		isUntyped := in == nil || in.Kind == pstate.ClassSchema
-		if isUntyped && i == 0 && !o.IsDepot || !isUntyped && (in.Kind == pstate.MapSchema || in.Kind == pstate.SetSchema) {
+		isTopLevel := i == 0 && !o.IsDepot
+		inMapOrSet := in != nil && (in.Kind == pstate.MapSchema || in.Kind == pstate.SetSchema)
+		if inMapOrSet || isUntyped && isTopLevel {
 			s.Keys = append(s.Keys, key)
 		}
 	}
@@ -209,12 +212,9 @@ func (p partitionScan) read(ctx context.Context, r *Reader, parts []any, limit i
 
 // Title says what the matches have in common, with about w cells for the keys.
 func (s Scan) Title(printer brief.Printer, w int) string {
-	var texts []string
 	parts := s.parts()
-	for _, part := range parts {
-		texts = append(texts, printer.Value(part, max(w/len(parts), w/2)))
-	}
-	return "Records that contain " + strings.Join(texts, " and ")
+	format := func(part any) string { return printer.Value(part, max(w/len(parts), w/2)) }
+	return "Records that contain " + lists.Join(parts, " and ", format)
 }
 
 // Progress says how far back the scan has looked, and then which records it cannot search. The texts are not escaped.

@@ -55,7 +55,7 @@ func (l Lanes) read(ctx context.Context, r *browse.Reader, task, tasks int) Task
 		default:
 			p.Page, p.Err = r.Head(ctx, o, task, max(0, room))
 		}
-		if slices.ContainsFunc(p.Elements, isTooWide) {
+		if boxLines > 0 && slices.ContainsFunc(p.Elements, isTooWide) {
 			boxLines = 0
 		}
 		if !o.IsDepot {
