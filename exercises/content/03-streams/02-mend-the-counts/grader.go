@@ -58,7 +58,8 @@ func Grade(t *grade.T) {
 				continue
 			}
 			explainCount(t, w.Path[0])
-			k.True(false, "%v was counted on task %d, which is not the task that it hashes to.", w.Path[0], w.Task)
+			k.Equal(M{"task": w.Task}, M{"task": grade.TaskOf(w.Path[0], tasks)},
+				"%v was counted on task %d, which is not the task that it hashes to.", w.Path[0], w.Task)
 			return
 		}
 	})
