@@ -79,6 +79,22 @@ func TestFailedCheckHasOneSubject(t *testing.T) {
 		"an item is a string", "add-todo",
 		[]string{"ListSchema(ClassOf(TodoItem{}))", "ListSchema(Object)", `TermVal("*item")`, `TermVal("*content")`},
 		`got ["milk"]`, "todoID: nil",
+	}, {
+		"a record is invoked twice", "bank",
+		[]string{
+			`LocalTransform("$$balances", Key("*from"), NilToVal(0), Term(ops.Minus, "*cents")),`, `Filter(ops.Gt(1, 0)),`,
+			`LocalTransform("$$balances", Key("*to"), NilToVal(0), Term(ops.Plus, "*cents")),`, "",
+		}, "with no write to $$balances", "ran before the check",
+	}, {
+		"an ack is missing", "inventory", []string{`AckReturn("sold out"),`, `Filter(true),`},
+		"with no AckReturn", "ran before the check",
+	}, {
+		"an earlier record changed nothing", "library",
+		[]string{`LocalTransform("$$books", Key("*book"), PredEq("*reader"), None),`, ""},
+		"This write did not change the checked value", "This statement changed nothing",
+	}, {
+		"a function returns a nil error", "exactly-once", []string{"NilToVal(0)", "NilToVal(1)"},
+		"power() finished", "returned nothing",
 	}}
 	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
 		t.Run(c.name, func(t *testing.T) {

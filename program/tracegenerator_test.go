@@ -183,7 +183,7 @@ func (g *loggingProgram) dataflow(n, fans int) {
 		case kind == 9:
 			g.line(`Begin(#), Call(%s, "*v", "*s"),`, g.goFunction(false, 1))
 		case kind == 10:
-			g.line(`Begin(#), Call(%s, "*s"), Did("~ returned nothing"),`, g.locker())
+			g.line(`Begin(#), Call(%s, "*s"), Did("~ finished"),`, g.locker())
 			g.line(`Begin(#), Call(%s, "*v", "*s").Out("*v"), `+bound, g.goFunction(true, 0))
 		default:
 			g.line(`Begin(#), Call(%s, "*v", "*s").Out("*v"), `+bound, g.goFunction(false, 1))

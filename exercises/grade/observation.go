@@ -53,7 +53,7 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 	if r := e.readOfPart(); r != nil {
 		return r, false
 	}
-	if len(unchecked) == 0 && e.continues {
+	if len(unchecked) == 0 && (e.continues || e.span.to > 0) {
 		unchecked = all
 	}
 	if len(unchecked) == 0 {

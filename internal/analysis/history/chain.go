@@ -104,6 +104,12 @@ func (c *chain) firstAttempt(r *trail) *trail {
 	return nil
 }
 
+// isDuplicate reports whether r's record was appended before. A second Invoke of one record is not a duplicate.
+func (c *chain) isDuplicate(r *trail) bool {
+	first := c.firstAttempt(r)
+	return first != nil && first.source != r.source && r.attempt == 1
+}
+
 // followResult starts at what a client has received, or at a statement.
 func (c *chain) followResult(e *journal.Entry) {
 	switch r := c.trail(e.ID); {
@@ -223,7 +229,7 @@ func (c *chain) followValue(p Place, read *journal.Entry, until int64, relevance
 		if !c.spend(len(entries) + len(c.attempts[r])) {
 			return
 		}
-		isDuplicate := c.firstAttempt(r) != nil && r.attempt == 1
+		isDuplicate := c.isDuplicate(r)
 		if isDuplicate && read != nil && last(entries, journal.Write) == nil { // it was probably right to change nothing
 			share *= toBystander
 		}

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -194,5 +193,8 @@ func (c *chain) describeCall(call chosenCall) (text string, isChange bool) {
 	if call.results == nil {
 		return fmt.Sprintf("%s(%s) failed%s", name, args, which), false
 	}
-	return fmt.Sprintf("%s(%s) returned %s%s", name, args, cmp.Or(c.list(call.results), "nothing"), which), false
+	if len(call.results) == 0 { // a nil error is not among the results
+		return fmt.Sprintf("%s(%s) finished%s", name, args, which), false
+	}
+	return fmt.Sprintf("%s(%s) returned %s%s", name, args, c.list(call.results), which), false
 }

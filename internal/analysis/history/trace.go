@@ -218,12 +218,15 @@ func (t *tracer) ofRecordWithElement(ranked []*journal.Entry) []*journal.Entry {
 	return ranked[max(0, i) : i+1]
 }
 
-// ofUnhandledRecord returns the ends of the records that lack a write, if the first of ranked is only a bystander.
+// ofUnhandledRecord returns the ends of the records that lack a write, and the unchecked writes of records with the key
+// in question, if the first of ranked is only a bystander.
 func (t *tracer) ofUnhandledRecord(ranked []*journal.Entry) []*journal.Entry {
 	if len(ranked) == 0 || !t.isBystander(ranked[0]) {
 		return nil
 	}
-	return lists.Filter(ranked, func(e *journal.Entry) bool { return t.ended[e] })
+	return lists.Filter(ranked, func(e *journal.Entry) bool {
+		return t.ended[e] || e.Kind == journal.Write && e.ID > t.Since && t.hasKey[t.owner[e]]
+	})
 }
 
 // failingTrails returns the trails to show whole: the most relevant query, microbatch and record.

@@ -197,7 +197,7 @@ func (t *tracer) lacksRow(e *journal.Entry) []string {
 
 func (t *tracer) heading(r *trail) Step {
 	s := Step{At: r.start.At, Text: t.title(r)}
-	if first := t.firstAttempt(r); first != nil && first.source != r.source && r.attempt == 1 {
+	if t.isDuplicate(r) {
 		s.Text += ", again" // it may be a resend, or a new request with the same content
 	}
 	if remark := t.remarks[r.start].text; remark != "" {
