@@ -1,9 +1,11 @@
 package program_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -81,6 +83,67 @@ ops.ExplodeMap(M{"b": 2, "c": 3}).Out("*k", "*v"), HashPartition("*k"), ops.Inc(
 		}
 		if !strings.Contains(trace, c.want) || strings.Contains(trace, c.not) {
 			t.Errorf("%s: want %q and not %q in %s (problems: %v)", c.name, c.want, c.not, trace, r.Problems)
+		}
+	}
+}
+
+// manyKeys runs its statements for three people in each of two records.
+const manyKeys = `package main
+import (
+	"context"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+var App = Module("App", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*in", HashBy("id"))
+	t := topologies.Stream("core")
+	t.DeclarePState("$$seen", MapSchema(String, Long))
+	t.DeclarePState("$$p", MapSchema(String, Long))
+	t.Source("*in", Keys("*id", "*people"),
+		%s,
+		ops.Explode("*people").Out("*who"),
+		%s)
+})
+func Main(ctx context.Context) error {
+	c := NewCluster()
+	defer c.Close()
+	c.Launch(ctx, App, Launch{Tasks: 4})
+	c.Depot("App", "*in").Append(ctx, M{"id": "r1", "people": L{"alice", "bob", "carol"}})
+	c.Depot("App", "*in").Append(ctx, M{"id": "r2", "people": L{"dave", "erin", "frank"}})
+	for _, who := range []string{"alice", "bob", "carol", "dave", "erin", "frank"} {
+		c.PState("App", "$$p").SelectOne(ctx, Key(who))
+	}
+	return nil
+}`
+
+func TestFindingHasOneSubject(t *testing.T) {
+	t.Parallel()
+	const (
+		hop  = `HashPartition("*who"),` + "\n"
+		set  = `LocalTransform("$$p", Key("*who"), TermVal(1))`
+		add  = `LocalTransform("$$p", Key("*who"), NilToVal(0), Term(ops.Inc))`
+		once = `LocalSelect("$$seen", Key("*id"), Pred(ops.IsNil)),
+			LocalTransform("$$seen", Key("*id"), TermVal(1))`
+	)
+	cases := []struct{ code, guard, body string }{
+		{"wrong-task", "Filter(true)", set}, {"not-idempotent", "Filter(true)", hop + add}, {"lost-work", once, hop + set},
+	}
+	place := regexp.MustCompile(`\$\$p\["\w+"\]`)
+	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
+		file := filepath.Join(t.TempDir(), "main.go")
+		if err := os.WriteFile(file, fmt.Appendf(nil, manyKeys, c.guard, c.body), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		r, err := program.Review(t.Context(), file, program.ReviewOptions{})
+		if err != nil || len(r.Findings) == 0 || r.Findings[0].Code != c.code {
+			t.Fatalf("want %s, got %+v, %v", c.code, r, err)
+		}
+		f := r.Findings[0]
+		statement, _ := decidingStep(f.Trace)
+		subject := place.FindString(f.Text)
+		shown := cmp.Or(place.FindString(statement.Text), subject)
+		if subject == "" || shown != subject || place.FindString(f.History) != subject {
+			t.Errorf("%s has several subjects:\n%s\n%s\n%s", c.code, f.Text, statement.Text, f.History)
 		}
 	}
 }

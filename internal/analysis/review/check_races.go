@@ -201,7 +201,7 @@ func (r raceCheck) explainRace(
 		wantEntries, _ := want.Since(p.a)
 		s := r.suspects(diffs, entries, wantEntries)[0]
 		f.At, f.Text, blamed = s.at, f.Text+s.Difference.String(), s.Object
-		f.Place = slices.Concat(s.Got, s.Want)[0].PrintedPlace()
+		f.Place, f.About = slices.Concat(s.Got, s.Want)[0].PrintedPlace(), placeOf(s.Example())
 		structural = slices.ContainsFunc(diffs, func(d replay.Difference) bool {
 			return number.ReplaceAllString(replay.ShowLeaves(d.Got), "") != number.ReplaceAllString(replay.ShowLeaves(d.Want),
 				"")
@@ -220,7 +220,7 @@ func (r raceCheck) explainRace(
 	read, write, sameRecord, stale := r.staleRead(p, accesses)
 	if stale {
 		leaf := replay.Leaf{Object: replay.PStateOf(read), Path: read.Keys}
-		f.Place = leaf.PrintedPlace()
+		f.Place, f.About = leaf.PrintedPlace(), placeOf(leaf)
 		f.Text += fmt.Sprintf(" The select at %s reads %s, and a later event changes it at %s.", report.LineOf(read.At),
 			leaf.Place(), report.LineOf(write.At))
 	}

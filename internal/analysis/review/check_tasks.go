@@ -244,7 +244,7 @@ func (r taskCheck) explainMiss(f *Finding, got *replay.Replay, m miss) task.Acce
 		verb = "changes"
 	}
 	leaf := replay.Leaf{Object: replay.PStateOf(m.write), Path: m.write.Keys}
-	f.At, f.Place = culprit.At, leaf.PrintedPlace()
+	f.At, f.Place, f.About = culprit.At, leaf.PrintedPlace(), placeOf(leaf)
 	f.Text += fmt.Sprintf(" The statement at %s writes %s on task %d, but %s %s it on task %d.", report.LineOf(m.write.At),
 		leaf.Place(), m.write.Task, who, verb, m.access.Task)
 	event := got.Entry(culprit.Event)

@@ -70,10 +70,10 @@ func sameEffects(a, b []*journal.Entry) bool {
 }
 
 func (r *reviewer) addTrace(f *Finding, p *replay.Replay, q *history.Question) {
-	switch e := lastAt(p.Entries, f.At); {
+	switch e := subjectOf(p.Entries, *f); {
 	case q != nil:
 	case f.Code == report.LostWork: // the statement has not run
-		q = &history.Question{Places: []history.Place{f.Lost}, Since: entryBefore(p.History[max(0, len(p.History)-1):])}
+		q = &history.Question{Places: []history.Place{f.About}, Since: entryBefore(p.History[max(0, len(p.History)-1):])}
 	case e != nil:
 		q = &history.Question{Results: []int64{e.ID}, Pointed: f.At}
 	case len(f.Suspects) > 1 && lastAt(p.Entries, f.Suspects[1].At) != nil: // the finding is at a declaration
@@ -191,6 +191,18 @@ func keysPresent(keys []any, e *journal.Entry) int {
 	return len(keys)
 }
 
+func placeOf(l replay.Leaf) history.Place {
+	return history.Place{Module: l.Module, PState: l.Name, Task: history.AnyTask, Keys: l.Path}
+}
+
+// subjectOf returns what a finding's statement last did to the value that it describes, or else to any value, or nil.
+func subjectOf(entries []*journal.Entry, f Finding) *journal.Entry {
+	accesses := lists.Filter(entries, func(e *journal.Entry) bool {
+		return e.Object != "" && e.Object == f.About.PState && replay.Overlap(e.Path, f.About.Keys)
+	})
+	return cmp.Or(lastAt(accesses, f.At), lastAt(entries, f.At))
+}
+
 // lastAt returns the last write or failure at a position, or else the last entry there, or nil.
 func lastAt(entries []*journal.Entry, at string) (last *journal.Entry) {
 	for _, e := range slices.Backward(entries) {
@@ -216,14 +228,17 @@ func withoutCallers(entries []*journal.Entry) []*journal.Entry {
 // historyOf explains what a finding's statement last did or, for an invariant, what its first suspect did. With a
 // generated input, the result includes every statement that the record ran.
 func historyOf(entries []*journal.Entry, f Finding) string {
-	last := lastAt(entries, f.At)
+	o := history.Options{Until: int64(len(entries)), Records: 3, Statements: 10, Expand: f.Input != nil, Brief: true}
+	if f.Code == report.LostWork && len(f.About.Keys) > 0 {
+		return history.New(entries).OfValue(f.About, o).String()
+	}
+	last := subjectOf(entries, f)
 	if f.Code == report.Invariant && len(f.Suspects) > 0 && f.Suspects[0].Entry > 0 {
 		last = entries[f.Suspects[0].Entry-1]
 	}
 	if last == nil {
 		return ""
 	}
-	o := history.Options{Until: int64(len(entries)), Records: 3, Statements: 10, Expand: f.Input != nil, Brief: true}
 	if hs := history.New(entries).Of(last.ID, o); len(hs) > 0 {
 		return hs[0].String()
 	}

@@ -12,10 +12,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
@@ -87,6 +87,7 @@ func (r faultCheck) faultFinding(c *replay.Call, s suspect, got, want *replay.Re
 	f := Finding{
 		Code: report.NotIdempotent, Level: Error, At: s.at, Remedy: idempotentRemedy, Lesson: "at-least-once",
 		Text:   fmt.Sprintf("After %s while processing %s, %s.", fault, c, s.Difference),
+		About:  placeOf(s.Example()),
 		Replay: r.replayOf("after "+fault, got.Scenario, "without the fault", want.Scenario),
 	}
 	if r.InMicrobatch(s.Object) {
@@ -110,7 +111,9 @@ func (r faultCheck) faultFinding(c *replay.Call, s suspect, got, want *replay.Re
 			excuseIfGone(longestExpiry)
 		}
 	case s.surplus < 0:
-		f.Lost = history.Place{Module: s.Module, PState: s.Name, Task: history.AnyTask}
+		if keys := f.About.Keys; len(keys) > 0 && !brief.Contains(value.NewList(c.Args...), keys[0]) {
+			f.About.Keys = nil // a search for this key would not find the record
+		}
 		r.explainLoss(&f, got.Of(c))
 		excuseIfGone(1)
 	case r.explainNewID(&f, s, got.Of(c)):

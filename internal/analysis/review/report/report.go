@@ -106,8 +106,8 @@ type Finding struct {
 	Cause, Subject string `json:"-"`
 	// Macro is the position of the statement, if At is that of its caller. A comment at alsoAt accepts the finding too.
 	Macro, AlsoAt string `json:"-"`
-	// Lost is the value that lacks a write, for the code LostWork.
-	Lost history.Place `json:"-"`
+	// About is the value that Text describes, if any. The trace and the history follow it.
+	About history.Place `json:"-"`
 	// Brief is Violation.Brief.
 	Brief string `json:"-"`
 }
