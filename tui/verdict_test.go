@@ -34,6 +34,19 @@ func attemptOf(text []byte, v *exercises.Verdict) *verdictview.Attempt {
 	return a
 }
 
+func TestSameCauseMeansThePreviousCheck(t *testing.T) {
+	failed := func(name, finding string) grade.Check {
+		return grade.Check{Name: name, Status: grade.NotYet, Finding: finding}
+	}
+	a := attemptAt("package main\n", nil, failed("first", "A."), grade.Check{Name: "passed", Status: grade.Passed},
+		failed("second", "A."), failed("third", "B."), failed("fourth", "A."))
+	for _, c := range a.Checks() {
+		if c.Again != (c.Name == "second") {
+			t.Errorf("%s: Again is %v", c.Name, c.Again)
+		}
+	}
+}
+
 // What does not hold comes first, with the text of its line.
 func TestVerdictOrder(t *testing.T) {
 	a := attemptAt("package main\n\n\tfunc wrong() {\n", nil,

@@ -35,7 +35,7 @@ func verdictText(w io.Writer, file, path string, v *exercises.Verdict, plainly b
 	for _, note := range v.Omitted {
 		fmt.Fprintf(&b, "  %s\n", note)
 	}
-	said := map[string]bool{} // one mistake can fail many checks, and is explained once
+	previous := "" // one mistake can fail several checks in a row, and is explained once
 	var passed string
 	for _, c := range v.Checks {
 		if c.Status == grade.Passed {
@@ -44,10 +44,10 @@ func verdictText(w io.Writer, file, path string, v *exercises.Verdict, plainly b
 		}
 		fmt.Fprintf(&b, "  ✗ %s\n", c.Name)
 		why := c.Finding + c.At
-		if c.Finding != "" && said[why] {
+		if c.Finding != "" && why == previous {
 			c.Finding, c.At, c.Lesson = "Same cause as above.", "", ""
 		}
-		said[why] = true
+		previous = why
 		for _, l := range tui.CheckLines(w, c, at(file, c.At), sourceAt(path, c.At), plainly, v.Labels) {
 			fmt.Fprintln(&b, l)
 		}

@@ -131,7 +131,7 @@ func (c Checks) last() int {
 type Checks struct {
 	grade.Check
 	Times int
-	// Again says that the finding stands with a check before.
+	// Again is set if the previous failed check has the same finding.
 	Again bool
 }
 
@@ -139,15 +139,17 @@ type Checks struct {
 func groupChecks(in []grade.Check) []Checks {
 	var out []Checks
 	at := map[grade.Check]int{}
-	told := map[string]bool{}
+	previous := "" // the finding of the last failed check
 	for _, c := range in {
 		if i, ok := at[c]; ok {
 			out[i].Times++
 			continue
 		}
 		at[c] = len(out)
-		out = append(out, Checks{Check: c, Times: 1, Again: c.Finding != "" && told[c.Finding]})
-		told[c.Finding] = true
+		out = append(out, Checks{Check: c, Times: 1, Again: c.Finding != "" && c.Finding == previous})
+		if c.Status != grade.Passed {
+			previous = c.Finding
+		}
 	}
 	return out
 }
