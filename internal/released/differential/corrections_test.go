@@ -21,10 +21,11 @@ const (
 	failure = "error"     // is the key of a difference if the probe now fails
 )
 
-// A correction is an intended difference from one release. manual is the passage that describes it to users.
+// A correction is an intended difference from some releases, which are separated by spaces. manual is the passage that
+// describes it to users.
 type correction struct {
-	name, release, manual string
-	covers                func(d difference) bool
+	name, releases, manual string
+	covers                 func(d difference) bool
 }
 
 var corrections = []correction{
@@ -58,20 +59,34 @@ var corrections = []correction{
 	{"variable", "v0.8.0", "to `c` in the REPL, later inputs see that value", func(d difference) bool {
 		return d.key == "output" && strings.HasPrefix(d.was, "a cluster") && !strings.Contains(d.now, "a cluster")
 	}},
-	{"unrelated", "v0.6.0", "no longer explains a failed check with records that are unrelated", lacksUnrelatedTrace},
-	{"unrelated", "v0.7.0", "no longer explains a failed check with records that are unrelated", lacksUnrelatedTrace},
-	{"unrelated", "v0.8.0", "no longer explains a failed check with records that are unrelated", lacksUnrelatedTrace},
+	{"unrelated", "v0.6.0 v0.7.0 v0.8.0", "no longer explains a failed check with records that are unrelated",
+		lacks(explanation, "route-selects", "who-is-there", "countries", "cents", "arithmetic", "vans", "cart-total")},
+	{"client", upToNinth, "the module is given, and the check is about client code", lacks(explanation, "find-the-counts")},
+	{"deciding", upToNinth, "no statement ran for the checked key",
+		lacks(`trace\[\]\.deciding`, "connections", "subindex", "prices", "explode-map", "groups", "create-user", "parking",
+			"countries", "own-idea", "election", "unread", "fan-out")},
+	{"dead end", upToNinth, "the path ran for another key or record",
+		lacks(`trace\[\]\.deadEnd`, "subindex", "library", "parking")},
+	{"evidence", upToNinth, "the run has no evidence against the statement",
+		lacks(`at|event|trace\[\]\.marked`, "vans", "polls")},
+	{"comparison", upToNinth, "an error prevented a result, or several results are right",
+		lacks("want|got", "four-queries", "write-a-macro", "accounts")},
 	{"siblings", "v0.6.0", "names them on standard error", func(d difference) bool {
 		return strings.Contains(d.all["included"], d.key+".go")
 	}},
 }
 
-var explanationField = regexp.MustCompile(`^\.exercises\[\]\.checks\[\]\.(at|event|history|suspects|trace)\b`)
+const (
+	upToNinth   = "v0.6.0 v0.7.0 v0.8.0 v0.9.0"
+	explanation = "at|event|history|suspects|trace"
+)
 
-// lacksUnrelatedTrace covers the exercises that have checks about something other than a recorded run.
-func lacksUnrelatedTrace(d difference) bool {
-	ids := []string{"route-selects", "who-is-there", "countries", "cents", "arithmetic", "vans", "cart-total"}
-	return d.now == missing && explanationField.MatchString(d.key) && slices.Contains(ids, d.all[".exercises[0].id"])
+// lacks covers the absence of some optional fields from the checks of some exercises.
+func lacks(fields string, ids ...string) func(difference) bool {
+	field := regexp.MustCompile(`^\.exercises\[\]\.checks\[\]\.(` + fields + `)\b`)
+	return func(d difference) bool {
+		return d.now == missing && field.MatchString(d.key) && slices.Contains(ids, d.all[".exercises[0].id"])
+	}
 }
 
 func isNoLongerStale(d difference) bool { return d.key == "stale" && d.now == "false" }
@@ -89,7 +104,7 @@ func TestManualNamesCorrections(t *testing.T) {
 	text := strings.Join(strings.Fields(string(page)), " ")
 	for _, c := range corrections {
 		if !strings.Contains(text, c.manual) {
-			t.Errorf("the manual does not describe the correction %s of %s: %q is missing", c.name, c.release, c.manual)
+			t.Errorf("the manual does not describe the correction %s of %s: %q is missing", c.name, c.releases, c.manual)
 		}
 	}
 }
@@ -97,6 +112,7 @@ func TestManualNamesCorrections(t *testing.T) {
 // A correction must not hide the opposite change, a failure, or the same change to another kind of value.
 func TestCorrectionsAreNarrow(t *testing.T) {
 	one := func(key, value string) result { return result{Values: map[string]string{key: value}} }
+	field := func(name string) result { return one(".exercises[].checks[]."+name+" has the type string", "true") }
 	for _, c := range []struct {
 		release   string
 		want, got result
@@ -110,6 +126,9 @@ func TestCorrectionsAreNarrow(t *testing.T) {
 		{"v0.6.0", one(".A"+loose, "preset"), result{Err: "refused"}, false},
 		{"v0.6.0", one(".A", ""), one(".B", ""), false},
 		{"v0.7.0", one("stored", "[0]"), result{Values: map[string]string{"stored": "[]", "sent": "[0]"}}, false},
+		{"v0.9.0", field("got"), one(".exercises[0].id", "four-queries"), true},
+		{"v0.9.0", field("got"), one(".exercises[0].id", "bank"), false},
+		{"v0.9.0", field("code"), one(".exercises[0].id", "four-queries"), false},
 		{"v0.6.0", one("limit", "1"), one("limit", "100"), false},
 	} {
 		if err := checkResult(c.release, c.want, c.got, map[string]int{}); (err == nil) != c.accepted {

@@ -225,7 +225,9 @@ func checkResult(release string, want, got result, corrected map[string]int) err
 	}
 	var problems []error
 	for _, d := range differences {
-		i := slices.IndexFunc(corrections, func(c correction) bool { return c.release == release && c.covers(d) })
+		i := slices.IndexFunc(corrections, func(c correction) bool {
+			return slices.Contains(strings.Fields(c.releases), release) && c.covers(d)
+		})
 		if i >= 0 {
 			corrected[corrections[i].name]++
 		} else {
