@@ -43,7 +43,10 @@ func (f *Folder) Origins() map[string]string {
 		})
 		missing := f.describeMissing(s.file, base, earlier, slices.Concat(late, gaps[e.ID].Labels))
 		if missing != "" && len(gaps[e.ID].Labels) == 0 {
-			missing += " A reset of `" + e.ID + "` does that too, but removes your other changes to its file."
+			missing += " A reset of `" + e.ID + "` does that too, but removes your answer to it and your other changes."
+		}
+		if id := gaps[e.ID].Dropped; missing != "" && id != "" {
+			missing += " Your topology from `" + id + "` cannot be merged, because the merged app does not launch."
 		}
 		if ids := gaps[e.ID].BuiltIn; s.answer == nil && len(ids) > 0 {
 			labels := slices.Compact(slices.Sorted(slices.Values(gaps[e.ID].BuiltInLabels)))
@@ -121,11 +124,11 @@ func (f *Folder) describeMissing(file, base *merge.Source, earlier []appSources,
 	}
 	var places []string
 	named := map[string]bool{}
-	for _, e := range earlier {
+	for i, e := range earlier {
 		var names []string
 		for _, label := range merge.Changes(e.base, e.answer) {
 			code := e.answer.Code(label)
-			isMissing := code != file.Code(label) && code != base.Code(label)
+			isMissing := code != file.Code(label) && code != base.Code(label) && e.isWorthCopying(label, earlier[i+1:])
 			if isMissing && slices.Contains(labels, label) && !named[label+code] {
 				names, named[label+code] = append(names, "`"+label+"`"), true
 			}
@@ -144,6 +147,18 @@ func (f *Folder) describeMissing(file, base *merge.Source, earlier []appSources,
 	}
 	return " The file differs from your passed version of " + strings.Join(places, ", and of ") +
 		". Copy the changes that you want."
+}
+
+// isWorthCopying is false for a handler that the answer has left empty, and for code that a later answer has revised.
+func (s appSources) isWorthCopying(label string, later []appSources) bool {
+	isEmpty := func(source *merge.Source) bool { return source.Handler(label) != "" && !source.Handles(label) }
+	if isEmpty(s.base) && isEmpty(s.answer) {
+		return false
+	}
+	code := s.answer.Code(label)
+	return !slices.ContainsFunc(later, func(other appSources) bool {
+		return other.base.Code(label) == code && other.answer.Code(label) != code
+	})
 }
 
 // WithOrigin inserts a sentence from Origins, which may be empty, below the title of a task.

@@ -35,6 +35,7 @@ type appGaps struct {
 	Labels        []string // of the learner's code; see merge.Source.Code
 	BuiltIn       []string // exercise IDs
 	BuiltInLabels []string // of the code of those exercises
+	Dropped       string   // the ID of an exercise whose whole extension is missing
 }
 
 // appVersion is a version of the app, with the start files on which it was built.

@@ -214,6 +214,8 @@ func (m *appMerger) addExtension(e *exercises.Exercise, pass appPass, before app
 	m.appState = before
 	if app, conflicts, ok := m.merge(base, start.app, answer); ok {
 		m.app, changes = app, conflicts
+	} else {
+		m.gaps.Dropped = e.ID
 	}
 	m.gaps.Labels = slices.Concat(m.gaps.Labels, changes)
 	return pass

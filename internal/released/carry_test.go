@@ -195,6 +195,33 @@ func TestTaskNamesALateChange(t *testing.T) {
 	l.has(firstUpdate, true, "Due ")
 }
 
+func TestTaskNamesOnlyTheLatestVersion(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := newAppLearner(t, "new")
+	const comment = "// 2. Set a field"
+	l.pass(0, l.solution(0, comment, "// Later:", "*since", "*first"))
+	l.pass(1, l.solution(1, "*since", "*second", "*value", "*old"))
+	l.write(2, l.main(2)+"// begun\n")
+	l.pass(1, l.solution(1, "*since", "*third", "*value", "*new"))
+	l.says("create-list", "version of `CreateUser`, `EditProfileField` in `06-todo-app/edit-profile-field/`. Copy")
+}
+
+func TestTaskNamesAMissingTopology(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := newAppLearner(t, "new")
+	withField := func(name string) string {
+		return l.solution(removeList, "Completed bool", "Completed bool\n"+name+" string")
+	}
+	l.pass(removeList, withField("Due"))
+	l.pass(analytics, apptest.SolveAnalytics(l.main(analytics))+"var sample = TodoItem{Due: `Friday`}\n")
+	l.pass(removeList, withField("Deadline"))
+	l.has(firstUpdate, false, "$$telemetry")
+	l.says("first-update", "topology from `analytics` cannot be merged")
+	l.pass(removeList, withField("Due"))
+	l.has(firstUpdate, true, "$$telemetry")
+	l.says("first-update", `^[^.]*\.$`)
+}
+
 func TestPassedStartFileIsKept(t *testing.T) {
 	l := newAppLearner(t, "new")
 	l.record(0, l.solution(1)+"// mine\n")
