@@ -163,7 +163,17 @@ func TestEveryAction(t *testing.T) {
 	l.selects(alice, "eggs")
 	l.act(bob, "eggs", "move down", "").act(bob, "milk", "reopen", "").sees("[ ] milk [ ] eggs")
 	l.act(bob, "milk", "delete", "").act(alice, "Home", "remove", "").sees("+ list Home bob [ ] eggs + item")
-	l.sees("CreateList 1, AddTodo 2, EditTodo 3, MoveTodo 2, DeleteTodo 1, RemoveList 1")
+	l.sees("AddTodo 2, CreateList 1, DeleteTodo 1, EditTodo 3, MoveTodo 2, RemoveList 1")
+}
+
+func TestActivityCountsAnAddedCommand(t *testing.T) {
+	suite.OnlyMedium(t)
+	const counts = "MapSchema(String, Long)"
+	for _, schema := range []string{counts, counts + ".Subindexed()", "Object", `FixedKeys{"SetDue": Long}`} {
+		file := solution(t, "analytics", counts, schema, "On(AddTodo{}", `On(SetDue{}, Keys("*listID")), On(AddTodo{}`)
+		l := open(t, file+"type SetDue struct{ ListID UUIDValue }")
+		l.enter("append *listDepot SetDue{}").sees("minutes: SetDue 1")
+	}
 }
 
 func TestTextStaysText(t *testing.T) {

@@ -28,6 +28,7 @@ const (
 	maxLists        = 10 // on a page; the first page has the highest IDs, which are the newest
 	maxItems        = 50 // on a page
 	maxOwners       = 4
+	maxCounts       = 50 // of one minute
 	activityMinutes = 5
 )
 
@@ -103,8 +104,9 @@ func (s *Snapshot) load(ctx context.Context, c Client, previous *Snapshot) error
 		return err
 	}
 	if checkSchema(p, telemetry) == nil {
+		counts := rama.Path(rama.SortedMapRangeFromStart(maxCounts), rama.All)
 		for ago := range int64(activityMinutes) {
-			s.minutes = append(s.minutes, s.plan(entry{telemetry, now/time.Minute.Milliseconds() - ago}, countFields()...))
+			s.minutes = append(s.minutes, s.plan(entry{telemetry, now/time.Minute.Milliseconds() - ago}, counts))
 		}
 	}
 	var profileReads, listReads, pageReads []*read
@@ -183,14 +185,6 @@ func listFields(from int) [][]rama.Nav {
 		{rama.Key("items"), count},
 		{rama.Subselect(rama.Key("items"), page, rama.All)},
 	}
-}
-
-// countFields selects the count of each of the commands.
-func countFields() (fields [][]rama.Nav) {
-	for _, c := range commands {
-		fields = append(fields, rama.Path(rama.Key(c.name)))
-	}
-	return fields
 }
 
 func (r *read) field(i int) any {

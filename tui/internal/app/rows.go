@@ -3,6 +3,7 @@ package app
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -201,17 +202,22 @@ func (s *Snapshot) activity() string {
 	if s.minutes == nil {
 		return ""
 	}
-	var counts []string
-	for i, c := range commands {
-		n := 0
-		for _, r := range s.minutes {
-			if r.err != nil {
-				return problem(0, fmt.Sprintf("%s: %v.", telemetry, r.err)).text
-			}
-			n += r.count(i)
+	totals := map[string]int64{}
+	for _, r := range s.minutes {
+		if r.err != nil {
+			return problem(0, fmt.Sprintf("%s: %v.", telemetry, r.err)).text
 		}
-		if n > 0 {
-			counts = append(counts, fmt.Sprint(c.name, " ", n))
+		for _, v := range r.values {
+			if pair := elements(v); len(pair) == 2 {
+				n, _ := pair[1].(int64)
+				totals[show(pair[0])] += n
+			}
+		}
+	}
+	var counts []string
+	for _, name := range slices.Sorted(maps.Keys(totals)) {
+		if totals[name] > 0 {
+			counts = append(counts, fmt.Sprint(name, " ", totals[name]))
 		}
 	}
 	if counts == nil {
