@@ -330,7 +330,7 @@ func (r *run) do(command any) {
 		r.want.apply(command, r.names)
 		if r.meanwhile != nil && r.bobIsOwner() {
 			_, err := r.c.Depot("TodoAppModule", r.depotOf(r.meanwhile)).Append(r.t.Context(), r.meanwhile)
-			r.t.NoError("the user who shared a list can leave it", err)
+			r.t.NoError("another command is processed before a retry", err)
 			r.want.apply(r.meanwhile, r.names)
 		}
 		r.t.Pass(time.Second)
@@ -450,7 +450,7 @@ var remedies = []grade.Advice{
 	{Code: "registration-refused", Text: "Return the error only if another registrationID created the profile."},
 	{Code: "ack-for-new", Text: "Return a value only if the user already exists."},
 	{Code: "other-time", Text: "Store ops.NowMillis() unchanged."},
-	{Code: "no-time", Text: "Set it to the creation time, ops.NowMillis()."},
+	{Code: "no-time", Text: "Set the field to the creation time, ops.NowMillis()."},
 	{Code: "time-not-millis", Text: "Use ops.NowMillis()."},
 	{Code: "time-changed", Text: "If the user already exists, write nothing."},
 	{Code: "not-an-owner", Text: "Before you hop to the profile's task, check that the user is an owner."},

@@ -55,7 +55,7 @@ func (p production) check(name string, f func() (code, why string)) bool {
 
 // The replicated method checks that the app is running with at least three replicas of each worker.
 func (p production) replicated() bool {
-	return p.check("the app has replication factor 3", func() (code, why string) {
+	return p.check("the app has at least three replicas", func() (code, why string) {
 		m := p.Module(app)
 		factor, _ := p.Replicas(app)
 		switch {

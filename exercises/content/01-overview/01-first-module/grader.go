@@ -28,7 +28,7 @@ func Grade(t *grade.T) {
 		want[n]++
 		_, err := visits.Append(ctx, n)
 		explainVisit(t, err)
-		t.NoError("visits are counted", err)
+		t.NoError("visits are processed", err)
 	}
 	for _, n := range []string{"alice", "bob", "carol"} {
 		v, err := c.PState("Guestbook", "$$visits").SelectOne(ctx, Key(n))
@@ -108,6 +108,6 @@ var remedies = []grade.Advice{
 	{Code: "no-hop", Text: "The topology must move to the name's task before it writes."},
 	{Code: "global-depot", Text: "Remove the Global option, because a guestbook can grow too large for one partition."},
 	{Code: "global-pstate", Text: "Remove the Global option."},
-	{Code: "no-depot", Text: "Declare it with setup.DeclareDepot at the comment marked 1."},
-	{Code: "no-pstate", Text: "Declare it with s.DeclarePState at the comment marked 2."},
+	{Code: "no-depot", Text: "Declare the depot with setup.DeclareDepot at the comment marked 1."},
+	{Code: "no-pstate", Text: "Declare the PState with s.DeclarePState at the comment marked 2."},
 }

@@ -75,7 +75,7 @@ func predicted(k *grade.C, prediction, actual int, code, why string) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "program-changed", Text: "Restore them so that your predictions can be checked. Once you have passed the " +
-		"exercise, it stays passed and you can change anything you like."},
+	{Code: "program-changed", Text: "Undo the changes so that your predictions can be checked. Once you have " +
+		"passed the exercise, it stays passed and you can change anything you like."},
 	{Code: "unanswered", Text: "Replace the -1."},
 }

@@ -225,9 +225,9 @@ func (r *run) miscounted(what, server string, got any, e change) {
 			"name hashes to task %d.", what, server, task, grade.TaskOf(server, r.tasks))
 	case server != e.server || r.stops > 0: // the cases below need the exact count before the record
 	case e.depot == "*opened" && Equal(got, want-1) && counted == nil:
-		r.t.Diagnose("not-counted", "%s, the count did not change. It must go up by one.", what)
+		r.t.Diagnose("not-counted", "%s, the count did not change, but it must go up by one.", what)
 	case e.depot == "*closed" && Equal(got, want+1):
-		r.t.Diagnose("stays-open", "%s, the count is the same as before. It must go down by one.", what)
+		r.t.Diagnose("stays-open", "%s, the count is the same as before, but it must go down by one.", what)
 	case e.depot == "*closed" && Equal(got, want+2):
 		r.t.Diagnose("closing-opens", "%s, the count went up by one instead of down.", what)
 	case e.depot == "*opened" && Equal(got, want-2):
@@ -272,7 +272,7 @@ func (r *run) explain(err error) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "counted-elsewhere", Text: "Clients read from that task, so the topology must move there before it writes."},
+	{Code: "counted-elsewhere", Text: "Clients read from the name's task, so move there before the write."},
 	{Code: "two-owners", Text: "In the topology that declares $$open, call s.Source once for each of the two depots."},
 	{Code: "text-without-keys", Text: "Use Random, which accepts any record, and let the topology move to the right " +
 		"task."},

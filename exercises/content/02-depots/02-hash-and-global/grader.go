@@ -31,50 +31,45 @@ func Grade(t *grade.T) {
 	}
 
 	records := t.Records("*hash-depot")
-	if hashInfo.Partitions > 1 {
-		diagnose(t, records)
-	}
 	t.Check("*hash-depot has a partition on every task", func(k *grade.C) {
 		if hashInfo.Partitions == 1 {
 			k.Fail("hash-is-global", "*hash-depot is declared Global, so it has a single partition and its partitioner has no "+
 				"effect. Remove the Global option.")
 		}
 	})
-	t.Check("records with the same ID share a partition", func(k *grade.C) {
-		for _, id := range ids {
-			p := -1
+	if hashInfo.Partitions > 1 {
+		diagnose(t, records)
+		t.Check("records with the same ID share a partition", func(k *grade.C) {
+			partitionOf := map[any]int{}
 			for _, r := range records {
-				if !Equal(grade.Field(r.Value, "id"), id) {
-					continue
-				}
-				if p >= 0 && p != r.Task {
-					k.True(false, "Records with the ID %v are in both partition %d and partition %d.", id, p, r.Task)
-				}
-				p = r.Task
+				id := grade.Field(r.Value, "id")
+				p, seen := partitionOf[id]
+				k.True(!seen || p == r.Task, "Records with the ID %v are in both partition %d and partition %d.", id, p, r.Task)
+				partitionOf[id] = r.Task
 			}
+		})
+		// A function may choose any partition, as long as equal IDs share one.
+		if records[0].Why != "PartitionBy" {
+			t.Check("the hash of the ID determines the partition", func(k *grade.C) {
+				for _, r := range records {
+					id := grade.Field(r.Value, "id")
+					k.Equal(r.Task, grade.TaskOf(id, hashInfo.Partitions),
+						"The record's ID is %v. The hash of this ID should determine the record's partition.", id)
+				}
+			})
 		}
-	})
-	t.Check("the hash of the ID determines the partition", func(k *grade.C) {
-		for _, r := range records {
-			if r.Why == "PartitionBy" {
-				return // a function may choose as it likes, as long as equal ids share a partition
+		t.Check("records are spread over the partitions", func(k *grade.C) {
+			used := map[int]bool{}
+			for _, r := range records {
+				used[r.Task] = true
 			}
-			id := grade.Field(r.Value, "id")
-			k.Equal(r.Task, grade.TaskOf(id, hashInfo.Partitions),
-				"The record's ID is %v. The hash of this ID should determine the record's partition.", id)
-		}
-	})
-	t.Check("records are spread over the partitions", func(k *grade.C) {
-		used := map[int]bool{}
-		for _, r := range records {
-			used[r.Task] = true
-		}
-		if hashInfo.Partitions > 1 && len(used) == 1 && records[0].Why == "PartitionBy" {
-			k.Fail("always-the-same", "The function passed to PartitionBy chooses partition %d for all of the grader's "+
-				"records, which have %d different IDs.", records[0].Task, len(ids))
-		}
-		k.True(hashInfo.Partitions == 1 || len(used) > 1, "All records are in partition %d.", records[0].Task)
-	})
+			if len(used) == 1 && records[0].Why == "PartitionBy" {
+				k.Fail("always-the-same", "The function passed to PartitionBy chooses partition %d for all of the grader's "+
+					"records, which have %d different IDs.", records[0].Task, len(ids))
+			}
+			k.True(len(used) > 1, "All records are in partition %d.", records[0].Task)
+		})
+	}
 	t.Check("*global-depot has one partition", func(k *grade.C) {
 		if globalInfo.Partitions != 1 {
 			k.Fail("global-partitions", "*global-depot has %d partitions, one on each task. To give it a single partition, "+

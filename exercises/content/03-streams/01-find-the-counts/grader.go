@@ -63,22 +63,21 @@ func Grade(t *grade.T) {
 			k.Equal(got, actual, "Expected each task's count for %q.", key)
 		})
 	}
-	t.Check("the function Everywhere works with a different number of tasks", func(k *grade.C) {
-		if !right {
-			return
-		}
-		k.During(grade.Span{})
-		c := t.Cluster()
-		k.NoError(c.Launch(ctx, StreamModule, Launch{Tasks: 1}))
-		_, err := c.Depot("StreamModule", "*depot").Append(ctx, Item{"a", "b"})
-		k.NoError(err)
-		got, err := Everywhere(ctx, c.PState("StreamModule", "$$counts"), 1, "a")
-		k.NoError(err)
-		if !Equal(got, map[int]any{0: 1}) {
-			k.Fail("always-16-tasks", "With a single task, the function Everywhere returned %v, but there is exactly one "+
-				"count, on task 0.", Value(got))
-		}
-	})
+	if right {
+		t.Check("the function Everywhere works with a different number of tasks", func(k *grade.C) {
+			k.During(grade.Span{})
+			c := t.Cluster()
+			k.NoError(c.Launch(ctx, StreamModule, Launch{Tasks: 1}))
+			_, err := c.Depot("StreamModule", "*depot").Append(ctx, Item{"a", "b"})
+			k.NoError(err)
+			got, err := Everywhere(ctx, c.PState("StreamModule", "$$counts"), 1, "a")
+			k.NoError(err)
+			if !Equal(got, map[int]any{0: 1}) {
+				k.Fail("always-16-tasks", "With a single task, the function Everywhere returned %v, but there is exactly one "+
+					"count, on task 0.", Value(got))
+			}
+		})
+	}
 	sum := strconv.Itoa(appends)
 	t.Check("Why is the correct explanation", func(k *grade.C) {
 		k.Choose("Why", Why, []grade.Choice{

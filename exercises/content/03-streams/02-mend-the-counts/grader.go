@@ -52,6 +52,9 @@ func Grade(t *grade.T) {
 		k.Equal(acks, wantAcks, "Each append must return the count that the record's k1 has after k1 is incremented "+
 			"and before k2 is incremented.")
 	})
+	if len(t.Writes("$$counts")) == 0 {
+		return
+	}
 	t.Check("every count is on the task that its key hashes to", func(k *grade.C) {
 		for _, w := range t.Writes("$$counts") {
 			if len(w.Path) == 0 || w.Task == grade.TaskOf(w.Path[0], tasks) {
@@ -211,13 +214,13 @@ func explainAcks(k *grade.C, acks, want []any) {
 	case missing == len(acks):
 		k.Fail("no-ack", `No append returns a count from the topology "core".`)
 	case early:
-		k.Fail("ack-before-counting", "Each append returns the previous count of its k1. It must return the count "+
+		k.Fail("ack-before-counting", "Each append returns the previous count of its k1. The ack must be the count "+
 			"after the increment.")
 	case missing > 0:
 		k.Fail("ack-of-k2", "Some appends do not return a count.")
 	case Equal(acks[:equalKeys], want[:equalKeys]) && Equal(acks[equalKeys], want[equalKeys].(int)+1):
-		k.Fail("k2-counted-first", "For a record whose k1 and k2 are equal, the returned count is too high by one. It "+
-			"must include the increment for k1, but not the one for k2.")
+		k.Fail("k2-counted-first", "For a record whose k1 and k2 are equal, the returned count is too high by one. "+
+			"The count must include the increment for k1, but not the one for k2.")
 	}
 }
 

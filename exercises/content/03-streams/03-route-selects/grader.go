@@ -230,7 +230,7 @@ func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 var remedies = []grade.Advice{
 	{Code: "another-key", Text: "The path must use the Go parameter named key."},
 	{Code: "zero-in-quotes", Text: "Return the number 0, without quotes."},
-	{Code: "all-partitions", Text: "Return only those in the given key's partition. One select, sent to the task that " +
-		"stores that partition, is enough."},
+	{Code: "all-partitions", Text: "Return only the keys in the given key's partition. One select, sent to the task " +
+		"that stores that partition, is enough."},
 	{Code: "one-task-again", Text: "To reach every task, pass a different key to PKey for each select."},
 }

@@ -84,8 +84,7 @@ func explainDepot(t *grade.T, k *grade.C, depot *Depot, r grade.Record) {
 		k.FailAt("", r.Event, "key-spelled-wrong", "Your depot puts the record on task %d, because the partitioner %s "+
 			`hashes nil. The key of the field K1 is "k1".`, r.Task, r.Why)
 	case Equal(r.Key, grade.Field(r.Value, "k2")):
-		k.FailAt("", r.Event, "depot-by-k2", "Your depot puts the record on the task of its k2. It must put it on the "+
-			"task of its k1.")
+		k.FailAt("", r.Event, "depot-by-k2", "Your depot puts the record on the task of its k2 instead of its k1.")
 	}
 }
 
@@ -119,5 +118,5 @@ func explainCount(t *grade.T, k *grade.C, depot *Depot, key string) {
 
 var remedies = []grade.Advice{
 	{Code: "global-depot", Text: "Remove the Global option."},
-	{Code: "hop-to-itself", Text: "Remove that partitioner."},
+	{Code: "hop-to-itself", Text: "Remove the partitioner for k1."},
 }

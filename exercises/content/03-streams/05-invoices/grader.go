@@ -366,7 +366,7 @@ func (m *market) miscounted(what, customer string, got any) {
 		m.t.DiagnoseAt(at, event, "customer-elsewhere", "%s, the count for customer %s was written on task %d. Clients "+
 			"read a customer's count from the task that the customer's name hashes to.", what, customer, task)
 	case (m.stops > 0 || m.t.Faults() != "") && int(n) < want && !m.t.Retried():
-		m.t.Diagnose("order-lost", "%s, an order from %s was not counted. Its processing was interrupted and never "+
+		m.t.Diagnose("order-lost", "%s, an order from %s was not counted. The order was interrupted and never "+
 			"retried. With the default options, a source retries a failed record.", what, customer)
 	case Equal(got, 0):
 		m.t.Diagnose("not-counted", "%s, clients find no orders for %s in $$orders.", what, customer)

@@ -57,7 +57,10 @@ func Grade(t *grade.T) {
 		})
 		p.Close()
 	}
-	t.Check("invalid data is still rejected", func(k *grade.C) { stillRefuses(k, user, first) })
+	alreadyReported := first == "two-spellings" || first == "age-as-double" || first == "tags-as-text"
+	if !alreadyReported {
+		t.Check("invalid data is still rejected", func(k *grade.C) { stillRefuses(k, user) })
+	}
 	t.Check("the profile after a rejected transform", func(k *grade.C) {
 		k.Choose("AfterRefusal", AfterRefusal, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
@@ -213,8 +216,8 @@ func explainStored(name string, profile any) (code, why string) {
 	return "other-value", fmt.Sprintf("The transform must store its argument at %q, and change nothing else.", name)
 }
 
-// stillRefuses tries what the schema has to refuse; first is the mistake that is told already.
-func stillRefuses(k *grade.C, user, first string) {
+// stillRefuses tries what the schema has to refuse.
+func stillRefuses(k *grade.C, user string) {
 	accepts := func(ns ...Nav) bool {
 		p := NewTestPState(Profiles)
 		defer p.Close()
@@ -224,7 +227,7 @@ func stillRefuses(k *grade.C, user, first string) {
 		k.Fail("any-key", `Your schema accepts the misspelled key "nmae". Profiles can now have any key, so typos would go `+
 			"unnoticed. Use FixedKeys to list the allowed keys.")
 	}
-	if first != "two-spellings" && accepts(Key(user, "Name"), TermVal("Ada")) {
+	if accepts(Key(user, "Name"), TermVal("Ada")) {
 		k.Fail("spare-key", `Your schema accepts the key "Name". A write to "Name" would succeed, but readers would `+
 			"never see the value.")
 	}
@@ -235,8 +238,7 @@ func stillRefuses(k *grade.C, user, first string) {
 	for _, bad := range []L{
 		{"name", 7}, {"age", "31"}, {"age", 31.5}, {"score", "high"}, {"tags", L{7}}, {"tags", "go"}, {"city", 7},
 	} {
-		reported := first == "age-as-double" && Equal(bad[1], 31.5) || first == "tags-as-text" && Equal(bad[1], "go")
-		if !reported && accepts(Key(user, bad[0]), TermVal(bad[1])) {
+		if accepts(Key(user, bad[0]), TermVal(bad[1])) {
 			k.Fail("refuses-nothing", "Your schema accepts the invalid value %v for %q.", Value(bad[1]), bad[0])
 		}
 	}

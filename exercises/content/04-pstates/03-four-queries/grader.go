@@ -110,8 +110,7 @@ func explainQuery(q query, a answer, worksForExample bool) (code, why string) {
 	case worksForExample:
 		return "only-the-shown", fmt.Sprintf("The path works for the example value, but not for %v.", Value(a.tree))
 	case uses(q, "Key(\""):
-		return "names-keys", "Your path hard-codes a key. It must " +
-			"select " + q.asked + ", regardless of which keys the maps have."
+		return "names-keys", "Your path hard-codes a key. Select " + q.asked + ", whichever keys the maps have."
 	case a.err != nil:
 		return "select-fails", "The select failed."
 	default:
@@ -247,7 +246,7 @@ func evenMistake(q query, a answer) (code, why string) {
 		}
 		return "strings-are-not-even", "ops.IsEven accepts only integers, so a filter must reject the strings first."
 	case a.err == nil && len(a.got) == 0 && a.filtersReject(q, 6):
-		return "long-is-int64", "Your path selects nothing. Its filters reject the even number int64(6)."
+		return "long-is-int64", "Your path selects nothing. The path's filters reject the even number int64(6)."
 	case a.err == nil && Equal(a.got, evenOrNegative(a.tree)):
 		return "negative-odd", "Your result includes negative odd numbers. In Go, -3 % 2 is -1, not 1."
 	case a.is(append(numbers, View(ops.IsEven))...) && uses(q, "View("):
@@ -308,7 +307,7 @@ func longListsMistake(q query, a answer) (code, why string) {
 		return "nth-has-to-be-there", "Nth fails on lists that are too short to have the given index. Either test the " +
 			"list's size or use the navigator Must, which visits an element only if it exists."
 	case grade.HasCode(a.err, "wrong-type", "ops.Gt", "ops.Ge", "ops.Lt", "ops.Le"):
-		return "list-is-no-number", "A comparison in your path failed. It must compare the size of a list with a number."
+		return "list-is-no-number", "A comparison in your path failed. Compare the size of a list with a number."
 	case a.is(append(lists, View(ops.Count), PredGt(2))...) && uses(q, "View(ops.Count)"):
 		return "sizes-not-lists", "Your path selects sizes instead of lists, because View(ops.Count) navigates away from " +
 			"the list. Put the size test inside Selected, so that the path stays at the list."
@@ -324,7 +323,7 @@ func longListsMistake(q query, a answer) (code, why string) {
 		return "two-is-not-more", "Your result includes lists with exactly two elements, but the path must select only " +
 			"lists with more than two."
 	case a.is(append(lists, Selected(View(ops.Count), PredEq(3)))...):
-		return "exactly-three", "Your path selects only lists with exactly three elements. It must select longer lists too."
+		return "exactly-three", "Your path selects only lists with exactly three elements. Select longer lists too."
 	}
 	return "", ""
 }

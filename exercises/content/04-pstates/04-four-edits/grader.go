@@ -237,7 +237,7 @@ func zMistake(a edited) (code, why string) {
 	list := Key("b0", "c1")
 	switch {
 	case grade.HasCode(a.err, "out-of-range"):
-		return "counted-elements", "Your path uses an index that the list does not have. It must work for any length."
+		return "counted-elements", "Your path uses an index that the list does not have. Lists can have any length."
 	case a.made(list, Last, TermVal("z")) && a.uses("Last"):
 		return "z-for-last", `"z" replaced the last element, because Last visits an existing element. AfterElem visits the ` +
 			"position after it."

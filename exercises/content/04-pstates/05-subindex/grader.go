@@ -35,7 +35,9 @@ func Grade(t *grade.T) {
 		return
 	}
 	r := &report{t: t, users: users}
-	r.writes()
+	if len(t.Writes("$$users")) > 0 {
+		r.writes()
+	}
 	stored := expected{map[string]Set{}, map[string]map[int]string{}}
 	for _, user := range []string{"ada", "bob"} {
 		elems, err := users.Select(ctx, Key(user, "followers"), All)
@@ -370,8 +372,8 @@ func (r *report) counts(e expected) {
 			m = mistake{code: "count-unroutable", why: "A client's path must start with Key, so that the client knows which " +
 				"task to read from."}
 		case grade.HasCode(err, "subindexed-value"):
-			m = mistake{code: "whole-set", why: "Your path needs a whole subindexed collection, which may be huge. It must " +
-				"select only the size of the set of followers."}
+			m = mistake{code: "whole-set", why: "Your path needs a whole subindexed collection, which may be huge. " +
+				"Select only the size of the set of followers."}
 		case err != nil:
 		case len(got) == 0 && len(elems) == 0:
 			m = mistake{code: "must-for-nobody", why: "For a user with no followers, the path visits nothing, but the result " +
@@ -461,7 +463,7 @@ func (r *report) postsMistake(e expected) mistake {
 		return mistake{code: "posts-unroutable", why: "A client's path must start with Key, so that the client knows which " +
 			"task to read from."}
 	case grade.HasCode(err, "subindexed-value"), is(Stay):
-		return mistake{code: "whole-map", why: "Your path needs a whole collection, which may be huge. It must select " +
+		return mistake{code: "whole-map", why: "Your path needs a whole collection, which may be huge. Select " +
 			"only a range of the posts."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 4}), MapVals):
 		return mistake{code: "one-more", why: "Your path selects one post too many."}

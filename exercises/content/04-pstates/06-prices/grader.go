@@ -330,7 +330,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 			"record before it is retried.")
 	case s.stops > 0: // the path has passed the tests without a crash
 	case len(got) > 0 && numbers(got[0]) > 0 && !isNumber(got[0]):
-		d("map-for-price", "the path selects a collection for day %d. It must select each price as a number.", day)
+		d("map-for-price", "the path selects a collection for day %d. Select each price as a number.", day)
 	case early:
 		d("no-history", "clients get this price for day %d, before the price takes effect.", day)
 	case missing && before:
@@ -344,8 +344,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 		d("only-that-day", "clients do not get this price for day %d. A price applies until the next one takes effect.",
 			day)
 	case len(got) > len(want):
-		d("older-prices-too", "a query for day %d returns too many values. It must return only the price that is in "+
-			"effect in each shop.", day)
+		d("older-prices-too", "a query for day %d returns too many values. Select only each shop's price for that day.", day)
 	case len(got) == 0: // the cases below are about a result that has only some shops
 	case len(got) < len(want) && s.shopBelowDay(p):
 		d("day-before-shop", "a query for day %d is missing a shop's price. Your topology nests shops inside days, but "+
@@ -420,7 +419,7 @@ func manyProducts(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "rewrites-all", Text: "Subindex that level."},
+	{Code: "rewrites-all", Text: "Subindex the unbounded level."},
 	{Code: "global-depot", Text: "Remove the Global option."},
 	{Code: "days-as-strings", Text: "Store days as integers."},
 	{Code: "day-before-shop", Text: "Nest days inside shops, so that the path can pick the latest day for each shop."},

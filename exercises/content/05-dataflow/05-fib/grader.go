@@ -136,7 +136,8 @@ func diagnose(t *grade.T, got L) {
 
 // diagnoseError explains the error of fib(n). oneEnds is set if fib(1) has a result.
 func diagnoseError(t *grade.T, n int, err error, oneEnds bool) {
-	const baseCase = "The recursion does not end for fib(%d), which must emit 1 without a recursive call."
+	const overflow = "The recursion does not end for fib(%d), and the stack overflowed at the line shown. "
+	const baseCase = overflow + "For 0 and 1, Fib must emit 1 without reaching a recursive call."
 	switch endless := grade.HasCode(err, "too-deep"); {
 	case endless && n == 0 && oneEnds:
 		t.Diagnose("zero-is-not-known", baseCase, n)
@@ -145,7 +146,7 @@ func diagnoseError(t *grade.T, n int, err error, oneEnds bool) {
 	case endless && n == 1:
 		t.Diagnose("one-is-not-known", baseCase, n)
 	case endless:
-		t.Diagnose("never-smaller", "The recursion does not end for fib(%d). Every chain of calls must reach 0 or 1.", n)
+		t.Diagnose("never-smaller", overflow+"Every chain of calls must reach 0 or 1.", n)
 	case grade.HasCode(err, "missing-emit"):
 		t.Diagnose("a-way-without", "During fib(%d), a call finished without emitting. Error: %v", n, err)
 	case signMissing(err) != "":

@@ -161,7 +161,7 @@ func diagnose(t *grade.T, answers []answer) {
 	case all(answers, func(want L) L { return append(append(L{}, want...), L{nil, nil}) }):
 		t.Diagnose("one-too-many", "ExplodeMap emits one extra time at the end, with nil as both key and value.")
 	case all(answers, nilIfEmpty):
-		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil as both key and value. It must not emit.")
+		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil as both key and value, but must not emit.")
 	case all(answers, twice):
 		t.Diagnose("each-twice", "ExplodeMap emits each entry twice.")
 	}

@@ -177,8 +177,8 @@ func lineMistake(calls []call) mistake {
 		return mistake{"emits-a-value", "A value that is not a function was invoked. Line must emit a function. Error: " +
 			err.Error()}
 	case grade.HasCode(err, "wrong-argument-count", "%line"):
-		return mistake{"asks-again", "The function that Line emits must take only one parameter, x. It does not need " +
-			"parameters for *a and *b, because it captures those variables from Line. Error: " + err.Error()}
+		return mistake{"asks-again", "The function that Line emits must take only one parameter, x. The function " +
+			"does not need parameters for *a and *b, because it captures those variables from Line. Error: " + err.Error()}
 	case signMissing(err) != "":
 		return mistake{"text-is-no-variable", signMissing(err)}
 	case is(func(a, b, x int) int { return x }):
@@ -246,7 +246,7 @@ func multiplesMistake(calls []call) mistake {
 		return mistake{"step-added", "Your operation emits step, step + 1 and so on. Multiply each number by *step instead " +
 			"of adding *step."}
 	case is(func(step, n int) L { return L{step * n} }):
-		return mistake{"one-product", "Your operation emits a single value, step·n. It must emit 0·step, 1·step and so on, " +
+		return mistake{"one-product", "Your operation emits a single value, step·n. Emit 0·step, 1·step and so on, " +
 			"up to (n − 1)·step."}
 	}
 	return mistake{}

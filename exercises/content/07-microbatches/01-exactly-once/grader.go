@@ -108,7 +108,7 @@ func (r *radio) play(ps ...Play) {
 			r.want["$$listeners"][p.Listener]++
 			r.all++
 			if _, err := r.t.Deliver(r.c.Depot("Plays", "*plays"), p); r.t.Faults() == "" {
-				r.t.NoError("plays are counted", err)
+				r.t.NoError("plays can be appended", err)
 			}
 		}
 	})

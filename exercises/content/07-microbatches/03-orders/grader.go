@@ -140,7 +140,7 @@ func (s *shop) take(orders []Order) {
 	if err != nil {
 		s.fails(err)
 	}
-	s.t.NoError("the orders are counted", err)
+	s.t.NoError("the orders are processed", err)
 	if s.ofCountries() && s.ofCustomers() {
 		s.ofAll()
 	}

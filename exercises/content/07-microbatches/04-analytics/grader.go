@@ -177,8 +177,8 @@ func (a *app) lists(stop int, commands ...any) {
 	a.t.Slow(0)
 	if err != nil {
 		a.fails(err)
+		a.t.NoError("the commands are counted", err)
 	}
-	a.t.NoError("the commands are counted", err)
 	a.until, a.want = NowMillis()/minute, want
 	a.look(from, a.until, want, stopped)
 }
@@ -353,8 +353,8 @@ func manyCommands(t *grade.T) {
 }
 
 var remedies = []grade.Advice{
-	{Code: "time-of-definition", Text: "That key is the minute of the launch. ops.NowMillis() reads the clock each " +
-		"time a statement runs."},
+	{Code: "time-of-definition", Text: "The stored key is the minute of the launch. ops.NowMillis() reads the " +
+		"clock each time a statement runs."},
 	{Code: "taken-apart", Text: "The type belongs to the whole command, and is not one of its fields."},
 	{Code: "on-task-0", Text: "Either hop to the minute's task with HashPartition, or declare $$telemetry as Global " +
 		"so that task 0 stores all minutes."},

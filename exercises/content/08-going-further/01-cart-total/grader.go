@@ -114,16 +114,14 @@ func (s *shop) right() bool {
 		return false
 	}
 	s.t.Check("each cart has the correct total", func(*grade.C) {})
-	if s.tasks == 1 {
+	if s.tasks == 1 || !everywhere {
 		return true
 	}
 	s.t.Check("the query reads only the cart's task", func(k *grade.C) {
-		if everywhere {
-			k.Fail("asks-everybody", "The totals are correct, but AllPartition reads every task even though only one task "+
-				`stores the cart. With 1,000 tasks, each query would make 999 useless reads.`)
-		}
+		k.Fail("asks-everybody", "The totals are correct, but AllPartition reads every task even though only one task "+
+			`stores the cart. With 1,000 tasks, each query would make 999 useless reads.`)
 	})
-	return !everywhere
+	return false
 }
 
 // begins returns the task on which each customer's query starts. It runs the queries to find out.

@@ -120,7 +120,7 @@ func (r *radio) play(song string, times int) {
 		r.plays[song]++
 		r.all++
 	}
-	r.t.NoError("plays are counted", r.c.WaitForMicrobatch(r.t.Context(), "Radio", "count", r.all))
+	r.t.NoError("plays are processed", r.c.WaitForMicrobatch(r.t.Context(), "Radio", "count", r.all))
 }
 
 // ranking returns all songs with their play counts, highest count first.

@@ -109,12 +109,12 @@ func (a *app) everywhere() bool {
 	for _, h := range a.t.Hops() {
 		all = all || h.Why == "AllPartition"
 	}
-	a.t.Check("the query reads only the user's lists", func(k *grade.C) {
-		if all {
+	if all {
+		a.t.Check("the query reads only the user's lists", func(k *grade.C) {
 			k.Fail("asks-everybody", "The results are correct, but AllPartition sends each query to every task. The "+
 				"profile contains the user's list IDs, so hop to the profile's task and then to each list's task.")
-		}
-	})
+		})
+	}
 	return all
 }
 

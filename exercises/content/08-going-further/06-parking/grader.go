@@ -142,7 +142,7 @@ func (p *parking) later() (ok bool) {
 		}
 		k.About("Parking", "$$fines", 0, cars[0])
 		k.Fail("time-of-launch", "A 5-minute ticket was bought for %q ten minutes after launch. The car had %s after 3 "+
-			"minutes and %s after 7 minutes. It should have no fines after 3 minutes and 1 fine after 7 minutes.",
+			"minutes and %s after 7 minutes. Expected no fines after 3 minutes and 1 fine after 7 minutes.",
 			cars[0], many(early), many(late))
 	})
 	return ok
@@ -442,9 +442,9 @@ func renewedDuringTick(t *grade.T) {
 var remedies = []grade.Advice{
 	{Code: "fine-not-atomic", Text: "Read the ticket, remove it and add the fine in one event."},
 	{Code: "nil-is-there", Text: "Use None to remove the entry."},
-	{Code: "fined-every-minute", Text: "Its count was written more than once for one ticket."},
+	{Code: "fined-every-minute", Text: "The number of fines was written more than once for one ticket."},
 	{Code: "cars-on-task-0", Text: "A tick starts on task 0. Use AllPartition() to send it to all tasks."},
-	{Code: "removed-without-a-fine", Text: "Its ticket was removed from $$until, but its count was not written."},
+	{Code: "removed-without-a-fine", Text: "The car's ticket was removed from $$until, but no fine was written."},
 	{Code: "fined-late", Text: "The fine came later."},
 	{Code: "ticks-too-seldom", Text: "The fine came later. Every task must check its cars once a minute."},
 	{Code: "time-stands-still", Text: "Your code does fine a car whose ticket expired before the launch."},

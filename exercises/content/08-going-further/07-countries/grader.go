@@ -81,7 +81,7 @@ func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 	}
 	t.Check("an order from an unknown customer is ignored", func(k *grade.C) {
 		if err != nil || t.Failing() {
-			k.Fail("unknown-customer-fails", `An order from the unknown customer "mallory" failed. It must be ignored.`)
+			k.Fail("unknown-customer-fails", `An order from the unknown customer "mallory" failed, but it must be ignored.`)
 		} else if ok = Equal(got, want); !ok {
 			k.Equal(got, want, `These are the contents of $$sales after an order from "mallory", who is not in $$countries.`)
 		}

@@ -122,8 +122,8 @@ func (c *chat) silent() (ok bool) {
 	got, err := c.c.Query("Chat", "room").Invoke(c.t.Context(), "cellar")
 	c.t.Check("the room query accepts a room without messages", func(k *grade.C) {
 		if err != nil {
-			k.Fail("unknown-room-fails", `The room query failed for the room "cellar", which has no messages. It must return `+
-				"an empty list. The error was: %v", err)
+			k.Fail("unknown-room-fails", `The room query failed for the room "cellar", which has no messages. The query `+
+				"must return an empty list. The error was: %v", err)
 		} else if ok = got == nil || Equal(got, L{}); !ok {
 			k.Equal(got, L{}, `The room "cellar" has no messages.`)
 		}

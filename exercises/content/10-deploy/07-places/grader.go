@@ -172,27 +172,28 @@ const mapType = "A stored map arrives as map[any]any, not as map[string]any or M
 
 // migrates() tests the learner's migration function on sample profiles.
 func migrates(t *grade.T) bool {
-	ok := true
-	t.Check("your migration preserves existing profiles", func(k *grade.C) {
-		for _, location := range []any{"Oslo", "new york, NY", "", M{"city": "Oslo", "country": "Norway"}, nil} {
-			old := M{"name": "Bob", "createdAtMillis": 1_700_000_000_000, "registrationID": NewUUID()}
-			if location != nil {
-				old["location"] = location
-			}
-			made, found, err := t.Migrate(TodoAppModule, "$$profiles", old)
-			// Accept a module without a migration, because the learner may delete the migration once it has completed.
-			// If it is deleted too early, the cluster rejects the update.
-			if !found {
-				return
-			}
-			if code, why := wrong(old, made, err); code != "" {
-				ok = false
-				k.Fail(code, "%s", why)
-				return
-			}
+	for _, location := range []any{"Oslo", "new york, NY", "", M{"city": "Oslo", "country": "Norway"}, nil} {
+		old := M{"name": "Bob", "createdAtMillis": 1_700_000_000_000, "registrationID": NewUUID()}
+		if location != nil {
+			old["location"] = location
 		}
-	})
-	return ok
+		made, found, err := t.Migrate(TodoAppModule, "$$profiles", old)
+		// Accept a module without a migration, because the learner may delete the migration once it has completed.
+		// If it is deleted too early, the cluster rejects the update.
+		if !found {
+			return true
+		}
+		code, why := wrong(old, made, err)
+		t.Check("your migration preserves existing profiles", func(k *grade.C) {
+			if code != "" {
+				k.Fail(code, "%s", why)
+			}
+		})
+		if code != "" {
+			return false
+		}
+	}
+	return true
 }
 
 // The wrong function returns a finding code and an explanation if a profile was migrated incorrectly. Its arguments are

@@ -43,7 +43,7 @@ func Grade(t *grade.T) {
 	defer cancel()
 	frank, err := p.Cluster.PState(app, "$$profiles").SelectOne(ctx, Key("frank", "createdAtMillis"))
 	p.read("$$profiles", err)
-	if p.check("the backup was taken before frank signed up", func() (code, why string) {
+	if p.check("the backup does not contain frank's profile", func() (code, why string) {
 		if since, ok := frank.(int64); ok && time.UnixMilli(since).Before(changes[0].At) {
 			return "backup-too-late", "The backup contains frank's profile, so it does not show what a restore loses. " +
 				"Destroy the app, and restore a backup from before his sign-up. If you have none, destroy the app, launch " +
