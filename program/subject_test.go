@@ -93,6 +93,10 @@ func TestFailedCheckHasOneSubject(t *testing.T) {
 		[]string{`LocalTransform("$$books", Key("*book"), PredEq("*reader"), None),`, ""},
 		"This write did not change the checked value", "This statement changed nothing",
 	}, {
+		"concurrent records get equal acks", "invoices",
+		[]string{`LocalSelect("$$numbers"`, `HashPartition("*shop"), LocalSelect("$$numbers"`},
+		`$$numbers["north"]`, "south",
+	}, {
 		"a function returns a nil error", "exactly-once", []string{"NilToVal(0)", "NilToVal(1)"},
 		"power() finished", "returned nothing",
 	}}

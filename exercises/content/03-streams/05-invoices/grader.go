@@ -285,6 +285,7 @@ func (m *market) boundNil() bool {
 func (m *market) rushes() bool {
 	var orders []order
 	var waiting []*Future
+	earlier := len(m.t.Records("*orders"))
 	m.t.Slow(time.Second)
 	for i := 0; i < 24; i++ {
 		o := order{[]string{"north", "south"}[i%2], []string{"alice", "bob", "carol"}[i%3]}
@@ -302,8 +303,10 @@ func (m *market) rushes() bool {
 		for _, topology := range slices.Sorted(maps.Keys(acks)) {
 			got := acks[topology]
 			if got != nil && contains(m.given[orders[i].shop], got) {
-				m.t.Diagnose("same-number-at-once", "When 24 orders were placed concurrently, two orders for the shop %s got the "+
-					"same number, %v. Numbers must be unique although other orders can run at every hop.", orders[i].shop, got)
+				event := appendOfLast(orders[:i+1], m.t.Records("*orders")[earlier:])
+				m.t.DiagnoseAt("", event, "same-number-at-once", "When 24 orders were placed concurrently, two orders for the "+
+					"shop %s got the same number, %v. Numbers must be unique although other orders can run at every hop.",
+					orders[i].shop, got)
 			}
 		}
 		if !m.numbered("After 24 concurrent orders", orders[i], acks) {
@@ -325,6 +328,19 @@ func (m *market) rushes() bool {
 		}
 	}
 	return m.counted("After 24 concurrent orders")
+}
+
+// appendOfLast returns the journal entry that stored the last of some orders, or 0. It assumes that equal orders were
+// stored in sequence.
+func appendOfLast(orders []order, records []grade.Record) (event int64) {
+	last := orders[len(orders)-1]
+	records = slices.DeleteFunc(records, func(r grade.Record) bool { return !Equal(r.Value, last.record()) })
+	for _, o := range orders {
+		if o == last && len(records) > 0 {
+			event, records = records[0].Event, records[1:]
+		}
+	}
+	return event
 }
 
 // counted checks each customer's order count in $$orders.

@@ -27,7 +27,7 @@ func Grade(t *grade.T) {
 	c := launch(t, Feed)
 	fans := HashingKeys("fan ", tasks)
 	timeline := func(who string, want Set, code, why string) {
-		c.expect(delivers, c.timeline(who, len(want)), want, code, "The timeline of %q is wrong. %s", who, why)
+		c.expect(delivers, c.timeline(who, len(want)), want, code, "The timeline of %q is wrong: %s", who, why)
 	}
 	for _, who := range fans {
 		c.send("*follows", follow(who, "star"))
@@ -35,18 +35,18 @@ func Grade(t *grade.T) {
 	c.send("*follows", follow("alice", "bob"), follow(fans[0], "star"))
 	c.send("*posts", post("star", 1), post("nobody", 2))
 	for _, who := range fans {
-		timeline(who, Set{1}, "post-missing", "This person follows the author of post 1.")
+		timeline(who, Set{1}, "post-missing", `this person follows "star", the author of post 1.`)
 	}
-	timeline("alice", Set{}, "post-for-stranger", "She follows only an author who has not posted.")
+	timeline("alice", Set{}, "post-for-stranger", "she follows only an author who has not posted.")
 	c.send("*posts", post("star", 1), post("star", 3), post("bob", 4))
-	timeline(fans[1], Set{1, 3}, "posts-differ", "This person follows the author of posts 1 and 3. Post 1 was appended twice.")
-	timeline("alice", Set{4}, "posts-differ", "She follows the author of post 4.")
+	timeline(fans[1], Set{1, 3}, "posts-differ", `this person follows "star", who appended post 3, and post 1 twice.`)
+	timeline("alice", Set{4}, "posts-differ", "she follows bob, the author of post 4.")
 	want := Set{4}
 	for id := 10; id < 26; id++ {
 		c.send("*posts", post("bob", id))
 		want = append(want, id)
 	}
-	timeline("alice", want, "posts-missing", "She follows the author of 17 posts.")
+	timeline("alice", want, "posts-missing", "she follows bob, the author of 17 posts.")
 	everyFault(t, func(t *grade.T) {
 		c := launch(t, Feed)
 		c.send("*follows", follow(fans[0], "star"), follow(fans[1], "star"))
