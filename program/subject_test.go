@@ -97,6 +97,14 @@ func TestFailedCheckHasOneSubject(t *testing.T) {
 		[]string{`LocalSelect("$$numbers"`, `HashPartition("*shop"), LocalSelect("$$numbers"`},
 		`$$numbers["north"]`, "south",
 	}, {
+		"a batch block has the wrong partitioner", "bank", []string{
+			`LocalTransform("$$balances", Key("*to"), NilToVal(0), Term(ops.Plus, "*cents")),`, "",
+			"Batch(", `Batch(Invoke("%transfers").Out(Keys("*from", "*to", "*cents")),
+				HashPartition("*from"),
+				Compound("$$balances", M{"*to": aggs.Sum("*cents")})),
+				Batch(`,
+		}, `HashPartition("*from")  is the partitioner before`, "continued",
+	}, {
 		"a function returns a nil error", "exactly-once", []string{"NilToVal(0)", "NilToVal(1)"},
 		"power() finished", "returned nothing",
 	}}

@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -86,7 +87,22 @@ func (c *chain) markTask(e *journal.Entry, relevance float64, text string) {
 		text = fmt.Sprintf("put the record on task %d; no partitioner follows before %s", r.start.Task,
 			lineSeenFrom(positionOf(e), depot.At))
 		c.mark(depot, relevance*toOperand, remark{text, lessonOnTasks, anomaly})
+	} else if at := c.partitionerBefore(e.At); r.batch == r && at != "" { // a batch's rows have no hops in the journal
+		partitioner := &journal.Entry{ID: e.Event, Kind: journal.Launch, At: at}
+		text = "is the partitioner before " + lineSeenFrom(positionOf(e), at)
+		c.mark(partitioner, relevance*toOperand, remark{text, lessonOnTasks, anomaly})
 	}
+}
+
+// partitionerBefore returns the position of the partitioner that directly precedes a statement, or "".
+func (c *chain) partitionerBefore(statement string) string {
+	earlier := c.code.at(statement).after
+	for _, at := range slices.Sorted(maps.Keys(earlier)) {
+		if s := c.code.at(at); s.isPartitioner && len(s.after) == len(earlier)-1 {
+			return at
+		}
+	}
+	return ""
 }
 
 // markTiming examines the records on the chain for errors, races and interruptions.

@@ -158,6 +158,8 @@ func (t *tracer) reasonFor(e *journal.Entry) string {
 		return fmt.Sprintf("This statement wrote on task %d, which the check did not read", e.Task)
 	case e.Kind == journal.Write && len(t.Places) > 0:
 		return "This write did not change the checked value"
+	case t.Shrunk: // a review has no checks
+		return "The failing run includes this statement"
 	}
 	return "This statement ran before the check"
 }
