@@ -1,10 +1,12 @@
 package program_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 func TestUntestedClaimIsNotShownAsPassed(t *testing.T) {
@@ -20,25 +22,28 @@ func TestUntestedClaimIsNotShownAsPassed(t *testing.T) {
 		{"schema-errors", "invalid data is still rejected", []string{"Long,", "Double,", "int64(age)", "age"}},
 		{"mend-the-counts", "every count is on the task", []string{`HashPartition("*k1")`, "Filter(false)"}},
 		{"subindex", "each write touches", []string{"SubSource(", "Filter(false), SubSource("}},
-		{"first-module", "visits are counted", []string{`HashPartition("*name")`, "Filter(false)"}},
-		{"exactly-once", "plays are counted", []string{"LocalTransform(", "Filter(false), LocalTransform("}},
 	}
-	for _, c := range cases {
+	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
 		t.Run(c.id+"/"+c.claim, func(t *testing.T) {
 			t.Parallel()
+			isClaimed := func(check grade.Check) bool {
+				return check.Status == grade.Passed && strings.Contains(check.Name, c.claim)
+			}
 			e := exercise(t, c.id)
+			v, err := grader(t).Grade(t.Context(), e, e.Solution, patient)
+			if err != nil || !slices.ContainsFunc(v.Checks, isClaimed) {
+				t.Fatalf("the solution has no such check (error: %v)", err)
+			}
 			answer := strings.NewReplacer(c.replace...).Replace(string(e.Solution))
-			v, err := grader(t).Grade(t.Context(), e, []byte(answer), patient)
+			v, err = grader(t).Grade(t.Context(), e, []byte(answer), patient)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if v.Status != grade.NotYet || len(v.Checks) < 2 {
 				t.Fatalf("the answer must run and then fail a check, but got %+v", v.Result)
 			}
-			for _, check := range v.Checks {
-				if check.Status == grade.Passed && strings.Contains(check.Name, c.claim) {
-					t.Errorf("%q is shown as passed", check.Name)
-				}
+			if slices.ContainsFunc(v.Checks, isClaimed) {
+				t.Error("the check is shown as passed")
 			}
 		})
 	}

@@ -46,7 +46,7 @@ func (f *Folder) Origins() map[string]string {
 			missing += " A reset of `" + e.ID + "` does that too, but removes your answer to it and your other changes."
 		}
 		if id := gaps[e.ID].Dropped; missing != "" && id != "" {
-			missing += " Your topology from `" + id + "` cannot be merged, because the merged app does not launch."
+			missing += " Your topology from `" + id + "` cannot be merged with your other changes."
 		}
 		if ids := gaps[e.ID].BuiltIn; s.answer == nil && len(ids) > 0 {
 			labels := slices.Compact(slices.Sorted(slices.Values(gaps[e.ID].BuiltInLabels)))

@@ -52,9 +52,13 @@ func Grade(t *grade.T) {
 		k.Equal(acks, wantAcks, "Each append must return the count that the record's k1 has after k1 is incremented "+
 			"and before k2 is incremented.")
 	})
-	if len(t.Writes("$$counts")) == 0 {
-		return
+	if len(t.Writes("$$counts")) > 0 {
+		checkTasks(t)
 	}
+	t.Separately(concurrently)
+}
+
+func checkTasks(t *grade.T) {
 	t.Check("every count is on the task that its key hashes to", func(k *grade.C) {
 		for _, w := range t.Writes("$$counts") {
 			if len(w.Path) == 0 || w.Task == grade.TaskOf(w.Path[0], tasks) {
@@ -66,7 +70,6 @@ func Grade(t *grade.T) {
 			return
 		}
 	})
-	t.Separately(concurrently)
 }
 
 // concurrently appends equal records over a slow network, without waiting between them.

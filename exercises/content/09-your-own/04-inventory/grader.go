@@ -158,8 +158,8 @@ func (s *shop) order(id, by, product string, amount int) (ok bool) {
 			k.Equal(acks, s.responses[id], "")
 		case !again && fill && refused:
 			k.During(requested)
-			k.Fail("refused-for-nothing", `%s. The append returned "sold out", but the order must be filled and `+
-				"reduce $$stock.", what)
+			k.Fail("refused-for-nothing", `%s. The append returned "sold out", although there was enough stock, and `+
+				"$$stock is now %d.", what, n)
 		case !fill && int(n) < before:
 			k.Fail("partly-filled", "%s. The order must be rejected, but it reduced the stock.", what)
 		case !fill && Equal(got, want):

@@ -106,7 +106,7 @@ type Finding struct {
 	Cause, Subject string `json:"-"`
 	// Macro is the position of the statement, if At is that of its caller. A comment at alsoAt accepts the finding too.
 	Macro, AlsoAt string `json:"-"`
-	// About is the value that Text describes, if any. The trace and the history follow it.
+	// About is the value that Text describes, if any. It selects the deciding statement and the history.
 	About history.Place `json:"-"`
 	// Brief is Violation.Brief.
 	Brief string `json:"-"`
