@@ -176,6 +176,7 @@ type carryModel struct {
 	app    apptest.App
 
 	marks     map[int][]string // what each exercise's passed answer has added
+	answers   map[int]string   // the text of each passed answer
 	removed   map[string]int   // the marks that a passed answer has removed, with its exercise
 	contested map[int]bool     // the exercises whose handler a later answer has changed too
 	fixed     map[int]string   // the files that must not change
@@ -221,7 +222,7 @@ func (m *carryModel) revise(i, step int) {
 			m.removed[old] = i
 		}
 	}
-	m.marks[i], m.fixed[i] = marks, m.all(i)
+	m.marks[i], m.fixed[i], m.answers[i] = marks, m.all(i), m.all(i)
 }
 
 func (m *carryModel) act(step int) {
@@ -283,7 +284,8 @@ func (m *carryModel) verify() {
 		for h, earlier := range m.chain[:i] {
 			isNamed := strings.Contains(task, "/"+earlier.ID+"/")
 			for _, mark := range m.marks[h] {
-				if !strings.Contains(text, mark) && !(isNamed && (isFixed || m.contested[h])) {
+				canCopy := isNamed || m.namesAnswerWith(task, mark)
+				if !strings.Contains(text, mark) && !(canCopy && (isFixed || m.contested[h])) {
 					m.Fatalf("%s lacks %s of %s, and says %q:\n%s", e.ID, mark, earlier.ID, task, text)
 				}
 			}
@@ -300,6 +302,16 @@ func (m *carryModel) verify() {
 			}
 		}
 	}
+}
+
+// namesAnswerWith reports whether a task refers to a passed answer that has a mark.
+func (m *carryModel) namesAnswerWith(task, mark string) bool {
+	for i, text := range m.answers {
+		if strings.Contains(task, "/"+m.chain[i].ID+"/") && strings.Contains(text, mark) {
+			return true
+		}
+	}
+	return false
 }
 
 // verifyOrigin checks what the task of exercise i says about the handler of exercise h.
@@ -338,7 +350,8 @@ func TestCarryingAgainstModel(t *testing.T) {
 			m := &carryModel{
 				appLearner: newAppLearner(t, release), random: rand.New(rand.NewPCG(uint64(seed), 0)),
 				marks: map[int][]string{}, removed: map[string]int{}, contested: map[int]bool{},
-				fixed: map[int]string{}, undo: map[int][]string{},
+				fixed:   map[int]string{},
+				answers: map[int]string{}, undo: map[int][]string{},
 			}
 			if release != "new" { // see the scripts that wrote the folders
 				m.marks[0], m.marks[2] = []string{"Call(isFree", "func isFree"}, []string{"*founder"}
