@@ -1,7 +1,6 @@
 package program_test
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -141,8 +140,12 @@ func TestFindingHasOneSubject(t *testing.T) {
 		f := r.Findings[0]
 		statement, _ := decidingStep(f.Trace)
 		subject := place.FindString(f.Text)
-		shown := cmp.Or(place.FindString(statement.Text), subject)
-		if subject == "" || shown != subject || place.FindString(f.History) != subject {
+		shown := place.FindString(statement.Text)
+		isRelated := shown == subject
+		if c.code == "lost-work" { // the write has not run, so the guard is shown
+			isRelated = shown == "" && strings.Contains(statement.Text, `Key("r1")`)
+		}
+		if subject == "" || !isRelated || place.FindString(f.History) != subject {
 			t.Errorf("%s has several subjects:\n%s\n%s\n%s", c.code, f.Text, statement.Text, f.History)
 		}
 	}

@@ -181,7 +181,7 @@ func (c *chain) markRace(r *trail, relevance float64) {
 			if read.Kind == journal.Hop {
 				hop = read
 			}
-			if !isRead(read) || !p.isUsedBy(write) || !p.isOn(write) {
+			if !isRead(read) || !p.IsUsedBy(write) || !p.isOn(write) {
 				continue
 			}
 			if hop != nil && c.otherWriter(p, read, write) != nil {
@@ -261,6 +261,6 @@ func (c *chain) changesAgain(e *journal.Entry) bool {
 	}
 	return e.Container != journal.InSet && !value.Equal(e.Old, e.New) &&
 		slices.ContainsFunc(first.entries, func(w *journal.Entry) bool {
-			return w.At == e.At && w.Kind == journal.Write && PlaceOf(e).isUsedBy(w) && !c.isUndone(w)
+			return w.At == e.At && w.Kind == journal.Write && PlaceOf(e).IsUsedBy(w) && !c.isUndone(w)
 		})
 }

@@ -289,7 +289,7 @@ func (c *chain) followWrites(p Place, read *journal.Entry, entries []*journal.En
 	// A statement that leaves the value as it was may have been meant to change it.
 	for _, e := range slices.Backward(entries) {
 		keepsValue := e.Kind == journal.Unchanged && !reachedNothing(e)
-		if keepsValue && p.isUsedBy(e) && p.isOn(e) {
+		if keepsValue && p.IsUsedBy(e) && p.isOn(e) {
 			c.follow(e, relevance*toOperand*toOperand)
 			return true
 		}
@@ -346,7 +346,7 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 	if isRead(e) || e.Kind == journal.Unchanged {
 		// A read passes on a wrong value as it is, so this step costs no relevance.
 		p := PlaceOf(e)
-		elsewhere := func(o *journal.Entry) bool { return o.At == e.At && p.isUsedBy(o) && !p.isOn(o) }
+		elsewhere := func(o *journal.Entry) bool { return o.At == e.At && p.IsUsedBy(o) && !p.isOn(o) }
 		if slices.ContainsFunc(r.entries, elsewhere) { // the value has a part on each task
 			p.Task = AnyTask
 		}

@@ -143,7 +143,7 @@ func (c *chain) byOrder(e *journal.Entry, calls []*goCall) *goCall {
 // keysInQuestion returns the keys within a written value that lead to its wrong part, or else to its first change.
 func (c *chain) keysInQuestion(e *journal.Entry) []any {
 	for _, p := range c.Places {
-		if len(p.Keys) > len(e.Path) && p.isUsedBy(e) {
+		if len(p.Keys) > len(e.Path) && p.IsUsedBy(e) {
 			return p.Keys[len(e.Path):]
 		}
 	}

@@ -130,7 +130,7 @@ func (x *Index) ofReads(entries []*journal.Entry, o Options) (out []*History) {
 	if slices.ContainsFunc(reads, func(e *journal.Entry) bool { return involves(e, o.Focus) }) {
 		reads = slices.DeleteFunc(reads, func(e *journal.Entry) bool {
 			return !involves(e, o.Focus) && slices.ContainsFunc(entries, func(other *journal.Entry) bool {
-				return isRead(other) && other.Object == e.Object && !PlaceOf(e).isUsedBy(other)
+				return isRead(other) && other.Object == e.Object && !PlaceOf(e).IsUsedBy(other)
 			})
 		})
 	}
@@ -138,7 +138,7 @@ func (x *Index) ofReads(entries []*journal.Entry, o Options) (out []*History) {
 	for _, e := range reads[max(0, len(reads)-maxReads):] {
 		o.Until = e.ID
 		p := PlaceOf(e)
-		if slices.ContainsFunc(entries, func(r *journal.Entry) bool { return isRead(r) && p.isUsedBy(r) && !p.isOn(r) }) {
+		if slices.ContainsFunc(entries, func(r *journal.Entry) bool { return isRead(r) && p.IsUsedBy(r) && !p.isOn(r) }) {
 			p.Task = AnyTask // the value has a part on each task
 		}
 		out = append(out, x.OfValue(x.focused(p, o), o))

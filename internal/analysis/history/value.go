@@ -116,15 +116,15 @@ func (x *Index) appendItems(items []item, p Place, r *trail, entries []*journal.
 	}
 	if !r.isRecord() {
 		for _, e := range entries {
-			if r.batch != nil && e.Kind == journal.Unchanged && p.isUsedBy(e) {
+			if r.batch != nil && e.Kind == journal.Unchanged && p.IsUsedBy(e) {
 				items = append(items, item{trail: r, entry: e})
 			}
 		}
 		return items
 	}
 	first := p.Keys[:min(1, len(p.Keys))]
-	elsewhere := func(e *journal.Entry) bool { return p.isUsedBy(e) && !p.isOn(e) }
-	if len(first) == 0 && (r.record == nil && !slices.ContainsFunc(entries, p.isUsedBy) ||
+	elsewhere := func(e *journal.Entry) bool { return p.IsUsedBy(e) && !p.isOn(e) }
+	if len(first) == 0 && (r.record == nil && !slices.ContainsFunc(entries, p.IsUsedBy) ||
 		slices.ContainsFunc(entries, elsewhere)) || len(first) > 0 && !mentions(r, entries, first) {
 		return items
 	}
@@ -201,7 +201,7 @@ func (p Place) rank(e *journal.Entry) int {
 	return rankAny
 }
 
-func (p Place) isUsedBy(e *journal.Entry) bool {
+func (p Place) IsUsedBy(e *journal.Entry) bool {
 	n := min(len(e.Path), len(p.Keys))
 	return e.Object == p.PState && slices.EqualFunc(e.Path[:n], p.Keys[:n], value.Equal)
 }
@@ -214,7 +214,7 @@ func (p Place) hasOtherKey(e *journal.Entry) bool {
 
 // isWrittenBy reports whether an entry writes to the place or to a part of it, or changes it by writing around it.
 func (p Place) isWrittenBy(e *journal.Entry) bool {
-	if e.Kind != journal.Write || !p.isUsedBy(e) {
+	if e.Kind != journal.Write || !p.IsUsedBy(e) {
 		return false
 	}
 	rest := p.Keys[min(len(e.Path), len(p.Keys)):]

@@ -197,9 +197,7 @@ func placeOf(l replay.Leaf) history.Place {
 
 // subjectOf returns what a finding's statement last did to the value that it describes, or else to any value, or nil.
 func subjectOf(entries []*journal.Entry, f Finding) *journal.Entry {
-	accesses := lists.Filter(entries, func(e *journal.Entry) bool {
-		return e.Object != "" && e.Object == f.About.PState && replay.Overlap(e.Path, f.About.Keys)
-	})
+	accesses := lists.Filter(entries, func(e *journal.Entry) bool { return e.Object != "" && f.About.IsUsedBy(e) })
 	return cmp.Or(lastAt(accesses, f.At), lastAt(entries, f.At))
 }
 
@@ -225,8 +223,9 @@ func withoutCallers(entries []*journal.Entry) []*journal.Entry {
 	return entries
 }
 
-// historyOf explains what a finding's statement last did or, for an invariant, what its first suspect did. With a
-// generated input, the result includes every statement that the record ran.
+// historyOf explains what a finding's statement last did or, for an invariant, what its first suspect did. For lost
+// work under a known key, it explains that value. With a generated input, the result includes every statement that
+// the record ran.
 func historyOf(entries []*journal.Entry, f Finding) string {
 	o := history.Options{Until: int64(len(entries)), Records: 3, Statements: 10, Expand: f.Input != nil, Brief: true}
 	if f.Code == report.LostWork && len(f.About.Keys) > 0 {
