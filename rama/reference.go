@@ -1,8 +1,7 @@
 // # DSL reference
 //
 // The DSL reference defines every name in this package and its subpackages, with an example and the equivalents in
-// Rama's Clojure and Java APIs: https://github.com/ramaworkshop/ramaworkshop/blob/main/docs/reference/dsl.md. To read
-// one entry in a terminal, run:
+// Rama's Clojure and Java APIs. It is docs/reference/dsl.md in the repository. To read one entry in a terminal, run:
 //
 //	ramaworkshop help LocalTransform
 //

@@ -38,7 +38,7 @@ func TestOwnProgram(t *testing.T) {
 	}
 	page := read("docs/modules/program.md")
 	words, main, steps := blocks("go", read("README.md")), blocks("go", page), blocks("text", page)
-	if len(words) != 2 || len(main) != 1 || len(steps) != 1 {
+	if len(words) != 1 || len(main) != 1 || len(steps) != 1 {
 		t.Fatalf("%d, %d and %d blocks", len(words), len(main), len(steps))
 	}
 	dir := filepath.Join(t.TempDir(), "words")

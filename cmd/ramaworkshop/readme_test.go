@@ -18,7 +18,7 @@ func TestReadme(t *testing.T) {
 		t.Fatal(err)
 	}
 	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(text, -1)
-	if len(blocks) != 2 { // the second is a sample of the manual
+	if len(blocks) != 1 {
 		t.Fatalf("%d examples", len(blocks))
 	}
 	file := filepath.Join(t.TempDir(), "words.go")
