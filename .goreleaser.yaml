@@ -26,12 +26,11 @@ archives:
       - goos: windows
         formats: [zip]
     wrap_in_directory: true
-    files: [README.md, LICENSE, "docs/**.{md,svg,png}", packaging/made/*]
+    files: [README.md, CHANGELOG.md, LICENSE, "docs/**.{md,svg,png}", packaging/made/*]
 nfpms:
   - formats: [deb]
-    # The project has no mailbox: reports go to the homepage. Debian requires an address, and .invalid is reserved.
+    # The project has no mailbox. Debian requires an address, and .invalid is reserved.
     maintainer: The authors of ramaworkshop <noreply@ramaworkshop.invalid>
-    homepage: https://github.com/ramaworkshop/ramaworkshop
     license: Apache-2.0
     section: devel
     description: |-
@@ -58,6 +57,8 @@ nfpms:
         dst: /usr/share/fish/vendor_completions.d/ramaworkshop.fish
       - src: docs/**.{md,svg,png}
         dst: /usr/share/doc/ramaworkshop # a trailing slash would flatten the directories
+      - src: CHANGELOG.md
+        dst: /usr/share/doc/ramaworkshop/changelog
       - src: packaging/made/library
         dst: /usr/share/ramaworkshop/library
         type: tree

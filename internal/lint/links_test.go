@@ -139,7 +139,10 @@ func TestBrokenLinksAreFound(t *testing.T) {
 // TestReleasedManualPaths checks that certain pages of the manual keep their paths. The programs and packages of
 // earlier releases refer to those paths.
 func TestReleasedManualPaths(t *testing.T) {
-	for _, page := range []string{"docs/helpers.md", "docs/operating.md", "docs/program.md"} {
+	for _, page := range []string{
+		"docs/helpers.md", "docs/operating.md", "docs/program.md",
+		"docs/modules/helpers.md", "docs/cluster/setup.md", "docs/modules/program.md",
+	} {
 		if _, err := fs.Stat(os.DirFS(root), page); err != nil {
 			t.Error(err)
 		}

@@ -31,7 +31,7 @@ func readText(t *testing.T, file string) string {
 	return string(text)
 }
 
-const compatibilityPage = "../../docs/reference/compatibility.md"
+const changelog = "../../CHANGELOG.md"
 
 // TestNamesAreFrozen checks that package rama has no top-level name that v0.4.0 lacks. It also checks that the manual
 // lists the names that v0.1.0 lacks, and that an interpreted program can declare them.
@@ -49,14 +49,14 @@ func TestNamesAreFrozen(t *testing.T) {
 			t.Errorf("rama.%s is new, and breaks programs that declare this name: use a method, a field or a subpackage", name)
 		}
 	}
-	manual, program := readText(t, compatibilityPage), `package main; import . "`+interp.DSL+`"; var _ L`
+	manual, program := readText(t, changelog), `package main; import . "`+interp.DSL+`"; var _ L`
 	for name := range frozen {
 		if first[name] {
 			continue
 		}
 		program += "\ntype " + name + " int"
 		if !strings.Contains(manual, "`"+name+"`") {
-			t.Errorf("%s does not list %s", compatibilityPage, name)
+			t.Errorf("%s does not list %s", changelog, name)
 		}
 	}
 	if _, problems := interp.Check([]interp.File{{Name: "main.go", Text: []byte(program)}}, interp.CheckOptions{}); len(problems) > 0 {
@@ -66,8 +66,8 @@ func TestNamesAreFrozen(t *testing.T) {
 
 func TestManualListsReleases(t *testing.T) {
 	for _, r := range releases() {
-		if row := "| " + r.version + " | `" + r.commit[:8] + "` |"; !strings.Contains(readText(t, compatibilityPage), row) {
-			t.Errorf("%s lacks the row %s", compatibilityPage, row)
+		if heading := "## " + r.version + " (`" + r.commit[:8] + "`)"; !strings.Contains(readText(t, changelog), heading) {
+			t.Errorf("%s lacks the heading %s", changelog, heading)
 		}
 	}
 }

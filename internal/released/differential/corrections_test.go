@@ -97,7 +97,7 @@ var zeroValue = regexp.MustCompile(`^([-0]*|false|0 true|(map)?\[[0 ]*\]|<nil> <
 var lossyArgument = regexp.MustCompile(`argument 1 of the Go function: .* to Go type (float32: 1e\+300 |main\.Hidden\d+$)`)
 
 func TestManualNamesCorrections(t *testing.T) {
-	page, err := os.ReadFile(root + "/docs/reference/compatibility.md")
+	page, err := os.ReadFile(root + "/CHANGELOG.md")
 	if err != nil {
 		t.Fatal(err)
 	}
