@@ -11,8 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 )
 
-// This file converts places and positions in a PState to URLs, and back. docs/cluster/web-ui.md lists the
-// parameters.
+// This file converts places and positions in a PState to URLs, and back. The parameters are:
+//
+//   - task: the task to show. A search for a top-level key ignores it.
+//   - key: the text to find.
+//   - in: a key to open on that task, such as exact:"alice". It is repeated for each level.
+//   - from or before, with on: the key and task at which the page starts, or before which it ends.
+//   - last: the last page.
 
 // Servers and proxies limit the size of a URL. A key that needs more than maxURLKeyBytes is therefore written as its
 // digest and about keyStartBytes of its beginning. It is looked for among the maxScannedKeys keys that follow.
