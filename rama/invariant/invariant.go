@@ -1,5 +1,5 @@
 // Package invariant reads the state of a review's replay, for the functions given to Cluster.Invariant and
-// Cluster.Assume. docs/modules/invariants.md is the guide.
+// Cluster.Assume. docs/modules/review.md#invariants is the guide.
 //
 //	c.Invariant("balances are the sums of deposits", func(s *invariant.State) error {
 //		want := map[string]int{}
