@@ -3,6 +3,8 @@ package lint
 import (
 	"bytes"
 	"go/format"
+	"go/parser"
+	"go/token"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -88,13 +90,13 @@ func TestPackageComments(t *testing.T) {
 		if strings.HasSuffix(file, "_test.go") {
 			continue
 		}
-		b, err := os.ReadFile(filepath.Join(root, file))
+		f, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, file), nil,
+			parser.PackageClauseOnly|parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)
 		}
-		head, _, _ := strings.Cut(string(b), "\npackage ")
-		has := !generated(b) && strings.Contains(head, "// ") &&
-			(strings.Contains(head, "// Package ") || strings.Contains(head, "// Command "))
+		doc := f.Doc.Text()
+		has := strings.HasPrefix(doc, "Package "+f.Name.Name+" ") || strings.HasPrefix(doc, "Command ")
 		documented[dir] = documented[dir] || has
 	}
 	for dir, ok := range documented {
