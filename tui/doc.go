@@ -14,5 +14,5 @@
 //   - A run is represented by its journal. The panes show the state at a position in it, a stepper.Travel.
 //
 // Plain mode (internal/plain) presents the same subjects as lines of text, for screen readers and for output that is
-// not a terminal. docs/architecture.md lists the other packages under internal. None of them imports tui.
+// not a terminal. No package under internal imports tui.
 package tui

@@ -1,5 +1,6 @@
 // Package telemetry defines the metrics that workers report about their task threads and processes. It exports them
-// to Prometheus, and computes time series points and warnings from consecutive reports.
+// to Prometheus, and computes time series points and warnings from consecutive reports. It also combines the parts of a
+// trace that several workers report.
 package telemetry
 
 import (

@@ -11,8 +11,7 @@ import (
 const module = "github.com/ramaworkshop/ramaworkshop/"
 
 // floors are the packages by floor; a folder stands for everything below it, and the longest
-// name that fits counts. What is on no floor fails the test: it has to be given one here and in
-// docs/architecture.md.
+// name that fits counts. What is on no floor fails the test: it has to be given one here.
 var floors = map[string]int{
 	"internal/near":                1,
 	"internal/spelling":            1,
