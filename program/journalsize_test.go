@@ -124,6 +124,7 @@ func TestJournalOfLargeRecords(t *testing.T) {
 // TestJournalOfWhatDoesNotEnd runs a program that is killed at its time limit. The journal must still contain the
 // program's writes.
 func TestJournalOfWhatDoesNotEnd(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	suite.WithLimit(t, 500*time.Millisecond, func(limit time.Duration) error {
 		out, printed := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,

@@ -14,6 +14,7 @@ import (
 
 // TestLimitOfHistories checks that the time limit applies separately to each simulated run (or "history").
 func TestLimitOfHistories(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
 	for _, c := range []struct{ body, want string }{

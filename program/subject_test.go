@@ -174,6 +174,7 @@ func TestFailedCheckSurvivesPanicOfGrader(t *testing.T) {
 }
 
 func TestVerdictAdmitsFullJournal(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const check = `t.Check("the count", func(k *grade.C) { k.Equal(got, 2, "It is low.") })`
 	for body, isAdmitted := range map[string]bool{

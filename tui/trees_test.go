@@ -69,6 +69,7 @@ func TestFailedFaultSearchOpensAtFault(t *testing.T) {
 // What wrong answers of the to-do app have written, at the entry that the finding names, and a step
 // before it.
 func TestTodoScreens(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()

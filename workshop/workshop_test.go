@@ -83,6 +83,7 @@ func TestChapterRenumbered(t *testing.T) {
 }
 
 func TestDeclarationsAreUpToDate(t *testing.T) {
+	suite.OnlyMedium(t)
 	if _, err := exec.LookPath("go"); err != nil {
 		t.Skip("it needs the go command")
 	}

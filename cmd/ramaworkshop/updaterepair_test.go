@@ -7,11 +7,14 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestUpdateRepairsModuleThatCannotStart uses a module that fails to start after a node restart. An update must repair
 // the module and keep its data.
 func TestUpdateRepairsModuleThatCannotStart(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	l := newLearner(t)
 	file := filepath.Join(t.TempDir(), "pages.go")

@@ -64,6 +64,7 @@ func findLibraryGeneric(t types.Type, visited map[types.Type]bool) []string {
 // TestGenericsStayHidden checks that three widely imported packages expose no third-party generic types. Such a type
 // slows down the build, because every importing package compiles the type's methods again.
 func TestGenericsStayHidden(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	// Pebble does expose generic types, so it proves that the check can fail.
 	const control = "github.com/cockroachdb/pebble/v2"
