@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -81,6 +82,17 @@ func TestMigrationSelectsRecords(t *testing.T) {
 		}
 		if !strings.Contains(fmt.Sprint(got, err), tc.want) {
 			t.Errorf("%T: got %v, %v, want %s", tc.fn, got, err, tc.want)
+		}
+	}
+}
+
+func TestMigrationWarnsOfSkippedNamesake(t *testing.T) {
+	for name, want := range map[string]string{"other.Paid": "name another package", "other.Unpaid": ""} {
+		imported := value.NewRecord(value.RecordTypeOf(name, "cents"), int64(5))
+		for _, records := range []L{{imported}, {imported, Paid{5}}} {
+			c := launchWith(t, version(logDepot(), declared(Paid{})), records...)
+			erase := DepotMigration("erase", func(Paid) any { return Tombstone })
+			wantWarning(t, c, version(logDepot(erase), declared(Paid{})), want)
 		}
 	}
 }

@@ -317,7 +317,8 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 	takes := m.Takes()
 	var own, products, outdated, unreadable bool
 	var skipped, forced []string
-	var current string // a stored form that the parameter can hold, but that counts as converted
+	var current string  // a stored form that the parameter can hold, but that counts as converted
+	var namesake string // a stored type that the module lacks, and that differs from the parameter only in its package
 	results := NewCatalog([]reflect.Type{m.produces}, nil)
 	for _, f := range facts {
 		if structs := results.Structs[f.Record.Name]; f.Node == node && structs != nil {
@@ -330,6 +331,9 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 		case f.Node != node || f.Role != Value || f.Field != "":
 		case !m.accepts(r):
 			skipped = append(skipped, signature(r.Name, r.Fields))
+			if short(r.Name) == short(takes) && old.Structs[r.Name] == nil {
+				namesake = r.Name
+			}
 		case r.Name == takes:
 			own = true
 		case m.isProduct(r):
@@ -357,6 +361,10 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 		p.Was, p.Uncertain = "also "+current, true
 		p.Do = "these records have the fields and kinds of the function's result, so they would not be converted. If they " +
 			"must be, rename the field whose meaning changes"
+	case namesake != "" && !resumed && old.Structs[takes] != nil:
+		p.Was, p.Want, p.Uncertain = namesake, "read as "+takes, true
+		p.Do = "these records name another package than the function's parameter, so they would not be converted. If " +
+			"they must be, let the function take a *Record"
 	case own || forced != nil || products && outdated || resumed && old.Structs[takes] != nil:
 		return nil
 	case products && !old.Used[takes]:
