@@ -2,7 +2,9 @@ package transfer
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -26,6 +28,9 @@ type Report struct {
 	HandledTypes []string `json:"-"`
 	// FailedAt is the position of the first input line or array element that failed, or 0 if none failed.
 	FailedAt int64 `json:"failed_at,omitempty"`
+	// ThrownAt is the position of the first record on which a statement failed, or 0. It can follow FailedAt, because
+	// the other records of its batch fail with it.
+	ThrownAt int64 `json:"-"`
 	// Complete is true if every record was stored, except those that the caller asked to skip.
 	Complete bool `json:"complete"`
 }
@@ -53,6 +58,9 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 		if o.Err != nil && failure == nil {
 			report.FailedAt, failure = o.At.From, fmt.Errorf("%s %d: %w", r.Format.Unit(), o.At.From, o.Err)
 		}
+		if report.ThrownAt == 0 && isThrown(o.Err) {
+			report.ThrownAt = o.At.From
+		}
 		if !known {
 			report.UnknownRecords++
 		}
@@ -71,4 +79,11 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 		failure = context.Cause(ctx)
 	}
 	return report, failure
+}
+
+// isThrown reports whether a statement failed on the record whose append returned err.
+func isThrown(err error) bool {
+	f, ok := errors.AsType[*task.Failure](err)
+	causes := []task.Cause{task.CauseThrown, task.CausePanic, task.CauseSchema, task.CausePath}
+	return ok && slices.Contains(causes, f.Cause)
 }

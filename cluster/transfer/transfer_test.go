@@ -298,6 +298,25 @@ func TestMixedOutcomes(t *testing.T) {
 	}
 }
 
+func TestImportFindsTheRecordThatFailsItsBatch(t *testing.T) {
+	c := &scriptedClient{}
+	c.result = func(_ context.Context, v any) error {
+		waitFor(t, "all appends", func() bool { return c.sent.Load() == 4 })
+		if v.(int64) < 3 {
+			return &task.Failure{Cause: task.CauseBatch}
+		}
+		return &task.Failure{Cause: task.CausePanic}
+	}
+	r, err := transfer.NewReader(strings.NewReader("1\n2\n3\n4\n"), transfer.Auto, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := transfer.Import(t.Context(), transfer.Depot{Client: c}, &task.Program{}, r, nil)
+	if got.FailedAt != 1 || got.ThrownAt != 3 {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
 // TestWindow runs Send against a cluster that never responds. Send must stop at the in-flight limit, and report the
 // outcome of each sent record as unknown.
 func TestWindow(t *testing.T) {

@@ -282,6 +282,9 @@ func (f *importFlags) report(
 	}
 	lines := []string{errorText(err)}
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
+	if out.ThrownAt > out.FailedAt {
+		add("The first record on which a statement failed is %s %d.", out.Unit, out.ThrownAt)
+	}
 	if len(skipped) > 0 {
 		add("Skipped: %s.", named(skipped))
 	}
