@@ -131,7 +131,9 @@ func (s Sample) notes() *stepper.Sampled {
 			t = s.Tasks[n]
 		}
 		isUnread := t.Partitions == nil || t.IsOld
-		notes.Tasks[n] = stepper.SampledTask{Node: value.Escape(node), Silent: t.Silent, Unread: isUnread}
+		notes.Tasks[n] = stepper.SampledTask{
+			Node: value.Escape(node), Silent: t.Silent, Unread: isUnread, Failed: t.Err() != nil,
+		}
 		for _, o := range objects {
 			if t.Partitions[o.Name].MoreAfter {
 				notes.Tasks[n].Truncated = append(notes.Tasks[n].Truncated, value.Escape(o.Name))

@@ -91,6 +91,16 @@ func TestNewsOfSeveralTasks(t *testing.T) {
 	}
 }
 
+func TestUnreadableTasksAreStale(t *testing.T) {
+	for _, tasks := range []int{2, 8, 64} {
+		s := partialSample(tasks, 1)
+		for n := range 2 {
+			s.Tasks[n].Partitions["$$p"] = Partition{Err: depot.ErrMigration}
+		}
+		wantInPane(t, []Sample{partialSample(tasks, 0), s}, `✗ stale.*✗ stale`)
+	}
+}
+
 func TestShortPaneShowsSilentTasks(t *testing.T) {
 	d, s := NewData(), partialSample(4, 1).withRecords(0, "a", "b", "c").withRecords(2, "d")
 	s.Tasks[1].Silent, s.Tasks[3].Silent = time.Minute, time.Minute

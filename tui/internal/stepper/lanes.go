@@ -105,13 +105,13 @@ func (l *laneLayout) open(task, reserved int) {
 	}
 }
 
-// placeRows opens the lanes of the rows in question, of the selected and silent tasks, and of the journey's route.
+// placeRows opens the lanes of the rows in question, of the selected and stale tasks, and of the journey's route.
 func (l *laneLayout) placeRows(rows []laneRow, j journey) {
 	if l.view.Selection.Browsing() {
 		l.open(l.view.SelectedTask(), 1)
 	}
 	for _, task := range l.view.lanes {
-		if l.Sampled != nil && l.Sampled.Tasks[task].isSilent() {
+		if l.Sampled != nil && (l.Sampled.Tasks[task].isSilent() || l.Sampled.Tasks[task].Failed) {
 			l.open(task, 1)
 		}
 	}

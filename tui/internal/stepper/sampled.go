@@ -24,6 +24,8 @@ type SampledTask struct {
 	Silent time.Duration
 	// Unread is set if nothing is known about the task's current data.
 	Unread bool
+	// Failed is set if the latest read of a partition failed, so that its data is old or missing.
+	Failed bool
 	// Truncated lists the PStates that may have more entries than were read.
 	Truncated []string
 }
@@ -59,6 +61,8 @@ func (t SampledTask) warning() string {
 		return draw.Failure.Render("✗ silent for " + t.Silent.Truncate(time.Second).String())
 	case t.Unread:
 		return draw.Muted.Render("not sampled")
+	case t.Failed:
+		return draw.Failure.Render("✗ stale: a read failed")
 	}
 	return ""
 }
