@@ -62,6 +62,8 @@ type Report struct {
 	Runs    int `json:"runs"`
 	// Failed is the number of those records on which a statement failed without a fault. Most checks skip them.
 	Failed int `json:"failed,omitempty"`
+	// FailedCalls is the number of Main's other calls, such as queries, that failed without a fault.
+	FailedCalls int `json:"failed_calls,omitempty"`
 	// Invariants is the number of Main's invariants, Inputs that of generated inputs, and Refused that of their records
 	// that assumptions refused.
 	Invariants int `json:"invariants"`
@@ -204,6 +206,9 @@ func (r *Report) headline() string {
 	}
 	if r.Failed > 0 {
 		found += "; " + plural.Count(r.Failed, "record") + " failed"
+	}
+	if r.FailedCalls > 0 {
+		found += "; " + plural.Count(r.FailedCalls, "call") + " of Main failed"
 	}
 	return found
 }
