@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
@@ -59,6 +60,9 @@ func verdictText(w io.Writer, file, path string, v *exercises.Verdict, plainly b
 		}
 	}
 	b.WriteString(passed)
+	for _, d := range v.Differences {
+		fmt.Fprintf(&b, "  %s\n", wrapped("Warning: "+value.Escape(d)))
+	}
 	if note := v.Outlook(); note != "" {
 		fmt.Fprintf(&b, "  %s\n", note)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -152,5 +153,22 @@ var twice = RamaFn("twice", In("*n"), Emit(ops.Times(2, "n")))
 				t.Errorf("want %s and %q in %s", test.at, test.text, out)
 			}
 		})
+	}
+}
+
+func TestPassedAnswerWarnsOfDifferences(t *testing.T) {
+	t.Parallel()
+	const warning = "The PState parameter $$p is used after a hop"
+	answer := strings.Replace(string(exercises.All().Find("mend-the-counts").Solution),
+		`LocalTransform("$$counts", Key("*k2"), NilToVal(0), Term(ops.Inc))`, `add.Call("$$counts", "*k2")`, 1) + `
+var add = RamaOp("add", In("$$p", "*k"), HashPartition("*k"),
+	LocalTransform("$$p", Key("*k"), NilToVal(0), Term(ops.Inc)))`
+	for comment, want := range map[string]int{"": 1, " //review:accept differs-from-rama not ported": 0} {
+		run := exerciseWith(t, map[string]string{"main.go": answer + comment})
+		for _, out := range []string{run("", "check"), run("", "check", "--json")} {
+			if !regexp.MustCompile(`: "?passed`).MatchString(out) || strings.Count(out, warning) != want {
+				t.Errorf("want a pass with %d warnings: %s", want, out)
+			}
+		}
 	}
 }

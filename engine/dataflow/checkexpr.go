@@ -262,7 +262,8 @@ func (c *checker) noPState() string {
 	}
 	switch {
 	case c.self != nil:
-		return "a standalone function or operation cannot refer to a PState by name; pass the PState as a parameter"
+		return "a standalone function or operation cannot refer to a PState by name; pass the PState as a parameter " +
+			"or, if it is used after a hop, write a Go function that returns the statements"
 	case c.names == noNames{}:
 		return "Run executes outside a module, so there are no PStates; move this code into a topology"
 	}

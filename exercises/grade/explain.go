@@ -104,6 +104,16 @@ func withOtherWarnings(o outcome, why history.Explanation) outcome {
 	return o.withFinding(failed.At, text)
 }
 
+// ownDifferences returns the differences from Rama in the learner's files.
+func ownDifferences() (out []string) {
+	for _, w := range runenv.Differences() {
+		if own(w.At) {
+			out = append(out, w.String())
+		}
+	}
+	return out
+}
+
 // show prints a Go value as the engine prints it.
 func show(v any) string {
 	c, err := value.From(v)

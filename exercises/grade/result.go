@@ -84,6 +84,9 @@ type Result struct {
 	Duration time.Duration `json:"-"`
 	// Cost is the cost report of an answer that has passed or that exceeds its budget, or nil.
 	Cost *cost.Report `json:"cost,omitempty"`
+	// Differences describes the code of a passed answer that Rama rejects or runs differently. Each starts with its
+	// position. In an answer that has not passed, they are part of the first finding.
+	Differences []string `json:"differences,omitempty"`
 	// Labels describes the run that the checks are of.
 	Labels Labels `json:"labels,omitzero"`
 }

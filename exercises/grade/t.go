@@ -340,6 +340,9 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	if first.Status == NotYet && !o.FailFast {
 		first = withOtherWarnings(first, why)
 	}
+	if first.Status == Passed && !o.FailFast {
+		first.Differences = ownDifferences()
+	}
 	first.nameIDsInFindings()
 	if o.Journal != nil {
 		o.Journal(first.entries)

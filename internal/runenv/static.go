@@ -106,8 +106,8 @@ func checkDefinitions() []differs.Warning {
 	return differs.Check(differs.Options{IsLiteral: currentSource().IsLiteral}, definitions...)
 }
 
-// differences returns the code that Rama rejects or runs differently, unless a comment accepts it.
-func differences() (out []dataflow.Mistake) {
+// Differences returns the code that Rama rejects or runs differently, unless a comment accepts it.
+func Differences() (out []dataflow.Mistake) {
 	s := currentSource()
 	if s.Reviewed {
 		return nil

@@ -106,7 +106,7 @@ func WarnOfConversion(call string, dst any, action string, cause error) {
 }
 
 // Warnings returns what every command shows: the ProbableMistakes, followed by the differences from Rama.
-func Warnings() []dataflow.Mistake { return append(ProbableMistakes(), differences()...) }
+func Warnings() []dataflow.Mistake { return append(ProbableMistakes(), Differences()...) }
 
 // ProbableMistakes returns the suspected mistakes in the programs that this process has run, without duplicates.
 func ProbableMistakes() []dataflow.Mistake {

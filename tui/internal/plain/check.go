@@ -149,6 +149,9 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 	for _, note := range a.Result.Verdict.Omitted {
 		p.say("%s", note)
 	}
+	for _, d := range a.Result.Verdict.Differences {
+		p.say("Warning: %s", d)
+	}
 	switch a.Result.Verdict.Status {
 	case grade.Passed:
 		p.say(`Exercise complete: %s. Type "next" to continue.`, a.Holding())

@@ -93,6 +93,9 @@ func (v *View) lines(w int, a *Attempt, keys Keys) (lines []string, from, to int
 		for _, note := range a.Result.Verdict.Omitted {
 			lines = append(lines, draw.Wrap(draw.Muted.Render(draw.Sanitize(note)), w)...)
 		}
+		for _, d := range a.Result.Verdict.Differences {
+			lines = append(lines, draw.Wrap(draw.Warning.Render("Warning: ")+draw.Sanitize(d), w)...)
+		}
 	}
 	for i, c := range a.Failed() {
 		mark := "  "
