@@ -160,8 +160,8 @@ func (r *run) story() {
 	r.do(ShareList{"bob", work, "carol"})
 	r.do(ShareList{"bob", home, "carol"})
 	r.do(ShareList{"alice", r.id("missing list"), "carol"})
-	if r.level >= 4 {
-		r.do(EditProfileField{"dave", "lists", Set{unknown}})
+	if r.level >= 4 && !r.failed {
+		r.arrange("EditProfileField", EditProfileField{"dave", "lists", Set{unknown}})
 		r.do(ShareList{"dave", unknown, "carol"})
 	}
 	for _, item := range []string{"milk", "eggs", "bread"} {
@@ -329,9 +329,7 @@ func (r *run) do(command any) {
 		r.what += " (retried after a crash between two of its events)"
 		r.want.apply(command, r.names)
 		if r.meanwhile != nil && r.bobIsOwner() {
-			_, err := r.c.Depot("TodoAppModule", r.depotOf(r.meanwhile)).Append(r.t.Context(), r.meanwhile)
-			r.t.NoError("another command is processed before a retry", err)
-			r.want.apply(r.meanwhile, r.names)
+			r.arrange("another command is processed before a retry", r.meanwhile)
 		}
 		r.t.Pass(time.Second)
 		r.compare("after a crash")
@@ -344,6 +342,20 @@ func (r *run) do(command any) {
 		r.what, r.resent = r.what+" (delivered a second time)", true
 		r.settle(acks, err, "delivered twice")
 	}
+}
+
+// arrange sends a command that only sets up the next comparison. If it is an EditProfileField, it replaces the user's
+// lists, which a careful answer may decline to do. check names the check that the append succeeds.
+func (r *run) arrange(check string, command any) {
+	_, err := r.c.Depot("TodoAppModule", r.depotOf(command)).Append(r.t.Context(), command)
+	r.t.NoError(check, err)
+	if edit, ok := command.(EditProfileField); ok {
+		lists, err := r.c.PState("TodoAppModule", "$$profiles").Select(r.t.Context(), Key(edit.Username, "lists"), All)
+		if err != nil || !Equal(Set(lists), edit.Value) {
+			return
+		}
+	}
+	r.want.apply(command, r.names)
 }
 
 func (r *run) depotOf(command any) string {
