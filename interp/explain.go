@@ -110,6 +110,8 @@ var failures = []rewrite{
 		"type assertion failed: the value is map[any]any, not $1; a Map is a map[any]any in Go, so use x.(map[any]any)"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is \[\]interface \{\}, not (.+)`,
 		"type assertion failed: the value is []any, not $1; a List is a []any in Go, so use x.([]any)"),
+	rw(`interface conversion: (?:interface \{\}|[\w.]+) is value\.SetLit, not (.+)`,
+		"type assertion failed: the value is Set, not $1; a Set is a slice with a type of its own, so use x.(Set)"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is (.+), not (.+)`,
 		"type assertion failed: the value is $1, not $2; to check the type first, use v, ok := x.($2)"),
 	rw(`interface conversion: (.+) is not (\S+): missing method (\w+)`, "type assertion failed: $1 does not implement "+

@@ -44,6 +44,11 @@ func unlessRecent(key, id string) string {
 }
 
 var variants = []variant{{
+	exercise: "stocktaking", name: "temporary variable of an optional input",
+	replace: []string{`MapVals, All).Out(Elems("*product", "**ordered"))`,
+		`MapVals).Out("*m"), ops.ExplodeMap("*m").Out("*product", "**ordered")`},
+	wantCode: "in-one-source-only", wantText: "rename *m to *___m", wantLine: "OriginPartition",
+}, {
 	exercise: "invoices", name: "task global", quick: true,
 	setup:    `setup.DeclareTaskGlobal("*issued", func(int) any { return map[string]int{} })`,
 	decls:    "func issue(m map[string]int, shop string) int { m[shop]++; return m[shop] }",

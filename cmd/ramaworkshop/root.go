@@ -196,10 +196,13 @@ func plainArgs(c *cobra.Command) {
 				return err
 			}
 		}
-		if want == "" {
-			return fmt.Errorf("%q takes no arguments, but got %q", cmd.CommandPath(), args)
-		}
 		hint := ""
+		if want == "" {
+			if cmd.Flags().Lookup("module") != nil {
+				hint = "\nPut a module's name after --module."
+			}
+			return fmt.Errorf("%q takes no arguments, but got %q%s", cmd.CommandPath(), args, hint)
+		}
 		if cmd.Flags().Lookup("name") != nil {
 			hint = "\nPut a name after --name, in quotes if it contains spaces."
 		}

@@ -154,7 +154,8 @@ func (b *body) fullOuterJoin(s *Stmt) bool {
 	if len(b.branches) == 1 {
 		b.reject(s, errcode.NothingToJoin.Errorf(
 			"%s starts with **, which marks an outer join, but there is no other input to join before %s: rename the variable "+
-				"to %s, or use Gen() to add another input first", firstNullable(first), s.Text, firstNullable(first)[1:]))
+				"to *%s, or to *___%[3]s if it is a temporary variable of an optional input, or use Gen() to add another "+
+				"input first", firstNullable(first), s.Text, firstNullable(first)[2:]))
 		first.optional = false
 		return false
 	}

@@ -28,9 +28,11 @@ func (r *Reads) explainPath(name string, s *pstate.Schema, navs []path.Nav, v ta
 			}
 		case "AfterElem", "BeforeElem", "NoneElem":
 			if v.Failed && s.Kind == pstate.SetSchema && n.Name != "NoneElem" {
-				return n.Name + " adds to a list, but the schema has a set here; use NoneElem"
+				return "this statement adds to a list, but the schema has a set here; use NoneElem in a path, or aggs.SetAgg " +
+					"in a Compound"
 			} else if v.Failed && s.Kind == pstate.ListSchema && n.Name == "NoneElem" {
-				return "NoneElem adds to a set, but the schema has a list here; use AfterElem"
+				return "this statement adds to a set, but the schema has a list here; use AfterElem in a path, or aggs.VecAgg " +
+					"in a Compound"
 			}
 			return ""
 		case "Key", "Must", "SetElem":

@@ -53,7 +53,7 @@ func (c *Course) Summary(p *grading.Progress) string {
 		b.WriteString("- This route is only a part of the course. `ramaworkshop route full` selects all of it.\n")
 	}
 	b.WriteString("- Write your own module, and test it with `ramaworkshop run FILE.go --faults 'stop; lose; rerun'`. " +
-		"To turn it into a program, see the project's `docs/modules/program.md`.\n")
+		"To turn it into a program, see *Programs and projects* in the manual (`docs/modules/program.md`).\n")
 	if lessons.Find(c.Chapters, closingLesson) != nil {
 		b.WriteString("- To continue in Clojure or Java, see `ramaworkshop lesson " + closingLesson + "`.\n")
 	}

@@ -240,10 +240,7 @@ func refused(t *grade.T, err error) {
 	case grade.HasCode(err, "already-bound", "*product"), grade.HasCode(err, "nothing-to-join"):
 		t.Diagnose("no-gen", "%v", err)
 	case grade.HasCode(err, "needs-nullable"):
-		name := grade.Inspect(err, "needs-nullable").Name
-		t.Diagnose("in-one-source-only", "The variable %s is bound in only one input of the join, so it would be nil for "+
-			`rows that have no match in that input. If this variable is the join key, name it "*product" in both inputs. `+
-			"Otherwise, make the variable optional by starting its name with two stars: *%s.", name, name)
+		t.Diagnose("in-one-source-only", `%v. If it is the join key, name it "*product" in both inputs instead.`, err)
 	case grade.HasCode(err, "no-join-key"):
 		t.Diagnose("nothing-in-common", "%v", err)
 	case grade.HasCode(err, "aggregator-as-value"):

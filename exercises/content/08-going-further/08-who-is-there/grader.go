@@ -205,7 +205,8 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	case !proxy:
 		t.Diagnose("not-followed", "The function Follow does not return a proxy.")
 	case len(got) == 0 && followed:
-		t.Diagnose("tell-is-not-called", "The proxy received the changes, but the function tell was never called.")
+		t.Diagnose("tell-is-not-called", "The proxy received the changes, but the function tell was never called. If "+
+			"the callback panicked, the program's output says why.")
 	case len(got) == 0:
 		t.Diagnose("another-room", "Nothing was reported, and the proxy's value is not the set of this room's members.")
 	case letters(got) == letters(want) && len(got) < len(want):
