@@ -205,8 +205,7 @@ var reviewCases = []reviewCase{
 		[]string{`Input: 1. *d R{"r0", "bob", 0} Remedy`, "; 2 records failed"}, true},
 	{"failing query", source + setA + `)
 		t.Query("q", In("*k"), "*r", ops.Inc("*k").Out("*r"), OriginPartition())`,
-		sendOne + `c.c.Query("M", "q").Invoke(ctx, "bob")`, []string{"; 1 call of Main failed"}, true},
-	{"poison that Main does not send", source + divideA + ")", sendOne, []string{"fails on generated values"}, true},
+		sendOne + `c.c.Query("M", "q").Invoke(ctx, "bob")`, []string{"; 1 read of Main failed"}, true},
 	{"poison in a sample", source + divideA + ") // !poison-record",
 		`for i := range 80 { c.send("*d", R{K: fmt.Sprint(i)}) }; c.err = nil`,
 		[]string{"!No errors", "In the sample of Main's records, this statement fails"}, false},

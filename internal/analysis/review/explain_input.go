@@ -268,14 +268,7 @@ func (g *inputSearch) isNewPoison(t *trial) bool {
 		return false
 	}
 	at, level := t.Poison.Why.At, g.poisonLevel(t)
-	if g.explained[at] || g.failing[at] {
-		return false
-	}
-	if level == "" {
-		if !g.advised[at] {
-			g.gap(at, "This statement fails on generated values that Main does not send. To see them, state what clients "+
-				"can send with Cluster.Assume.")
-		}
+	if g.explained[at] || g.failing[at] || level == "" {
 		return false
 	}
 	topology := replay.Object{Module: t.Poison.Module, Name: t.Poison.Topology}

@@ -336,7 +336,9 @@ func (r *reviewer) baseline(wallMillis int64) bool {
 		return o.IsAppend() && o.Failure != nil
 	})
 	r.report.Failed += len(r.failedRecords)
-	r.report.FailedCalls += len(lists.Filter(r.Base.Outcomes, failed)) - len(r.failedRecords)
+	r.report.FailedReads += len(lists.Filter(r.Base.Outcomes, func(o *replay.Outcome) bool {
+		return o.IsRead() && failed(o) && slices.Contains(r.recorded, o.Call)
+	}))
 	r.covered.failed = r.report.Failed > 0
 	if o := r.Base.Current; r.Base.Err != nil {
 		r.stoppedAt = o.Call

@@ -62,8 +62,8 @@ type Report struct {
 	Runs    int `json:"runs"`
 	// Failed is the number of those records on which a statement failed without a fault. Most checks skip them.
 	Failed int `json:"failed,omitempty"`
-	// FailedCalls is the number of Main's other calls, such as queries, that failed without a fault.
-	FailedCalls int `json:"failed_calls,omitempty"`
+	// FailedReads is the number of Main's selects and queries that failed without a fault.
+	FailedReads int `json:"failed_reads,omitempty"`
 	// Invariants is the number of Main's invariants, Inputs that of generated inputs, and Refused that of their records
 	// that assumptions refused.
 	Invariants int `json:"invariants"`
@@ -207,8 +207,8 @@ func (r *Report) headline() string {
 	if r.Failed > 0 {
 		found += "; " + plural.Count(r.Failed, "record") + " failed"
 	}
-	if r.FailedCalls > 0 {
-		found += "; " + plural.Count(r.FailedCalls, "call") + " of Main failed"
+	if r.FailedReads > 0 {
+		found += "; " + plural.Count(r.FailedReads, "read") + " of Main failed"
 	}
 	return found
 }
@@ -317,7 +317,8 @@ func (r *Report) Conclusion() string {
 	}
 	if r.Invariants == 0 {
 		text += "\nResults were not checked, because Main states no invariant. To add one:\n" +
-			`  c.Invariant("name", func(s *invariant.State) error { ... })`
+			`  c.Invariant("name", func(s *invariant.State) error { ... })` +
+			"\nWith an invariant or an assumption, the review also tries values such as 0."
 	}
 	return text
 }
