@@ -17,6 +17,9 @@ import (
 
 const root = "../.."
 
+// packagingOutput has a copy of the source after the packages have been built.
+const packagingOutput = "packaging/made"
+
 // goFiles returns the Go files of the repository, without test data and the exercises' own
 // files, which are not built with it.
 func goFiles(t *testing.T) []string {
@@ -29,6 +32,9 @@ func goFiles(t *testing.T) []string {
 		rel, err := filepath.Rel(root, path)
 		if err != nil {
 			return err
+		}
+		if filepath.ToSlash(rel) == packagingOutput {
+			return fs.SkipDir
 		}
 		name := d.Name()
 		if d.IsDir() && (name == "testdata" || name == "content" || strings.HasPrefix(name, ".") && rel != ".") {

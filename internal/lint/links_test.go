@@ -67,7 +67,7 @@ func brokenLinks(t *testing.T, tree fs.FS) (broken []string) {
 		}
 		exists[name] = true
 		hidden := strings.HasPrefix(d.Name(), ".") && name != "." && name != ".ci"
-		if d.IsDir() && (hidden || d.Name() == "testdata" || name == "dist") {
+		if d.IsDir() && (hidden || d.Name() == "testdata" || name == "dist" || name == packagingOutput) {
 			return fs.SkipDir
 		}
 		isText := slices.Contains([]string{".go", ".md", ".txt", ".html", ".yaml"}, path.Ext(name)) ||
