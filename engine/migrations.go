@@ -113,8 +113,9 @@ func evolveDepot(d *depot.Definition, was *value.Map, finished, undoable bool) (
 	if m == nil {
 		if id != "" && !finished {
 			return nil, &UpdateError{Object: d.Name, Was: fmt.Sprintf("being migrated (migration "+
-				"%q)", id), Do: "the migration has not finished; keep DepotMigration in the module until Migrations reports that " +
-				"the migration is done. " + pstate.FailedMigrationAdvice(id, undoable)}
+				"%q)", id), Do: "the migration has not finished, or a task has not confirmed that it has; " +
+				"keep DepotMigration in the module until Migrations reports that the migration is done. " +
+				pstate.FailedMigrationAdvice(id, undoable)}
 		}
 		return out.Set("gen", gen), nil
 	}

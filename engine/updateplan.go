@@ -94,6 +94,8 @@ func (u *evolution) changes() (out []Change) {
 		generation, on := pstate.StoredMigration(now)
 		if strings.HasPrefix(name, "*") {
 			generation, on = storedDepotMigration(now)
+		} else if _, accepted := u.evolved[name]; was != nil && !accepted {
+			continue // a PState whose change is refused keeps its old shape
 		}
 		if previous, _ := was.Get("gen"); on && previous != any(generation) {
 			out = append(out, Change{Action: ActionMigrate, Object: name, Detail: "starts rewriting the stored data"})

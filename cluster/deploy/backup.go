@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
@@ -36,12 +35,7 @@ func (c *Cluster) backUp(ctx context.Context, module, dir string, shared bool) (
 		Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers), Replication: i.Replication, Deployment: i.Deployment,
 	}
 	d := backup.At(dir, module)
-	manifest.RestoredFrom = m.RestoredFrom
-	for _, w := range i.Workers {
-		manifest.Nodes = append(manifest.Nodes, w.Node)
-	}
-	slices.Sort(manifest.Nodes)
-	manifest.Nodes = slices.Compact(manifest.Nodes)
+	manifest.RestoredFrom, manifest.Nodes = m.RestoredFrom, i.Nodes()
 	if manifest.Cluster, err = c.ID(ctx); err == nil && !shared {
 		err = d.CheckWriter(manifest.Origin)
 	}

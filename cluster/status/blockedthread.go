@@ -15,7 +15,7 @@ func Frees(blocked []task.Busy) string {
 	var out []string
 	if others {
 		out = append(out, "If the function never returns, deploy an update that fixes or removes it. The update unblocks "+
-			"the thread and keeps the data.")
+			"the thread and keeps all acknowledged data. A record that the thread has not acknowledged may not be stored yet.")
 	}
 	if migrations {
 		out = append(out, "If a migration function never returns, fix the function and deploy an update. Do not remove the "+

@@ -16,7 +16,7 @@ type Topology struct {
 	// Behind is the number of unprocessed records. Running is the number of records or queries in progress.
 	Behind  int64 `json:"behind"`
 	Running int   `json:"running"`
-	// Partial means that some workers have not answered, so Behind and Running are only lower bounds.
+	// Partial means that some task threads have not answered, so Behind and Running may be too low.
 	Partial bool `json:"partial,omitempty"`
 }
 
@@ -49,7 +49,9 @@ func topologiesOf(m *meta.Module, reports []telemetry.Worker) []Topology {
 		if w.Threads == nil {
 			continue
 		}
-		answered++
+		if !slices.ContainsFunc(w.Threads, func(s task.Stats) bool { return s.Late }) {
+			answered++
+		}
 		sum := w.Sum()
 		for i, t := range w.Topologies {
 			if i == len(out) {

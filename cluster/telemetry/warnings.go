@@ -204,9 +204,6 @@ func topologyProblem(w Work, kind string, ratesKnown bool) string {
 	}
 	switch rate := w.rate(); {
 	case !ratesKnown || !w.lagging():
-	case rate < 0.1 && kind == Microbatch:
-		out = append(out, fmt.Sprintf("a backlog of %.0f records is not being processed; the topology may be "+
-			"paused", w.Behind))
 	case rate < 0.1:
 		out = append(out, fmt.Sprintf("a backlog of %.0f records is not being processed", w.Behind))
 	default:

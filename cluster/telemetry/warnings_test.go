@@ -88,7 +88,7 @@ func TestTroublesOfLongAgo(t *testing.T) {
 		{time.Hour, 0, "[]"},
 		{time.Hour, 1, "[{M batches -1 microbatches are failing and being retried false false}]"},
 		{10 * time.Second, 0, "[{M  0 slow disk: a write takes 1s, and the threads spend 100% of their time waiting for writes false false} " +
-			"{M batches -1 a backlog of 200 records is not being processed; the topology may be paused false true} {M  -1 hot partition: task 1 is doing 100% of the work false false}]"},
+			"{M batches -1 a backlog of 200 records is not being processed false true} {M  -1 hot partition: task 1 is doing 100% of the work false false}]"},
 	} {
 		w := Worker{Module: "M", Workers: 1, NumTasks: 2, Up: c.up, Topologies: []Topology{{"batches", Microbatch}},
 			Threads: []task.Stats{{

@@ -298,8 +298,8 @@ func (e *evolving) migrations(finished bool) {
 					"its ID %q in that version, with a function that does not fail, such as ops.Identity", id)
 			}
 			e.errs = append(e.errs, &UpdateError{e.d.Name, where, fmt.Sprintf("being migrated (migration %q)", id), "",
-				"the migration has not finished; keep Migrated in the schema until Migrations reports that the migration is " +
-					"done. " + advice})
+				"the migration has not finished, or a task has not confirmed that it has; keep Migrated in the schema " +
+					"until Migrations reports that the migration is done. " + advice})
 		}
 	}
 	if m := e.d.migration; m != nil {

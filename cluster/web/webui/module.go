@@ -160,8 +160,10 @@ func topologies(p *task.Program, h *status.Health) []topology {
 		if n := len(slices.DeleteFunc(slices.Clone(waiting), other)); n > 0 {
 			t.Waits = countNoun(int64(n), "record") + " waiting for " + h.Awaited()
 		}
-		if n := len(t.Failing); n > 0 {
-			t.Trouble = countNoun(int64(n), "record") + " failing: " + t.Failing[0].Why
+		if n := len(t.Failing); n == 1 {
+			t.Trouble = "1 record failing: " + t.Failing[0].Why
+		} else if n > 1 {
+			t.Trouble = countNoun(int64(n), "record") + " failing; the first: " + t.Failing[0].Why
 		}
 		out = append(out, t)
 	}
