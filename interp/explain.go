@@ -85,6 +85,10 @@ func (p *Program) crash(f func(*Panic)) func(*host.Thrown) {
 	}
 }
 
+// writtenTypes gives types the names that a program can write.
+var writtenTypes = strings.NewReplacer("value.SetLit", "Set", "value.Record", "Record", "uuid.UUID", "UUIDValue",
+	"interface {}", "any", "main.", "")
+
 var failures = []rewrite{
 	rw(`runtime error: index out of range \[(\d+)\] with length 0`, "index $1 is out of range: the length is 0"),
 	rw(`runtime error: index out of range \[(-\d+)\]`, "index $1 is out of range: an index cannot be negative"),
@@ -110,6 +114,9 @@ var failures = []rewrite{
 		"type assertion failed: the value is map[any]any, not $1; a Map is a map[any]any in Go, so use x.(map[any]any)"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is \[\]interface \{\}, not (.+)`,
 		"type assertion failed: the value is []any, not $1; a List is a []any in Go, so use x.([]any)"),
+	rw(`interface conversion: (?:interface \{\}|[\w.]+) is \*value\.Record, not (.+)`,
+		"type assertion failed: the value is *Record, not $1; a record in an any is a *Record, so give the parameter "+
+			"the struct's type, or use x.(*Record).As(&v)"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is value\.SetLit, not (.+)`,
 		"type assertion failed: the value is Set, not $1; a Set is a slice with a type of its own, so use x.(Set)"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is (.+), not (.+)`,
@@ -140,7 +147,7 @@ func (p *Program) sentence(t *host.Thrown) string {
 	}
 	for _, r := range failures {
 		if r.match().MatchString(text) {
-			return r.match().ReplaceAllString(text, r.text)
+			return writtenTypes.Replace(r.match().ReplaceAllString(text, r.text))
 		}
 	}
 	return strings.TrimPrefix(text, "runtime error: ")
