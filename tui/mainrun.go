@@ -76,6 +76,8 @@ func (b *workbench) showOutput(stopped bool) {
 	b.ui.notice = "Main finished. Press x to rerun, o for journal entries, or 1 for the task."
 	if stopped {
 		b.ui.notice = "Main was stopped; this is the run so far. Press x to rerun, or o for the journal."
+	} else if b.Failed {
+		b.ui.notice = "Main finished with an error. Press x to rerun, or o for journal entries."
 	}
 	b.Partitions.Summarize(b.Travel)
 	b.Journal.ShowOutput = true

@@ -36,6 +36,12 @@ func TestRunMain(t *testing.T) {
 	h.has("output of the graded run", "Grading does not run Main; press x to run it.")
 }
 
+func TestFailedMainIsReported(t *testing.T) {
+	h := newHarness(t, 80, 24).open(countsID)
+	h.set.runMain = func(context.Context, string) (Ran, error) { return Ran{Wrong: "stack overflow"}, nil }
+	h.press("x").has("Main finished with an error.")
+}
+
 // What Main printed stays when the verdict on the save before comes, or the news of that save; a later save, or c, shows
 // the graded run.
 func TestMainStaysWhenGraded(t *testing.T) {

@@ -143,7 +143,7 @@ func trimmedDepot(t *grade.T) {
 			got, err := FindPartition(t.Context(), depot, record)
 			if errors.Is(err, ErrOffset) {
 				k.Fail("trimmed-depot", "The oldest records of this depot have been dropped, so its partition starts at offset "+
-					"%d. Error: %v", pi.Start, err)
+					"%d. The Partitions pane still lists them. Error: %v", pi.Start, err)
 			}
 			k.NoError(err)
 			k.Equal(got, 0, "The result for the record %v is incorrect. The depot has one partition, which starts at offset "+

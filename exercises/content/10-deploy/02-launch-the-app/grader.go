@@ -24,10 +24,14 @@ func Grade(t *grade.T) {
 			return
 		}
 		if m.Tasks != 4 || m.Threads != 2 || len(m.Workers) != 2 {
+			keep := ""
+			if m.Tasks == 4 {
+				keep = "\nTo keep its data instead, run:\n  ramaworkshop scale --module TodoAppModule --threads 2 --workers 2"
+			}
 			k.Fail("other-numbers", "The app's task, thread and worker counts are %d, %d and %d; expected 4, 2 and 2. Without "+
 				"flags, a launch uses 4 tasks, 1 thread and 1 worker. If the app has no data yet, destroy it and launch it "+
-				"again:%s%s",
-				m.Tasks, m.Threads, len(m.Workers), destroy, launch)
+				"again:%s%s%s",
+				m.Tasks, m.Threads, len(m.Workers), destroy, launch, keep)
 			return
 		}
 		ok = true
