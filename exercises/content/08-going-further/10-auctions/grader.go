@@ -41,7 +41,7 @@ func Grade(t *grade.T) {
 	})
 	t.Explore("lose; delay", 1, ties)
 	t.Explore("rerun 8 records", 1, rerunAfterEnd)
-	_ = t.Separately(manyAuctions) && t.Separately(longAuction)
+	_ = t.Separately(manyAuctions) && t.Separately(longAuction) && t.Separately(promptBid)
 }
 
 // hall holds a test cluster and the items and bids that were appended to it.
@@ -388,6 +388,25 @@ func ties(t *grade.T) {
 			}
 			k.Equal(got, want, "Each auction received two equal bids. The bid that was appended first must win.")
 		})
+	})
+}
+
+// promptBid places a bid in the same microbatch as the start of its auction.
+func promptBid(t *grade.T) {
+	h, items, bids := singleHall(t)
+	t.Together(h.c, Auctions, func() {
+		feed(t, items, M{"item": bike, "minutes": 1})
+		feed(t, bids, M{"item": bike, "by": "alice", "cents": 5})
+	})
+	t.Pass(3*time.Minute + time.Second)
+	got, want := h.ask(), M{bike: "alice"}
+	t.Check("a bid counts immediately after its auction starts", func(k *grade.C) {
+		if !Equal(got, want) {
+			k.Fail("prompt-bid-lost", "Alice bid right after the item was appended, but did not win. If one microbatch has "+
+				"both records, its sources run here in the order of their declaration. Rama does not specify that order, "+
+				"so a stream topology is the safer design.")
+			k.Equal(got, want, "")
+		}
 	})
 }
 
