@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
@@ -212,4 +213,21 @@ func (v variant) check(t *testing.T, native bool) {
 	if !strings.Contains(strings.Split(text, "\n")[line-1], v.wantLine) {
 		t.Errorf("the finding points to %q, want the line with %q", c.At, v.wantLine)
 	}
+}
+
+func TestNilEntryIsNotShownAsMissing(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	e := exercises.All().Find("remove-list")
+	answer := strings.Replace(string(e.Solution), `Key("*listID"), None)`, `Must("*listID"), TermVal(nil))`, 1)
+	v, err := grader(t).Grade(t.Context(), e, []byte(answer), patient)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range v.Checks {
+		if c.Got == "nil" && strings.Contains(c.Want, "no entry") {
+			return
+		}
+	}
+	t.Errorf("no check expects a missing entry instead of nil: %+v", v.Checks)
 }

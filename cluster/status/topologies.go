@@ -18,6 +18,8 @@ type Topology struct {
 	Running int   `json:"running"`
 	// Partial means that some task threads have not answered, so Behind and Running may be too low.
 	Partial bool `json:"partial,omitempty"`
+	// Silent means that a whole worker has not answered. A thread that is only late contributes its previous report.
+	Silent bool `json:"-"`
 }
 
 // Backlog asks a module's running workers for the backlog of the module's topologies. The first result holds each
@@ -44,14 +46,13 @@ func Backlog(ctx context.Context, c *client.Opened, m *meta.Module) ([]Topology,
 // topologiesOf returns one entry for each of a module's topologies, with its counts summed over the workers' reports.
 func topologiesOf(m *meta.Module, reports []telemetry.Worker) []Topology {
 	out := []Topology{}
-	answered := 0
+	answered, late := 0, false
 	for _, w := range reports {
 		if w.Threads == nil {
 			continue
 		}
-		if !slices.ContainsFunc(w.Threads, func(s task.Stats) bool { return s.Late }) {
-			answered++
-		}
+		answered++
+		late = late || slices.ContainsFunc(w.Threads, func(s task.Stats) bool { return s.Late })
 		sum := w.Sum()
 		for i, t := range w.Topologies {
 			if i == len(out) {
@@ -62,7 +63,8 @@ func topologiesOf(m *meta.Module, reports []telemetry.Worker) []Topology {
 		}
 	}
 	for i := range out {
-		out[i].Partial = answered < len(m.Now().Workers)
+		out[i].Silent = answered < len(m.Now().Workers)
+		out[i].Partial = out[i].Silent || late
 	}
 	return out
 }

@@ -187,8 +187,8 @@ func plainArgs(c *cobra.Command) {
 		} else if strings.Contains(want, " ") {
 			one = ""
 		}
+		example, _, _ := strings.Cut(cmd.Example, "\n")
 		if len(args) == 0 {
-			example, _, _ := strings.Cut(cmd.Example, "\n")
 			return fmt.Errorf("%q requires %s\nExample: %s", cmd.CommandPath(), want, strings.TrimSpace(example))
 		}
 		if !cmd.HasParent() {
@@ -196,13 +196,14 @@ func plainArgs(c *cobra.Command) {
 				return err
 			}
 		}
-		hint := ""
-		if want == "" {
-			if cmd.Flags().Lookup("module") != nil {
-				hint = "\nPut a module's name after --module."
-			}
-			return fmt.Errorf("%q takes no arguments, but got %q%s", cmd.CommandPath(), args, hint)
+		if want == "" && cmd.Flags().Lookup("module") != nil { // other commands take the module as an argument
+			return fmt.Errorf("%q takes only flags, but got %q\nExample: %s", cmd.CommandPath(), args,
+				strings.TrimSpace(example))
 		}
+		if want == "" {
+			return fmt.Errorf("%q takes no arguments, but got %q", cmd.CommandPath(), args)
+		}
+		hint := ""
 		if cmd.Flags().Lookup("name") != nil {
 			hint = "\nPut a name after --name, in quotes if it contains spaces."
 		}

@@ -45,7 +45,7 @@ func (d *Deployed) Backlog(module string) (records int64, err error) {
 	}
 	defer o.Close()
 	topologies, _ := status.Backlog(ctx, o, m)
-	if len(topologies) == 0 || topologies[0].Partial {
+	if len(topologies) == 0 || topologies[0].Silent {
 		return 0, fmt.Errorf("not all workers of %s have reported a backlog", module)
 	}
 	for _, t := range topologies {

@@ -22,7 +22,6 @@ type fault struct {
 	key       string // of a list by its name
 	field     string
 	got, want any
-	isNil     bool // the entry exists, and its value is nil
 	unchanged bool // the entry is the same as at the previous comparison
 }
 
@@ -69,10 +68,6 @@ func (r *run) compare(how string) {
 			keys = append(keys, f.field)
 		}
 		k.About("TodoAppModule", f.pstate, grade.TaskOf(keys[0], r.tasks), keys...)
-		if f.isNil {
-			k.Fail(code, "%s Its value is nil, but its key exists; None removes a key.", text)
-			return
-		}
 		k.Equal(r.shown(f.field, f.got), r.shown(f.field, f.want), "%s", text)
 	})
 }
@@ -215,7 +210,11 @@ func (r *run) inPartition(p partition) fault {
 	for _, k := range keys {
 		want[k] = r.wanted(p.pstate, k)
 		if have, ok := p.have[k]; ok && want[k] == nil {
-			return fault{kind: surplus, pstate: p.pstate, task: p.task, key: k, got: r.readable(have), isNil: have == nil}
+			f := fault{kind: surplus, pstate: p.pstate, task: p.task, key: k, got: r.readable(have)}
+			if have == nil {
+				f.got, f.want = nil, "<no entry>"
+			}
+			return f
 		}
 	}
 	for _, k := range keys {

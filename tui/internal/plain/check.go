@@ -149,12 +149,12 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 	for _, note := range a.Result.Verdict.Omitted {
 		p.say("%s", note)
 	}
-	for _, d := range a.Result.Verdict.Differences {
-		p.say("Warning: %s", d)
-	}
 	switch a.Result.Verdict.Status {
 	case grade.Passed:
 		p.say(`Exercise complete: %s. Type "next" to continue.`, a.Holding())
+		for _, d := range a.Result.Verdict.Differences {
+			p.say("Warning: %s", d)
+		}
 		if p.Course.Ending(p.Progress) >= 0 && p.Course.After(p.item, p.Progress) < 0 {
 			p.say("The route ends with a failover: you can replicate your app and kill a node.")
 		}

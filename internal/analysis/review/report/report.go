@@ -318,7 +318,7 @@ func (r *Report) Conclusion() string {
 	if r.Invariants == 0 {
 		text += "\nResults were not checked, because Main states no invariant. To add one:\n" +
 			`  c.Invariant("name", func(s *invariant.State) error { ... })` +
-			"\nWith an invariant or an assumption, the review also tries values such as 0."
+			"\nFailures on values such as 0 can go unreported unless Main calls c.Assume."
 	}
 	return text
 }
