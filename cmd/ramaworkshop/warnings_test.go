@@ -157,6 +157,7 @@ var twice = RamaFn("twice", In("*n"), Emit(ops.Times(2, "n")))
 }
 
 func TestPassedAnswerWarnsOfDifferences(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const warning = "The PState parameter $$p is used after a hop"
 	answer := strings.Replace(string(exercises.All().Find("mend-the-counts").Solution),
