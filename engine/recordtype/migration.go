@@ -345,6 +345,7 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 			forced = append(forced, signature(r.Name, r.Fields))
 		}
 	}
+	converts := own || forced != nil || products && outdated || resumed && old.Structs[takes] != nil
 	p := &Problem{Change: "migration " + m.id, Want: "read as " + signature(takes, structOf(m.takes).keys())}
 	switch {
 	case (own || products) && forced != nil && !resumed:
@@ -361,20 +362,18 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 		p.Was, p.Uncertain = "also "+current, true
 		p.Do = "these records have the fields and kinds of the function's result, so they would not be converted. If they " +
 			"must be, rename the field whose meaning changes"
+	case !converts && products && !old.Used[takes]:
+		p.Was = signature(m.Produces(), structOf(m.produces).keys())
+		p.Do = "old and new records have the same fields and kinds, so they cannot be told apart, and nothing would be " +
+			"converted. Rename the field whose meaning changes"
+	case !converts && skipped != nil && old.Structs[takes] == nil:
+		p.Was = strings.Join(skipped, ", ")
+		p.Do = "no stored value has that type, so nothing would be converted. The function must take the outermost stored " +
+			"struct, or a *Record. A copy of the struct works if it has all stored fields and the result is that struct"
 	case namesake != "" && !resumed && old.Structs[takes] != nil:
 		p.Was, p.Want, p.Uncertain = namesake, "read as "+takes, true
 		p.Do = "these records name another package than the function's parameter, so they would not be converted. If " +
 			"they must be, let the function take a *Record"
-	case own || forced != nil || products && outdated || resumed && old.Structs[takes] != nil:
-		return nil
-	case products && !old.Used[takes]:
-		p.Was = signature(m.Produces(), structOf(m.produces).keys())
-		p.Do = "old and new records have the same fields and kinds, so they cannot be told apart, and nothing would be " +
-			"converted. Rename the field whose meaning changes"
-	case skipped != nil && old.Structs[takes] == nil:
-		p.Was = strings.Join(skipped, ", ")
-		p.Do = "no stored value has that type, so nothing would be converted. The function must take the outermost stored " +
-			"struct, or a *Record. A copy of the struct works if it has all stored fields and the result is that struct"
 	default:
 		return nil
 	}
