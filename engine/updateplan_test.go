@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -129,7 +130,9 @@ func (p planner) plan(next *ModuleDef, released bool) (lines []string) {
 		after = value.Encode(nil, value.NewList(value.Encode(nil, stored), both.(*value.List).At(1)))
 	}
 	r, err := p.Check(p.built(next), engine.Launch{Tasks: 4, After: after})
-	p.must(err)
+	if !errors.As(err, new(*engine.UpdateError)) { // the plan lists a refusal
+		p.must(err)
+	}
 	for _, c := range r.Changes {
 		lines = append(lines, strings.TrimSpace(c.Action+" "+c.Object+" "+c.Detail))
 	}
@@ -171,6 +174,34 @@ func TestPlanListsEveryEdit(t *testing.T) {
 			p.must(p.Update(context.Background(), p.built(editedModule(has)), nil))
 		}
 	})
+}
+
+func TestRefusedPlanResumesNoMigration(t *testing.T) {
+	version := func(values Schema) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random)
+			s := topologies.Stream("s")
+			s.DeclarePState("$$p", MapSchema(String, values))
+			s.Source("*in", "*k", LocalTransform("$$p", Key("*k"), TermVal(0)))
+		})
+	}
+	p := newPlanner(t, version(Long))
+	defer p.Close()
+	store := func(key string) {
+		pending, err := p.Append("M", "*in", key, task.FullAck)
+		p.must(err)
+		_, err = pending.Wait(t.Context())
+		p.must(err)
+	}
+	store("ann")
+	failing := version(Migrated(Long, "m", func(n int) int { return 1 / n }))
+	p.must(p.Update(t.Context(), p.built(failing), nil))
+	store("bob") // a migration that has changed no data could be removed
+	for next, want := range map[*ModuleDef]string{failing: "migrate $$p resumes", version(Long): "refuse $$p"} {
+		if got := p.plan(next, false); len(got) != 1 || !strings.HasPrefix(got[0], want) {
+			t.Errorf("the plan is %q, want only %q", got, want)
+		}
+	}
 }
 
 // The dry run and the update warn exactly if new records then miss the data of their keys.

@@ -114,6 +114,7 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 		{"first-module", `"*visits", "*name",`, `"*visits",`, "HashPartition", "needs a binding"},
 		{"subindex", "NoneElem", "AfterElem", "AfterElem", "use NoneElem"},
 		{"add-todo", "AfterElem", "NoneElem", `"items"`, "use AfterElem"},
+		{"orders", "aggs.SetAgg", "aggs.VecAgg", "Compound", "or aggs.SetAgg"},
 		{"four-queries", "Pred(ops.IsEven)", "Pred(ops.Gt(ops.Count, 2))", "ops.Gt", "not a call"},
 		{"four-queries", "MapVals, MapKeys", "All, MapKeys", "", "applies MapKeys to a list"},
 	}

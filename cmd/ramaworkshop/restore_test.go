@@ -175,6 +175,11 @@ func TestRestoreReplicated(t *testing.T) {
 	old, dir := newReplicatedTally(t), t.TempDir()
 	before := old.acked.Load()
 	old.backUp("Tally", dir)
+	manifest, err := backup.At(dir, "Tally").Manifest("")
+	old.must(err)
+	if got := strings.Join(manifest.Nodes, " "); got != "a b c" {
+		t.Errorf("the backup lists the nodes %q, want those of all replicas", got)
+	}
 	old.verify()
 	// Check that backups stay incremental across a failover. The new leader changes only the epoch of each depot
 	// partition, which is in one chunk of each task.
