@@ -268,12 +268,11 @@ func (c *checker) visibleNames(pos token.Pos) []string {
 	if c.pkg == nil {
 		return nil
 	}
-	inGrader := func(p token.Pos) bool { return slices.Contains(c.opts.Required, c.fset.Position(p).Filename) }
 	var names []string
 	for s := c.pkg.Scope().Innermost(pos); s != nil; s = s.Parent() {
 		for _, name := range s.Names() {
-			isGraders := s == c.pkg.Scope() && inGrader(s.Lookup(name).Pos())
-			if !isGraders || inGrader(pos) {
+			isGraders := s == c.pkg.Scope() && !c.isOwn(s.Lookup(name).Pos())
+			if !isGraders || !c.isOwn(pos) {
 				names = append(names, name)
 			}
 		}

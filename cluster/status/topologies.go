@@ -52,8 +52,8 @@ func topologiesOf(m *meta.Module, reports []telemetry.Worker) []Topology {
 			continue
 		}
 		answered++
-		late = late || slices.ContainsFunc(w.Threads, func(s task.Stats) bool { return s.Late })
 		sum := w.Sum()
+		late = late || sum.Late
 		for i, t := range w.Topologies {
 			if i == len(out) {
 				out = append(out, Topology{Topology: t})

@@ -81,13 +81,14 @@ func (w Worker) Of(p engine.Part) Worker {
 	return w
 }
 
-// Sum returns the totals over all threads of the worker.
+// Sum returns the totals over all threads of the worker. The result is Late if any thread is.
 func (w *Worker) Sum() task.Stats {
 	sum := task.Stats{
 		Depots: make([]task.DepotStats, len(w.Depots)), Topologies: make([]task.TopologyStats, len(w.Topologies)),
 	}
 	for i := range w.Threads {
 		t := &w.Threads[i]
+		sum.Late = sum.Late || t.Late
 		sum.Turns += t.Turns
 		sum.Ran.Plus(&t.Ran)
 		sum.Stored.Plus(&t.Stored)

@@ -146,8 +146,9 @@ func (r *readings) totals() (t totals) {
 		}
 		t.responded++
 		t.Memory, t.Disk = t.Memory+float64(w.Told.Memory), t.Disk+float64(w.Told.Disk)
-		t.lagPartial = t.lagPartial || slices.ContainsFunc(w.Told.Threads, func(s task.Stats) bool { return s.Late })
-		for _, s := range w.Told.Sum().Topologies {
+		sum := w.Told.Sum()
+		t.lagPartial = t.lagPartial || sum.Late
+		for _, s := range sum.Topologies {
 			t.Behind, t.failing = t.Behind+float64(s.Behind), t.failing+int64(s.Failing)
 		}
 		if w.Before == nil && w.Told.Up > newWorkerUptime {
