@@ -132,6 +132,24 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 	}
 }
 
+// A handler that misses an end of the list must fail the basic check, and not one about crashes or concurrency.
+func TestOffByOneFailsBasicCheck(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	g := NewGrader()
+	defer g.Close()
+	for id, check := range map[string]string{"edit-todo": "EditTodo", "delete-todo": "DeleteTodo"} {
+		text := string(exercises.All().Find(id).Solution)
+		at := strings.LastIndex(text, `Key("items"), All,`)
+		for _, end := range []string{"First", "Last"} {
+			skip := `NotSelected(Key("items"), ` + end + `, Key("todoID"), PredEq("*todoID")), `
+			if failed, _ := firstFailure(t, g, id, text[:at]+skip+text[at:]); failed.Name != check {
+				t.Errorf("%s without the %s item fails the check %q", id, end, failed.Name)
+			}
+		}
+	}
+}
+
 // TestAdviceFitsTheRun swaps two levels of a schema. The advice to add a level would be false, even if the inner map is
 // written as a whole.
 func TestAdviceFitsTheRun(t *testing.T) {

@@ -90,7 +90,10 @@ func (r *run) prepare(handler string, shared bool) any {
 // underFault appends a record while T.Explore injects a fault. It waits for all retries, and then checks that the
 // PStates have the expected contents.
 func (r *run) underFault(record any) {
-	const how = "after a crash"
+	how := "after a crash"
+	if r.t.Faults() == "" { // the first run of a search
+		how = ""
+	}
 	acks, err := r.t.Deliver(r.c.Depot("TodoAppModule", r.depot), record)
 	if !r.t.Settle() {
 		r.check(how, func(k *grade.C) { k.True(false, "%s is still not processed three minutes after the fault.", r.what) })

@@ -111,7 +111,8 @@ func (r *run) explain(f fault) (code, text string) {
 		return r.symptom(f)
 	}
 	if r.way == concurrent {
-		return "race", "is incorrect, although the same handlers work when commands arrive one at a time. " + atomicity
+		_, text = unexpected(f)
+		return "race", text + " The earlier checks, which sent one command at a time, have passed. " + atomicity
 	}
 	if faults := r.t.Faults(); (strings.HasPrefix(faults, "lose") || strings.HasPrefix(faults, "stop")) && !r.t.Retried() {
 		return "not-retried", "is incorrect after a fault, and the command was never retried."
