@@ -126,32 +126,39 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 	return Equal(got, want)
 }
 
-// followsReconnection changes a room while the proxy is disconnected: an update migrates its set of members.
+// followsReconnection changes one room and creates another while their proxies are disconnected, by migrating the
+// whole PState in an update.
 func followsReconnection(t *grade.T) bool {
 	chat := func(members Schema) *ModuleDef {
 		return Module("Chat", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*changes", HashBy("room"))
 			s := topologies.Stream("core")
-			s.DeclarePState("$$members", MapSchema(String, members))
+			s.DeclarePState("$$members", members)
 			s.Source("*changes", Keys("*room", "*comes"),
 				LocalTransform("$$members", Key("*room"), NoneElem, TermVal("*comes")))
 		})
 	}
 	c := t.Cluster()
-	t.NoError("the module launches", c.Launch(t.Context(), chat(SetSchema(String)), Launch{Tasks: 1}))
+	t.NoError("the module launches", c.Launch(t.Context(), chat(Object), Launch{Tasks: 1}))
 	feed(t, c.Depot("Chat", "*changes"), Change{Room: "hall", Comes: "alice"}, Change{Room: "hall", Comes: "bob"})
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, "hall", func(text string) { told <- text })
 	checkFollow(t, err)
-	replace := func(members Set) Set {
-		if slices.Contains(members, any("alice")) {
-			return Set{"bob", "carol"}
+	toldOfCellar := make(chan string, 100)
+	cellar, err := Follow(t.Context(), c, "cellar", func(text string) { toldOfCellar <- text })
+	checkFollow(t, err)
+	defer cellar.Close()
+	replace := func(rooms M) M {
+		if rooms["cellar"] == nil {
+			return M{"hall": Set{"bob", "carol"}, "cellar": Set{"dave"}}
 		}
-		return members
+		return rooms
 	}
-	t.NoError("the module can be updated", c.Update(t.Context(), chat(Migrated(SetSchema(String), "carol", replace))))
+	t.NoError("the module can be updated", c.Update(t.Context(), chat(Migrated(Object, "carol", replace))))
 	t.Pass(10 * time.Second)
-	feed(t, c.Depot("Chat", "*changes"), Change{Room: "hall", Comes: "the last one"})
+	feed(t, c.Depot("Chat", "*changes"),
+		Change{Room: "hall", Comes: "the last one"}, Change{Room: "cellar", Comes: "the last one"})
+	gotOfCellar, wantOfCellar := receive(cellar, toldOfCellar), []string{"dave comes", "the last one comes"}
 	got, want := receive(p, told), []string{"alice leaves", "carol comes", "the last one comes"}
 	p.Close()
 	slices.Sort(got)
@@ -163,8 +170,13 @@ func followsReconnection(t *grade.T) bool {
 		}
 		k.Equal(got, want, "alice and bob were in the room. While the proxy was disconnected, carol replaced alice. "+
 			"Then one more member joined.")
+		if Equal(got, want) && !Equal(gotOfCellar, wantOfCellar) {
+			k.Fail("resync-of-new-room", "A room got its first member, dave, while the proxy was disconnected. The old "+
+				"value of that resync was nil, as in the first call. Then one more member joined.")
+			k.Equal(gotOfCellar, wantOfCellar, "")
+		}
 	})
-	return Equal(got, want)
+	return Equal(got, want) && Equal(gotOfCellar, wantOfCellar)
 }
 
 // receive collects notifications from the channel. It stops after 3 seconds of silence, or at a notification that
