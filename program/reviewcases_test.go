@@ -138,6 +138,8 @@ var reviewCases = []reviewCase{
 		})` + "\n" + sendOne + accepting("grows-with-data"), []string{"2. wait ", "*tick #0", `$$m["ana"]: removed`}, false},
 	{"assumption excludes it", batch + setM + ")", highest + sendOne + `c.c.Assume(func(r R) bool { return r.N > 0 })
 		c.c.Assume(invariant.Unique(func(r R) string { return r.K }))`, []string{"assumptions refused", "!incomplete"}, false},
+	{"assumption without an invariant", batch + setM + ")", sendOne + `c.c.Assume(func(r R) bool { return r.N > 0 })`,
+		[]string{"states no invariant", "!unless Main calls"}, false},
 	{"assumption refuses Main", source + setA + ")", sendOne + `c.c.Assume(func(R) bool { return false })`,
 		[]string{"main.go:17:1: The assumptions refuse every record of Main"}, true},
 	{"assumption refuses the rest", source + setA + ")", sendOne + `c.c.Assume(func(r R) bool { return r == R{"r1", "ana", 500} })`,

@@ -175,13 +175,30 @@ func (c *chain) nameOf(call *goCall) string {
 	return c.NameOf(call.fn.Func())
 }
 
+// isEditOf reports whether a result looks like a changed copy of an argument. A map with none of its keys does not.
+func isEditOf(arg, result any) bool {
+	if !changesFields(arg, result) {
+		return false
+	}
+	m, isMap := arg.(*value.Map)
+	if !isMap || m.Len() == 0 {
+		return true
+	}
+	for key := range m.All() {
+		if _, kept := brief.At(result, key); kept {
+			return true
+		}
+	}
+	return false
+}
+
 // describeCall says which fields of its first argument a call has changed, or else what it has returned.
 func (c *chain) describeCall(call chosenCall) (text string, isChange bool) {
 	name, which := c.nameOf(call.goCall), ""
 	if call.of > 1 {
 		which = fmt.Sprintf(" in call %d of %d", call.number, call.of)
 	}
-	if len(call.args) > 0 && len(call.results) > 0 && changesFields(call.args[0], call.results[0]) {
+	if len(call.args) > 0 && len(call.results) > 0 && isEditOf(call.args[0], call.results[0]) {
 		return name + " changed " + c.changedFields(call.args[0], call.results[0]) + which, true
 	}
 	args := c.list(call.args)

@@ -281,6 +281,7 @@ type reviewer struct {
 func (r *reviewer) review(wallMillis int64, mainFailed bool) {
 	r.replicated, r.remembered, r.sentTypes = map[replay.Object]bool{}, map[replay.Object]bool{}, map[reflect.Type]bool{}
 	r.report.Invariants += len(r.invariants)
+	r.report.Assumptions += len(r.assumptions)
 	r.begin("replay")
 	defer func() { r.report.Problems = append(r.report.Problems, r.mistakes...) }()
 	if !r.baseline(wallMillis) {

@@ -69,6 +69,8 @@ type Report struct {
 	Invariants int `json:"invariants"`
 	Inputs     int `json:"inputs"`
 	Refused    int `json:"refused"`
+	// Assumptions is the number of Main's calls of Assume.
+	Assumptions int `json:"assumptions,omitempty"`
 	// Roles says how the check of balance has treated each field of Main's records.
 	Roles map[string]string `json:"roles,omitempty"`
 	// Incomplete is set if a budget ran out, or an assumption left little to try. NotChecked has the details.
@@ -317,8 +319,10 @@ func (r *Report) Conclusion() string {
 	}
 	if r.Invariants == 0 {
 		text += "\nResults were not checked, because Main states no invariant. To add one:\n" +
-			`  c.Invariant("name", func(s *invariant.State) error { ... })` +
-			"\nFailures on values such as 0 can go unreported unless Main calls c.Assume."
+			`  c.Invariant("name", func(s *invariant.State) error { ... })`
+		if r.Assumptions == 0 {
+			text += "\nFailures on values such as 0 can go unreported unless Main calls c.Assume."
+		}
 	}
 	return text
 }
