@@ -94,7 +94,7 @@ func (s *exerciseScreen) endingLines() []string {
 	case d.step.Done:
 		keys = "Press n for the course summary."
 	case d.step.Command != "":
-		keys = "Press n to run: " + d.step.Command + " · b leaves"
+		keys = "Press n to run: " + d.step.Command + " · b back"
 	}
 	w := s.ui.w - 2
 	lines := draw.TruncateLines(draw.Wrap(draw.OneLine(text), w), 2, w)

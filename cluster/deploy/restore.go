@@ -78,7 +78,8 @@ func (c *Cluster) checkRestore(
 	}
 	if m := seen.State.Modules[b.Module]; m != nil && m.State != meta.Failed {
 		return nil, nil, fmt.Errorf(`the module already exists (state: %s). To replace its data with the backup, run `+
-			`"ramaworkshop destroy %s" first`, m.State, b.Module)
+			`"ramaworkshop destroy %s" first. Before that, check that a node is available for each replica (the backup has `+
+			`replication factor %d)`, m.State, b.Module, max(1, b.Replication))
 	}
 	pending = map[string][]byte{}
 	for _, name := range b.Needs {

@@ -16,5 +16,8 @@ func Describe(o meta.Operation, module string) string {
 		// Omit o.By. For an automatic repair, it names the node that reported the damage, not a user.
 		return repair + " on " + node + " (automatic)"
 	}
+	if module != "" && strings.Contains(o.What, " ") {
+		module = "(" + module + ")"
+	}
 	return strings.TrimSpace(o.What+" "+module) + " by " + o.By
 }

@@ -15,7 +15,7 @@ func newInspect(f *flags) *cobra.Command {
 	r, readOnly := &targetFlags{}, false
 	cmd := &cobra.Command{
 		Use: "inspect [MODULE]", Short: "Watch a cluster's tasks, data and nodes", Args: cobra.MaximumNArgs(1),
-		Long: `Show each task of a module with its node and its newest records, and mark
+		Long: `Show each task of a module with its node and some of its data, and mark
 changes. In the PStates pane, press / to find a key, and enter to open a value.
 The default is the module that was deployed last. The view only reads from the
 cluster, and continues through another node if the first one fails.
