@@ -34,6 +34,7 @@ func bracketPairs(text []byte) (pairs []bracketPair) {
 // TestDeletedBracketIsFound deletes the closing brackets of the solutions, one at a time. The error must name a bracket
 // that was closed on the changed line: in "f(g(x)", either one may be meant.
 func TestDeletedBracketIsFound(t *testing.T) {
+	suite.OnlyMedium(t)
 	n := 0
 	for _, e := range exercises.All().Exercises {
 		pairs := bracketPairs(e.Solution)

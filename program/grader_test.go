@@ -76,7 +76,7 @@ func TestCatalog(t *testing.T) {
 				},
 			}
 			p.Options.Timeout = patient.Timeout
-			for seed := range suite.Size[uint64](2, 6) {
+			for seed := range suite.Few(t, 1, suite.Size[uint64](2, 6)) {
 				p.Options.Seeds = append(p.Options.Seeds, seed+1)
 			}
 			if _, err := p.Check(t.Context(), grader(t), exercises.All()); err != nil {

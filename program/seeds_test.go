@@ -90,6 +90,7 @@ func Main(context.Context) error {
 // TestHistoryThatDoesNotRepeat checks that a failed run is reported even if it passes when repeated with the same seed.
 // The test program uses the real clock to fail on its first run only.
 func TestHistoryThatDoesNotRepeat(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
 	const text = `package main

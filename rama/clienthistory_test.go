@@ -27,7 +27,7 @@ var historiesFor = flag.Duration("for", 0, "run client histories with new seeds 
 
 func TestClientHistories(t *testing.T) {
 	t.Parallel()
-	first, last := simtest.Seeds(suite.Size[int64](8, 200))
+	first, last := simtest.Seeds(suite.Few(t, 2, suite.Size[int64](8, 200)))
 	end := time.Now().Add(*historiesFor)
 	seeds := make(chan int64)
 	var running sync.WaitGroup

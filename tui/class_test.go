@@ -48,6 +48,7 @@ func TestClassViewFollowsTheDirectory(t *testing.T) {
 
 // A learner who only reads lessons must learn that the periodic export fails.
 func TestBackgroundExportFailureIsShown(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	d, dir := start(t, 120, 36, nil).sees("Overview"), t.TempDir()
 	if err := d.folder.Share(dir); err != nil {

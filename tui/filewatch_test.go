@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
@@ -17,6 +18,7 @@ import (
 // TestSavedWhileStepping checks that saving the file while stepping shows a notice. The old run must stay on the screen
 // until the learner presses x to run the program again.
 func TestSavedWhileStepping(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
 	save := func(text string) {

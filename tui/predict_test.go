@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
@@ -211,6 +212,7 @@ func TestLastEntrySaysHowItEnded(t *testing.T) {
 
 // That a journal ends before its run does is seen at once, and where it ends.
 func TestCutJournalSaysSo(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const cut = "The journal holds the first 100000 entries; 140002 more were left out."
 	for _, w := range []int{80, 120} {

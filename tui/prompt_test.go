@@ -10,6 +10,8 @@ import (
 
 	"github.com/charmbracelet/colorprofile"
 	"github.com/creack/pty"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // startPrompt runs a prompt in a pseudo-terminal of w by h cells until EOF. The prompt's inputs are collected in *got.
@@ -128,6 +130,7 @@ func TestPromptCompletion(t *testing.T) {
 
 // TestPromptLongText checks that an input taller than the window can be typed, and is printed in full when it runs.
 func TestPromptLongText(t *testing.T) {
+	suite.OnlyMedium(t)
 	d, got := startPrompt(t, 40, 12)
 	lines := []string{"func f() {"}
 	for i := range 300 {

@@ -156,6 +156,7 @@ func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 // TestLeadershipLeavesCutLink blocks calls from the leader to one of its two followers. The other follower can still
 // reach every node, so it must become the leader.
 func TestLeadershipLeavesCutLink(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	nodes := openThree(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })
 	at := awaitLeader(t, nodes)

@@ -484,6 +484,7 @@ func TestRoleTakenAway(t *testing.T) {
 // When the nodes reconnect, the later recovery must win: the cluster serves that node's module. The other module's data
 // must be kept in the "orphaned" directory.
 func TestRecoveredTwice(t *testing.T) {
+	suite.OnlyMedium(t)
 	r := newRack(t, 2)
 	for _, m := range r {
 		m.crash()

@@ -16,6 +16,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 func TestJoinInstructions(t *testing.T) {
@@ -58,6 +60,7 @@ func TestNetworkAddress(t *testing.T) {
 
 // TestCommandExitsBeforeItsUpload holds back all uploads until the learner's command has exited.
 func TestCommandExitsBeforeItsUpload(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	dir := t.TempDir()
 	teacher := exec.CommandContext(t.Context(), "ramaworkshop", "class", "--dir", dir, "--listen", "127.0.0.1:0", t.TempDir())

@@ -46,6 +46,7 @@ func (d *deployer) typePlain(lines, want string) {
 
 // TestEndingWithoutCluster starts the ending from another exercise than the last.
 func TestEndingWithoutCluster(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	d := skipCore(t)
 	d.typePlain("open fib\nnext\n", "No node is running.*Course complete.*cluster stop.*>$")

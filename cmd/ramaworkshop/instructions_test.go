@@ -320,6 +320,7 @@ func (w *window) follow(script, dir string) {
 
 // TestFaultKeyInGradedRun checks that F runs Main if the learner has not done so.
 func TestFaultKeyInGradedRun(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	openWindow(t, "ramaworkshop").skipTour().openExercise().press("F").awaitText("stop task").
 		press("s").awaitText("Compare runs")

@@ -79,6 +79,7 @@ func TestCtrlC(t *testing.T) {
 // TestCtrlCSteps checks that ctrl+c during the step command stops the program and shows the journal recorded so far. If
 // the journal is empty, the command must exit.
 func TestCtrlCSteps(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	home := t.TempDir()
 	file := filepath.Join(home, "main.go")

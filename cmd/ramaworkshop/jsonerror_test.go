@@ -7,10 +7,13 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestJSONOfFailures checks that every command with --json prints JSON when it fails.
 func TestJSONOfFailures(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	n := 0
 	var check func(c *cobra.Command)

@@ -68,6 +68,7 @@ func testReleasedRecordTypes(t *testing.T, release string) {
 
 // TestReleasedRemovedNode starts a node of v0.8.0 whose metadata records a removal, and then the removed node.
 func TestReleasedRemovedNode(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	c := unpackReleased(t, "eighth/node")
 	c.start(1)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const changingKeys = 24
@@ -77,7 +78,7 @@ func (s *changingSource) Select(_ context.Context, name string, n int, p *path.C
 // TestSelectionAgainstModel checks that only the user changes the selected key, and that no key which has always
 // existed is called absent. Once the changes end, the selected row must have the stored value.
 func TestSelectionAgainstModel(t *testing.T) {
-	for seed := uint64(700); seed < 800; seed++ {
+	for seed := uint64(700); seed < 700+suite.Few[uint64](t, 10, 100); seed++ {
 		source, random := newChangingSource(seed), rand.New(rand.NewPCG(seed, 9))
 		r, b := &Reader{Source: source}, &Browser{Height: 1 + random.IntN(6)}
 		for _, name := range []string{"$$p", "$$q"} {

@@ -268,6 +268,7 @@ func TestRestart(t *testing.T) {
 // TestLeaveEndless checks that a worker can shut down (Leave) while module code blocks a thread forever. Appends that
 // are queued for that thread must not be stored, because the client resends them to the replacement worker.
 func TestLeaveEndless(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	release := make(chan struct{})
 	m, err := ramabridge.Module(Module("Endless", func(setup *Setup, topologies *Topologies) {

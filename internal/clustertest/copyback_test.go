@@ -28,6 +28,7 @@ import (
 //	B  discard the latest copy, if there is an earlier one, and then do as b
 //	d  stop or start Reader
 func TestMirrorFollowsCopiedBackDirectory(t *testing.T) {
+	suite.OnlyMedium(t)
 	histories := []string{"acaaba", "acaradbaaararad", "acacabaBa", "cadbabaard", "arrdarrrad"}
 	first, last := simtest.Seeds(suite.Size[int64](0, 60))
 	for seed := first; seed <= last; seed++ {

@@ -21,6 +21,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -280,6 +281,7 @@ func touch() string { /* body */ return "" }`
 // TestHistoriesMatchAModel checks generated inputs on a microbatch, which must count each kept append once. Bursts
 // compact the journal, so the state that the panes would show is checked too.
 func TestHistoriesMatchAModel(t *testing.T) {
+	suite.OnlyMedium(t)
 	t.Parallel()
 	const burst = `for range 70 { c.Depot("Visits", "*visits").Append(ctx, "zoe") }`
 	u, random := open(t, microbatchSource), rand.New(rand.NewPCG(1, 2))

@@ -14,7 +14,8 @@ import (
 
 // forEachLibrary runs a test on the data of v0.4.0, which does not describe its record types, and on later data.
 func forEachLibrary(t *testing.T, test func(t *testing.T, dir string)) {
-	for _, release := range []string{"fourth", "fifth", "sixth", "seventh"} {
+	releases := []string{"seventh", "sixth", "fifth", "fourth"}
+	for _, release := range releases[:suite.Few(t, 1, len(releases))] {
 		t.Run(release, func(t *testing.T) { test(t, unpackArchive(t, release+"/library")+"/library") })
 	}
 }

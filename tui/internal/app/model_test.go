@@ -202,6 +202,9 @@ func forEachApp(t *testing.T, test func(t *testing.T, files []exercises.File, se
 		t.Run(name, func(t *testing.T) { test(t, files, rand.New(rand.NewPCG(seed, uint64(i)))) })
 	}
 	run(0, "solution", []exercises.File{{Name: "main.go", Text: exercises.All().Find("remove-list").Solution}})
+	if !suite.Medium(t) {
+		return
+	}
 	for i, app := range apptest.All(t) {
 		run(1+i, app.Name, app.Files())
 	}
