@@ -138,9 +138,12 @@ func TestOffByOneFailsBasicCheck(t *testing.T) {
 	t.Parallel()
 	g := NewGrader()
 	defer g.Close()
-	for id, check := range map[string]string{"edit-todo": "EditTodo", "delete-todo": "DeleteTodo"} {
+	for id, check := range map[string]string{
+		"edit-todo": "EditTodo", "move-todo": "MoveTodo", "delete-todo": "DeleteTodo",
+	} {
 		text := string(exercises.All().Find(id).Solution)
-		at := strings.LastIndex(text, `Key("items"), All,`)
+		at := strings.Index(text, "On("+check+"{}")
+		at += strings.Index(text[at:], `Key("items")`)
 		for _, end := range []string{"First", "Last"} {
 			skip := `NotSelected(Key("items"), ` + end + `, Key("todoID"), PredEq("*todoID")), `
 			if failed, _ := firstFailure(t, g, id, text[:at]+skip+text[at:]); failed.Name != check {

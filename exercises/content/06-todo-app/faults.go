@@ -96,7 +96,7 @@ func (r *run) underFault(record any) {
 	}
 	acks, err := r.t.Deliver(r.c.Depot("TodoAppModule", r.depot), record)
 	if !r.t.Settle() {
-		r.check(how, func(k *grade.C) { k.True(false, "%s is still not processed three minutes after the fault.", r.what) })
+		r.check(how, func(k *grade.C) { k.True(false, "%s is still not processed after three minutes.", r.what) })
 		return
 	}
 	// Check the response only if the command has a registration ID. Without the ID, even a correct module may reject a

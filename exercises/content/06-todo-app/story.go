@@ -175,7 +175,7 @@ func (r *run) story() {
 	r.do(EditTodo{home, r.id("more milk"), "content", "oat milk"})
 	r.do(EditTodo{home, r.id("unknown item"), "content", "found"})
 	r.do(EditTodo{unknown, r.id("unknown item"), "content", "found"})
-	for _, i := range []int{0, 2, 2, 9, 4, -1, 3, 2} {
+	for _, i := range []int{0, 2, 2, 9, 4, -1, 3, 1} {
 		r.do(MoveTodo{home, r.id("bread"), i})
 	}
 	r.do(MoveTodo{home, r.id("unknown item"), 0})

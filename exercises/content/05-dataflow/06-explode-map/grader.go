@@ -144,8 +144,8 @@ func diagnose(t *grade.T, answers []answer) {
 	case all(answers, func(L) L { return L{} }) && strings.Contains(t.Printed(), "not yet:"):
 		t.Diagnose("unanswered", "ExplodeMap still only prints the map and does not emit.")
 	case all(answers, func(L) L { return L{} }):
-		t.Diagnose("nothing-comes-out", "ExplodeMap emits nothing to its caller. An Emit inside a Loop reaches only the "+
-			"statements after the Loop, so the operation needs an Emit outside it.")
+		t.Diagnose("nothing-comes-out", "ExplodeMap emits nothing to its caller. No Emit ran in its body outside a "+
+			"Loop.")
 	case all(answers, names):
 		t.Diagnose("names-for-values", `ExplodeMap emits the strings "key" and "value" for every entry. `+
 			`A variable name needs its * prefix.`)

@@ -171,8 +171,8 @@ func followsReconnection(t *grade.T) bool {
 		k.Equal(got, want, "alice and bob were in the room. While the proxy was disconnected, carol replaced alice. "+
 			"Then one more member joined.")
 		if Equal(got, want) && !Equal(gotOfCellar, wantOfCellar) {
-			k.Fail("resync-of-new-room", "A room got its first member, dave, while the proxy was disconnected. The old "+
-				"value of that resync was nil, as in the first call. Then one more member joined.")
+			k.Fail("resync-of-new-room", "A room got its first member, dave, while the proxy was disconnected, and "+
+				"another one later. The room did not exist before that resync.")
 			k.Equal(gotOfCellar, wantOfCellar, "")
 		}
 	})
