@@ -171,11 +171,9 @@ func (r *run) story() {
 	r.do(AddTodo{unknown, r.id("unknown item"), "lost"})
 	r.do(EditTodo{home, r.id("eggs"), "completed", true})
 	r.do(EditTodo{home, r.id("bread"), "content", "rye bread"})
-	r.do(EditTodo{home, r.id("milk"), "completed", true})
-	r.do(EditTodo{home, r.id("more milk"), "content", "oat milk"})
 	r.do(EditTodo{home, r.id("unknown item"), "content", "found"})
 	r.do(EditTodo{unknown, r.id("unknown item"), "content", "found"})
-	for _, i := range []int{0, 2, 2, 9, 4, -1, 3, 1} {
+	for _, i := range []int{0, 2, 2, 9, 4, -1, 3} {
 		r.do(MoveTodo{home, r.id("bread"), i})
 	}
 	r.do(MoveTodo{home, r.id("unknown item"), 0})
@@ -184,6 +182,10 @@ func (r *run) story() {
 	r.do(DeleteTodo{home, r.id("eggs")})
 	r.do(DeleteTodo{home, r.id("unknown item")})
 	r.do(DeleteTodo{unknown, r.id("unknown item")})
+	// Each of these commands is for the first or the last item, which an off-by-one error misses.
+	r.do(MoveTodo{home, r.id("bread"), 1})
+	r.do(EditTodo{home, r.id("milk"), "completed", true})
+	r.do(EditTodo{home, r.id("more milk"), "content", "oat milk"})
 	r.do(DeleteTodo{home, r.id("more milk")})
 	r.do(DeleteTodo{home, r.id("milk")})
 	r.do(ShareList{"nobody", home, "dave"})
