@@ -9,7 +9,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -106,9 +105,6 @@ func TestOverlapsAndGaps(t *testing.T) {
 
 func (p planner) appendThree(module string) {
 	for i := range int64(3) {
-		pending, err := p.Append(module, "*in", i, task.FullAck)
-		p.must(err)
-		_, err = pending.Wait(context.Background())
-		p.must(err)
+		p.store(module, "*in", i)
 	}
 }

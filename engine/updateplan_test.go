@@ -119,8 +119,24 @@ func (p planner) built(def *ModuleDef) *engine.Module {
 	return m
 }
 
-// plan returns the lines of a dry run. With released, the running version has the metadata of v0.5.0.
-func (p planner) plan(next *ModuleDef, released bool) (lines []string) {
+// store appends a record, and waits until it is processed.
+func (p planner) store(module, depot string, record any) {
+	p.t.Helper()
+	pending, err := p.Append(module, depot, record, task.FullAck)
+	p.must(err)
+	_, err = pending.Wait(context.Background())
+	p.must(err)
+}
+
+// plan returns the lines of an accepted dry run. With released, the running version has the metadata of v0.5.0.
+func (p planner) plan(next *ModuleDef, released bool) []string {
+	lines, refusal := p.dryRun(next, released)
+	p.must(refusal)
+	return lines
+}
+
+// dryRun is like plan, but also allows a refusal.
+func (p planner) dryRun(next *ModuleDef, released bool) (lines []string, refusal error) {
 	after, err := p.ModuleMetadata(context.Background(), next.Name)
 	p.must(err)
 	if released {
@@ -136,7 +152,7 @@ func (p planner) plan(next *ModuleDef, released bool) (lines []string) {
 	for _, c := range r.Changes {
 		lines = append(lines, strings.TrimSpace(c.Action+" "+c.Object+" "+c.Detail))
 	}
-	return lines
+	return lines, err
 }
 
 // In a series of versions, each plan has one line for each edit since the previous version, and no other.
@@ -187,20 +203,16 @@ func TestRefusedPlanResumesNoMigration(t *testing.T) {
 	}
 	p := newPlanner(t, version(Long))
 	defer p.Close()
-	store := func(key string) {
-		pending, err := p.Append("M", "*in", key, task.FullAck)
-		p.must(err)
-		_, err = pending.Wait(t.Context())
-		p.must(err)
-	}
-	store("ann")
+	p.store("M", "*in", "ann")
 	failing := version(Migrated(Long, "m", func(n int) int { return 1 / n }))
 	p.must(p.Update(t.Context(), p.built(failing), nil))
-	store("bob") // a migration that has changed no data could be removed
-	for next, want := range map[*ModuleDef]string{failing: "migrate $$p resumes", version(Long): "refuse $$p"} {
-		if got := p.plan(next, false); len(got) != 1 || !strings.HasPrefix(got[0], want) {
-			t.Errorf("the plan is %q, want only %q", got, want)
-		}
+	p.store("M", "*in", "bob") // a migration that has changed no data could be removed
+	if got := p.plan(failing, false); len(got) != 1 || !strings.HasPrefix(got[0], "migrate $$p resumes") {
+		t.Errorf("the plan is %q, want only the resumed migration", got)
+	}
+	got, refusal := p.dryRun(version(Long), false)
+	if refusal == nil || len(got) != 1 || !strings.HasPrefix(got[0], "refuse $$p") {
+		t.Errorf("the plan is %q with the error %v, want only a refusal", got, refusal)
 	}
 }
 
@@ -236,10 +248,7 @@ func TestWarningOfSeparatedData(t *testing.T) {
 			}
 			p := newPlanner(t, version(0))
 			for i := range 8 {
-				pending, err := p.Append("M", "*in", value.MapOf("user", fmt.Sprint("u", i), "shop", "north"), task.FullAck)
-				p.must(err)
-				_, err = pending.Wait(context.Background())
-				p.must(err)
+				p.store("M", "*in", value.MapOf("user", fmt.Sprint("u", i), "shop", "north"))
 			}
 			plan := p.plan(version(1), false)
 			warnings = nil
@@ -273,10 +282,7 @@ func TestWarningMentionsDepotAppend(t *testing.T) {
 			s.Source("*in", "*r", LocalTransform("$$seen", Key("*r"), TermVal(1)))
 		})
 		p := newPlanner(t, m)
-		pending, err := p.Append("M", "*first", "a", task.FullAck)
-		p.must(err)
-		_, err = pending.Wait(context.Background())
-		p.must(err)
+		p.store("M", "*first", "a")
 		plan := strings.Join(p.plan(m, false), "\n")
 		if strings.Contains(plan, "warn *in") != c.warns || strings.Contains(plan, "a DepotAppend") != c.warns {
 			t.Errorf("%s: the plan is\n%s", name, plan)
@@ -351,10 +357,7 @@ func TestWarningOfMigratedKeys(t *testing.T) {
 	} {
 		p, last := newPlanner(t, tc.versions[0]), len(tc.versions)-1
 		for i := range 8 {
-			pending, err := p.Append("M", "*in", value.MapOf("user", fmt.Sprint("u", i)), task.FullAck)
-			p.must(err)
-			_, err = pending.Wait(context.Background())
-			p.must(err)
+			p.store("M", "*in", value.MapOf("user", fmt.Sprint("u", i)))
 		}
 		for _, next := range tc.versions[1:last] {
 			p.must(p.Update(context.Background(), p.built(next), nil))

@@ -272,7 +272,6 @@ func TestLarge(t *testing.T) { rapid.Check(t, checkLarge) }
 
 // A change of a large collection is told as small as it is.
 func TestLargeCollections(t *testing.T) {
-	suite.OnlyMedium(t)
 	size := suite.Size[int64](10_000, 100_000)
 	m, s, l := value.EmptyMap, value.EmptySet, value.EmptyList
 	for i := range size {
