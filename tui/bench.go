@@ -117,6 +117,7 @@ func (b *workbench) arrange(msg tea.Msg) tea.Cmd {
 // arrangePanes is the part of arrange that follows the layout.
 func (b *workbench) arrangePanes(msg tea.Msg) tea.Cmd {
 	watch := b.conn.follow()
+	b.noRun = b.nothingRecorded() != ""
 	notes := b.subject.Annotate(b.Run, b.focus)
 	focus := b.focus
 	if b.prompt.isFocused() {

@@ -73,6 +73,8 @@ type arrangement struct {
 	zoom  bool
 	// asking says that a print is being predicted: the source gets the most room.
 	asking bool
+	// noRun is set while the panes of the run show only why they are empty.
+	noRun bool
 	// tiling divides a large window.
 	tiling func(a arrangement, w, h int) tiling
 	// below is how many lines more than two are under the panes.

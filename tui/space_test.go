@@ -60,3 +60,13 @@ func TestPanesWithBlankRowsHideNothing(t *testing.T) {
 		h.record(stepper.NewTravel(r.Entries()), b.Source, "")
 	}
 }
+
+func TestTaskIsNotClippedAboveAnEmptyPane(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	for _, size := range [][2]int{{120, 36}, {160, 40}, {200, 50}} {
+		for _, id := range []string{"three-nodes", "launch-the-app", "sign-up", "first-update"} {
+			newHarness(t, size[0], size[1]).open(id).has("File   ", "3 Partitions").fits()
+		}
+	}
+}

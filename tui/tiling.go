@@ -14,6 +14,8 @@ type tiling struct {
 	parts   []tiling
 	stacked bool // if set, the parts are stacked vertically instead of side by side
 	share   int  // the first part's share of the space, in percent
+	// The first of two stacked parts grows to wanted rows, as long as the second keeps spare rows.
+	wanted, spare int
 }
 
 // tabs returns a tiling with a single box, which shows the given panes as tabs.
@@ -31,8 +33,8 @@ func stacked(share int, top, bottom tiling) tiling {
 func (a arrangement) stepping() bool { return a.asking || slices.Contains(pane.OfRun, a.focus) }
 
 // boxes chooses the layout for a window of w by h cells. The layout does not depend on the focus or on the contents
-// of the panes, so the panes stay where they are, except that the App pane may enlarge its box. Texts are on the left,
-// and the run is on the right.
+// of the panes, so the panes stay where they are, except that the box of a task on a cluster can grow. Texts are on the
+// left, and the run is on the right.
 func (a arrangement) boxes(w, h int) tiling {
 	if a.asking {
 		return sideBySide(textShare(45, w), tabs(pane.Task, pane.Verdict, pane.Partitions, pane.PStates, pane.Journal),
@@ -86,18 +88,40 @@ func textShare(usual, w int) int {
 	return max(usual, (100*verdictWidth+w-1)/w)
 }
 
-// clusterExerciseTiling gives the cluster a column, and the task room for long commands.
+// clusterExerciseTiling gives the cluster a column, and the task room for long commands. The task also takes rows from
+// the data below it, unless there is data and the learner is browsing it or changing it at the prompt.
 func clusterExerciseTiling(a arrangement, w, h int) tiling {
+	const (
+		borderRows, marginColumns = 2, 4
+		placeholderRows           = 2 + borderRows
+		fewRows                   = minAppLanes + borderRows
+	)
+	share, taskRows := max(59, (100*commandsWidth+w-1)/w), 0
+	usesData := a.stepping() || a.promptRows > 1 && !a.noRun
+	if task := a.find(pane.Task); task.Rows != nil && !usesData {
+		taskRows = task.Rows(w*share/100-marginColumns) + borderRows
+	}
 	texts := tabs(pane.Task, pane.Verdict)
 	left := stacked(42, texts, tabs(pane.OfRun...))
-	if h >= stackedHeight && a.place(texts.tabs).id == pane.App { // the task's box has fewer than minAppRows
-		left.share = 64
-	} else if h >= tallHeight {
-		left = stacked(55, stacked(55, tabs(pane.Task), tabs(pane.Verdict)), tabs(pane.OfRun...))
-	} else if h < stackedHeight {
+	switch {
+	case h < stackedHeight:
 		left = tabs(pane.Task, pane.Verdict, pane.Partitions, pane.PStates, pane.Journal, pane.Source)
+	case a.place(texts.tabs).id == pane.App: // the task's box has fewer than minAppRows
+		left.share = 64
+	case h >= tallHeight:
+		verdictRows := h / 5
+		texts = stacked(55, tabs(pane.Task), tabs(pane.Verdict))
+		texts.wanted, texts.spare = taskRows, verdictRows
+		left = stacked(55, texts, tabs(pane.OfRun...))
+		left.wanted = taskRows + verdictRows
+	default:
+		left.wanted = taskRows
 	}
-	return sideBySide(max(59, (100*commandsWidth+w-1)/w), left, tabs(pane.Cluster, pane.Cost))
+	left.spare = fewRows
+	if a.noRun {
+		left.spare = placeholderRows
+	}
+	return sideBySide(share, left, tabs(pane.Cluster, pane.Cost))
 }
 
 func sampleTiling(_ arrangement, w, _ int) tiling {
@@ -123,7 +147,7 @@ func (a arrangement) tile(t tiling, r rect) []placed {
 	}
 	first, second := r, r
 	if t.stacked {
-		first.h = r.h * t.share / 100
+		first.h = max(r.h*t.share/100, min(t.wanted, r.h-t.spare))
 		second.y, second.h = r.y+first.h, r.h-first.h
 	} else {
 		first.w = r.w * t.share / 100

@@ -52,6 +52,7 @@ type Pane struct {
 	// The other functions are optional.
 
 	Move    func(d int)                // moves a selection instead of scrolling
+	Rows    func(w int) int            // returns the height at which nothing is cut off
 	Empty   func() bool                // hides the tab
 	Copy    func() (what, text string) // returns the text for the key y, and what that is
 	History func() string              // returns the history of the selection for the key v, or ""

@@ -85,6 +85,7 @@ func (x *Exercise) numberedPanes() []pane.Pane {
 	task := pane.Pane{
 		Scroll: &x.task.Scroll,
 		Render: func(w, h int, _ *runview.Run) []string { return x.task.Render(w, h, x.taskInfo()) },
+		Rows:   func(w int) int { return len(x.task.lines(w, x.taskInfo())) },
 		Copy:   func() (what, text string) { return "the path", x.prompt.File },
 	}
 	verdict := pane.Pane{

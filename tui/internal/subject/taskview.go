@@ -46,11 +46,14 @@ type taskInfo struct {
 
 // Render draws the task.
 func (v *taskView) Render(w, h int, in taskInfo) []string {
+	return v.VisibleText(v.lines(w, in), w, h)
+}
+
+func (v *taskView) lines(w int, in taskInfo) []string {
 	v.md.SetBackticks(in.Backticks)
 	lines := v.md.Render(markdown.StripTitle(in.text), w)
 	lines = append(append([]string{}, lines...), "")
-	lines = append(lines, fileLines(in, w)...)
-	return v.VisibleText(lines, w, h)
+	return append(lines, fileLines(in, w)...)
 }
 
 // fileLines say where the file is and how it is edited.
