@@ -120,7 +120,7 @@ func TestLongLinesOfASolution(t *testing.T) {
 		{120, nil, []string{"your file (-) to the solution (+)", "- old", "+ short", "+ xxx", "xend"}},
 	} {
 		h := newHarness(t, c.w, 24)
-		h.lay(solutionOverlay(e, []byte("old\n")))
+		h.lay(solutionOverlay(e, workshop.Comparison{From: "old\n", To: string(e.Solution), Subject: workshop.OwnFile}))
 		h.draw()
 		h.press(c.keys...).has(c.want...)
 		if cut := strings.Contains(h.text(), "x"+draw.MoreGlyph); cut != strings.Contains(h.text(), "→ scroll right") {

@@ -43,17 +43,17 @@ func (s *exerciseScreen) showSolution() tea.Cmd {
 		s.ui.notice = "You have " + plural.Count(left, "hint") + " left. Press h for a hint, or s again to see the solution."
 		return nil
 	}
-	var text []byte
+	var c workshop.Comparison
 	return w.change(func(f *workshop.Folder) (err error) {
 		// The solution may have been held back or released by a command since the progress was read.
 		if _, err := f.Solution(e); err != nil {
 			return errors.New(draw.ErrorNotice(err))
 		}
-		text, err = f.Read(e)
+		c, err = f.CompareSolution(e)
 		return err
 	}, func() tea.Cmd {
 		if w.exercise == s {
-			s.solution.inGo = solutionOverlay(e, text)
+			s.solution.inGo = solutionOverlay(e, c)
 			s.solution.inClojure = &overlay{
 				kind: scope.Solution, title: s.solution.inGo.title + " · in Clojure", wide: true, text: s.solution.clojureLines,
 			}
@@ -87,8 +87,8 @@ func (v *solutionView) clojureLines(w int) (lines []string) {
 	return lines
 }
 
-// solutionOverlay shows a diff from the learner's file to the solution.
-func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
+// solutionOverlay shows a diff from the learner's answer to the solution.
+func solutionOverlay(e *exercises.Exercise, c workshop.Comparison) *overlay {
 	o := &overlay{kind: scope.Solution, title: "Solution: " + e.Title, wide: true}
 	commandLines := func(w int) []string { return nil }
 	if e.Commands != "" {
@@ -98,16 +98,16 @@ func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
 			return append(append(append(head, ""), draw.SplitLines(Commands(e))...), "")
 		}
 	}
-	if string(text) == string(e.Solution) {
+	if c.Identical() != "" {
 		o.text = func(w int) []string {
-			return append(commandLines(w), draw.Wrap("Your file is identical to the solution.", w)...)
+			return append(commandLines(w), draw.Wrap(c.Identical(), w)...)
 		}
 		return o
 	}
 	o.lead = valueview.DiffPrefixWidth
-	lines := valueview.DiffLines(linediff.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution))))
+	lines := valueview.DiffLines(linediff.Diff(draw.SplitLines(c.From), draw.SplitLines(c.To)))
 	o.text = func(w int) []string {
-		head := append(commandLines(w), draw.Wrap("Diff from your file (-) to the solution (+). Other solutions may "+
+		head := append(commandLines(w), draw.Wrap("Diff from "+c.Subject+" (-) to the solution (+). Other solutions may "+
 			"also be correct.", min(w, draw.ProseWidth))...)
 		o.prose = len(head) + 1
 		return append(append(head, ""), lines...)

@@ -16,7 +16,8 @@ func newSolution(f *flags) *cobra.Command {
 	cmd := onExercise(f, "solution", "Show the solution as a diff against your file",
 		`Show the reference solution as a diff against your file. Your file is not
 changed. If the exercise uses a cluster, the output also lists the commands that
-solve the exercise.
+solve the exercise. In the to-do app, the diff covers only what the exercise
+asks for.
 
 In a class, --hold hides solutions until the exercise is passed, and --release
 shows them again. Both flags take any number of exercises and chapters, and
@@ -46,11 +47,7 @@ this is not a security boundary.`, printSolution)
 }
 
 func printSolution(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
-	solution, err := folder.Solution(e)
-	if err != nil {
-		return err
-	}
-	mine, err := folder.Read(e)
+	c, err := folder.CompareSolution(e)
 	if err != nil {
 		return err
 	}
@@ -58,12 +55,15 @@ func printSolution(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exe
 	if e.Commands != "" {
 		fmt.Fprintf(out, "Run these commands in %s:\n\n%s\n\n", folder.Dir, tui.Commands(e))
 	}
-	if string(mine) == string(solution) {
-		fmt.Fprintln(out, "Your file is identical to the solution.")
+	if c.Identical() != "" {
+		fmt.Fprintln(out, c.Identical())
 		return nil
 	}
-	fmt.Fprintf(out, "Differences between %s (-) and the solution (+):\n\n", folder.Shown(e))
-	return tui.PrintDiff(out, string(mine), string(solution))
+	if c.Subject == workshop.OwnFile {
+		c.Subject = folder.Shown(e)
+	}
+	fmt.Fprintf(out, "Differences between %s (-) and the solution (+):\n\n", c.Subject)
+	return tui.PrintDiff(out, c.From, c.To)
 }
 
 func holdSolutions(cmd *cobra.Command, f *flags, args []string, hold bool) error {

@@ -67,7 +67,7 @@ func (p *workshopMode) solution(args []string) error {
 		p.sayInClojure(subject.SolutionFiles(e))
 		return nil
 	}
-	text, err := p.Folder.Read(e)
+	c, err := p.Folder.CompareSolution(e)
 	if err != nil {
 		p.say("%v", err)
 		return nil
@@ -76,14 +76,13 @@ func (p *workshopMode) solution(args []string) error {
 		p.say("Run these commands in the workshop folder:")
 		fmt.Fprintln(p.out, subject.Commands(e))
 	}
-	if string(text) == string(e.Solution) {
-		p.say("Your file is identical to the solution.")
+	if c.Identical() != "" {
+		p.say("%s", c.Identical())
 		return nil
 	}
-	p.say("Diff from your file to the solution. Lines with a minus are only in your file, and lines with a plus are " +
-		"only in the solution.")
-	for _, l := range valueview.DiffLines(linediff.Diff(draw.SplitLines(string(text)),
-		draw.SplitLines(string(e.Solution)))) {
+	p.say("Diff from %[1]s to the solution. Lines with a minus are only in %[1]s, and lines with a plus are "+
+		"only in the solution.", c.Subject)
+	for _, l := range valueview.DiffLines(linediff.Diff(draw.SplitLines(c.From), draw.SplitLines(c.To))) {
 		p.terminal.say("%s", l)
 	}
 	return nil

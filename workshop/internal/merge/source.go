@@ -117,7 +117,7 @@ func (s *Source) add(key string, p *part, text string, from, to int) {
 	}
 	p.tail = text[at:to]
 	p.code = tokens(p.lead + p.head + "\n" + p.tail + p.trail)
-	if key == handlerKey(p.label) {
+	if key == HandlerKey(p.label) {
 		p.handler = strings.ReplaceAll(tokens(p.head), renameInfix+p.label, "")
 	}
 	s.codes[p.label] += p.code
@@ -181,7 +181,7 @@ func identify(node ast.Node, parentKey string, parent *part) (key, label string)
 		return name, name
 	case *ast.CallExpr:
 		if isHandler(n) {
-			return handlerKey(nameOf(n.Args[0])), nameOf(n.Args[0])
+			return HandlerKey(nameOf(n.Args[0])), nameOf(n.Args[0])
 		}
 	case ast.Stmt:
 		if call := findCall(n, "DeclareDepot", "DeclarePState", "Stream", "Microbatch", "Source"); call != nil {
@@ -196,7 +196,8 @@ func identify(node ast.Node, parentKey string, parent *part) (key, label string)
 	return parentKey + "/" + name, parent.label
 }
 
-func handlerKey(name string) string { return "On " + name }
+// HandlerKey returns the key of the part that is the handler of a record type.
+func HandlerKey(name string) string { return "On " + name }
 
 func isHandler(x ast.Expr) bool {
 	call, ok := x.(*ast.CallExpr)
@@ -234,10 +235,10 @@ func nameOf(node ast.Node) string {
 
 // Handler returns the text of a handler in a form for comparisons, or "" if s is nil or lacks the handler.
 func (s *Source) Handler(name string) string {
-	if s == nil || s.parts[handlerKey(name)] == nil {
+	if s == nil || s.parts[HandlerKey(name)] == nil {
 		return ""
 	}
-	return s.parts[handlerKey(name)].handler
+	return s.parts[HandlerKey(name)].handler
 }
 
 // Function returns the text of a function that has no handlers, or "".
@@ -248,9 +249,18 @@ func (s *Source) Function(name string) string {
 	return s.parts[name].head
 }
 
+// HandlerText returns a handler as it is written, with the indentation of its first line, or "" if s lacks it.
+func (s *Source) HandlerText(name string) string {
+	if s.Handler(name) == "" {
+		return ""
+	}
+	p := s.parts[HandlerKey(name)]
+	return p.lead[len(strings.TrimRight(p.lead, " \t")):] + p.head
+}
+
 // Handles reports whether s has a handler with at least one statement.
 func (s *Source) Handles(name string) bool {
-	return s.Handler(name) != "" && !s.parts[handlerKey(name)].isEmptyHandler()
+	return s.Handler(name) != "" && !s.parts[HandlerKey(name)].isEmptyHandler()
 }
 
 func (p *part) isEmptyHandler() bool {
