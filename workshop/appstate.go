@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"os"
 	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
 
 // This file stores what the merges of the to-do app need.
@@ -16,6 +18,9 @@ import (
 const (
 	// gapsFile holds the appGaps by exercise ID. It is missing while the start files are out of date.
 	gapsFile = "app/gaps.json"
+	// verdictsFile holds the verdicts of the latest merge, so that the next one grades only the apps that have changed.
+	// v0.10.0 did not grade its merges, and wrote no such file.
+	verdictsFile = "app/verdicts.json"
 	// baseSuffix ends the name of a file that holds the start files on which a version was built.
 	baseSuffix = ".base"
 )
@@ -36,6 +41,7 @@ type appGaps struct {
 	BuiltIn       []string // exercise IDs
 	BuiltInLabels []string // of the code of those exercises
 	Dropped       string   // the ID of an exercise whose whole extension is missing
+	Breaks        string   // the ID of an exercise whose answer would fail with the changes
 }
 
 // appVersion is a version of the app, with the start files on which it was built.
@@ -50,7 +56,7 @@ func newPass(base, answer program) appPass {
 	return appPass{version, version}
 }
 
-// readState decodes a file of writeState. The result is shared, because Origins reads these files after each verdict.
+// readState decodes a file of writeState. The result is shared, because AppNotices reads them after each verdict.
 func readState[T any](f *Folder, name string, into *T) bool {
 	type entry struct {
 		text  []byte
@@ -71,6 +77,11 @@ func readState[T any](f *Folder, name string, into *T) bool {
 func (f *Folder) writeState(name string, value any) error {
 	b, _ := json.Marshal(value) // plain fields cannot fail to encode
 	return writeChanged(f.state(name), b)
+}
+
+// parse is like p.source, but keeps the latest result for each role that a program has in an exercise.
+func (f *Folder) parse(role string, e *exercises.Exercise, p program) *merge.Source {
+	return f.parsed.Parse(role+" "+e.ID, p.files()...)
 }
 
 // base returns the start files on which own, the learner's files for e, were built. Without a record, it returns the
@@ -103,7 +114,14 @@ func (f *Folder) recordPass(e *exercises.Exercise, answer program) error {
 	if err := os.RemoveAll(f.state(gapsFile)); err != nil {
 		return err
 	}
-	return f.writeState(passFile(e), newPass(base, answer))
+	if older := f.olderCopy(e, base, answer); !older.equal(base) {
+		base = older
+		if err := f.setBase(e, base.files()); err != nil {
+			return err
+		}
+	}
+	removalsErr := f.recordRemovals(e, old.Answer, base, answer)
+	return errors.Join(removalsErr, f.writeState(passFile(e), newPass(base, answer)))
 }
 
 // appPasses returns the passes of the app's exercises by ID.

@@ -97,7 +97,7 @@ func Open(dir string) (*Folder, error) {
 	if err := f.refresh(); err != nil {
 		return nil, explain(dir, err)
 	}
-	f.writeReadmes()
+	f.WriteReadmes()
 	f.checkSettings()
 	f.checkIdentity()
 	return f, nil

@@ -173,6 +173,9 @@ func (f *Folder) step(e *exercises.Exercise, now string, from, to *[]string) (pr
 // exchange replaces the learner's files. What is there is kept first, as the version now, "" when there is none;
 // and it is on record how to get it back before it is gone.
 func (f *Folder) exchange(e *exercises.Exercise, choose func(r *Record, now string) (program, error)) error {
+	if hasApp(e) {
+		defer f.WriteReadmes()
+	}
 	return f.locked(func() error {
 		if _, err := linkTarget(f.File(e)); err != nil { // fail before the history changes
 			return err

@@ -22,9 +22,9 @@ func withDigest(text []byte) []byte {
 }
 
 // readme returns the README.md for exercise e. The file contains the exercise's instructions, but no hints.
-func (f *Folder) readme(e *exercises.Exercise) []byte {
+func (f *Folder) readme(e *exercises.Exercise, notice string) []byte {
 	text := fmt.Appendf(nil, "%s\n\n---\n\nYour file is `main.go`. Run these commands in this directory:\n\n```text\n",
-		e.TaskIn(cliargs.Quote(f.Dir)))
+		WithNotice(e.TaskIn(cliargs.Quote(f.Dir)), notice))
 	for _, c := range f.Chapters {
 		for _, l := range c.Lessons {
 			if slices.Contains(l.Exercises, e.ID) {
@@ -35,11 +35,13 @@ func (f *Folder) readme(e *exercises.Exercise) []byte {
 	return withDigest(append(text, "ramaworkshop check\nramaworkshop hint\n```\n\n"...))
 }
 
-// writeReadmes creates or updates the README.md of each exercise, unless the learner wrote or edited that file. It
-// ignores failures, because the UI shows the same instructions and a read-only folder must still open.
-func (f *Folder) writeReadmes() {
+// WriteReadmes creates or updates the README.md of each exercise, unless the learner wrote or edited that file. It
+// ignores failures, because the UI shows the same instructions and a read-only folder must still open. It returns
+// the AppNotices, with which the tasks end.
+func (f *Folder) WriteReadmes() map[string]string {
+	notices := f.AppNotices()
 	for _, e := range f.Catalog.Exercises {
-		path, text := filepath.Join(filepath.Dir(f.File(e)), "README.md"), f.readme(e)
+		path, text := filepath.Join(filepath.Dir(f.File(e)), "README.md"), f.readme(e, notices[e.ID])
 		st, err := os.Lstat(path)
 		switch {
 		case err != nil:
@@ -52,4 +54,5 @@ func (f *Folder) writeReadmes() {
 			}
 		}
 	}
+	return notices
 }

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
 
@@ -37,7 +36,7 @@ func extendsApp(e *exercises.Exercise) bool { return hasApp(e) && e.Continues ==
 const NotCarried = "Your app was not copied to all later exercises: %v. The next start of ramaworkshop retries it."
 
 // CarryApp brings the start files of the to-do app up to date with the passed answers, unless they are. Call it after
-// Open, and after reporting a pass. g checks that each merged app launches.
+// Open, and after reporting a pass. g checks that each merged app launches, and that a merged answer passes.
 func (f *Folder) CarryApp(ctx context.Context, g exercises.Grader) error {
 	install, err := f.MergeApp(ctx, g)
 	if install == nil {
@@ -49,7 +48,7 @@ func (f *Folder) CarryApp(ctx context.Context, g exercises.Grader) error {
 // MergeApp is the slow part of CarryApp. It only reads the folder, and may run concurrently with other methods. The
 // result writes the files, and is nil if there is nothing to do.
 func (f *Folder) MergeApp(ctx context.Context, g exercises.Grader) (install func() error, err error) {
-	if exists(f.state(gapsFile)) || isReadOnly(f.state("history")) {
+	if exists(f.state(gapsFile)) && exists(f.state(verdictsFile)) || isReadOnly(f.state("history")) {
 		return nil, nil
 	}
 	chain, recorded := f.appChain(), f.appPasses()
@@ -62,7 +61,11 @@ func (f *Folder) MergeApp(ctx context.Context, g exercises.Grader) (install func
 	if err != nil || len(passes) == 0 {
 		return nil, err
 	}
-	m := &appMerger{ctx: ctx, grader: g, appState: appState{app: program{main: chain[0].Start}}}
+	m := &appMerger{
+		appGrader: appGrader{ctx: ctx, grader: g, verdicts: map[string]bool{}},
+		appState:  appState{app: program{main: chain[0].Start}},
+	}
+	readState(f, verdictsFile, &m.earlier)
 	starts, gaps, rebased := map[string]program{}, map[string]appGaps{}, map[string]appPass{}
 	for i, e := range chain {
 		before := m.appState
@@ -104,16 +107,15 @@ func (f *Folder) MergeApp(ctx context.Context, g exercises.Grader) (install func
 		if err := f.skipUnwritable("Your app was not copied to all later exercises", err); err != nil {
 			return err
 		}
-		return f.writeState(gapsFile, gaps)
+		defer f.WriteReadmes()
+		return errors.Join(f.writeState(verdictsFile, m.verdicts), f.writeState(gapsFile, gaps))
 	}
 	return func() error { return f.locked(write) }, nil
 }
 
 // appMerger takes the learner's app through the exercises.
 type appMerger struct {
-	ctx    context.Context
-	grader exercises.Grader
-	err    error // of the grader
+	appGrader
 	appState
 }
 
@@ -184,6 +186,13 @@ func (m *appMerger) addAnswer(e *exercises.Exercise, pass appPass) appPass {
 			app, conflicts, ok = m.merge(base, programOf(pass.Merged.Files), m.app)
 		}
 	}
+	if m.breaks(e, pass, app) {
+		if m.breaks(e, pass, programOf(pass.Merged.Files)) { // see verdictsFile
+			pass.Merged = pass.Answer
+		}
+		base, app, ok = programOf(pass.Merged.Base).source(), programOf(pass.Merged.Files), false
+		m.gaps.Breaks = e.ID
+	}
 	if !ok {
 		conflicts = merge.Changes(base, m.app.source())
 	} else if len(conflicts) == 0 {
@@ -212,23 +221,13 @@ func (m *appMerger) addExtension(e *exercises.Exercise, pass appPass, before app
 		return merged
 	}
 	m.appState = before
-	if app, conflicts, ok := m.merge(base, start.app, answer); ok {
+	if app, conflicts, ok := m.merge(base, start.app, answer); ok && !m.breaks(e, pass, app) {
 		m.app, changes = app, conflicts
 	} else {
 		m.gaps.Dropped = e.ID
 	}
 	m.gaps.Labels = slices.Concat(m.gaps.Labels, changes)
 	return pass
-}
-
-// passes grades an app. If there is no verdict, it sets m.err, so that the carrying is retried.
-func (m *appMerger) passes(e *exercises.Exercise, app program) bool {
-	v, err := m.grader.Grade(m.ctx, e, app.main, exercises.Options{Beside: app.beside})
-	if err == nil && v.Status == grade.CouldNotJudge {
-		err = errors.New(v.Reason)
-	}
-	m.err = errors.Join(m.err, err)
-	return err == nil && v.Status == Passed
 }
 
 // merge returns ours and false if the merged app does not launch.
@@ -249,17 +248,3 @@ func (m *appMerger) merge(base *merge.Source, ours, theirs program) (app program
 	}
 	return app, conflicts, true
 }
-
-var launchCheck = &exercises.Exercise{ID: "launch", Grader: []byte(`package main
-
-import (
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-)
-
-func Grade(t *grade.T) {
-	t.Check("the app launches", func(k *grade.C) {
-		k.NoError(t.Cluster().Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
-	})
-}
-`)}

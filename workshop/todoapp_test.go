@@ -23,7 +23,7 @@ func BenchmarkPassFirstHandler(b *testing.B) {
 	}
 }
 
-func BenchmarkOrigins(b *testing.B) {
+func BenchmarkAppNotices(b *testing.B) {
 	f, err := Open(b.TempDir())
 	if err != nil {
 		b.Fatal(err)
@@ -34,6 +34,6 @@ func BenchmarkOrigins(b *testing.B) {
 		}
 	}
 	for b.Loop() {
-		f.Origins()
+		f.AppNotices()
 	}
 }

@@ -131,6 +131,9 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 			}
 			fmt.Fprint(w, verdictText(w, folder.Shown(e), folder.File(e), shown, f.plain))
 		}
+		if e.App() != "" {
+			printAppNotice(cmd, folder, e)
+		}
 		unrecorded = cmp.Or(unrecorded, r.Unsaved)
 		if c.noCost {
 			v.Cost = nil
@@ -161,6 +164,13 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 		err = exit(worst)
 	}
 	return err
+}
+
+// printAppNotice names the code that an exercise's to-do app lacks, on standard error like other notices.
+func printAppNotice(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) {
+	if notice := folder.AppNotices()[e.ID]; notice != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(), workshop.PlainNotice(notice))
+	}
 }
 
 // checkReport is what check prints as JSON.

@@ -128,7 +128,7 @@ func skip(w io.Writer, folder *workshop.Folder, es []*exercises.Exercise) error 
 		if slices.Contains(skipped, folder.Given(later)) && !slices.Contains(skipped, later) {
 			start := "will be the reference solution of the skipped exercise"
 			if !bytes.Equal(folder.Start(later), later.Start) {
-				start = fmt.Sprintf(`is based on your earlier answers; see "ramaworkshop task %s"`, later.ID)
+				start = "is based on your earlier answers"
 			}
 			fmt.Fprintf(w, "Exercise %s builds on the one that you skipped. Its starting code %s.\n", later.ID, start)
 		}

@@ -17,7 +17,7 @@ func newTask(f *flags) *cobra.Command {
 README.md in the exercise's directory.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			out := cmd.OutOrStdout()
-			task := workshop.WithOrigin(e.TaskIn(cliargs.Quote(folder.Dir)), folder.Origins()[e.ID])
+			task := workshop.WithNotice(e.TaskIn(cliargs.Quote(folder.Dir)), folder.AppNotices()[e.ID])
 			if err := tui.PrintMarkdown(out, task, f.plain); err != nil {
 				return err
 			}

@@ -29,7 +29,7 @@ func (l *appLearner) has(i int, want bool, text string) {
 
 func (l *appLearner) says(id, pattern string) {
 	l.Helper()
-	if got := l.folder.Origins()[id]; !regexp.MustCompile(pattern).MatchString(got) {
+	if got := l.folder.AppNotices()[id]; !regexp.MustCompile(pattern).MatchString(got) {
 		l.Errorf("%s says %q, want %q", id, got, pattern)
 	}
 }
@@ -80,7 +80,7 @@ func TestRightAnswersReachDeploy(t *testing.T) {
 				l.pass(analytics, apptest.SolveAnalytics(l.main(analytics)))
 				l.mustPass(firstUpdate, l.chain[analytics])
 				l.mustPass(firstUpdate, e)
-				l.says("first-update", `^[^.]*\.$`)
+				l.says("first-update", `^$`)
 				l.pass(firstUpdate, apptest.SolveFirstUpdate(l.main(firstUpdate)))
 				l.lacksOnlyACluster(firstUpdate)
 				l.write(places, apptest.SolvePlaces(l.main(places)))
@@ -181,14 +181,14 @@ func TestUpgradeKeepsALineDeleted(t *testing.T) {
 
 func TestTaskNamesALateChange(t *testing.T) {
 	l := newAppLearner(t, "new")
-	l.says("places", `are from the reference solution\.$`)
-	l.says("launch-the-app", "still empty .`RemoveList`")
+	l.says("places", `^$`)
+	l.says("launch-the-app", "`RemoveList` handler .* is still empty")
 	l.write(removeList, l.solution(removeList))
 	l.pass(7, l.solution(7, "Completed bool", "Completed bool\nDue string"))
 	const late = "`TodoItem` in `06-todo-app/delete-todo/`.* A reset of `remove-list`"
 	l.says("launch-the-app", late)
 	l.must(l.folder.Reset(l.chain[removeList]))
-	l.says("remove-list", `^[^.]*\.$`)
+	l.says("remove-list", `^$`)
 	l.must(l.folder.Undo(l.chain[removeList]))
 	l.says("remove-list", late)
 	l.pass(removeList, l.main(removeList))
@@ -219,7 +219,7 @@ func TestTaskNamesAMissingTopology(t *testing.T) {
 	l.says("first-update", "topology from `analytics` cannot be merged")
 	l.pass(removeList, withField("Due"))
 	l.has(firstUpdate, true, "$$telemetry")
-	l.says("first-update", `^[^.]*\.$`)
+	l.says("first-update", "^Your answer to `remove-list` dropped [^.]*`TodoItem`. It is still in `[^`]*`.$") // Deadline
 }
 
 func TestPassedStartFileIsKept(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -40,13 +41,16 @@ type appLearner struct {
 
 // newAppLearner opens the folder of a release, or a new one for "new".
 func newAppLearner(t *testing.T, release string) *appLearner {
+	if release == "new" {
+		return openAppLearner(t, t.TempDir())
+	}
+	return openAppLearner(t, unpackArchive(t, release+"/workshop")+"/workshop")
+}
+
+func openAppLearner(t *testing.T, dir string) *appLearner {
 	g := program.NewBulkGrader()
 	t.Cleanup(func() { g.Close() })
 	l := &appLearner{T: t, grader: g, launched: map[string]bool{}}
-	dir := t.TempDir()
-	if release != "new" {
-		dir = unpackArchive(t, release+"/workshop") + "/workshop"
-	}
 	var err error
 	l.folder, err = workshop.Open(dir)
 	l.must(err)
@@ -181,6 +185,12 @@ type carryModel struct {
 	contested map[int]bool     // the exercises whose handler a later answer has changed too
 	fixed     map[int]string   // the files that must not change
 	undo      map[int][]string
+
+	copies  map[int][]apptest.App // the versions of each exercise's files, which an editor or Git may bring back
+	omitted map[string]bool       // the marks that an answer on an older copy lacks
+	needed  map[string]bool       // the marks without which a later handler fails
+	blocked bool                  // a needed mark was deleted, so merges may have been refused
+	leaving map[string]int        // the marks that the latest answer lacks, with its exercise
 }
 
 func markLine(i int) *regexp.Regexp {
@@ -188,7 +198,7 @@ func markLine(i int) *regexp.Regexp {
 }
 
 // revise passes an exercise with a new mark in its handler, and a new field in the items. The handler calls a helper
-// whose name other answers use too.
+// whose name other answers use too. The helper may need an earlier answer's field, without which it still compiles.
 func (m *carryModel) revise(i, step int) {
 	from := m.chain[i].Solution
 	if strings.Contains(m.main(i), "func fixture()") {
@@ -206,7 +216,13 @@ func (m *carryModel) revise(i, step int) {
 		text = markLine(i).ReplaceAllString(text, "")
 		text = strings.Replace(text, head+",", fmt.Sprintf("%s,\nCall(%s).Out(%s),", head, helper, mark), 1)
 		text = strings.Replace(text, "import (", fmt.Sprintf("import (\n\ts%d \"strings\"", step), 1)
-		text += fmt.Sprintf("\nfunc %s() string { return s%d.ToUpper(\"ü\") }\n", helper, step)
+		need := ""
+		if earlier := regexp.MustCompile(`(Field\d+_) +int`).FindStringSubmatch(m.main(i)); earlier != nil && step%2 == 1 {
+			need = fmt.Sprintf(`_ = s%[1]d.Split(f%[1]d.Sprintf("%%+v", TodoItem{}), "F"+%q)[1]; `, step, earlier[1][1:])
+			text = strings.Replace(text, "import (", fmt.Sprintf("import (\n\tf%d \"fmt\"", step), 1)
+			m.needed[earlier[1]] = true
+		}
+		text += fmt.Sprintf("\nfunc %s() string { %sreturn s%d.ToUpper(\"ü\") }\n", helper, need, step)
 		marks = append(marks, mark, fmt.Sprintf("s%d.ToUpper", step))
 	} else if i == analytics {
 		marks = append(marks, `Compound("$$telemetry"`)
@@ -220,17 +236,43 @@ func (m *carryModel) revise(i, step int) {
 			marks = append(marks, old)
 		} else if strings.Contains(old, "*mark") {
 			m.removed[old] = i
+		} else if strings.HasPrefix(old, "Field") || old == "func fixture()" {
+			m.leaving[old], m.blocked = i, m.blocked || m.needed[old]
 		}
 	}
 	m.marks[i], m.fixed[i], m.answers[i] = marks, m.all(i), m.all(i)
 }
 
+// restoreCopy writes an earlier version of the files of an exercise. Newer files stay, as after "git restore".
+func (m *carryModel) restoreCopy(i int) {
+	before := m.all(i)
+	older := m.copies[i][m.random.IntN(len(m.copies[i]))]
+	m.write(i, string(older.Main), older.Beside...)
+	for h := range i {
+		if markLine(h).FindString(before) != markLine(h).FindString(m.main(i)) {
+			m.contested[h] = true
+		}
+		for _, mark := range m.marks[h] {
+			if strings.Contains(before, mark) && !strings.Contains(m.all(i), mark) {
+				m.omitted[mark], m.leaving[mark], m.contested[h] = true, i, true
+				m.blocked = m.blocked || m.needed[mark]
+			}
+		}
+	}
+	maps.DeleteFunc(m.removed, func(mark string, _ int) bool { return strings.Contains(m.main(i), mark) })
+}
+
 func (m *carryModel) act(step int) {
 	i := m.random.IntN(places)
-	action := []string{"pass", "pass", "again", "again", "contest", "edit", "skip", "reset", "undo"}[m.random.IntN(9)]
+	actions := []string{"pass", "pass", "again", "redo", "older copy", "contest", "edit", "skip", "reset", "undo"}
+	action := actions[m.random.IntN(len(actions))]
+	clear(m.leaving)
 	for range places { // prefer an exercise on which the action has an effect
-		if action == "again" && m.marks[i] == nil || action == "reset" && m.fixed[i] == "" ||
-			action == "undo" && len(m.undo[i]) == 0 {
+		hasNoEffect := map[string]bool{
+			"again": m.marks[i] == nil, "redo": m.marks[i] == nil, "older copy": len(m.copies[i]) < 2,
+			"reset": m.fixed[i] == "", "undo": len(m.undo[i]) == 0,
+		}
+		if hasNoEffect[action] {
 			i = (i + 1) % places
 		}
 	}
@@ -248,19 +290,25 @@ func (m *carryModel) act(step int) {
 		fallthrough
 	case "pass", "again":
 		m.revise(i, step)
+	case "older copy":
+		m.restoreCopy(i)
+		m.revise(i, step)
 	case "edit":
 		m.write(i, m.main(i)+fmt.Sprintf("\nfunc draft%d() {}\n", step))
 		m.fixed[i] = m.all(i)
 		m.must(m.folder.Graded(e, []byte(m.main(i)), workshop.NotYet, m.beside(i)...))
 	case "skip":
 		m.must(m.folder.Skip(e))
-	case "reset":
+	case "reset", "redo":
 		m.must(m.folder.Reset(e))
 		if m.all(i) != before {
 			m.undo[i] = append(m.undo[i], before)
 		}
 		if delete(m.fixed, i); m.marks[i] != nil {
 			m.fixed[i] = m.all(i)
+		}
+		if action == "redo" {
+			m.revise(i, step)
 		}
 	case "undo":
 		if n := len(m.undo[i]) - 1; n >= 0 {
@@ -271,9 +319,9 @@ func (m *carryModel) act(step int) {
 }
 
 func (m *carryModel) verify() {
-	origins := m.folder.Origins()
+	notices := m.folder.AppNotices()
 	for i, e := range m.chain {
-		text, task := m.all(i), origins[e.ID]
+		text, task := m.all(i), notices[e.ID]
 		fixed, isFixed := m.fixed[i]
 		if isFixed && text != fixed {
 			m.Fatalf("%s has changed by itself:\n%s", e.ID, text)
@@ -281,25 +329,46 @@ func (m *carryModel) verify() {
 		if m.mustLaunch(i); !isFixed && m.folder.Changed(e) {
 			m.Fatalf("%s counts as edited", e.ID)
 		}
+		m.verifyKept(i, task)
 		for h, earlier := range m.chain[:i] {
-			isNamed := strings.Contains(task, "/"+earlier.ID+"/")
+			isNamed := strings.Contains(task, "/"+earlier.ID+"/`")
 			for _, mark := range m.marks[h] {
 				canCopy := isNamed || m.namesAnswerWith(task, mark)
-				if !strings.Contains(text, mark) && !(canCopy && (isFixed || m.contested[h])) {
+				mayLack := m.omitted[mark] || canCopy && (isFixed || m.contested[h] || m.blocked)
+				if !strings.Contains(text, mark) && !mayLack {
 					m.Fatalf("%s lacks %s of %s, and says %q:\n%s", e.ID, mark, earlier.ID, task, text)
 				}
 			}
-			if isNamed && (m.marks[h] == nil || !isFixed && len(m.contested) == 0) {
+			if isNamed && (m.marks[h] == nil || !isFixed && len(m.contested) == 0 && !m.blocked) {
 				m.Fatalf("%s lacks nothing of %s, but says %q", e.ID, earlier.ID, task)
-			}
-			if h < analytics {
-				m.verifyOrigin(i, h, task)
 			}
 		}
 		for mark, h := range m.removed {
-			if !isFixed && !m.contested[h] && strings.Contains(text, mark) {
+			if !isFixed && !m.contested[h] && !m.blocked && strings.Contains(text, mark) {
 				m.Fatalf("%s still has %s:\n%s", e.ID, mark, text)
 			}
+		}
+	}
+}
+
+// verifyKept checks that an untouched file passes the preceding exercise if the learner has, and that the latest answer
+// has taken nothing out of it without a notice.
+func (m *carryModel) verifyKept(i int, task string) {
+	main := m.main(i)
+	isNew := !slices.ContainsFunc(m.copies[i], func(c apptest.App) bool { return string(c.Main) == main })
+	if isNew {
+		m.copies[i] = append(m.copies[i], apptest.App{Main: []byte(main), Beside: m.beside(i)})
+	}
+	if m.fixed[i] != "" {
+		return
+	}
+	if isNew && i <= analytics && m.marks[i-1] != nil {
+		m.mustPass(i, m.chain[i-1])
+	}
+	for mark, by := range m.leaving {
+		isNamed := m.namesFileWith(task, mark) || m.namesAnswerWith(task, mark)
+		if i > by && !strings.Contains(m.all(i), mark) && !isNamed {
+			m.Fatalf("%s has lost %s, and says %q", m.chain[i].ID, mark, task)
 		}
 	}
 }
@@ -314,44 +383,18 @@ func (m *carryModel) namesAnswerWith(task, mark string) bool {
 	return false
 }
 
-// verifyOrigin checks what the task of exercise i says about the handler of exercise h.
-func (m *carryModel) verifyOrigin(i, h int, task string) {
-	name := m.chain[h].Handler
-	says := func(origin string) bool {
-		return regexp.MustCompile(origin + `(\.| \([^)]*` + name + `)`).MatchString(task)
-	}
-	words := func(text string) []string {
-		whole, _ := clause(text, name)
-		return strings.Fields(strings.ReplaceAll(whole, "For"+name, "")) // a helper may have been renamed
-	}
-	got := words(m.main(i))
-	isReference := slices.Equal(got, words(string(m.chain[i].Start))) || slices.Equal(got, words(string(m.chain[h].Solution)))
-	isLatest := slices.ContainsFunc(m.marks[h], func(mark string) bool {
-		return strings.Contains(mark, "*mark") && strings.Contains(m.main(i), mark)
-	})
-	// The draft in an older folder has no recorded base, so its pass keeps this call even if create-user has deleted it.
-	const call = "Call(isFree"
-	if h == 0 && i > 5 && m.marks[5] != nil && strings.Contains(m.main(i), call) && !slices.Contains(m.marks[0], call) {
-		isLatest = false
-	}
-	if says("still empty") || says("from the reference solution") && !isReference ||
-		isReference && m.marks[h] == nil && !says("from the reference solution") ||
-		isLatest && !m.contested[h] && i != places && !says("from your own answers") {
-		m.Fatalf("%s says %q about %s", m.chain[i].ID, task, got)
-	}
-}
-
 func TestCarryingAgainstModel(t *testing.T) {
 	suite.OnlyMedium(t)
 	apps := apptest.All(t)
-	for seed := range suite.Size(6, 24) {
+	for seed := range suite.Size(7, 28) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			release := []string{"new", "new", "new", "new", "eighth", "ninth"}[seed%6]
+			release := []string{"new", "new", "new", "new", "eighth", "ninth", "tenth"}[seed%7]
 			m := &carryModel{
 				appLearner: newAppLearner(t, release), random: rand.New(rand.NewPCG(uint64(seed), 0)),
 				marks: map[int][]string{}, removed: map[string]int{}, contested: map[int]bool{},
 				fixed:   map[int]string{},
 				answers: map[int]string{}, undo: map[int][]string{},
+				copies: map[int][]apptest.App{}, omitted: map[string]bool{}, needed: map[string]bool{}, leaving: map[string]int{},
 			}
 			if release != "new" { // see the scripts that wrote the folders
 				m.marks[0], m.marks[2] = []string{"Call(isFree", "func isFree"}, []string{"*founder"}
@@ -360,10 +403,11 @@ func TestCarryingAgainstModel(t *testing.T) {
 			if release == "eighth" {
 				m.marks[analytics], m.fixed[analytics] = []string{"*bucket"}, m.all(analytics)
 			}
-			if seed%6 < len(apps) {
-				m.app = apps[seed%6]
+			if seed%7 < len(apps) {
+				m.app = apps[seed%7]
 				m.record(0, m.upTo(0, m.app)+"\nfunc fixture() {}\n", m.app.Beside...)
 				m.marks[0], m.fixed[0] = []string{"func fixture()"}, m.all(0)
+				m.needed["func fixture()"] = true // later handlers use the helpers of this app
 			}
 			for step := range suite.Size(6, 20) {
 				m.carry()

@@ -58,3 +58,21 @@ func TestCarryingDelaysNoVerdict(t *testing.T) {
 		t.Errorf("places has %s, %v", text, err)
 	}
 }
+
+func TestMissingCodeIsReportedOnce(t *testing.T) {
+	f := newFixture(t, Config{})
+	next := f.Folder.Catalog.Find("edit-profile-field")
+	f.save(next, "main.go", string(next.Start)+"// begun\n")
+	f.must(f.Folder.Graded(user, []byte(string(user.Solution)+"type SetDue struct{}\n"), grade.Passed))
+	check := func() {
+		f.Check(next)
+		f.expect(next, Started)
+		f.finish(next, grade.NotYet)
+	}
+	check()
+	if ev := f.expect(next, Incomplete); !strings.Contains(ev.Note, "SetDue") {
+		t.Errorf("got the note %q", ev.Note)
+	}
+	check()
+	f.expectNothing()
+}

@@ -16,6 +16,7 @@ type attempt struct {
 	answered bool               // the files differed from the start files when the session last knew them
 	accessed time.Time          // when the session last read or wrote the files
 	stale    bool               // the cluster has changed during the current grading
+	notice   string             // of the last Incomplete event, while it applies
 	cancel   context.CancelFunc // ends the current grading or measurement
 }
 
@@ -140,6 +141,9 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 	}
 	a.Measuring = s.Interactive && passed && a.exercise.Workload != nil && a.Cost == nil
 	s.emit(a, Event{Kind: Verdict, Same: same, Progress: progress})
+	if a.exercise.App() != "" {
+		s.spawn(func() { s.reportMissing(a) })
+	}
 	if passed && a.exercise.App() == exercises.EditsApp {
 		s.carry(a)
 	}

@@ -50,3 +50,20 @@ func (s *Session) carry(a *attempt) {
 		s.emit(a, ev)
 	})
 }
+
+// reportMissing reports the code that a graded app lacks, if that has changed since its last verdict.
+func (s *Session) reportMissing(a *attempt) {
+	s.folderMu.Lock()
+	defer s.folderMu.Unlock()
+	notice := s.Folder.WriteReadmes()[a.exercise.ID]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	// The task of an exercise that was only opened already shows the notice.
+	if a.Cause == ByLoad || a.Cause == BySeed {
+		return
+	}
+	if notice != "" && notice != a.notice {
+		s.emit(a, Event{Kind: Incomplete, Note: workshop.PlainNotice(notice)})
+	}
+	a.notice = notice
+}

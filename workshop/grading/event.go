@@ -21,6 +21,7 @@ const (
 	Verdict                    // State.Result has changed, and is stored
 	Cost                       // the measurement of a passed answer has ended
 	Carried                    // a passed app was merged into the later exercises
+	Incomplete                 // the graded app lacks code, which Note names; it follows the verdict, and is not repeated
 )
 
 // Cause is the reason for a grading.

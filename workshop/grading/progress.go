@@ -16,7 +16,7 @@ type Progress struct {
 	Seen   map[string][]int // which hints those are, in the order in which they were shown
 	Undo   map[string]bool
 	Redo   map[string]bool
-	Origin map[string]string // see workshop.Folder.Origins
+	Notice map[string]string // see workshop.Folder.AppNotices
 	Route  *lessons.Route    // nil for the whole course
 	Held   []string          // the exercises whose solutions are held back
 	Notes  []string
@@ -51,7 +51,7 @@ func (s *Session) readLocked() (*Progress, error) {
 		p.Hints[e.ID] = len(p.Seen[e.ID])
 		p.Undo[e.ID], p.Redo[e.ID] = len(r.Undo) > 0, len(r.Redo) > 0
 	}
-	p.Origin = s.Folder.Origins()
+	p.Notice = s.Folder.AppNotices()
 	p.Route, p.Held = s.Folder.Route(), s.Folder.Held(stored)
 	p.Notes, s.Folder.Notes = s.Folder.Notes, nil
 	p.ShareWarning, p.Sharing = s.Folder.ShareWarning(), s.Folder.Sharing()

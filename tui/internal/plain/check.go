@@ -68,7 +68,7 @@ func (p *workshopMode) sayEvent(ev grading.Event) {
 		}
 	case grading.Verdict:
 		p.graded(ev, a)
-	case grading.Carried:
+	case grading.Carried, grading.Incomplete:
 		p.take(ev.Progress)
 		if ev.Note != "" {
 			p.say("%s", ev.Note)

@@ -66,7 +66,7 @@ func (w *Workshop) TaskText(e *exercises.Exercise) string {
 	if rest := strings.TrimPrefix(short, "~"); rest == "" || cliargs.Quote(rest) != rest {
 		short = cliargs.Quote(w.Folder.Dir)
 	}
-	return workshop.WithOrigin(e.TaskIn(short), w.Progress.Origin[e.ID])
+	return workshop.WithNotice(e.TaskIn(short), w.Progress.Notice[e.ID])
 }
 
 // ResetSays is what to say about a reset that is to be done; undo is how it is taken back.
