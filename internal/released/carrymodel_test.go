@@ -221,6 +221,7 @@ func (m *carryModel) revise(i, step int) {
 			need = fmt.Sprintf(`_ = s%[1]d.Split(f%[1]d.Sprintf("%%+v", TodoItem{}), "F"+%q)[1]; `, step, earlier[1][1:])
 			text = strings.Replace(text, "import (", fmt.Sprintf("import (\n\tf%d \"fmt\"", step), 1)
 			m.needed[earlier[1]] = true
+			m.blocked = m.blocked || m.omitted[earlier[1]]
 		}
 		text += fmt.Sprintf("\nfunc %s() string { %sreturn s%d.ToUpper(\"ü\") }\n", helper, need, step)
 		marks = append(marks, mark, fmt.Sprintf("s%d.ToUpper", step))
