@@ -20,6 +20,11 @@ func (e *CompileError) Error() string {
 // wholeFile is the position of an error about a declaration that the file lacks, also in the interpreter.
 const wholeFile = "main.go:1:1"
 
+// FailsInGrader reports whether the verdict has a compile error in the grader, and no position in the learner's code.
+func (v *Verdict) FailsInGrader() bool {
+	return len(v.Checks) > 0 && v.Checks[0].Code == "compile" && v.Checks[0].At == wholeFile
+}
+
 // The "of" method selects the compiler errors to show to the learner. It prefers errors in the learner's files: main.go
 // and otherFiles.
 //

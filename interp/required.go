@@ -1,12 +1,13 @@
 package interp
 
 import (
-	"go/ast"
 	"go/token"
 	"go/types"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 var otherPackage = regexp.MustCompile(`^package (\w+); expected package (\w+)$`)
@@ -34,59 +35,32 @@ func (c *checker) required(e types.Error) {
 		}
 		return
 	}
-	if m := noMember.FindStringSubmatch(e.Msg); m != nil {
-		c.missing(strings.TrimPrefix(m[3], "*") + " must have a field or method " + m[2])
+	declarations := c.declarationsAt(e.Pos)
+	if len(declarations) == 0 {
+		c.missing("your file" + mismatch + e.Msg)
 		return
 	}
-	if o := c.ownObject(e.Pos); o != nil {
-		c.add(o.Pos(), Type, o.Name()+" does not match what the exercise expects: "+e.Msg)
-		return
+	first := declarations[0]
+	subject, detail, kind := lists.Join(declarations, " or ", types.Object.Name)+mismatch, e.Msg, Type
+	_, isType := first.(*types.TypeName)
+	if m := noMember.FindStringSubmatch(e.Msg); m != nil && isType {
+		subject, detail, kind = first.Name()+" must have a field or method "+m[2], "", Missing
 	}
-	c.missing("your file does not match what the exercise expects: " + e.Msg)
+	// A grader can use one declaration a hundred times.
+	at := c.fset.Position(first.Pos()).String()
+	isRepeated := func(p Problem) bool { return p.At() == at && strings.HasPrefix(p.Message, subject) }
+	if !slices.ContainsFunc(c.problems, isRepeated) {
+		c.add(first.Pos(), kind, subject+detail)
+	}
 }
+
+const mismatch = " does not match what the exercise expects: "
 
 func (c *checker) missing(msg string) {
 	p := Problem{File: c.ownFile(), Line: 1, Col: 1, Kind: Missing, Message: msg}
 	if !slices.Contains(c.problems, p) {
 		c.problems = append(c.problems, p)
 	}
-}
-
-// ownObject is what the program's own files declare and the text at pos mentions: there, or as
-// what is called with an argument there.
-func (c *checker) ownObject(pos token.Pos) types.Object {
-	var at, called types.Object
-	own := func(n ast.Node) types.Object {
-		id, ok := n.(*ast.Ident)
-		if !ok {
-			return nil
-		}
-		if o := c.info.Uses[id]; o != nil && o.Pkg() == c.pkg && c.isOwn(o.Pos()) {
-			return o
-		}
-		return nil
-	}
-	for _, f := range c.parsed {
-		if pos < f.Pos() || pos > f.End() {
-			continue
-		}
-		ast.Inspect(f, func(n ast.Node) bool {
-			if n == nil || pos < n.Pos() || pos > n.End() {
-				return false
-			}
-			if call, ok := n.(*ast.CallExpr); ok && pos > call.Fun.End() {
-				called = own(ast.Unparen(call.Fun))
-			}
-			if o := own(n); o != nil && at == nil {
-				at = o
-			}
-			return true
-		})
-	}
-	if at == nil {
-		return called
-	}
-	return at
 }
 
 func (c *checker) isOwn(pos token.Pos) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
+	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -50,7 +51,7 @@ func (g *Grader) Grade(
 		v = exercises.NewVerdict(e)
 		v.Result = exercises.NotRun("it compiles", "compile", strangers...)
 	case o.Native:
-		v, err = exercises.GradeNative(ctx, e, file, o)
+		v, err = gradeNative(ctx, e, file, o)
 	default:
 		v, err = g.interpreted(ctx, e, file, o)
 	}
@@ -59,6 +60,30 @@ func (g *Grader) Grade(
 	}
 	v.DurationMS, v.Omitted = time.Since(start).Milliseconds(), files.ImportNotes[:len(files.FrontEnd)]
 	v.LinkLessons(o.Chapters)
+	return v, nil
+}
+
+// gradeNative grades with the compiler. The compiler does not report which of the learner's declarations an error in
+// the grader involves, so the interpreter's type checker locates such errors if it supports the program.
+func gradeNative(
+	ctx context.Context, e *exercises.Exercise, file []byte, o exercises.Options,
+) (*exercises.Verdict, error) {
+	v, err := exercises.GradeNative(ctx, e, file, o)
+	if err != nil || !v.FailsInGrader() {
+		return v, err
+	}
+	own := append([]exercises.File{{Name: ownFile, Text: file}}, o.Beside...)
+	_, problems := interp.Check(gradeRequest{Own: own, Grader: e.GraderFor(file, o.Beside...)}.files())
+	var located []dataflow.Mistake
+	for _, p := range problems {
+		if p.Kind != interp.Type && p.Kind != interp.Missing {
+			return v, nil
+		}
+		located = append(located, dataflow.Mistake{At: p.At(), Text: p.Message})
+	}
+	if located != nil {
+		v.Result = exercises.NotRun("it compiles", "compile", located...)
+	}
 	return v, nil
 }
 
