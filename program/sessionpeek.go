@@ -32,6 +32,8 @@ type Peeked struct {
 	// For each read, Values has an encoded list, and Errors a message or "".
 	Values [][]byte
 	Errors []string
+	// Sources has the Go files that declare the module's types. The session leaves it to its caller, which has them.
+	Sources []string
 }
 
 func (s *sessionChild) peek(p Peek) (*Peeked, error) {

@@ -25,13 +25,28 @@ func TypeRecords(text string, sources []string, isID func(name string) bool) str
 	if _, isLiteral := e.(*ast.CompositeLit); err != nil || !isLiteral {
 		return text
 	}
-	t := typer{text: text, isID: isID, declared: map[string]*ast.TypeSpec{}}
-	for _, source := range sources {
-		file, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution) // a part is enough
-		ast.Inspect(file, t.declare)
-	}
+	t := newTyper(sources)
+	t.text, t.isID = text, isID
 	t.complete(e, nil)
 	return t.out.String() + text[t.copied:]
+}
+
+// Field is a stored field of a struct. Type is the underlying type, as far as the sources declare it.
+type Field struct{ Name, Type string }
+
+// Fields returns the stored fields of a struct type, or nil if the Go files in sources do not declare it.
+func Fields(typeName string, sources []string) (fields []Field) {
+	t := newTyper(sources)
+	s, ok := t.underlying(ast.NewIdent(typeName)).(*ast.StructType)
+	if !ok {
+		return nil
+	}
+	for _, f := range s.Fields.List {
+		for _, name := range storedNames(f) {
+			fields = append(fields, Field{name, typeText(t.underlying(f.Type))})
+		}
+	}
+	return fields
 }
 
 // A typer copies an expression from left to right, and adds what the types of its parts require.
@@ -41,6 +56,15 @@ type typer struct {
 	declared map[string]*ast.TypeSpec // nil for a variable or constant
 	out      strings.Builder
 	copied   int
+}
+
+func newTyper(sources []string) *typer {
+	t := &typer{declared: map[string]*ast.TypeSpec{}}
+	for _, source := range sources {
+		file, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution) // a part is enough
+		ast.Inspect(file, t.declare)
+	}
+	return t
 }
 
 func (t *typer) declare(n ast.Node) bool {

@@ -160,9 +160,8 @@ func (p *process) expand(ctx context.Context, c syntax.Command) (e expansion, er
 	return e, nil
 }
 
-// typeRecords applies cliargs.TypeRecords with the types of the files and of the earlier inputs.
-func (p *process) typeRecords(code string) string {
-	var sources []string
+// typeSources returns Go files with the types of the learner's files and of the earlier inputs.
+func (p *process) typeSources() (sources []string) {
 	for _, f := range p.files {
 		sources = append(sources, string(f.Text))
 	}
@@ -171,6 +170,12 @@ func (p *process) typeRecords(code string) string {
 			sources = append(sources, "package main\n"+typeDeclarations(in.text))
 		}
 	}
+	return sources
+}
+
+// typeRecords applies cliargs.TypeRecords with the types that the prompt knows.
+func (p *process) typeRecords(code string) string {
+	sources := p.typeSources()
 	for _, name := range lists.Filter([]string{"NaN", "Inf"}, p.session.Declares) { // the user's names are not floats
 		sources = slices.Insert(sources, 0, "package main; var "+name+" any")
 	}

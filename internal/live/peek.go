@@ -22,6 +22,7 @@ func (r *Run) Peek(ctx context.Context, request program.Peek) (*program.Peeked, 
 			return nil, errors.New(a.Mistakes[0].Text)
 		}
 		if a.Peeked != nil {
+			a.Peeked.Sources = r.p.typeSources()
 			return a.Peeked, nil
 		}
 	}

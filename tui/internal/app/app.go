@@ -72,7 +72,10 @@ type action struct {
 
 type (
 	// typed stands for text that the user enters. It is always the last argument.
-	typed struct{ label, initial string }
+	typed struct {
+		label, initial string
+		isStored       bool // initial is a value to edit, and not a suggestion that typing replaces
+	}
 	// freshID stands for a new UUID.
 	freshID struct{}
 )
@@ -83,14 +86,19 @@ func (c command) action(label string, args ...any) action {
 
 // request returns the action as an input of the prompt. The input names the fields, because the learner declares their
 // order.
-func (a action) request(text string, s *Snapshot, names *idnames.Table) *prompt.Request {
+func (a action) request(f form, s *Snapshot, names *idnames.Table) *prompt.Request {
+	keys, args := strings.Fields(a.fields), slices.Clone(a.args)
+	for i, q := range f.questions {
+		if given := slices.Index(keys, q.field); given >= 0 {
+			args[given] = f.answers[i]
+		} else {
+			keys, args = append(keys, q.field), append(args, f.answers[i])
+		}
+	}
 	var fields, short []string
-	for i, field := range strings.Fields(a.fields) {
-		arg := a.args[i]
-		switch arg.(type) {
-		case typed:
-			arg = text
-		case freshID:
+	for i, field := range keys {
+		arg := args[i]
+		if _, ok := arg.(freshID); ok {
 			arg = s.newID()
 		}
 		literal := names.Apply(fmt.Sprint(arg))
@@ -101,6 +109,9 @@ func (a action) request(text string, s *Snapshot, names *idnames.Table) *prompt.
 		// A simulation names every ID once it is used, but a cluster only those in the other panes.
 		if id, ok := arg.(uuid.UUID); ok && literal == id.String() && !s.simulated() {
 			literal = "…" + literal[len(literal)-shortIDLength:]
+		}
+		if len(args) > len(a.args) { // an added field can be at any position
+			literal = field + ": " + literal
 		}
 		short = append(short, literal)
 	}

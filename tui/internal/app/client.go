@@ -7,7 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -17,7 +19,7 @@ import (
 
 // Client reads from the module. It is a [Simulation] or a [Cluster].
 type Client interface {
-	// describe stores the program in s, and the lastID of a simulation.
+	// describe stores the program and its sources in s, and the lastID of a simulation.
 	describe(ctx context.Context, s *Snapshot) (nowMillis int64, err error)
 	// run stores the outcome of each read in it. An error applies to all of them.
 	run(ctx context.Context, reads []*read) error
@@ -31,7 +33,7 @@ func (peek Simulation) describe(ctx context.Context, s *Snapshot) (int64, error)
 	if err != nil {
 		return 0, err
 	}
-	s.lastID = got.LastUUID
+	s.lastID, s.sources = got.LastUUID, got.Sources
 	s.program, err = task.DecodeCatalog(got.Catalog)
 	return got.NowMillis, err
 }
@@ -66,6 +68,9 @@ func (peek Simulation) run(ctx context.Context, reads []*read) error {
 type Cluster struct {
 	Target clustercmd.Target
 	opened *client.Opened
+	// sources caches the Go files of the bundle with the hash sourceHash.
+	sources    []string
+	sourceHash string
 }
 
 // answerTimeout bounds the time for which an unavailable task delays the data of the others.
@@ -108,11 +113,44 @@ func orTimeout(ctx context.Context, err error) error {
 }
 
 func (c *Cluster) describe(ctx context.Context, s *Snapshot) (nowMillis int64, err error) {
-	err = c.use(ctx, func(context.Context) (err error) {
+	err = c.use(ctx, func(ctx context.Context) (err error) {
 		s.program, err = c.opened.Program(Module)
+		if err == nil {
+			_ = c.updateSources(ctx) // the workers can serve the app without this node, and the next read retries
+		}
 		return err
 	})
+	if c.sources != nil {
+		s.sources = c.sources
+	}
 	return time.Now().UnixMilli(), err
+}
+
+// updateSources fetches the code of the running module if it has changed.
+func (c *Cluster) updateSources(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout/2)
+	defer cancel()
+	seen, err := c.opened.Node().State(ctx, api.StateQuery{})
+	if err != nil {
+		return err
+	}
+	m, err := seen.State.Module(Module)
+	if err != nil || m.Now() == nil || m.Now().Source == c.sourceHash {
+		return err
+	}
+	packed, err := c.opened.Node().Source(ctx, api.SourceQuery{Hash: m.Now().Source})
+	if err != nil {
+		return err
+	}
+	source, err := bundle.Unpack(packed)
+	if err != nil {
+		return err
+	}
+	c.sourceHash, c.sources = m.Now().Source, nil
+	for _, f := range source.Files {
+		c.sources = append(c.sources, f.Text)
+	}
+	return nil
 }
 
 func (c *Cluster) run(ctx context.Context, reads []*read) error {

@@ -35,6 +35,7 @@ const (
 // Snapshot is what the two users can read. Only its pages are modified after Read returns.
 type Snapshot struct {
 	program *task.Program
+	sources []string // the Go files that declare the commands
 	reads   map[entry]*read
 	minutes []*read
 	err     error     // the reason why nothing could be read
@@ -73,10 +74,12 @@ func Read(ctx context.Context, c Client, previous *Snapshot) *Snapshot {
 	if previous == nil {
 		previous = &Snapshot{pages: new(sync.Map)}
 	}
-	s := &Snapshot{reads: map[entry]*read{}, pages: previous.pages}
+	s := &Snapshot{sources: previous.sources, reads: map[entry]*read{}, pages: previous.pages}
 	switch err := s.load(ctx, c, previous); {
 	case errors.Is(err, errNoAnswer):
-		return &Snapshot{program: previous.program, reads: previous.reads, err: err, pages: s.pages}
+		return &Snapshot{
+			program: previous.program, sources: previous.sources, reads: previous.reads, err: err, pages: s.pages,
+		}
 	case err != nil:
 		return &Snapshot{err: err, pages: s.pages}
 	}

@@ -40,7 +40,7 @@ func show(v any) string { return brief.Unquoted(v, maxText) }
 // edit asks for text, starting with the old value if that is a string.
 func edit(label string, old any) typed {
 	text, _ := old.(string)
-	return typed{label, text}
+	return typed{label: label, initial: text, isStored: true}
 }
 
 func problem(depth int, text string, actions ...action) row {
@@ -85,7 +85,7 @@ func (s *Snapshot) rows(side int, names *idnames.Table) []row {
 		return r.failure(0, names)
 	}
 	name, location := r.field(nameField), r.field(locationField)
-	signUp := createUser.action("sign up", freshID{}, user, typed{"name", draw.Capitalize(user)})
+	signUp := createUser.action("sign up", freshID{}, user, typed{label: "name", initial: draw.Capitalize(user)})
 	profile := button("", 0, signUp)
 	editName := editProfile.action("edit name", user, "name", edit("name", name))
 	if name != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
@@ -29,7 +30,7 @@ type View struct {
 	menu     []action // nil unless an action is being chosen or typed
 	choice   int
 	last     command  // of the latest action
-	blank    bool     // a blank text was entered in the open field
+	form     form     // of the chosen action, while Text is set
 	targets  []target // of the last Render
 }
 
@@ -100,7 +101,7 @@ func (v *View) SwitchUser() {
 func (v *View) Choosing() bool { return v.menu != nil && v.Text == nil }
 
 // Cancel closes the menu or the text field.
-func (v *View) Cancel() { v.menu, v.Text, v.blank = nil, nil, false }
+func (v *View) Cancel() { v.menu, v.Text, v.form = nil, nil, form{} }
 
 // HasActions reports whether the selected row has any.
 func (v *View) HasActions() bool {
@@ -122,7 +123,7 @@ func (v *View) Tick() *prompt.Request {
 
 // Click handles a click on a cell of the last Render, and returns the input for the prompt, or nil.
 func (v *View) Click(x, y int) *prompt.Request {
-	if v.Text != nil && !v.Text.IsEmpty() { // a stray click must not discard the text
+	if len(v.form.answers) > 0 || v.Text != nil && !v.Text.IsEmpty() { // a stray click must not discard the text
 		return nil
 	}
 	for _, t := range v.targets {
@@ -134,7 +135,7 @@ func (v *View) Click(x, y int) *prompt.Request {
 	return nil
 }
 
-// Enter advances from a row that has actions to its menu, to the text field, and to the append, and skips the steps
+// Enter advances from a row that has actions to its menu, to each text field, and to the append, and skips the steps
 // that are not needed. It returns the input for the prompt, or nil before the last step. It may turn a page, which
 // the next snapshot shows.
 func (v *View) Enter() *prompt.Request {
@@ -150,32 +151,45 @@ func (v *View) Enter() *prompt.Request {
 			return nil
 		}
 	}
-	a, text := v.menu[v.choice], ""
+	a := v.menu[v.choice]
 	if v.snapshot.refusal(a) != "" {
 		s.refusal = func() string { return v.snapshot.refusal(a) } // it disappears with its cause
 		v.Cancel()
 		return nil
 	}
-	if field, ok := a.args[len(a.args)-1].(typed); ok {
-		if v.Text == nil {
-			v.Text = prompt.NewField(field.initial)
-			if a.command == createUser { // the name is not stored yet
-				v.Text = prompt.Suggest(field.initial)
-			}
-			return nil
-		}
-		text = v.Text.String()
-		v.blank = strings.TrimSpace(text) == "" && field.label != "location" // only a location can be cleared
-		if v.blank {
-			return nil
-		}
+	if !v.advanceForm(a) {
+		return nil
 	}
+	request := a.request(v.form, v.snapshot, v.state.Names)
+	request.Observe = s.awaitRefusal()
 	v.reveal(a)
 	v.Cancel()
 	v.last = a.command
-	request := a.request(text, v.snapshot, v.state.Names)
-	request.Observe = s.awaitRefusal()
 	return request
+}
+
+// advanceForm takes the text of the open field, if there is one, and opens the next field.
+func (v *View) advanceForm(a action) (complete bool) {
+	f := &v.form
+	if v.Text == nil {
+		*f = newForm(a, cliargs.Fields(a.name, v.snapshot.sources))
+	} else {
+		answer, err := f.current().parse(v.Text.String())
+		f.refused = err != nil
+		if f.refused {
+			return false
+		}
+		f.answers = append(f.answers, answer)
+	}
+	if len(f.answers) == len(f.questions) {
+		return true
+	}
+	q := f.current()
+	v.Text = prompt.Suggest(q.initial)
+	if q.isStored {
+		v.Text = prompt.NewField(q.initial)
+	}
+	return false
 }
 
 // reveal makes a later snapshot show the row that an action creates or moves.
@@ -214,8 +228,8 @@ func (v *View) Render(w, h int, shown *runview.Run, focused bool) []string {
 		return v.Scroll.Visible(below, w, h)
 	}
 	below = draw.TruncateLines(below, max(1, h/2), w)
-	if focused && v.menu != nil {
-		below = append(below, v.dialog(w, h-1))
+	if focused && v.Choosing() {
+		below = append(below, v.menuLine(h-1))
 	}
 	h = max(2, h-len(below))
 	return append(draw.Beside(v.column(0, 0, w/2, h, focused), v.column(1, w/2, w-w/2, h, focused)), below...)
@@ -236,6 +250,9 @@ func (v *View) column(n, x, w, h int, focused bool) []string {
 		}
 		if r.id == s.acted && s.refusal() != "" {
 			text = append(text, draw.Wrap(draw.Warning.Render("! "+s.refusal()), room)...)
+		}
+		if selected && v.Text != nil {
+			text = append(text, v.formLines(room)...)
 		}
 		if selected {
 			margin = draw.Current.Render(draw.HereGlyph) + margin[1:]
@@ -278,16 +295,24 @@ func (v *View) column(n, x, w, h int, focused bool) []string {
 	return append([]string{draw.Fit(head, w)}, lines...)
 }
 
-// dialog draws the menu or the text field, which is the line y of the pane.
-func (v *View) dialog(w, y int) string {
-	if v.Text != nil {
-		args := v.menu[v.choice].args
-		line := v.Text.Render(args[len(args)-1].(typed).label+": ", w)
-		if v.blank && strings.TrimSpace(v.Text.String()) == "" {
-			line += draw.Warning.Render("  ! This cannot be blank.")
-		}
-		return line
+// formLines draws the answers so far, the text field, and the reason why its text was refused.
+func (v *View) formLines(w int) (lines []string) {
+	for i, answer := range v.form.answers {
+		lines = append(lines, draw.Truncate(draw.Muted.Render(v.form.questions[i].label+": ")+show(answer), w))
 	}
+	q := v.form.current()
+	lines = append(lines, v.Text.Render(draw.Truncate(q.label, w/2)+": ", w))
+	if !v.form.refused {
+		return lines
+	}
+	if _, err := q.parse(v.Text.String()); err != nil {
+		lines = append(lines, draw.Wrap(draw.Warning.Render("! This "+err.Error()+"."), w)...)
+	}
+	return lines
+}
+
+// menuLine draws the menu, which is the line y of the pane.
+func (v *View) menuLine(y int) string {
 	line := ""
 	for i, a := range v.menu {
 		label := " " + a.label
