@@ -219,9 +219,14 @@ func (t *tracer) ofRecordWithElement(ranked []*journal.Entry) []*journal.Entry {
 }
 
 // ofUnhandledRecord returns the ends of the records that lack a write, and the unchecked writes of records with the key
-// in question, if the first of ranked is only a bystander.
+// in question, if the first of ranked is only a bystander, or is a write that has passed a check.
 func (t *tracer) ofUnhandledRecord(ranked []*journal.Entry) []*journal.Entry {
-	if len(ranked) == 0 || !t.isBystander(ranked[0]) {
+	if len(ranked) == 0 {
+		return nil
+	}
+	first := ranked[0]
+	isChecked := first.Kind == journal.Write && first.ID <= t.Since && t.levelOf(first) <= note
+	if !isChecked && !t.isBystander(first) {
 		return nil
 	}
 	return lists.Filter(ranked, func(e *journal.Entry) bool {
