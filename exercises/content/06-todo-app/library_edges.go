@@ -127,9 +127,12 @@ func (d *desk) sequence() {
 		had := d.lentTo[book]
 		_, borrows := command.(Borrow)
 		d.apply(book, reader, borrows)
-		acks := d.takes(command)
-		d.t.Settle()
-		got := M{"lent": saysLent(acks), "reader": d.holder(book), "books of " + reader: Set(d.booksOf(reader))}
+		var got M
+		span := d.t.Span(func() {
+			acks := d.takes(command)
+			d.t.Settle()
+			got = M{"lent": saysLent(acks), "reader": d.holder(book), "books of " + reader: Set(d.booksOf(reader))}
+		})
 		has := Set{}
 		for _, b := range books {
 			if d.lentTo[b] == reader {
@@ -142,6 +145,7 @@ func (d *desk) sequence() {
 		}
 		d.t.Check("a longer sequence of commands has the expected results", func(k *grade.C) {
 			if !Equal(got, want) {
+				k.During(span)
 				k.Fail("unexpected-value", "After %v, the response or the PStates are incorrect.", Value(command))
 				k.Equal(got, want, "")
 			}

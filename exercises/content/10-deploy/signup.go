@@ -49,6 +49,17 @@ func stillSignsUp(t *grade.T) (ok bool) {
 	return ok
 }
 
+// appendAndRead appends a user's command, and reads a field of a profile. A failure of k is traced from that command.
+func appendAndRead(t *grade.T, k *grade.C, c *Cluster, command any, username, field string) (got any, err error) {
+	k.During(t.Span(func() {
+		_, err = c.Depot(app, "*userDepot").Append(t.Context(), command)
+		if err == nil {
+			got, err = c.PState(app, "$$profiles").SelectOne(t.Context(), Key(username, field))
+		}
+	}))
+	return got, err
+}
+
 // newUser returns a CreateUser. In an app from an early release, that type has no registration ID.
 func newUser(registration UUIDValue, username, name string) any {
 	command := CreateUser{Username: username, Name: name}

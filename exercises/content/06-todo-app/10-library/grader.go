@@ -100,6 +100,7 @@ type desk struct {
 	faults  string
 	lentTo  map[string]string
 	readers []string
+	visit   grade.Span // of the latest call of visits
 }
 
 func openLibrary(t *grade.T, faults string) *desk {
@@ -142,22 +143,29 @@ func (d *desk) visits(v visit) bool {
 	had := d.lentTo[book]
 	_, borrows := v.command.(Borrow)
 	d.apply(book, reader, borrows)
-	acks := d.takes(v.command)
-	d.t.Pass(quiet)
+	var acks Acks
+	var holder any
+	d.visit = d.t.Span(func() {
+		acks = d.takes(v.command)
+		d.t.Pass(quiet)
+		holder = d.holder(book)
+	})
 	what := fmt.Sprintf("%v was appended while the book was available", Value(v.command))
 	if had != "" {
 		what = fmt.Sprintf("%v was appended while %s had the book", Value(v.command), had)
 	}
-	return d.rightBook(what, book, reader, had, borrows) && d.rightAnswer(what, v, acks, had == reader) && d.rightReaders(what)
+	return d.rightBook(what, book, reader, had, holder, borrows) &&
+		d.rightAnswer(what, v, acks, had == reader) && d.rightReaders(what)
 }
 
-func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool) {
-	got, want := d.holder(book), d.lentTo[book]
+func (d *desk) rightBook(what, book, reader, had string, got any, borrows bool) (ok bool) {
+	want := d.lentTo[book]
 	ok = Equal(got, want) || got == nil && want == ""
 	d.t.Check("each book has one reader", func(k *grade.C) {
 		if ok {
 			return
 		}
+		k.During(d.visit)
 		at, event, task := d.strayed("$$books", book)
 		switch {
 		case event != 0:

@@ -95,9 +95,7 @@ func keepsLocation(t *grade.T, c *Cluster) (ok bool) {
 	}
 	t.Check("your file has the new handler", func(k *grade.C) {
 		for _, again := range []any{create, newUser(NewUUID(), "erin", "Mallory")} {
-			_, err := users.Append(t.Context(), again)
-			k.NoError(err)
-			got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("erin", "location"))
+			got, err := appendAndRead(t, k, c, again, "erin", "location")
 			if k.NoError(err); got != "Rome" {
 				k.Fail("location-reset", `In your file, erin set her location to "Rome", but after another CreateUser for `+
 					"her username it is %s. Write the default location only when the profile is created.", quoted(got))

@@ -38,7 +38,8 @@ func Grade(t *grade.T) {
 				places++
 				if grade.Field(u.place, "city") == nil {
 					lost += fmt.Sprintf("\n  ramaworkshop append TodoAppModule '*userDepot' \\\n"+
-						"    'EditProfileField{%q, \"location\", M{\"city\": \"somewhere\"}}'", u.name)
+						"    'EditProfileField{Username: %q, Field: \"location\",\n"+
+						"      Value: M{\"city\": \"somewhere\"}}'", u.name)
 				}
 			}
 		}
@@ -55,7 +56,8 @@ func Grade(t *grade.T) {
 			k.Fail("launched-anew", "The cluster stores places, but the app was launched with them, so nothing was migrated. "+
 				"Restore the old version, give alice a location, and then update the app:%s%s%s\n"+
 				"  ramaworkshop append TodoAppModule '*userDepot' \\\n"+
-				`    'EditProfileField{"alice", "location", "Oslo"}'%s`, destroy, launch, signUp("alice"), update)
+				`    'EditProfileField{Username: "alice", Field: "location", Value: "Oslo"}'%s`,
+				destroy, launch, signUp("alice"), update)
 		}
 		ok = places > 0 && updated && !old
 	})
@@ -112,7 +114,8 @@ func edits(t *grade.T) (ok bool) {
 			{"name", "Robert", "Robert", "other-field-rejected", "The handler must convert only the location."},
 		} {
 			edit := EditProfileField{Username: "bob", Field: e.field, Value: e.value}
-			if _, err := users.Append(t.Context(), edit); err != nil {
+			got, err := appendAndRead(t, k, c, edit, "bob", e.field)
+			if err != nil {
 				if grade.Inspect(err, "schema-field").Value == `"country"` {
 					e.code, e.rule = "no-country", `Declare the location as FixedKeys{"city": String, "country": String}.`
 				}
@@ -120,8 +123,7 @@ func edits(t *grade.T) (ok bool) {
 					Value(edit), e.rule, err)
 				return
 			}
-			got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("bob", e.field))
-			if k.NoError(err); !Equal(got, e.want) {
+			if !Equal(got, e.want) {
 				code := "edit-not-stored"
 				if e.value == "Lima" && Equal(got, M{"city": "Lima", "country": "Norway"}) {
 					code = "old-country-kept"
@@ -133,9 +135,7 @@ func edits(t *grade.T) (ok bool) {
 		}
 		for _, location := range []any{"Rome", bergen} {
 			edit := EditProfileField{Username: "nobody", Field: "location", Value: location}
-			_, err := users.Append(t.Context(), edit)
-			k.NoError(err)
-			got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("nobody", "location"))
+			got, err := appendAndRead(t, k, c, edit, "nobody", "location")
 			if k.NoError(err); got != nil {
 				k.Fail("unknown-user-edited", "In your file, the command %v creates a profile for a user who never signed up. "+
 					"As before, the handler must do nothing if the user does not exist.", Value(edit))
