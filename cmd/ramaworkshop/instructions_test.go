@@ -144,7 +144,7 @@ var instructions = map[string]string{
 		also esc => ? keys`,
 	"exercise:sign-up": `
 		shell ramaworkshop deploy --action launch --source 06-todo-app/remove-list --tasks 4 --threads 3 --workers 3
-		shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "alice", "Alice"}'
+		shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{RegistrationID: NewUUID(), Username: "alice", Name: "Alice"}'
 		open exercise:sign-up
 		8 => ▸8 Prompt
 		also esc => ? keys

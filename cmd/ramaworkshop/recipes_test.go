@@ -123,7 +123,7 @@ var clusterRecipes = []recipe{
 		select $$profiles => ^Oslo$`},
 	{"lesson:update", `deploy => TodoAppModule`},
 	{"exercise:first-update", `
-		@shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "dave", "Dave"}'
+		@shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{RegistrationID: NewUUID(), Username: "dave", Name: "Dave"}'
 		select => "name": "Dave"`},
 	{"lesson:watch", `deploy => (?i)monitoring`},
 	{"exercise:busy-task", `

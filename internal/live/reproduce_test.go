@@ -95,6 +95,18 @@ func gradeWrong(
 	return v, v.Checks[slices.IndexFunc(v.Checks, func(c grade.Check) bool { return c.Status == grade.NotYet })], w.Text
 }
 
+func TestFailedCheckWithAddedFields(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	e := exercises.All().Find("edit-todo")
+	const fields = "Priority uint8; Tags []string; Due *int64; Place struct{ X float32 }; hidden bool"
+	text := []byte(strings.ReplaceAll(string(e.Start), "Todo struct {", "Todo struct {"+fields))
+	v := answertest.Verdicts{}.Of(t, e.ID, exercises.Wrong{Name: "added-fields", Text: text})
+	c := v.Checks[slices.IndexFunc(v.Checks, func(c grade.Check) bool { return c.Status == grade.NotYet })]
+	p := openAnswer(t, text)
+	p.want(p.offer(live.FailedCheck(v, c)), "EditTodo{0, ", "These inputs reproduce the failed check.")
+}
+
 func TestFailedCheckAtThePrompt(t *testing.T) {
 	t.Parallel()
 	e := exercises.All().Find("share-list")

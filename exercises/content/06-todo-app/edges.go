@@ -59,46 +59,63 @@ func (r *run) edges() {
 	r.signUp("bob signup", "bob", "alice")
 	r.signUp("somebody signup", "alice", "Somebody")
 	for _, value := range []string{"Oslo", "oslo", "", " Oslo ", "Oslo"} {
-		r.do(EditProfileField{"Alice", "location", value})
-		r.do(EditProfileField{"bob", "name", value})
+		r.do(EditProfileField{Username: "Alice", Field: "location", Value: value})
+		r.do(EditProfileField{Username: "bob", Field: "name", Value: value})
 	}
-	r.do(EditProfileField{"ALICE", "location", "Oslo"})
-	r.do(EditProfileField{"bob", "name", ""})
+	r.do(EditProfileField{Username: "ALICE", Field: "location", Value: "Oslo"})
+	r.do(EditProfileField{Username: "bob", Field: "name", Value: ""})
 	r.signUp("another Bob signup", "bob", "Bob")
 	r.signUp("bob signup", "bob", "alice")
 
 	home, twin := r.id("home"), r.id("twin")
-	r.do(CreateList{home, "alice", ""})
-	r.do(CreateList{twin, "alice", ""})
-	r.do(CreateList{home, "Alice", "Taken"})
-	r.do(CreateList{home, "alice", "Renamed"})
-	r.do(ShareList{"Alice", home, "bob"})
-	r.do(ShareList{"alice", home, "alice"})
-	r.do(ShareList{"alice", home, "Alice"})
-	r.do(CreateList{home, "alice", ""})
+	r.do(CreateList{ListID: home, Username: "alice", Name: ""})
+	r.do(CreateList{ListID: twin, Username: "alice", Name: ""})
+	r.do(CreateList{ListID: home, Username: "Alice", Name: "Taken"})
+	r.do(CreateList{ListID: home, Username: "alice", Name: "Renamed"})
+	r.do(ShareList{Username: "Alice", ListID: home, ToUsername: "bob"})
+	r.do(ShareList{Username: "alice", ListID: home, ToUsername: "alice"})
+	r.do(ShareList{Username: "alice", ListID: home, ToUsername: "Alice"})
+	r.do(CreateList{ListID: home, Username: "alice", Name: ""})
 	r.itemEdges(home, twin)
 	r.large(twin)
-	r.do(RemoveList{home, "Alice"})
-	r.do(ShareList{"Alice", home, "bob"})
-	r.do(ShareList{"alice", home, "Alice"})
-	r.do(RemoveList{home, "alice"})
-	r.do(RemoveList{home, "Alice"})
-	r.do(AddTodo{home, r.id("milk"), "milk"})
-	r.do(CreateList{home, "bob", "New"})
+	r.do(RemoveList{ListID: home, Username: "Alice"})
+	r.do(ShareList{Username: "Alice", ListID: home, ToUsername: "bob"})
+	r.do(ShareList{Username: "alice", ListID: home, ToUsername: "Alice"})
+	r.do(RemoveList{ListID: home, Username: "alice"})
+	r.do(RemoveList{ListID: home, Username: "Alice"})
+	r.do(AddTodo{ListID: home, TodoID: r.id("milk"), Content: "milk"})
+	r.do(CreateList{ListID: home, Username: "bob", Name: "New"})
 }
 
 func (r *run) itemEdges(home, twin UUIDValue) {
 	first, second, blank := r.id("milk"), r.id("more milk"), r.id("blank item")
 	for _, command := range []any{
-		AddTodo{home, first, "milk"}, AddTodo{home, second, "milk"}, AddTodo{home, blank, ""}, AddTodo{home, blank, ""},
-		AddTodo{twin, first, "milk"}, AddTodo{home, first, "oat milk"},
-		EditTodo{home, second, "completed", true}, EditTodo{home, second, "completed", true},
-		AddTodo{home, second, "milk"}, EditTodo{home, second, "content", ""}, AddTodo{home, second, "milk"},
-		EditTodo{home, second, "content", "milk"}, MoveTodo{home, second, 0}, AddTodo{home, second, "milk"},
-		EditTodo{home, second, "completed", false}, EditTodo{home, first, "completed", false},
-		MoveTodo{home, first, 2}, MoveTodo{home, blank, 0}, EditTodo{home, blank, "completed", true},
-		DeleteTodo{home, first}, EditTodo{home, first, "content", "milk"}, DeleteTodo{home, blank},
-		DeleteTodo{home, second}, DeleteTodo{home, second}, MoveTodo{home, second, 0}, AddTodo{home, r.id("tea"), " Tea "},
+		AddTodo{ListID: home, TodoID: first, Content: "milk"},
+		AddTodo{ListID: home, TodoID: second, Content: "milk"},
+		AddTodo{ListID: home, TodoID: blank, Content: ""},
+		AddTodo{ListID: home, TodoID: blank, Content: ""},
+		AddTodo{ListID: twin, TodoID: first, Content: "milk"},
+		AddTodo{ListID: home, TodoID: first, Content: "oat milk"},
+		EditTodo{ListID: home, TodoID: second, Field: "completed", Value: true},
+		EditTodo{ListID: home, TodoID: second, Field: "completed", Value: true},
+		AddTodo{ListID: home, TodoID: second, Content: "milk"},
+		EditTodo{ListID: home, TodoID: second, Field: "content", Value: ""},
+		AddTodo{ListID: home, TodoID: second, Content: "milk"},
+		EditTodo{ListID: home, TodoID: second, Field: "content", Value: "milk"},
+		MoveTodo{ListID: home, TodoID: second, Index: 0},
+		AddTodo{ListID: home, TodoID: second, Content: "milk"},
+		EditTodo{ListID: home, TodoID: second, Field: "completed", Value: false},
+		EditTodo{ListID: home, TodoID: first, Field: "completed", Value: false},
+		MoveTodo{ListID: home, TodoID: first, Index: 2},
+		MoveTodo{ListID: home, TodoID: blank, Index: 0},
+		EditTodo{ListID: home, TodoID: blank, Field: "completed", Value: true},
+		DeleteTodo{ListID: home, TodoID: first},
+		EditTodo{ListID: home, TodoID: first, Field: "content", Value: "milk"},
+		DeleteTodo{ListID: home, TodoID: blank},
+		DeleteTodo{ListID: home, TodoID: second},
+		DeleteTodo{ListID: home, TodoID: second},
+		MoveTodo{ListID: home, TodoID: second, Index: 0},
+		AddTodo{ListID: home, TodoID: r.id("tea"), Content: " Tea "},
 	} {
 		r.do(command)
 	}
@@ -111,19 +128,25 @@ func (r *run) large(list UUIDValue) {
 	for i := 0; i < 12 && r.level >= 3; i++ {
 		user := fmt.Sprint("user ", i)
 		r.signUp(user+" signup", user, "User")
-		r.do(CreateList{r.id(fmt.Sprint("list ", i)), "bob", "List"})
+		r.do(CreateList{ListID: r.id(fmt.Sprint("list ", i)), Username: "bob", Name: "List"})
 	}
 	for i := range 12 {
-		r.do(ShareList{"alice", list, fmt.Sprint("user ", i)})
+		r.do(ShareList{Username: "alice", ListID: list, ToUsername: fmt.Sprint("user ", i)})
 	}
 	for i := range 24 {
-		r.do(AddTodo{list, item(i), "item"})
+		r.do(AddTodo{ListID: list, TodoID: item(i), Content: "item"})
 	}
 	r.way = once
 	for _, command := range []any{
-		CreateList{r.id("list 12"), "bob", "List"}, ShareList{"user 9", list, "bob"},
-		AddTodo{list, item(0), "item"}, AddTodo{list, item(23), "item"}, EditTodo{list, item(22), "completed", true},
-		MoveTodo{list, item(1), 23}, MoveTodo{list, item(22), 1}, DeleteTodo{list, item(23)}, RemoveList{list, "user 9"},
+		CreateList{ListID: r.id("list 12"), Username: "bob", Name: "List"},
+		ShareList{Username: "user 9", ListID: list, ToUsername: "bob"},
+		AddTodo{ListID: list, TodoID: item(0), Content: "item"},
+		AddTodo{ListID: list, TodoID: item(23), Content: "item"},
+		EditTodo{ListID: list, TodoID: item(22), Field: "completed", Value: true},
+		MoveTodo{ListID: list, TodoID: item(1), Index: 23},
+		MoveTodo{ListID: list, TodoID: item(22), Index: 1},
+		DeleteTodo{ListID: list, TodoID: item(23)},
+		RemoveList{ListID: list, Username: "user 9"},
 	} {
 		r.do(command)
 	}
@@ -136,14 +159,22 @@ func (r *run) overlaps() {
 	r.signUp("alice signup", "alice", "Alice")
 	r.signUp("bob signup", "bob", "Bob")
 	home, milk, eggs, tea := r.id("home"), r.id("milk"), r.id("eggs"), r.id("tea")
-	r.eitherOrder(0, CreateList{home, "alice", "Of Alice"}, CreateList{home, "bob", "Of Bob"})
-	r.eitherOrder(0, AddTodo{home, milk, "milk"}, AddTodo{home, eggs, "eggs"})
-	r.do(AddTodo{home, tea, "tea"})
-	r.eitherOrder(0, EditTodo{home, tea, "content", "green tea"}, EditTodo{home, tea, "completed", true})
-	r.eitherOrder(0, EditTodo{home, tea, "content", "black tea"}, MoveTodo{home, tea, 0})
-	r.eitherOrder(0, MoveTodo{home, milk, 0}, MoveTodo{home, eggs, 0})
-	r.eitherOrder(0, DeleteTodo{home, tea}, MoveTodo{home, tea, 0})
-	r.eitherOrder(0, MoveTodo{home, milk, 0}, DeleteTodo{home, milk})
+	r.eitherOrder(0,
+		CreateList{ListID: home, Username: "alice", Name: "Of Alice"},
+		CreateList{ListID: home, Username: "bob", Name: "Of Bob"})
+	r.eitherOrder(0,
+		AddTodo{ListID: home, TodoID: milk, Content: "milk"},
+		AddTodo{ListID: home, TodoID: eggs, Content: "eggs"})
+	r.do(AddTodo{ListID: home, TodoID: tea, Content: "tea"})
+	r.eitherOrder(0,
+		EditTodo{ListID: home, TodoID: tea, Field: "content", Value: "green tea"},
+		EditTodo{ListID: home, TodoID: tea, Field: "completed", Value: true})
+	r.eitherOrder(0,
+		EditTodo{ListID: home, TodoID: tea, Field: "content", Value: "black tea"},
+		MoveTodo{ListID: home, TodoID: tea, Index: 0})
+	r.eitherOrder(0, MoveTodo{ListID: home, TodoID: milk, Index: 0}, MoveTodo{ListID: home, TodoID: eggs, Index: 0})
+	r.eitherOrder(0, DeleteTodo{ListID: home, TodoID: tea}, MoveTodo{ListID: home, TodoID: tea, Index: 0})
+	r.eitherOrder(0, MoveTodo{ListID: home, TodoID: milk, Index: 0}, DeleteTodo{ListID: home, TodoID: milk})
 	if r.level == len(handlers) {
 		r.sharesWhileRemoved()
 	}
@@ -153,9 +184,11 @@ func (r *run) overlaps() {
 func (r *run) sharesWhileRemoved() {
 	for i := range 12 {
 		list := r.id(fmt.Sprint("list ", i))
-		r.do(CreateList{list, "alice", "List"})
+		r.do(CreateList{ListID: list, Username: "alice", Name: "List"})
 		gap := time.Duration(i+2) * 100 * time.Millisecond
-		r.eitherOrder(gap, ShareList{"alice", list, "bob"}, RemoveList{list, "alice"})
+		r.eitherOrder(gap,
+			ShareList{Username: "alice", ListID: list, ToUsername: "bob"},
+			RemoveList{ListID: list, Username: "alice"})
 	}
 }
 
@@ -177,7 +210,7 @@ func (r *run) eitherOrder(gap time.Duration, a, b any) {
 	if l := trial.lists[name]; l != nil {
 		want = l.list()
 	}
-	if Equal(got, want) {
+	if r.inValue(got, want).kind == fine { // the list may have more fields than the model
 		a, b = b, a
 	}
 	r.want.apply(a, r.names)
@@ -235,25 +268,31 @@ func existingLists(t *grade.T, level int) {
 	r.signUp("bob signup", "bob", "Bob")
 	r.way = once
 	r.note = " (a retry: the first attempt did not update the profile, and the list has since gained an owner and an item)"
-	r.do(CreateList{kitchen, "alice", "kitchen"})
+	r.do(CreateList{ListID: kitchen, Username: "alice", Name: "kitchen"})
 	r.note = " (a resend: alice has since left the list)"
-	r.do(CreateList{office, "alice", "office"})
+	r.do(CreateList{ListID: office, Username: "alice", Name: "office"})
 	if level >= 4 {
 		r.note = " (a retry: the first attempt made bob an owner but did not update his profile, and alice has since " +
 			"left the list)"
 		r.want.users["bob"].lists["office"] = true
-		r.do(ShareList{"alice", office, "bob"})
+		r.do(ShareList{Username: "alice", ListID: office, ToUsername: "bob"})
 	}
 	r.note = " (a resend: the item has since been edited and completed)"
-	r.do(AddTodo{kitchen, milk, "milk"})
+	r.do(AddTodo{ListID: kitchen, TodoID: milk, Content: "milk"})
 }
 
 // details describes one field of a command, for use in an error message. An example result is ` with the name "Home"`.
 func details(command any) string {
-	for _, field := range []string{"name", "content", "value"} {
-		if v := grade.Field(command, field); v != nil {
-			return fmt.Sprintf(" with the %s %#v", field, v)
-		}
+	var field string
+	switch command.(type) {
+	case CreateUser, CreateList:
+		field = "name"
+	case AddTodo:
+		field = "content"
+	case EditProfileField, EditTodo:
+		field = "value"
+	default:
+		return ""
 	}
-	return ""
+	return fmt.Sprintf(" with the %s %#v", field, grade.Field(command, field))
 }

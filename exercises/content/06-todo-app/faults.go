@@ -56,35 +56,35 @@ func (r *run) prepare(handler string, shared bool) any {
 	r.signUp("alice signup", "alice", "Alice")
 	switch handler {
 	case "EditProfileField":
-		return EditProfileField{"alice", "location", "Oslo"}
+		return EditProfileField{Username: "alice", Field: "location", Value: "Oslo"}
 	case "CreateList":
-		return CreateList{home, "alice", "At home"}
+		return CreateList{ListID: home, Username: "alice", Name: "At home"}
 	}
-	r.do(CreateList{home, "alice", "At home"})
+	r.do(CreateList{ListID: home, Username: "alice", Name: "At home"})
 	if handler == "ShareList" || shared {
 		r.signUp("bob signup", "bob", "Bob")
 	}
 	if shared {
-		r.do(ShareList{"alice", home, "bob"})
+		r.do(ShareList{Username: "alice", ListID: home, ToUsername: "bob"})
 	}
 	switch handler {
 	case "ShareList":
-		return ShareList{"alice", home, "bob"}
+		return ShareList{Username: "alice", ListID: home, ToUsername: "bob"}
 	case "RemoveList":
-		return RemoveList{home, "alice"}
+		return RemoveList{ListID: home, Username: "alice"}
 	}
-	r.do(AddTodo{home, milk, "milk"})
+	r.do(AddTodo{ListID: home, TodoID: milk, Content: "milk"})
 	if handler == "AddTodo" {
-		return AddTodo{home, eggs, "eggs"}
+		return AddTodo{ListID: home, TodoID: eggs, Content: "eggs"}
 	}
-	r.do(AddTodo{home, eggs, "eggs"})
+	r.do(AddTodo{ListID: home, TodoID: eggs, Content: "eggs"})
 	switch handler {
 	case "EditTodo":
-		return EditTodo{home, eggs, "completed", true}
+		return EditTodo{ListID: home, TodoID: eggs, Field: "completed", Value: true}
 	case "MoveTodo":
-		return MoveTodo{home, eggs, 0}
+		return MoveTodo{ListID: home, TodoID: eggs, Index: 0}
 	}
-	return DeleteTodo{home, milk}
+	return DeleteTodo{ListID: home, TodoID: milk}
 }
 
 // underFault appends a record while T.Explore injects a fault. It waits for all retries, and then checks that the

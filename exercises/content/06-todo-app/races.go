@@ -22,16 +22,33 @@ func (r *run) races() {
 	}
 	home, work, garden := r.id("home"), r.id("work"), r.id("garden")
 	milk, eggs, bread := r.id("milk"), r.id("eggs"), r.id("bread")
-	r.together(EditProfileField{"alice", "location", "Oslo"}, EditProfileField{"alice", "name", "Alice Jones"})
-	r.together(CreateList{home, "alice", "At home"}, CreateList{work, "alice", "At work"})
-	r.together(ShareList{"alice", home, "bob"}, ShareList{"alice", home, "carol"})
-	r.together(AddTodo{home, milk, "milk"}, AddTodo{home, milk, "milk"})
-	r.do(AddTodo{home, eggs, "eggs"})
-	r.together(EditTodo{home, milk, "completed", true}, AddTodo{home, bread, "bread"})
-	r.together(MoveTodo{home, bread, 0}, EditTodo{home, bread, "content", "rye bread"})
-	r.together(DeleteTodo{home, milk}, DeleteTodo{home, eggs})
-	r.together(RemoveList{home, "alice"}, RemoveList{home, "bob"}, RemoveList{home, "carol"})
-	r.together(RemoveList{garden, "alice"}, CreateList{garden, "bob", "Fresh"})
+	r.together(
+		EditProfileField{Username: "alice", Field: "location", Value: "Oslo"},
+		EditProfileField{Username: "alice", Field: "name", Value: "Alice Jones"})
+	r.together(
+		CreateList{ListID: home, Username: "alice", Name: "At home"},
+		CreateList{ListID: work, Username: "alice", Name: "At work"})
+	r.together(
+		ShareList{Username: "alice", ListID: home, ToUsername: "bob"},
+		ShareList{Username: "alice", ListID: home, ToUsername: "carol"})
+	r.together(
+		AddTodo{ListID: home, TodoID: milk, Content: "milk"},
+		AddTodo{ListID: home, TodoID: milk, Content: "milk"})
+	r.do(AddTodo{ListID: home, TodoID: eggs, Content: "eggs"})
+	r.together(
+		EditTodo{ListID: home, TodoID: milk, Field: "completed", Value: true},
+		AddTodo{ListID: home, TodoID: bread, Content: "bread"})
+	r.together(
+		MoveTodo{ListID: home, TodoID: bread, Index: 0},
+		EditTodo{ListID: home, TodoID: bread, Field: "content", Value: "rye bread"})
+	r.together(DeleteTodo{ListID: home, TodoID: milk}, DeleteTodo{ListID: home, TodoID: eggs})
+	r.together(
+		RemoveList{ListID: home, Username: "alice"},
+		RemoveList{ListID: home, Username: "bob"},
+		RemoveList{ListID: home, Username: "carol"})
+	r.together(
+		RemoveList{ListID: garden, Username: "alice"},
+		CreateList{ListID: garden, Username: "bob", Name: "Fresh"})
 }
 
 // appendAll appends records concurrently over a slow network. The appends start r.gap apart, without waiting for

@@ -144,59 +144,59 @@ func (r *run) story() {
 	for _, u := range []string{"carol", "dave"} {
 		r.signUp(u+" signup", u, u)
 	}
-	r.do(EditProfileField{"alice", "location", "Oslo"})
-	r.do(EditProfileField{"alice", "name", "Alice Jones"})
-	r.do(EditProfileField{"bob", "location", "Rome"})
-	r.do(EditProfileField{"nobody", "location", "Paris"})
+	r.do(EditProfileField{Username: "alice", Field: "location", Value: "Oslo"})
+	r.do(EditProfileField{Username: "alice", Field: "name", Value: "Alice Jones"})
+	r.do(EditProfileField{Username: "bob", Field: "location", Value: "Rome"})
+	r.do(EditProfileField{Username: "nobody", Field: "location", Value: "Paris"})
 	r.signUp("alice signup", "alice", "Alice Smith")
 	r.signUp("another Alice signup", "alice", "Alice Smith")
-	r.do(CreateList{home, "alice", "At home"})
-	r.do(CreateList{work, "alice", "At work"})
-	r.do(CreateList{r.id("garage"), "bob", "Of Bob"})
+	r.do(CreateList{ListID: home, Username: "alice", Name: "At home"})
+	r.do(CreateList{ListID: work, Username: "alice", Name: "At work"})
+	r.do(CreateList{ListID: r.id("garage"), Username: "bob", Name: "Of Bob"})
 	if r.way == again { // what a list made over again does is told by its own maker first
-		r.do(CreateList{home, "carol", "At home"})
+		r.do(CreateList{ListID: home, Username: "carol", Name: "At home"})
 	}
-	r.do(ShareList{"alice", home, "bob"})
-	r.do(ShareList{"bob", work, "carol"})
-	r.do(ShareList{"bob", home, "carol"})
-	r.do(ShareList{"alice", r.id("missing list"), "carol"})
+	r.do(ShareList{Username: "alice", ListID: home, ToUsername: "bob"})
+	r.do(ShareList{Username: "bob", ListID: work, ToUsername: "carol"})
+	r.do(ShareList{Username: "bob", ListID: home, ToUsername: "carol"})
+	r.do(ShareList{Username: "alice", ListID: r.id("missing list"), ToUsername: "carol"})
 	if r.level >= 4 && !r.failed {
-		r.arrange("EditProfileField", EditProfileField{"dave", "lists", Set{unknown}})
-		r.do(ShareList{"dave", unknown, "carol"})
+		r.arrange("EditProfileField", EditProfileField{Username: "dave", Field: "lists", Value: Set{unknown}})
+		r.do(ShareList{Username: "dave", ListID: unknown, ToUsername: "carol"})
 	}
 	for _, item := range []string{"milk", "eggs", "bread"} {
-		r.do(AddTodo{home, r.id(item), item})
+		r.do(AddTodo{ListID: home, TodoID: r.id(item), Content: item})
 	}
-	r.do(AddTodo{home, r.id("more milk"), "milk"})
-	r.do(AddTodo{unknown, r.id("unknown item"), "lost"})
-	r.do(EditTodo{home, r.id("eggs"), "completed", true})
-	r.do(EditTodo{home, r.id("bread"), "content", "rye bread"})
-	r.do(EditTodo{home, r.id("unknown item"), "content", "found"})
-	r.do(EditTodo{unknown, r.id("unknown item"), "content", "found"})
+	r.do(AddTodo{ListID: home, TodoID: r.id("more milk"), Content: "milk"})
+	r.do(AddTodo{ListID: unknown, TodoID: r.id("unknown item"), Content: "lost"})
+	r.do(EditTodo{ListID: home, TodoID: r.id("eggs"), Field: "completed", Value: true})
+	r.do(EditTodo{ListID: home, TodoID: r.id("bread"), Field: "content", Value: "rye bread"})
+	r.do(EditTodo{ListID: home, TodoID: r.id("unknown item"), Field: "content", Value: "found"})
+	r.do(EditTodo{ListID: unknown, TodoID: r.id("unknown item"), Field: "content", Value: "found"})
 	for _, i := range []int{0, 2, 2, 9, 4, -1, 3} {
-		r.do(MoveTodo{home, r.id("bread"), i})
+		r.do(MoveTodo{ListID: home, TodoID: r.id("bread"), Index: i})
 	}
-	r.do(MoveTodo{home, r.id("unknown item"), 0})
-	r.do(MoveTodo{unknown, r.id("unknown item"), 0})
-	r.do(MoveTodo{work, r.id("milk"), 0})
-	r.do(DeleteTodo{home, r.id("eggs")})
-	r.do(DeleteTodo{home, r.id("unknown item")})
-	r.do(DeleteTodo{unknown, r.id("unknown item")})
+	r.do(MoveTodo{ListID: home, TodoID: r.id("unknown item"), Index: 0})
+	r.do(MoveTodo{ListID: unknown, TodoID: r.id("unknown item"), Index: 0})
+	r.do(MoveTodo{ListID: work, TodoID: r.id("milk"), Index: 0})
+	r.do(DeleteTodo{ListID: home, TodoID: r.id("eggs")})
+	r.do(DeleteTodo{ListID: home, TodoID: r.id("unknown item")})
+	r.do(DeleteTodo{ListID: unknown, TodoID: r.id("unknown item")})
 	// Each of these commands is for the first or the last item, which an off-by-one error misses.
-	r.do(MoveTodo{home, r.id("bread"), 1})
-	r.do(EditTodo{home, r.id("milk"), "completed", true})
-	r.do(EditTodo{home, r.id("more milk"), "content", "oat milk"})
-	r.do(DeleteTodo{home, r.id("more milk")})
-	r.do(DeleteTodo{home, r.id("milk")})
-	r.do(ShareList{"nobody", home, "dave"})
-	r.do(RemoveList{work, "bob"})
-	r.do(RemoveList{work, "nobody"})
-	r.do(RemoveList{home, "bob"})
-	r.do(RemoveList{work, "alice"})
-	r.do(RemoveList{unknown, "alice"})
-	r.do(RemoveList{home, "alice"})
-	r.do(CreateList{home, "alice", "At home"})
-	r.do(RemoveList{home, "carol"})
+	r.do(MoveTodo{ListID: home, TodoID: r.id("bread"), Index: 1})
+	r.do(EditTodo{ListID: home, TodoID: r.id("milk"), Field: "completed", Value: true})
+	r.do(EditTodo{ListID: home, TodoID: r.id("more milk"), Field: "content", Value: "oat milk"})
+	r.do(DeleteTodo{ListID: home, TodoID: r.id("more milk")})
+	r.do(DeleteTodo{ListID: home, TodoID: r.id("milk")})
+	r.do(ShareList{Username: "nobody", ListID: home, ToUsername: "dave"})
+	r.do(RemoveList{ListID: work, Username: "bob"})
+	r.do(RemoveList{ListID: work, Username: "nobody"})
+	r.do(RemoveList{ListID: home, Username: "bob"})
+	r.do(RemoveList{ListID: work, Username: "alice"})
+	r.do(RemoveList{ListID: unknown, Username: "alice"})
+	r.do(RemoveList{ListID: home, Username: "alice"})
+	r.do(CreateList{ListID: home, Username: "alice", Name: "At home"})
+	r.do(RemoveList{ListID: home, Username: "carol"})
 }
 
 // leaving is the story of somebody who shares a list, and leaves it before a machine that stopped has told
@@ -205,12 +205,12 @@ func (r *run) leaving() {
 	home := r.id("home")
 	r.signUp("alice signup", "alice", "Alice")
 	r.signUp("bob signup", "bob", "Bob")
-	r.do(CreateList{home, "alice", "At home"})
-	r.meanwhile = EditProfileField{"alice", "lists", Set{}}
+	r.do(CreateList{ListID: home, Username: "alice", Name: "At home"})
+	r.meanwhile = EditProfileField{Username: "alice", Field: "lists", Value: Set{}}
 	if r.level == len(handlers) {
-		r.meanwhile = RemoveList{home, "alice"}
+		r.meanwhile = RemoveList{ListID: home, Username: "alice"}
 	}
-	r.do(ShareList{"alice", home, "bob"})
+	r.do(ShareList{Username: "alice", ListID: home, ToUsername: "bob"})
 }
 
 // bobIsOwner reports whether the interrupted ShareList of leaving has reached the list. If it has not, a retry after
@@ -230,7 +230,7 @@ func (r *run) chance(seed int) {
 		r.signUp(u+" signup", u, u)
 	}
 	for i, l := range lists {
-		r.do(CreateList{r.id(l), users[i], l})
+		r.do(CreateList{ListID: r.id(l), Username: users[i], Name: l})
 	}
 	state := uint32(seed)*2654435761 + 12345
 	pick := func(n int) int {
@@ -250,26 +250,26 @@ func (r *run) chance(seed int) {
 		case "CreateUser":
 			r.signUp(other+" signup", user, "another "+other)
 		case "EditProfileField":
-			r.do(EditProfileField{user, []string{"name", "location"}[pick(2)], items[pick(5)]})
+			r.do(EditProfileField{Username: user, Field: []string{"name", "location"}[pick(2)], Value: items[pick(5)]})
 		case "CreateList":
 			if name := r.names[l]; r.want.lists[name] != nil {
-				r.do(CreateList{l, user, name})
+				r.do(CreateList{ListID: l, Username: user, Name: name})
 			}
 		case "ShareList":
-			r.do(ShareList{user, l, other})
+			r.do(ShareList{Username: user, ListID: l, ToUsername: other})
 		case "AddTodo":
-			r.do(AddTodo{l, item, r.names[item]})
+			r.do(AddTodo{ListID: l, TodoID: item, Content: r.names[item]})
 		case "EditTodo":
-			r.do(EditTodo{l, item, "content", items[pick(5)]})
+			r.do(EditTodo{ListID: l, TodoID: item, Field: "content", Value: items[pick(5)]})
 		case "MoveTodo":
-			r.do(AddTodo{l, item, r.names[item]})
-			r.do(MoveTodo{l, r.id(items[pick(5)]), pick(6) - 1})
+			r.do(AddTodo{ListID: l, TodoID: item, Content: r.names[item]})
+			r.do(MoveTodo{ListID: l, TodoID: r.id(items[pick(5)]), Index: pick(6) - 1})
 		case "DeleteTodo":
-			r.do(AddTodo{l, item, r.names[item]})
-			r.do(DeleteTodo{l, r.id(items[pick(5)])})
+			r.do(AddTodo{ListID: l, TodoID: item, Content: r.names[item]})
+			r.do(DeleteTodo{ListID: l, TodoID: r.id(items[pick(5)])})
 		case "RemoveList":
 			if pick(4) == 0 {
-				r.do(RemoveList{l, user})
+				r.do(RemoveList{ListID: l, Username: user})
 			}
 		}
 	}

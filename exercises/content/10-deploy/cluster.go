@@ -34,7 +34,7 @@ const (
 func signUp(name string) string {
 	return fmt.Sprintf(`
   ramaworkshop append TodoAppModule '*userDepot' \
-    'CreateUser{NewUUID(), %q, %q}'`, name, strings.ToUpper(name[:1])+name[1:])
+    'CreateUser{RegistrationID: NewUUID(), Username: %q, Name: %q}'`, name, strings.ToUpper(name[:1])+name[1:])
 }
 
 // The deployed type is the learner's cluster with the app on it.
@@ -160,7 +160,8 @@ func (d deployed) noUser(k *grade.C, name string) {
 	if d.one("$$profiles", Key(name), View(ops.IsNil)) == false {
 		k.Fail("nameless-profile", "%s has a profile without a name. Sign up now:%s\nIf your CreateUser handler "+
 			"refuses because the profile exists, set the name:\n"+
-			"  ramaworkshop append TodoAppModule '*userDepot' \\\n    'EditProfileField{%[1]q, \"name\", %[3]q}'\n"+
+			"  ramaworkshop append TodoAppModule '*userDepot' \\\n"+
+			"    'EditProfileField{Username: %[1]q, Field: \"name\", Value: %[3]q}'\n"+
 			"If that has no effect either, delete the app with its data, and start over:%s%s",
 			name, command, strings.ToUpper(name[:1])+name[1:], destroy, launch)
 		return

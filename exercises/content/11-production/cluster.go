@@ -27,7 +27,7 @@ const (
   ramaworkshop status TodoAppModule`
 	signUp = `
   ramaworkshop append TodoAppModule '*userDepot' \
-    'CreateUser{NewUUID(), "alice", "Alice"}'`
+    'CreateUser{RegistrationID: NewUUID(), Username: "alice", Name: "Alice"}'`
 )
 
 // readLimit is how long the grader waits for a read.

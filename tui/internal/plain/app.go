@@ -32,6 +32,7 @@ func (p *workshopMode) app([]string) error {
 	for _, line := range view.Lines(run) {
 		p.terminal.say("%s", line) // p.say would name a UUID in the text of an item
 	}
-	p.say(`To act, type "prompt" and then, for example: append CreateList{NewUUID(), "alice", "At home"}`)
+	p.say(`To act, type "prompt" and then, for example: ` +
+		`append CreateList{ListID: NewUUID(), Username: "alice", Name: "At home"}`)
 	return nil
 }

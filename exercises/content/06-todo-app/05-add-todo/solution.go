@@ -144,13 +144,22 @@ func Main(ctx context.Context) error {
 	}
 	signUp, home, work, milk, eggs := NewUUID(), NewUUID(), NewUUID(), NewUUID(), NewUUID()
 	for _, command := range []any{
-		CreateUser{signUp, "alice", "Alice"}, CreateUser{signUp, "alice", "Alice"}, CreateUser{NewUUID(), "bob", "Bob"},
-		CreateUser{NewUUID(), "alice", "Mallory"},
-		EditProfileField{"alice", "location", "Oslo"},
-		CreateList{home, "alice", "At home"}, CreateList{work, "bob", "At work"}, ShareList{"alice", home, "bob"},
-		AddTodo{home, milk, "milk"}, AddTodo{home, eggs, "eggs"}, AddTodo{home, eggs, "eggs"},
-		EditTodo{home, milk, "completed", true}, MoveTodo{home, eggs, 0}, DeleteTodo{home, milk},
-		RemoveList{home, "bob"}, RemoveList{work, "bob"},
+		CreateUser{RegistrationID: signUp, Username: "alice", Name: "Alice"},
+		CreateUser{RegistrationID: signUp, Username: "alice", Name: "Alice"},
+		CreateUser{RegistrationID: NewUUID(), Username: "bob", Name: "Bob"},
+		CreateUser{RegistrationID: NewUUID(), Username: "alice", Name: "Mallory"},
+		EditProfileField{Username: "alice", Field: "location", Value: "Oslo"},
+		CreateList{ListID: home, Username: "alice", Name: "At home"},
+		CreateList{ListID: work, Username: "bob", Name: "At work"},
+		ShareList{Username: "alice", ListID: home, ToUsername: "bob"},
+		AddTodo{ListID: home, TodoID: milk, Content: "milk"},
+		AddTodo{ListID: home, TodoID: eggs, Content: "eggs"},
+		AddTodo{ListID: home, TodoID: eggs, Content: "eggs"},
+		EditTodo{ListID: home, TodoID: milk, Field: "completed", Value: true},
+		MoveTodo{ListID: home, TodoID: eggs, Index: 0},
+		DeleteTodo{ListID: home, TodoID: milk},
+		RemoveList{ListID: home, Username: "bob"},
+		RemoveList{ListID: work, Username: "bob"},
 	} {
 		depot := "*listDepot"
 		switch command.(type) {

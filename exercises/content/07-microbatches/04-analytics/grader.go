@@ -32,16 +32,16 @@ func Grade(t *grade.T) {
 		}
 		home, work, milk, eggs, bread := id(1), id(2), id(3), id(4), id(5)
 		a.users(newUser(id(6), "alice", "Alice"), newUser(id(7), "bob", "Bob"))
-		a.lists(stop, CreateList{home, "alice", "home"}, CreateList{work, "bob", "work"}, AddTodo{home, milk, "milk"},
-			AddTodo{home, eggs, "eggs"}, MoveTodo{home, eggs, 0}, AddTodo{work, bread, "bread"}, MoveTodo{home, milk, 0})
+		a.lists(stop, createList(home, "alice", "home"), createList(work, "bob", "work"), addTodo(home, milk, "milk"),
+			addTodo(home, eggs, "eggs"), moveTodo(home, eggs, 0), addTodo(work, bread, "bread"), moveTodo(home, milk, 0))
 		// Check that a second microbatch in the same minute adds to the counts.
-		a.lists(stop, AddTodo{work, id(9), "tea"}, MoveTodo{home, milk, 1})
-		a.users(ShareList{"alice", home, "bob"})
+		a.lists(stop, addTodo(work, id(9), "tea"), moveTodo(home, milk, 1))
+		a.users(shareList("alice", home, "bob"))
 		// Advance the clock to ten seconds before the end of a minute.
 		t.Pass(5*time.Minute - time.Duration(NowMillis()%minute-50_000)*time.Millisecond)
-		a.lists(stop, MoveTodo{home, milk, 1}, EditTodo{home, milk, "completed", true}, DeleteTodo{home, milk},
-			EditTodo{work, bread, "content", "rye bread"}, MoveTodo{home, eggs, 0}, RemoveList{home, "bob"},
-			RemoveList{home, "alice"}, CreateList{id(8), "bob", "later"}, RemoveList{work, "bob"})
+		a.lists(stop, moveTodo(home, milk, 1), editTodo(home, milk, "completed", true), deleteTodo(home, milk),
+			editTodo(work, bread, "content", "rye bread"), moveTodo(home, eggs, 0), removeList(home, "bob"),
+			removeList(home, "alice"), createList(id(8), "bob", "later"), removeList(work, "bob"))
 		if a.failed {
 			return
 		}
@@ -50,7 +50,7 @@ func Grade(t *grade.T) {
 		}
 		for _, offset := range []int64{0, minute - 1} { // the first and the last millisecond of a minute
 			t.Pass(time.Duration(2*minute-NowMillis()%minute+offset) * time.Millisecond)
-			a.lists(0, CreateList{id(10 + int(offset%2)), "alice", "on time"})
+			a.lists(0, createList(id(10+int(offset%2)), "alice", "on time"))
 		}
 		// Test a microbatch that crosses a minute boundary. To make that almost certain, run several microbatches just
 		// before the end of a minute, on a slow network.
@@ -59,7 +59,7 @@ func Grade(t *grade.T) {
 			t.Pass(2*time.Minute - time.Duration(NowMillis()%minute)*time.Millisecond - slowest)
 			var commands []any
 			for n := range 4 {
-				commands = append(commands, CreateList{id(20 + 10*i + n), "alice", "more"})
+				commands = append(commands, createList(id(20+10*i+n), "alice", "more"))
 			}
 			if a.lists(0, commands...); a.failed {
 				return
@@ -328,8 +328,8 @@ func manyCommands(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: tasks, Threads: 2}))
 	commands := []any{
-		CreateList{id(1), "alice", ""}, AddTodo{id(1), id(2), ""}, EditTodo{id(1), id(2), "completed", false},
-		MoveTodo{id(1), id(2), -1}, RemoveList{id(3), "nobody"}, AddTodo{id(3), id(4), "no such list"},
+		createList(id(1), "alice", ""), addTodo(id(1), id(2), ""), editTodo(id(1), id(2), "completed", false),
+		moveTodo(id(1), id(2), -1), removeList(id(3), "nobody"), addTodo(id(3), id(4), "no such list"),
 	}
 	deletions := []int{plenty, 1, 2, 3, 4}
 	var minutes []int64
@@ -339,7 +339,7 @@ func manyCommands(t *grade.T) {
 			minutes = append(minutes, NowMillis()/minute)
 			feed(t, c.Depot(module, "*listDepot"), slices.Concat(commands, commands)...)
 			for range n {
-				feed(t, c.Depot(module, "*listDepot"), DeleteTodo{id(1), id(2)})
+				feed(t, c.Depot(module, "*listDepot"), deleteTodo(id(1), id(2)))
 			}
 		})
 		t.Settle()
@@ -374,4 +374,34 @@ func newUser(registration UUIDValue, username, name string) any {
 		return with
 	}
 	return command
+}
+
+var (
+	createList = constructor(CreateList{}, "listID", "username", "name")
+	shareList  = constructor(ShareList{}, "username", "listID", "toUsername")
+	addTodo    = constructor(AddTodo{}, "listID", "todoID", "content")
+	editTodo   = constructor(EditTodo{}, "listID", "todoID", "field", "value")
+	moveTodo   = constructor(MoveTodo{}, "listID", "todoID", "index")
+	deleteTodo = constructor(DeleteTodo{}, "listID", "todoID")
+	removeList = constructor(RemoveList{}, "listID", "username")
+)
+
+// constructor returns a function that creates a command from the values of its given fields. The learner may have
+// added fields, which stay zero, or renamed one, which is then found by its position.
+func constructor(zero any, given ...string) func(values ...any) any {
+	return func(values ...any) any {
+		declared, err := SelectIn(zero, MapKeys)
+		command := zero
+		for i := 0; i < len(given) && err == nil; i++ {
+			var key any = given[i]
+			if !slices.Contains(declared, key) && len(declared) == len(given) {
+				key = declared[i]
+			}
+			command, err = TransformIn(command, Must(key), TermVal(values[i]))
+		}
+		if err != nil {
+			panic(err)
+		}
+		return command
+	}
 }

@@ -87,7 +87,7 @@ func Grade(t *grade.T) {
 		if name != "Alice" {
 			k.Fail("other-profile-name", "alice's profile has the name %s; expected \"Alice\". To correct it, run:\n"+
 				"  ramaworkshop append TodoAppModule '*userDepot' \\\n"+
-				`    'EditProfileField{"alice", "name", "Alice"}'`, quoted(name))
+				`    'EditProfileField{Username: "alice", Field: "name", Value: "Alice"}'`, quoted(name))
 		}
 	})
 	if name != "Alice" {

@@ -32,11 +32,11 @@ func Main(ctx context.Context) error {
 
 	// 1. Create a list named "Shopping", owned by alice.
 	lists, shopping := c.Depot("TodoAppModule", "*listDepot"), NewUUID()
-	if _, err := lists.Append(ctx, CreateList{shopping, "alice", "Shopping"}); err != nil {
+	if _, err := lists.Append(ctx, CreateList{ListID: shopping, Username: "alice", Name: "Shopping"}); err != nil {
 		return err
 	}
 	// 2. Add "milk" to it.
-	if _, err := lists.Append(ctx, AddTodo{shopping, NewUUID(), "milk"}); err != nil {
+	if _, err := lists.Append(ctx, AddTodo{ListID: shopping, TodoID: NewUUID(), Content: "milk"}); err != nil {
 		return err
 	}
 

@@ -29,7 +29,8 @@ type Report struct {
 // createAndRead creates a list and reads it back. It does not retry anything.
 func createAndRead(ctx context.Context, c *Cluster, r *Report) error {
 	id, name := NewUUID(), fmt.Sprint(r.StartMillis, "-", r.Acknowledged)
-	if _, err := c.Depot("TodoAppModule", "*listDepot").Append(ctx, CreateList{id, r.Username, name}); err != nil {
+	command := CreateList{ListID: id, Username: r.Username, Name: name}
+	if _, err := c.Depot("TodoAppModule", "*listDepot").Append(ctx, command); err != nil {
 		return err
 	}
 	r.Acknowledged++

@@ -1,4 +1,4 @@
 # finding: other-id
-sed "s/AddTodo{shopping,/AddTodo{NewUUID(),/" right.go > 10-deploy/shopping/main.go
+sed "s/AddTodo{ListID: shopping,/AddTodo{ListID: NewUUID(),/" right.go > 10-deploy/shopping/main.go
 ramaworkshop run 10-deploy/shopping
 rm right.go
