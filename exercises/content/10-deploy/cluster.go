@@ -34,7 +34,8 @@ const (
 func signUp(name string) string {
 	return fmt.Sprintf(`
   ramaworkshop append TodoAppModule '*userDepot' \
-    'CreateUser{RegistrationID: NewUUID(), Username: %q, Name: %q}'`, name, strings.ToUpper(name[:1])+name[1:])
+    'CreateUser{RegistrationID: NewUUID(),
+      Username: %q, Name: %q}'`, name, strings.ToUpper(name[:1])+name[1:])
 }
 
 // The deployed type is the learner's cluster with the app on it.

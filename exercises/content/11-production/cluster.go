@@ -27,7 +27,8 @@ const (
   ramaworkshop status TodoAppModule`
 	signUp = `
   ramaworkshop append TodoAppModule '*userDepot' \
-    'CreateUser{RegistrationID: NewUUID(), Username: "alice", Name: "Alice"}'`
+    'CreateUser{RegistrationID: NewUUID(),
+      Username: "alice", Name: "Alice"}'`
 )
 
 // readLimit is how long the grader waits for a read.

@@ -56,8 +56,8 @@ func Grade(t *grade.T) {
 			k.Fail("launched-anew", "The cluster stores places, but the app was launched with them, so nothing was migrated. "+
 				"Restore the old version, give alice a location, and then update the app:%s%s%s\n"+
 				"  ramaworkshop append TodoAppModule '*userDepot' \\\n"+
-				`    'EditProfileField{Username: "alice", Field: "location", Value: "Oslo"}'%s`,
-				destroy, launch, signUp("alice"), update)
+				`    'EditProfileField{Username: "alice", Field: "location",`+"\n"+
+				`      Value: "Oslo"}'%s`, destroy, launch, signUp("alice"), update)
 		}
 		ok = places > 0 && updated && !old
 	})

@@ -5,4 +5,4 @@ ramaworkshop status TodoAppModule ||
     --tasks 4 --threads 2 --workers 2
 ramaworkshop scale --module TodoAppModule --replication-factor 3
 ramaworkshop append TodoAppModule '*userDepot' \
-  'CreateUser{RegistrationID: NewUUID(), Username: "alice", Name: "Alice"}'
+'CreateUser{RegistrationID: NewUUID(), Username: "alice", Name: "Alice"}'
