@@ -10,14 +10,13 @@ import (
 )
 
 // IsAppClient reports whether the exercise's file sends commands to the to-do app that the learner has deployed.
-func (e *Exercise) IsAppClient() bool { return len(e.clientCommands()) > 0 }
+func (e *Exercise) IsAppClient() bool {
+	return e.App() == RunsApp && e.Commands != "" && len(clientCommands(e.Start)) > 0
+}
 
 // clientCommands returns a client's own declarations of the app's commands.
-func (e *Exercise) clientCommands() (commands []declaredType) {
-	if e.App() != RunsApp || e.Commands == "" {
-		return nil
-	}
-	declared := typesIn(File{Text: e.Start})
+func clientCommands(client []byte) (commands []declaredType) {
+	declared := typesIn(File{Text: client})
 	for _, other := range All().Exercises {
 		if command, ok := declared[other.Handler]; ok {
 			commands = append(commands, command)
@@ -26,17 +25,17 @@ func (e *Exercise) clientCommands() (commands []declaredType) {
 	return commands
 }
 
-// ClientStart returns the start file of a client of the to-do app, whose commands also have the fields that the
+// WithAppFields returns the file of a client of the to-do app, whose commands also have the fields that the
 // learner has added in app. A handler would read nil for a field that the client lacks, and could fail on every retry.
-func (e *Exercise) ClientStart(app []File) []byte {
+func WithAppFields(client []byte, app []File) []byte {
 	c := clientEditor{app: typesIn(app...), copied: map[string]bool{}}
-	for _, command := range e.clientCommands() {
+	for _, command := range clientCommands(client) {
 		c.file = command.file
 		c.addFields(command, c.app[command.spec.Name.Name])
 	}
-	text, err := format.Source(applyEdits(e.Start, c.edits))
+	text, err := format.Source(applyEdits(client, c.edits))
 	if err != nil || c.edits == nil {
-		return e.Start
+		return client
 	}
 	return text
 }

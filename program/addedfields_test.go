@@ -88,11 +88,11 @@ func TestClientsGetAddedFields(t *testing.T) {
 			continue
 		}
 		clients = append(clients, e.ID)
-		start := e.ClientStart([]exercises.File{{Name: "main.go", Text: app}})
+		start := exercises.WithAppFields(e.Start, []exercises.File{{Name: "main.go", Text: app}})
 		if string(start) != string(e.Start) {
 			t.Errorf("%s changes without an added field:\n%s", e.ID, start)
 		}
-		start = e.ClientStart([]exercises.File{{Name: "main.go", Text: []byte(withFields(app))}})
+		start = exercises.WithAppFields(e.Start, []exercises.File{{Name: "main.go", Text: []byte(withFields(app))}})
 		start = append(start, "var _ = CreateList{Priority: 1, Due: time.Hour, Origin: Origin{}}"...)
 		if _, problems := interp.Check([]interp.File{{Name: "main.go", Text: start}}, interp.CheckOptions{}); problems != nil {
 			t.Errorf("%s: %v\n%s", e.ID, problems, start)

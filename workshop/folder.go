@@ -343,7 +343,7 @@ func (f *Folder) Beside(e *exercises.Exercise) ([]exercises.File, error) {
 func (f *Folder) Start(e *exercises.Exercise) []byte { return f.start(e).main }
 
 func (f *Folder) start(e *exercises.Exercise) program {
-	if hasApp(e) {
+	if hasApp(e) || e.IsAppClient() {
 		if p, ok := f.storedStart(assembledStarts, e.ID); ok {
 			return p
 		}

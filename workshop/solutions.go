@@ -66,6 +66,9 @@ func (f *Folder) CompareSolution(e *exercises.Exercise) (Comparison, error) {
 	if err != nil {
 		return Comparison{}, err
 	}
+	if e.IsAppClient() {
+		solution = exercises.WithAppFields(solution, f.start(e).files())
+	}
 	text, err := f.Read(e)
 	whole := Comparison{From: string(text), To: string(solution), Subject: OwnFile}
 	if err != nil || !hasApp(e) || whole.From == whole.To {

@@ -22,11 +22,13 @@ func (f *Folder) appChain() []*exercises.Exercise {
 
 // Seeds reports whether a pass of e can change the start files of another exercise.
 func Seeds(e, other *exercises.Exercise) bool {
-	return other.Continues == e.ID || other != e && hasApp(e) && hasApp(other)
+	return other.Continues == e.ID || other != e && hasApp(e) && (hasApp(other) || other.IsAppClient())
 }
 
 // IsSeeded reports whether a pass of another exercise can change the start files of e.
-func IsSeeded(e *exercises.Exercise) bool { return e.Continues != "" || extendsApp(e) }
+func IsSeeded(e *exercises.Exercise) bool {
+	return e.Continues != "" || extendsApp(e) || e.IsAppClient()
+}
 
 // extendsApp reports whether an exercise has its own start file, which adds to the preceding solution. Later exercises
 // get that addition only if the exercise is passed.
@@ -102,6 +104,12 @@ func (f *Folder) MergeApp(ctx context.Context, g exercises.Grader) (install func
 			}
 			if len(gaps[e.ID].BuiltIn) > 0 {
 				err = errors.Join(err, writeChanged(f.state(builtInFile(e)), e.Start))
+			}
+		}
+		for _, e := range f.Catalog.Exercises {
+			if e.IsAppClient() {
+				client := program{main: exercises.WithAppFields(e.Start, m.app.files())}
+				err = errors.Join(err, f.setStart(assembledStarts, e, client))
 			}
 		}
 		if err := f.skipUnwritable("Your app was not copied to all later exercises", err); err != nil {
@@ -192,6 +200,10 @@ func (m *appMerger) addAnswer(e *exercises.Exercise, pass appPass) appPass {
 		}
 		base, app, ok = programOf(pass.Merged.Base).source(), programOf(pass.Merged.Files), false
 		m.gaps.Breaks = e.ID
+	}
+	if len(conflicts) > 0 && m.app.source().Function("Main") == (program{main: e.Start}).source().Function("Main") {
+		// An upgrade can change the given Main. Without that change, the app lacks none of the learner's code.
+		conflicts = slices.DeleteFunc(conflicts, func(label string) bool { return label == "Main" })
 	}
 	if !ok {
 		conflicts = merge.Changes(base, m.app.source())

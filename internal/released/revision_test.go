@@ -236,3 +236,24 @@ func TestSolutionIsAboutItsExercise(t *testing.T) {
 		}
 	}
 }
+
+func TestClientGetsAddedFields(t *testing.T) {
+	l := newAppLearner(t, "new")
+	l.pass(removeList, l.solution(removeList, "AddTodo struct {", "AddTodo struct {\nPriority int"))
+	shopping := l.folder.Catalog.Find("shopping")
+	c, err := l.folder.CompareSolution(shopping)
+	l.must(err)
+	if !strings.Contains(c.From, "Priority") || !strings.Contains(c.To, "Priority") || l.folder.Changed(shopping) {
+		t.Errorf("the file or the solution lacks the field, or the file counts as edited:\n%s\n%s", c.From, c.To)
+	}
+}
+
+// The given Main of v0.10.0 did not name the fields of its commands.
+func TestUpgradeKeepsAnEditedMain(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := newAppLearner(t, "tenth")
+	l.pass(0, strings.Replace(l.main(0), `"Oslo"`, `"Bergen"`, 1))
+	l.has(places, true, "Bergen")
+	l.pass(3, l.answer(3, `"milk"`, `"tea"`))
+	l.says("places", "^$")
+}
