@@ -248,6 +248,7 @@ type (
 		PState     string
 		Path       []path.Nav
 		Hop, Yield bool
+		savedRows  bool // see nSelect
 	}
 	// TransformOp writes a PState.
 	TransformOp struct {

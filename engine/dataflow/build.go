@@ -79,6 +79,13 @@ func (p *prog) block(b *block, k step) step {
 		}
 		i--
 		n := b.nodes[i]
+		if s, ok := n.(*nSelect); ok && s.savedRows {
+			// An observer sees the hop and the select as one statement, which emits the rows of all tasks.
+			i--
+			hop := b.nodes[i]
+			k = p.observed(hop, p.control(hop, p.control(n, p.eachEmit(hop, k))))
+			continue
+		}
 		k = p.observed(n, p.control(n, p.eachEmit(n, k)))
 	}
 	return k

@@ -225,7 +225,8 @@ func (c *checker) callInto(a *Call, into []binder) {
 			c.mirrorSelect(a, o, m, into)
 			return
 		}
-		if x, ok := c.asExpr(&Call{At: a.At, Op: SelectOp{o.PState, o.Path, false, o.Yield}, Args: a.Args}); ok {
+		local := SelectOp{PState: o.PState, Path: o.Path, Yield: o.Yield}
+		if x, ok := c.asExpr(&Call{At: a.At, Op: local, Args: a.Args}); ok {
 			c.evalInto(a, x, into)
 			return
 		}
@@ -365,7 +366,7 @@ func (c *checker) selectMany(a *Call, o SelectOp, into []binder) {
 	if o.Yield {
 		c.paged(&nPaged{a.At, on, p, args, nil}, val, out)
 	} else {
-		c.add(&nSelect{a.At, on, val, p, args, out})
+		c.add(&nSelect{a.At, on, val, p, args, out, o.savedRows})
 	}
 	c.traceOuts(a)
 }

@@ -127,7 +127,7 @@ func noText() []string { return nil }
 
 // selectDecision returns the decision of a select in a traced program, and otherwise nil.
 func (p *prog) selectDecision(n *nSelect) *decision {
-	if !p.traced {
+	if !p.traced || n.savedRows { // a task without saved rows stops nothing
 		return nil
 	}
 	return p.decision(n.at, journal.WhySelect, func() []string {

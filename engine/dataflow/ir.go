@@ -205,6 +205,8 @@ type (
 		path *path.Compiled
 		args []expr
 		out  binder
+		// savedRows is set if it reads the rows of a Materialize. The node before it is the hop to all tasks.
+		savedRows bool
 	}
 	// nPaged is an nSelect of a PState that goes on in later events.
 	nPaged struct {

@@ -121,9 +121,10 @@ func (r *rowsOf) planTempSource(a *Call, name string) []*batch.Stmt {
 		r.c.reject(a.At, errcode.TooManyOutputs.Errorf(
 			"each row of %s has %s, but Out binds %d", name, plural.Count(width, "value"), len(a.Outs)))
 	default:
+		read := SelectOp{PState: name, Path: []path.Nav{{Name: "All"}}, savedRows: true}
 		b := r.planStep(&Do{Body: []Stmt{
 			&Call{At: a.At, Op: PartitionOp{Kind: PartAll, starts: true}},
-			&Call{At: a.At, Op: SelectOp{PState: name, Path: []path.Nav{{Name: "All"}}}, Outs: []Bind{{Elems: a.Outs}}},
+			&Call{At: a.At, Op: read, Outs: []Bind{{Elems: a.Outs}}},
 		}})
 		b[0].Kind, b[0].Text = batch.Source, "rows of "+name
 		return b
