@@ -375,3 +375,25 @@ func TestReviewNativeInvariantsAndMacros(t *testing.T) {
 	c.want = c.want[1:] // the route is longer
 	c.run(t, program.ReviewOptions{Native: true})
 }
+
+func TestReviewComparesTimesAcrossTaskCounts(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	const (
+		module = `s.DeclarePState("$$seen", MapSchema(String, Object))
+			setup.DeclareDepot("*visits", HashBy(%q))
+			s.Source("*d", Keys("*k"), LocalTransform("$$seen", Key("*k"), TermVal(%s)))
+			s.Source("*visits", Keys("*k"), LocalTransform("$$seen", Key("*k"), TermVal(%[2]s))) %s`
+		main = `clock := StartSimTime(); defer clock.Close()
+			c.send("*d", R{"r1", "bo", 0}); clock.Advance(time.Minute)
+			c.send("*visits", R{"ann", "bo", 0}); c.read("$$seen", Key("bo"))`
+	)
+	for _, c := range []struct{ key, value, finding string }{
+		{"id", "ops.NowMillis()", "// !wrong-task"},
+		{"id", "ops.Str(ops.NowMillis())", "// !wrong-task"},
+		{"id", `M{"at": ops.NowMillis(), "session": ops.Str(ops.NewUUID())}`, "// !wrong-task"},
+		{"k", `M{"at": ops.NowMillis(), "session": ops.Str(ops.NewUUID())}`, ""},
+	} {
+		reviewCase{module: fmt.Sprintf(module, c.key, c.value, c.finding), main: main}.run(t, program.ReviewOptions{})
+	}
+}

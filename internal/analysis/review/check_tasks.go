@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -34,6 +35,11 @@ func (r taskCheck) checkTasks() {
 		}
 		return
 	}
+	mask := sync.OnceValue(r.maskWithoutClock) // it takes three replays, which most modules do not need
+	equal := func(a, b []replay.Leaf) bool {
+		var unmasked replay.Mask
+		return r.Mask.Equal(a, b) && (unmasked.Equal(a, b) || mask().Equal(a, b))
+	}
 	misplaced := map[replay.Object]bool{}
 	layouts := []replay.Scenario{{Tasks: 4}, {Tasks: 16}, {Tasks: 64}}
 	if len(r.Modules) > 1 {
@@ -50,7 +56,7 @@ func (r taskCheck) checkTasks() {
 			if want.Err != nil || want.Failure != nil || r.readsPartitions(o.Call) {
 				return false
 			}
-			return o.Failure != nil || (got.Err == nil || o != got.Current) && !r.Mask.Equal(o.Leaves(), want.Leaves())
+			return o.Failure != nil || (got.Err == nil || o != got.Current) && !equal(o.Leaves(), want.Leaves())
 		}
 		if !slices.ContainsFunc(got.Outcomes, differs) {
 			if got.Err != nil {
@@ -68,6 +74,14 @@ func (r taskCheck) checkTasks() {
 		}
 	}
 	r.checkUnread()
+}
+
+// maskWithoutClock returns a mask that hides random values and generated IDs, but not times. A call is replayed at the
+// same time on any number of tasks.
+func (r taskCheck) maskWithoutClock() *replay.Mask {
+	mask := r.Mask
+	mask.Learn(r.runVariants(1, 2, 3)...)
+	return &mask
 }
 
 // checkUnread reports a key that a client would not find, in a PState that nothing reads.

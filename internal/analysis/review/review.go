@@ -381,12 +381,7 @@ func (r *reviewer) baseline(wallMillis int64) bool {
 	for _, v := range r.Literals {
 		r.Mask.Fields[value.Text(v)] = true
 	}
-	var variants []*replay.Replay
-	for i := range int64(3) {
-		s := replay.Whole(r.Trace, 1)
-		s.Variant = i
-		variants = append(variants, r.Run(s))
-	}
+	variants := r.runVariants(0, 1, 2)
 	r.single = r.Run(replay.Whole(r.Trace, 1))
 	if diffs := r.Mask.Compare(r.single.Final, variants[0].Final); len(diffs) > 0 {
 		r.gap(string(r.PStates[diffs[0].Object].At), "The module is not deterministic: in the second of two identical "+
@@ -395,6 +390,16 @@ func (r *reviewer) baseline(wallMillis int64) bool {
 	}
 	r.Mask.Learn(variants...)
 	return true
+}
+
+// runVariants replays the trace on one task, once with each Scenario.Variant.
+func (r *reviewer) runVariants(variants ...int64) (replays []*replay.Replay) {
+	for _, variant := range variants {
+		s := replay.Whole(r.Trace, 1)
+		s.Variant = variant
+		replays = append(replays, r.Run(s))
+	}
+	return replays
 }
 
 func (r *reviewer) gap(at, format string, args ...any) {

@@ -12,7 +12,8 @@ type Scenario struct {
 	Tasks int
 	// FirstTasks, if not 0, replaces tasks for the module that is launched first.
 	FirstTasks int
-	// Variant, if not 0, changes the clock, the random values and the generated IDs.
+	// Variant, if not 0, changes the clock, the random values and the generated IDs. All such variants have the same
+	// clock.
 	Variant int64
 	// Schedule, if not 0, is the seed that orders the events of concurrent records.
 	Schedule uint64
