@@ -42,6 +42,13 @@ func Grade(t *grade.T) {
 			expectLikes(c, countsLikes, "p2", round, "likes-differ")
 		}
 	}
+	c.send("*posts", M{"post": "p1", "title": "Cats"})
+	for range tasks {
+		c.expect(countsLikes, c.query("likes", "p1"), 21, "resent-post",
+			`The post "p1" had 21 likes, and was then resent. Its number of likes must not change.`)
+	}
+	c.send("*likes", "p1")
+	expectLikes(c, countsLikes, "p1", 22, "likes-differ")
 	everyFault(t, func(t *grade.T) {
 		c := launch(t, Likes)
 		c.send("*posts", M{"post": "p1", "title": "Cats"})
