@@ -140,7 +140,8 @@ func followsReconnection(t *grade.T) bool {
 	}
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), chat(Object), Launch{Tasks: 1}))
-	feed(t, c.Depot("Chat", "*changes"), Change{Room: "hall", Comes: "alice"}, Change{Room: "hall", Comes: "bob"})
+	feed(t, c.Depot("Chat", "*changes"), Change{Room: "hall", Comes: "alice"}, Change{Room: "hall", Comes: "bob"},
+		Change{Room: "hall", Comes: "frank"})
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, "hall", func(text string) { told <- text })
 	checkFollow(t, err)
@@ -150,7 +151,7 @@ func followsReconnection(t *grade.T) bool {
 	defer cellar.Close()
 	replace := func(rooms M) M {
 		if rooms["cellar"] == nil {
-			return M{"hall": Set{"bob", "carol"}, "cellar": Set{"dave"}}
+			return M{"hall": Set{"bob", "carol", "grace"}, "cellar": Set{"dave", "erin"}}
 		}
 		return rooms
 	}
@@ -158,20 +159,24 @@ func followsReconnection(t *grade.T) bool {
 	t.Pass(10 * time.Second)
 	feed(t, c.Depot("Chat", "*changes"),
 		Change{Room: "hall", Comes: "the last one"}, Change{Room: "cellar", Comes: "the last one"})
-	gotOfCellar, wantOfCellar := receive(cellar, toldOfCellar), []string{"dave comes", "the last one comes"}
-	got, want := receive(p, told), []string{"alice leaves", "carol comes", "the last one comes"}
+	gotOfCellar, wantOfCellar := receive(cellar, toldOfCellar), []string{"dave comes", "erin comes", "the last one comes"}
+	got := receive(p, told)
+	want := []string{"alice leaves", "carol comes", "frank leaves", "grace comes", "the last one comes"}
 	p.Close()
 	slices.Sort(got)
+	slices.Sort(gotOfCellar)
 	t.Check("changes during a reconnection are reported", func(k *grade.C) {
 		k.During(grade.Span{}) // the callback is not recorded
-		if Equal(got, want[2:]) {
-			k.Fail("resync-ignored", "carol replaced alice while the proxy was disconnected, and that was not reported. "+
+		if Equal(got, want[len(want)-1:]) {
+			k.Fail("resync-ignored", "Two members were replaced while the proxy was disconnected, and that was not reported. "+
 				`The proxy delivered the new set in a diff whose Kind is "resync".`)
 		}
-		k.Equal(got, want, "alice and bob were in the room. While the proxy was disconnected, carol replaced alice. "+
-			"Then one more member joined.")
-		if Equal(got, want) && !Equal(gotOfCellar, wantOfCellar) {
-			k.Fail("resync-of-new-room", "A room got its first member, dave, while the proxy was disconnected, and "+
+		if !Equal(got, want) {
+			k.Fail("resync-differs", "alice, bob and frank were in the room. While the proxy was disconnected, carol and "+
+				"grace replaced alice and frank. Then one more member joined.")
+			k.Equal(got, want, "")
+		} else if !Equal(gotOfCellar, wantOfCellar) {
+			k.Fail("resync-of-new-room", "A room got its first two members while the proxy was disconnected, and "+
 				"another one later. The room did not exist before that resync.")
 			k.Equal(gotOfCellar, wantOfCellar, "")
 		}
@@ -293,17 +298,25 @@ func followsTwo(t *grade.T, c *Cluster) bool {
 		toggle(1, name)
 		toggle(pick(2), names[pick(len(names))])
 	}
-	m, ok := comparison{t, "two rooms can be followed at once",
-		"Follow was called for two rooms. Many members joined and left, some with similar names."}, true
+	ok := true
 	for room, p := range proxies {
 		toggle(room, "the last one")
 		got := append(receive(p, told[room]), "(no more messages)")
 		if p != nil {
 			p.Close()
 		}
-		for i, text := range want[room] {
-			ok = ok && m.equal(got[i], text, "Message %d for the room %q is wrong.", i+1, rooms[room])
-		}
+		t.Check("two rooms can be followed at once", func(k *grade.C) {
+			k.During(grade.Span{}) // the callback is not recorded
+			for i, text := range want[room] {
+				if got[i] != text {
+					ok = false
+					k.Fail("differs-from-model", "Message %d for the room %q is wrong. Follow was called for two rooms. Many "+
+						"members joined and left, some with similar names.", i+1, rooms[room])
+					k.Equal(got[i], text, "")
+					return
+				}
+			}
+		})
 	}
 	return ok
 }
