@@ -127,6 +127,12 @@ func (o outcome) withHistory(options Options) (_ outcome, why history.Explanatio
 		texts = append(texts, h.String())
 	}
 	why = x.Explain(e.code, *q)
+	if len(q.Places) > 0 && failed.At == "" && e.followsEarlierRecord(why) {
+		// The span's record never reached the value. Show what it ran instead, which may be nothing.
+		q.Places, q.Select, q.Recent, q.Unfocused = nil, 0, e.span.from, true
+		o.Checks[first].History = strings.Join(texts, "\n")
+		return o, x.Explain(e.code, *q)
+	}
 	finding, at := withoutUnrelatedSlips(failed.Finding, failed.At, why)
 	if !why.Complete {
 		finding += "\n" + history.CutShort

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 )
 
 // Span is a part of a run, such as the processing of one input. The zero Span stands for a part that was not recorded.
@@ -26,6 +27,16 @@ func (c *C) During(s Span) {
 	if c.check.Status == Passed {
 		c.span = &s
 	}
+}
+
+// followsEarlierRecord reports whether the check's span has a record, but an explanation starts at an earlier one
+// without evidence against it.
+func (e *evidence) followsEarlierRecord(why history.Explanation) bool {
+	hasRecord := e.span.to > 0 && e.lastInput() > e.span.from
+	if !hasRecord || len(why.Suspects) == 0 {
+		return false
+	}
+	return why.Suspects[0].Entry <= e.span.from && why.Caret() == ""
 }
 
 // restrictTo removes what happened after s, and treats what happened before s as checked.
