@@ -101,6 +101,15 @@ func strayed(t *grade.T, pstate, key string) (w grade.Write, ok bool) {
 	return w, false
 }
 
+// traceEffect makes a failed check show what the records of a span did to a value, which the caller has just read. It
+// does nothing in a run with a fault, which can make a record run again after its span.
+func traceEffect(t *grade.T, k *grade.C, span grade.Span, module, pstate string, keys ...any) {
+	if reads := t.Reads(pstate); len(reads) > 0 && t.Faults() == "" {
+		k.During(span)
+		k.About(module, pstate, reads[len(reads)-1].Task, keys...)
+	}
+}
+
 // scattered reports whether the records that match were appended to more than one partition of the depot.
 func scattered(t *grade.T, depot string, match func(record any) bool) bool {
 	partitions := map[int]bool{}

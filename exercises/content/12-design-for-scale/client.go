@@ -15,12 +15,14 @@ type client struct {
 	t *grade.T
 	c *Cluster
 	m *ModuleDef
+	// span, if set, is the part of the run that a failure of expect is traced from.
+	span *grade.Span
 }
 
 func launch(t *grade.T, m *ModuleDef) client {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), m, Launch{Tasks: tasks, Threads: tasks}))
-	return client{t, c, m}
+	return client{t: t, c: c, m: m}
 }
 
 // everyFault runs a scenario once for each possible single fault. A failed check stops the grader.
@@ -72,6 +74,12 @@ func (c client) elements(pstate, key string) (got Set) {
 	return got
 }
 
+// during returns a client whose failed checks are traced from a span.
+func (c client) during(span grade.Span) client {
+	c.span = &span
+	return c
+}
+
 // expect checks that got equals want. Only the first mismatch of a grader run is reported, because it may be the cause
 // of the later ones.
 func (c client) expect(check string, got, want any, code, why string, args ...any) {
@@ -83,6 +91,9 @@ func (c client) expect(check string, got, want any, code, why string, args ...an
 		return
 	}
 	c.t.Check(check, func(k *grade.C) {
+		if c.span != nil {
+			k.During(*c.span)
+		}
 		k.Fail(code, why, args...)
 		k.Equal(got, want, "")
 	})

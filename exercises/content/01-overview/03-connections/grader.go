@@ -67,6 +67,8 @@ type run struct {
 	slow        bool
 	written     int // the number of writes that earlier tests left in the journal
 	least, most map[string]int
+	// changed is the processing of the latest record. It is zero for concurrent records.
+	changed grade.Span
 }
 
 var servers = []string{"web-1", "web-2", "db"}
@@ -99,14 +101,19 @@ func (r *run) happens(e change) bool {
 	var err error
 	deliver := func() { _, err = r.c.Depot("Connections", e.depot).Append(r.t.Context(), e.server) }
 	again := false
-	if r.stops > 0 {
-		again = r.t.Interrupted(r.stops, deliver)
-	} else {
-		deliver()
-	}
+	r.changed = r.t.Span(func() {
+		if r.stops > 0 {
+			again = r.t.Interrupted(r.stops, deliver)
+		} else {
+			deliver()
+		}
+		if again {
+			r.t.Pass(time.Second)
+		}
+		awaitBatches(r.t)
+	})
 	what := fmt.Sprintf("After %q was appended to %s", e.server, e.depot)
 	if again {
-		r.t.Pass(time.Second)
 		what += " and a machine crashed during processing"
 	} else {
 		r.explain(err)
@@ -234,6 +241,10 @@ func (r *run) miscounted(what, server string, got any, e change) {
 		r.t.Diagnose("opening-closes", "%s, the count went down by one instead of up.", what)
 	}
 	r.t.Check("open connections are counted"+r.what, func(k *grade.C) {
+		if reads := r.t.Reads("$$open"); len(reads) > 0 && !r.slow {
+			k.During(r.changed)
+			k.About("Connections", "$$open", reads[len(reads)-1].Task, server)
+		}
 		k.Equal(got, want, "%s, the number of open connections for %s is incorrect.", what, server)
 	})
 }

@@ -57,7 +57,13 @@ func Grade(t *grade.T) {
 			right = false
 			diagnose(t, key, got, err, t.Reads("$$counts")[before:])
 		}
-		t.NoError("Everywhere returns no error", err)
+		t.Check("Everywhere returns no error", func(k *grade.C) {
+			k.During(grade.Span{})
+			k.NoError(err)
+		})
+		if err != nil {
+			return
+		}
 		t.Check("the function Everywhere finds the counts on all tasks", func(k *grade.C) {
 			k.During(grade.Span{}) // a trace would show the given module, and not the learner's function
 			k.Equal(got, actual, "Expected each task's count for %q.", key)

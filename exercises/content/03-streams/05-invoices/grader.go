@@ -59,18 +59,24 @@ func similarOrders(t *grade.T) {
 	}
 	numbers, counts := map[string]int{}, map[string]int{}
 	for _, o := range orders {
-		acks, err := c.Depot("Invoices", "*orders").Append(t.Context(), o.record())
+		var acks Acks
+		var err error
+		ordered := t.Span(func() { acks, err = c.Depot("Invoices", "*orders").Append(t.Context(), o.record()) })
 		t.NoError("orders can be appended", err)
 		awaitBatches(t)
 		count, err := c.PState("Invoices", "$$orders").SelectOne(t.Context(), Key(o.customer))
 		t.NoError("$$orders can be read", err)
 		numbers[o.shop]++
 		counts[o.customer]++
-		got := M{"invoice number": numberIn(acks), "customer's orders": count}
-		want := M{"invoice number": numbers[o.shop], "customer's orders": counts[o.customer]}
-		if !Equal(got, want) {
+		number := numberIn(acks)
+		if !Equal(number, numbers[o.shop]) || !Equal(count, counts[o.customer]) {
 			t.Check("orders get correct invoice numbers", func(k *grade.C) {
-				k.Fail("unexpected-value", "After %q ordered from the shop %q, the result is incorrect.", o.customer, o.shop)
+				what, got, want := "customer's number of orders", count, counts[o.customer]
+				if !Equal(number, numbers[o.shop]) {
+					k.During(ordered)
+					what, got, want = "invoice number", number, numbers[o.shop]
+				}
+				k.Fail("unexpected-value", "After %q ordered from the shop %q, the %s is incorrect.", o.customer, o.shop, what)
 				k.Equal(got, want, "")
 			})
 			return
@@ -99,8 +105,12 @@ func underFault(t *grade.T) {
 		t.Pass(time.Second)
 	})
 	o, what := order{"north", "bob"}, "After bob ordered from the shop north"
-	acks, err := t.Deliver(m.c.Depot("Invoices", "*orders"), o.record())
-	t.Settle()
+	var acks Acks
+	var err error
+	m.ordered = t.Span(func() {
+		acks, err = t.Deliver(m.c.Depot("Invoices", "*orders"), o.record())
+		t.Settle()
+	})
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
 	if strings.Contains(t.Faults(), "double") {
 		// A retry may count bob's order twice. The "double" fault duplicates a message, which may add one more.
@@ -141,6 +151,8 @@ type market struct {
 	written     int
 	given       map[string]L
 	least, most map[string]int
+	// ordered is the processing of the latest order. It is zero for concurrent orders.
+	ordered grade.Span
 }
 
 // takes reports whether the module handles an order correctly. It places the order, and then checks the invoice number
@@ -152,15 +164,20 @@ func (m *market) takes(o order) bool {
 	what := fmt.Sprintf("After %s ordered from the shop %s", o.customer, o.shop)
 	m.least[o.customer]++
 	m.most[o.customer]++
-	// Inject a crash into only half of a shop's orders, so that the other half are sure to return invoice numbers to
-	// check.
-	if m.stops > 0 && len(m.given[o.shop])%2 == 1 {
-		m.failed = m.t.Interrupted(m.stops, deliver) || m.failed
-	} else {
-		deliver()
-	}
+	m.ordered = m.t.Span(func() {
+		// Inject a crash into only half of a shop's orders, so that the other half are sure to return invoice numbers to
+		// check.
+		if m.stops > 0 && len(m.given[o.shop])%2 == 1 {
+			m.failed = m.t.Interrupted(m.stops, deliver) || m.failed
+		} else {
+			deliver()
+		}
+		if err != nil && m.failed {
+			m.t.Pass(time.Second)
+		}
+		awaitBatches(m.t)
+	})
 	if err != nil && m.failed {
-		m.t.Pass(time.Second)
 		what += " and a machine crashed during processing"
 		m.most[o.customer]++
 		// Record the invoice number as unknown, because the append returned an error.
@@ -231,6 +248,9 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 		m.t.Diagnose("wrong-first-number", "%s, the shop's first order got number %v instead of 1.", what, got)
 	}
 	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
+		if m.rush && !contains(before, got) {
+			k.During(grade.Span{}) // the orders overlap, and only a duplicate's finding points at its record
+		}
 		// Do not name an expected number if several numbers would be valid. That is the case after a crash or with
 		// concurrent orders, which both set m.failed.
 		if m.failed {
@@ -320,6 +340,7 @@ func (m *market) rushes() bool {
 			// test explains that mistake better.
 			if contains(m.given[shop], 1) && !contains(m.given[shop], n+1) {
 				m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
+					k.During(grade.Span{}) // no order got the missing number
 					k.Fail("number-skipped", "After 24 concurrent orders without any failure, the shop %s has skipped the "+
 						"number %d. Its orders got %v.", shop, n+1, Value(m.given[shop]))
 				})
@@ -390,6 +411,10 @@ func (m *market) miscounted(what, customer string, got any) {
 		m.t.Diagnose("counted-twice", "%s, the count for %s is higher than the number of orders placed.", what, customer)
 	}
 	m.t.Check("each customer's orders are counted"+m.what, func(k *grade.C) {
+		if reads := m.t.Reads("$$orders"); len(reads) > 0 && !m.rush {
+			k.During(m.ordered)
+			k.About("Invoices", "$$orders", reads[len(reads)-1].Task, customer)
+		}
 		k.Equal(got, want, "%s, the number of orders for %s is incorrect.", what, customer)
 	})
 }

@@ -99,6 +99,7 @@ func readsLittle(t *grade.T) {
 		return int(cost.RowsRead)
 	}
 	t.Check("FollowerCount reads only the size", func(k *grade.C) {
+		k.During(grade.Span{}) // no record causes the cost of a select
 		if n := rowsRead(FollowerCount("ada")); n >= many {
 			k.Fail("everyone-read", "The count is correct, but the path reads %d rows to count %d followers, and a user may "+
 				"have millions. The size is stored with the set, so applying View(ops.Count) to the set takes only one "+
@@ -106,6 +107,7 @@ func readsLittle(t *grade.T) {
 		}
 	})
 	t.Check("PostsBefore reads only n posts", func(k *grade.C) {
+		k.During(grade.Span{})
 		if n := rowsRead(PostsBefore("ada", many, 3)); n >= many {
 			k.Fail("every-post-read", "The result is correct, but the path reads %d rows to select 3 of %d posts, and there "+
 				"may be millions.", n, many)

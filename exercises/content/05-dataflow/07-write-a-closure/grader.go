@@ -46,27 +46,77 @@ func Grade(t *grade.T) {
 	t.Separately(severalClosures)
 }
 
-// severalClosures creates two closures of each kind before it calls any, and uses values other than integers.
-func severalClosures(t *grade.T) {
-	var got L
-	keep := func(v any) { got = append(got, v) }
-	err := Run(
-		Line.Call(0.5, 0.25).Out("%f"), Line.Call(3, 1).Out("%g"),
+// A use creates a closure and calls it. The call binds *v to each result.
+type use struct {
+	text         string
+	create, call Stmt
+	want         L
+}
+
+// runUses creates all closures before it calls any, and returns the results of each use.
+func runUses(uses ...use) ([]L, error) {
+	program := []Stmt{
 		LocalFn("%no", In("*v"), Emit(false)), LocalFn("%nothing", In("*v"), Emit(nil)),
 		LocalFn("%wrap", In("*v"), Emit(L{"*v"})),
-		Both.Call("%no", "%wrap").Out("%h"), Both.Call("%nothing", "%wrap").Out("%i"), Both.Call("%g", "%g").Out("%j"),
-		Multiples.Call(0.5).Out("%halves"), Multiples.Call(7).Out("%sevens"),
-		Call(keep, L{Invoke("%f", 1.5), Invoke("%g", 2), Invoke("%f", 3), Invoke("%h", 1), Invoke("%i", 1), Invoke("%j", 0)}),
-		Invoke("%halves", 2).Out("*half"), Invoke("%halves", 2).Out("*other"),
-		Call(keep, ops.Plus("*half", "*other", 0.0)),
-	)
-	want := L{L{1.0, 7, 1.75, L{false}, L{nil}, 4}, 0.0, 0.5, 0.5, 1.0}
+	}
+	for _, u := range uses {
+		program = append(program, u.create)
+	}
+	got := make([]L, len(uses))
+	keep := func(i int, v any) { got[i] = append(got[i], v) }
+	for i, u := range uses {
+		program = append(program, Atomic(u.call, Call(keep, i, "*v")))
+	}
+	return got, Run(program...)
+}
+
+// severalClosures creates several closures of each kind before it calls any, and uses values other than integers.
+func severalClosures(t *grade.T) {
+	f, g := Line.Call(0.5, 0.25).Out("%f"), Line.Call(3, 1).Out("%g")
+	uses := []use{
+		{"Line(0.5, 0.25), called with 1.5", f, Invoke("%f", 1.5).Out("*v"), L{1.0}},
+		{"Line(3, 1), called with 2", g, Invoke("%g", 2).Out("*v"), L{7}},
+		{"Line(0.5, 0.25), called with 3", f, Invoke("%f", 3).Out("*v"), L{1.75}},
+		{
+			`Both("emit false", "wrap in a list"), called with 1`,
+			Both.Call("%no", "%wrap").Out("%h"), Invoke("%h", 1).Out("*v"), L{L{false}},
+		},
+		{
+			`Both("emit nil", "wrap in a list"), called with 1`,
+			Both.Call("%nothing", "%wrap").Out("%i"), Invoke("%i", 1).Out("*v"), L{L{nil}},
+		},
+		{
+			"Both(Line(3, 1), Line(3, 1)), called with 0",
+			Do(g, Both.Call("%g", "%g").Out("%j")), Invoke("%j", 0).Out("*v"), L{4},
+		},
+		{
+			"Multiples(0.5), called with 2 in two nested calls whose values are added",
+			Multiples.Call(0.5).Out("%halves"),
+			Do(Invoke("%halves", 2).Out("*a"), Invoke("%halves", 2).Out("*b"), ops.Plus("*a", "*b", 0.0).Out("*v")),
+			L{0.0, 0.5, 0.5, 1.0},
+		},
+		{"Multiples(7), called with 2", Multiples.Call(7).Out("%sevens"), Invoke("%sevens", 2).Out("*v"), L{0, 7}},
+	}
+	got, err := runUses(uses...)
 	t.Check("closures are independent, and work with any values", func(k *grade.C) {
-		if k.NoError(err); !Equal(got, want) {
-			k.Fail("several-closures", "The grader created several closures and then called them repeatedly. It used "+
-				"fractions, and functions that emit false or nil. Some results are incorrect.")
-			k.Equal(got, want, "")
+		for i, u := range uses {
+			if Equal(got[i], u.want) {
+				continue
+			}
+			// Trace this call on its own, if it then has the same results.
+			var alone []L
+			span := t.Span(func() { alone, _ = runUses(u) })
+			if !Equal(alone[0], got[i]) {
+				span = grade.Span{}
+			}
+			k.During(span)
+			k.NoError(err)
+			k.Fail("several-closures", "%s, gives the wrong values. The grader created several closures before it "+
+				"called any.", u.text)
+			k.Equal(got[i], u.want, "")
+			return
 		}
+		k.NoError(err)
 	})
 }
 

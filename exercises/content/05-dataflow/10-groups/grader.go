@@ -180,7 +180,8 @@ type office struct {
 	rush    bool
 	members map[string][]string
 	mails   map[string]L
-	nested  bool // the groups are deeply nested
+	mailed  grade.Span // the delivery of the latest message, or zero
+	nested  bool       // the groups are deeply nested
 
 	// These fields count the journal entries of earlier tests, so that the current test can skip them:
 	//  - written: writes to $$inbox
@@ -199,6 +200,16 @@ func (o *office) puts(group, member string) {
 	awaitBatches(o.t)
 }
 
+// sends appends a message, and waits for its delivery.
+func (o *office) sends(to, text string) {
+	o.mailed = o.t.Span(func() {
+		_, err := o.c.Depot("Mail", "*mails").Append(o.t.Context(), M{"to": to, "text": text})
+		o.explain(err)
+		o.t.NoError("messages can be appended", err)
+		awaitBatches(o.t)
+	})
+}
+
 // nests builds a deep chain of nested groups, and checks that a message to the outermost group is delivered.
 func (o *office) nests() bool {
 	const depth = 12
@@ -207,9 +218,7 @@ func (o *office) nests() bool {
 	}
 	o.puts(fmt.Sprint("team ", depth), "erin")
 	o.mails["erin"] = append(o.mails["erin"], "mail to team 1")
-	_, err := o.c.Depot("Mail", "*mails").Append(o.t.Context(), M{"to": "team 1", "text": "mail to team 1"})
-	o.explain(err)
-	o.t.NoError("messages can be appended", err)
+	o.sends("team 1", "mail to team 1")
 	o.nested = true
 	return o.look(fmt.Sprintf("After a message was sent to team 1 (which contains team 2, and so on down to team %d, "+
 		"which contains erin)", depth), "mail to team 1")
@@ -269,9 +278,7 @@ func (o *office) delivers() bool {
 			waiting = append(waiting, o.c.Depot("Mail", "*mails").AppendAsync(o.t.Context(), M{"to": to, "text": text}))
 			continue
 		}
-		_, err := o.c.Depot("Mail", "*mails").Append(o.t.Context(), M{"to": to, "text": text})
-		o.explain(err)
-		o.t.NoError("messages can be appended", err)
+		o.sends(to, text)
 		if !o.look("After a message was sent to "+to, text) {
 			return false
 		}
@@ -315,6 +322,10 @@ func (o *office) look(what, text string) bool {
 		}
 		o.mistake(what, text, person, got, want)
 		o.t.Check("people receive their messages"+o.what, func(k *grade.C) {
+			if reads := o.t.Reads("$$inbox"); len(reads) > 0 && o.mailed != (grade.Span{}) {
+				k.During(o.mailed)
+				k.About("Mail", "$$inbox", reads[len(reads)-1].Task, person)
+			}
 			k.Equal(L(got), want, "%s, the inbox of %s is incorrect.", what, person)
 		})
 		return false

@@ -50,6 +50,7 @@ type bank struct {
 	moved    int
 	last     money
 	times    int
+	booked   grade.Span // the processing of the latest transfers
 }
 
 func openBank(t *grade.T) *bank {
@@ -64,20 +65,22 @@ func openBank(t *grade.T) *bank {
 
 // move appends transfers in one microbatch, and reports whether the resulting balances are correct.
 func (b *bank) move(what string, transfers ...money) bool {
-	b.t.Together(b.c, Bank, func() {
-		for _, m := range transfers {
-			_, err := b.t.Deliver(b.c.Depot("Bank", "*transfers"), M{"from": m.from, "to": m.to, "cents": m.cents})
-			if b.t.Faults() == "" {
-				b.t.NoError("transfers can be appended", err)
+	b.booked = b.t.Span(func() {
+		b.t.Together(b.c, Bank, func() {
+			for _, m := range transfers {
+				_, err := b.t.Deliver(b.c.Depot("Bank", "*transfers"), M{"from": m.from, "to": m.to, "cents": m.cents})
+				if b.t.Faults() == "" {
+					b.t.NoError("transfers can be appended", err)
+				}
+				b.balances[m.from] -= m.cents
+				b.balances[m.to] += m.cents
+				b.moved += m.cents
+				b.times++
+				b.last = m
 			}
-			b.balances[m.from] -= m.cents
-			b.balances[m.to] += m.cents
-			b.moved += m.cents
-			b.times++
-			b.last = m
-		}
+		})
+		b.t.Settle()
 	})
-	b.t.Settle()
 	return b.right(what)
 }
 
@@ -90,6 +93,19 @@ func (b *bank) reads(pstate string, path ...Nav) (got any) {
 		return 0
 	}
 	return got
+}
+
+// trace makes a failed check show what the latest transfers did to a value.
+func (b *bank) trace(k *grade.C, pstate string, keys ...any) {
+	if b.t.Faults() != "" { // a fault can also occur during the reads
+		return
+	}
+	k.During(b.booked)
+	for _, r := range b.t.Reads(pstate) {
+		if len(keys) == 0 || r.Path == fmt.Sprintf("Key(%q)", keys[0]) {
+			k.About("Bank", pstate, r.Task, keys...)
+		}
+	}
 }
 
 // right reports whether all balances and the total are correct.
@@ -111,6 +127,7 @@ func (b *bank) right(what string) (ok bool) {
 		if ok = Equal(got, b.balances); ok {
 			return
 		}
+		b.trace(k, "$$balances", wrong)
 		from, _ := got[m.from].(int64)
 		to, _ := got[m.to].(int64)
 		switch streamed := !b.t.Batched(Bank, "$$balances"); {
@@ -142,6 +159,9 @@ func (b *bank) right(what string) (ok bool) {
 	b.t.Check("total transferred"+suffix, func(k *grade.C) {
 		const rule = "%s. $$moved must be the total of all transfers so far, in cents."
 		moved := b.reads("$$moved", Stay)
+		if !Equal(moved, b.moved) {
+			b.trace(k, "$$moved")
+		}
 		switch ok = Equal(moved, b.moved); {
 		case ok:
 			return

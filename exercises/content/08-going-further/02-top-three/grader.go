@@ -138,14 +138,17 @@ func (r *radio) ranking() L {
 func (r *radio) right() bool {
 	t := r.t
 	var got any
+	var asked grade.Span
 	want := r.ranking()[:3]
 	on0, everywhere, wrong := true, false, false
 	// The query may start on a random task, so one correct result could be luck. Run it several times.
 	for range 5 {
 		before := len(t.Hops())
-		result, err := r.c.Query("Radio", "top").Invoke(t.Context())
+		var result any
+		var err error
+		span := t.Span(func() { result, err = r.c.Query("Radio", "top").Invoke(t.Context()) })
 		if !wrong { // keep the first wrong result
-			got, wrong = result, !Equal(result, want)
+			got, asked, wrong = result, span, !Equal(result, want)
 		}
 		if severalResults(err) {
 			t.Diagnose("result-for-each-song", "Your query emits several results, but it must return a single list.")
@@ -160,6 +163,7 @@ func (r *radio) right() bool {
 		r.diagnose(got, on0, everywhere)
 	}
 	t.Check("the top three songs are correct", func(k *grade.C) {
+		k.During(asked)
 		k.Equal(got, want, "Expected the three most played songs with their play counts, highest count first.")
 	})
 	return Equal(got, want)
@@ -249,18 +253,30 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 func manySongs(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Radio, Launch{Tasks: 1, Threads: 1}))
+	r := &radio{t: t, c: c, plays: map[string]int{}}
+	play := func(songs ...string) {
+		for _, song := range songs {
+			if offer(t, c.Depot("Radio", "*plays"), song) {
+				r.plays[song]++
+			}
+		}
+	}
 	t.Together(c, Radio, func() {
 		for i := range plenty {
-			feed(t, c.Depot("Radio", "*plays"), fmt.Sprint("song ", i), "zoo")
+			play(fmt.Sprint("song ", i), "zoo")
 		}
-		feed(t, c.Depot("Radio", "*plays"), "", "", "", "Zoo", "Zoo", "Zoo", "Zoo", "zoo ", "zoo ")
+		play("", "", "", "Zoo", "Zoo", "Zoo", "Zoo", "zoo ", "zoo ")
 	})
 	t.Settle()
 	got, err := c.Query("Radio", "top").Invoke(t.Context())
 	t.NoError("the query named top returns a result", err)
 	m := comparison{t, "the top three of many songs are correct",
 		"Over 100 songs were played, some with similar or empty titles."}
-	m.equal(got, L{L{"zoo", plenty}, L{"Zoo", 4}, L{"", 3}}, "The ranking is wrong.")
+	want := r.ranking()[:min(3, len(r.plays))]
+	if r.ranked(got, want) { // a shortened run can have ties
+		got = want
+	}
+	m.equal(got, want, "The ranking is wrong.")
 }
 
 var remedies = []grade.Advice{

@@ -50,13 +50,17 @@ func Grade(t *grade.T) {
 	_, err = c.Depot("Users", "*users").Append(t.Context(), User{"alice", "DE"})
 	t.NoError("users can be appended", err)
 	t.Pass(2 * time.Second)
-	_, err = c.Depot("Shop", "*orders").Append(t.Context(), Order{"alice", 7})
-	t.NoError("orders can be appended", err)
-	t.Settle()
+	var got any
+	ordered := t.Span(func() {
+		_, err = c.Depot("Shop", "*orders").Append(t.Context(), Order{"alice", 7})
+		t.NoError("orders can be appended", err)
+		t.Settle()
+		got, err = c.PState("Shop", "$$sales").SelectOne(t.Context(), Key("DE"))
+		t.NoError("$$sales can be read", err)
+	})
 	want["DE"] += 7
-	got, err := c.PState("Shop", "$$sales").SelectOne(t.Context(), Key("DE"))
-	t.NoError("$$sales can be read", err)
 	t.Check("sales by country", func(k *grade.C) {
+		k.During(ordered)
 		if !Equal(got, want["DE"]) {
 			k.Fail("old-country", `Alice moved to DE and then ordered for 7 cents, so $$sales["DE"] must grow by 7.`)
 		}
@@ -72,17 +76,25 @@ func Grade(t *grade.T) {
 
 // unknown appends an order from an unregistered customer, and checks that $$sales does not change.
 func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
-	_, err := t.Deliver(c.Depot("Shop", "*orders"), Order{"mallory", 9})
-	t.Pass(time.Second)
+	var err error
+	earlier := len(t.Writes("$$sales"))
+	ordered := t.Span(func() {
+		_, err = t.Deliver(c.Depot("Shop", "*orders"), Order{"mallory", 9})
+		t.Pass(time.Second)
+	})
 	got := M{}
 	for _, partition := range t.Partitions("Shop", "$$sales") {
 		sales, _ := partition.(map[any]any)
 		maps.Copy(got, sales)
 	}
 	t.Check("an order from an unknown customer is ignored", func(k *grade.C) {
+		k.During(ordered)
 		if err != nil || t.Failing() {
 			k.Fail("unknown-customer-fails", `An order from the unknown customer "mallory" failed, but it must be ignored.`)
 		} else if ok = Equal(got, want); !ok {
+			if writes := t.Writes("$$sales")[earlier:]; len(writes) > 0 {
+				k.About("Shop", "$$sales", writes[0].Task, writes[0].Path...)
+			}
 			k.Equal(got, want, `These are the contents of $$sales after an order from "mallory", who is not in $$countries.`)
 		}
 	})
@@ -92,12 +104,15 @@ func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 // The sells function appends orders, and reports whether the module counts them for the right countries. It also adds
 // each order's cents to want, the expected totals by country.
 func sells(t *grade.T, c *Cluster, want map[string]int) bool {
+	lastOrder := map[string]grade.Span{} // by country
 	for _, o := range orders {
-		_, err := c.Depot("Shop", "*orders").Append(t.Context(), o)
-		t.NoError("orders can be appended", err)
+		lastOrder[homes[o.Customer]] = t.Span(func() {
+			_, err := c.Depot("Shop", "*orders").Append(t.Context(), o)
+			t.NoError("orders can be appended", err)
+			// An append does not wait for a microbatch topology. Concurrent orders have their own check.
+			t.Settle()
+		})
 		want[homes[o.Customer]] += o.Cents
-		// An append does not wait for a microbatch topology. Concurrent orders have their own check.
-		t.Settle()
 	}
 	for _, country := range []string{"NO", "DE", "SE"} {
 		got, err := c.PState("Shop", "$$sales").SelectOne(t.Context(), Key(country))
@@ -106,6 +121,10 @@ func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 			diagnose(t, country, got)
 		}
 		t.Check("sales by country", func(k *grade.C) {
+			if len(writesToKey(t, "$$sales", country)) == 0 && !t.Failing() {
+				k.During(lastOrder[country])
+				k.About("Shop", "$$sales", grade.TaskOf(country, tasks), country)
+			}
 			k.Equal(got, want[country], "$$sales should contain the total in cents of all orders from %s.", country)
 		})
 		if !Equal(got, want[country]) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -59,6 +60,7 @@ type bid struct {
 	by    string
 	cents int
 	at    int64
+	span  grade.Span // zero if the bid was processed together with others
 }
 
 func open(t *grade.T) *hall {
@@ -87,8 +89,12 @@ func (h *hall) offer(item string, minutes int) {
 }
 
 func (h *hall) bid(item, by string, cents int) {
-	h.bids[item] = append(h.bids[item], bid{by, cents, NowMillis()})
-	h.put("*bids", M{"item": item, "by": by, "cents": cents})
+	b := bid{by: by, cents: cents, at: NowMillis()}
+	span := h.t.Span(func() { h.put("*bids", M{"item": item, "by": by, "cents": cents}) })
+	if !h.paused {
+		b.span = span
+	}
+	h.bids[item] = append(h.bids[item], b)
 }
 
 // until() advances the clock to the given time, in milliseconds.
@@ -179,9 +185,13 @@ func (h *hall) deadline() bool {
 
 // The unknown method checks that a bid is ignored if the item has no auction yet.
 func (h *hall) unknown() (ok bool) {
-	h.bids[bike] = append(h.bids[bike], bid{"alice", 900, NowMillis()})
-	_, err := h.t.Deliver(h.c.Depot("Auctions", "*bids"), M{"item": bike, "by": "alice", "cents": 900})
-	h.t.Pass(time.Second)
+	var err error
+	early := bid{by: "alice", cents: 900, at: NowMillis()}
+	early.span = h.t.Span(func() {
+		_, err = h.t.Deliver(h.c.Depot("Auctions", "*bids"), M{"item": bike, "by": "alice", "cents": 900})
+		h.t.Pass(time.Second)
+	})
+	h.bids[bike] = append(h.bids[bike], early)
 	h.t.Check("a bid for an unknown item does not fail", func(k *grade.C) {
 		if ok = err == nil && !h.t.Failing(); !ok {
 			k.Fail("unknown-item-fails", "A bid for %q, which has no auction, failed. Such a bid must be ignored.", bike)
@@ -213,7 +223,7 @@ func (h *hall) burst() bool {
 	t.Settle()
 	t.Slow(2 * time.Second)
 	for i, by := range []string{"alice", "bob", "carol", "dave", "erin"} {
-		h.bids[desk] = append(h.bids[desk], bid{by, 500 - i, NowMillis()})
+		h.bids[desk] = append(h.bids[desk], bid{by: by, cents: 500 - i, at: NowMillis()})
 		h.c.Depot("Auctions", "*bids").AppendAsync(t.Context(), M{"item": desk, "by": by, "cents": 500 - i})
 	}
 	t.Pass(30 * time.Second)
@@ -287,6 +297,7 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	what := fmt.Sprintf(`%s, the "sold" query returned %v as the winner of %q`, when, Value(got), item)
 	b, hasBid := h.bidOf(item, got)
 	best, _ := h.bidOf(item, winner)
+	follow := func(named bid) { h.traceBid(k, item, b.by, named) }
 	switch end := h.ends[item]; {
 	case end == 0:
 	case len(h.bids[item]) == 0:
@@ -298,24 +309,46 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 		k.Fail("still-running", "%s, whose auction has not ended yet.", what)
 	case !hasBid:
 	case b.at < h.starts[item]:
+		follow(b)
 		k.Fail("early-bid", "%s. That bid arrived before the auction started, so it must be ignored.", what)
 	case b.at > end+60_000:
+		follow(b)
 		k.Fail("late-bid", "%s. That bid arrived after the auction had ended. Late bids must be ignored, however high "+
 			"they are.", what)
 	case b.at > end:
+		follow(b)
 		k.Fail("just-too-late", "%s. That bid arrived %d ms after the auction had ended. The query may lag by two minutes, "+
 			"but bidding must close exactly at the end time.", what, b.at-end)
 	case b.at == end:
+		follow(b)
 		k.Fail("winner-changed", "%s. That bid arrived exactly at the end time, when the query had already named %s as the "+
 			"winner. The bids and the query must agree on when an auction has ended.", what, best.by)
 	case b.cents == best.cents:
+		follow(b)
 		k.Fail("equal-bid", "%s. That bid was equal to the bid of %s, who bid first. If two bids are equal, the one "+
 			"that was appended first wins.", what, best.by)
 	case best.at >= end-1000:
+		follow(best)
 		k.Fail("closed-early", "%s, but %s bid more, %d ms before the end. Every bid that arrives before the end time "+
 			"counts.", what, best.by, end-best.at)
 	case b.cents < best.cents:
+		bids := h.bids[item]
+		follow(bids[max(slices.Index(bids, b), slices.Index(bids, best))]) // the later of the two
 		k.Fail("not-the-highest", "%s. That bid was %d cents, but %s bid %d cents.", what, b.cents, best.by, best.cents)
+	}
+}
+
+// traceBid makes a failed check show what a bid did to the value in which an item's winner is stored.
+func (h *hall) traceBid(k *grade.C, item, winner string, b bid) {
+	if h.t.Faults() != "" { // the bid may have run again after its span
+		return
+	}
+	k.During(b.span)
+	for _, w := range slices.Backward(h.t.Writes("")) {
+		if slices.Contains(w.Path, any(item)) && strings.Contains(fmt.Sprint(w.Path, w.New), winner) {
+			k.About("Auctions", w.PState, w.Task, w.Path...)
+			return
+		}
 	}
 }
 
@@ -485,7 +518,9 @@ func longAuction(t *grade.T) {
 	t.Pass(5 * time.Minute)
 	m := comparison{t, "the winners are correct a day later", "A day after two auctions had ended, their records were " +
 		"resent. Then bob made the highest bid in both, and in a third auction that was still open."}
-	m.entries(h.ask(), M{bike: "alice", lamp: "bob"}, `The result of "sold"`)
+	if !m.entries(h.ask(), M{bike: "alice", lamp: "bob"}, `The result of "sold"`) {
+		return
+	}
 	t.Together(h.c, Auctions, func() { t.Pass(40 * 24 * time.Hour) })
 	t.Pass(3 * time.Minute)
 	got, want := h.ask(), M{bike: "alice", lamp: "bob"}

@@ -65,6 +65,7 @@ type polls struct {
 	last   vote   // the latest vote
 	before string // the choice that the latest vote replaced
 	what   string
+	voted  grade.Span // the processing of the votes that what describes
 }
 
 func open(t *grade.T) *polls {
@@ -84,11 +85,13 @@ func (p *polls) expect(v vote) M {
 // vote appends a vote, waits until it is processed, and checks all polls and voters.
 func (p *polls) vote(v vote) bool {
 	p.what = fmt.Sprintf("After %s voted for %q in %q", v.by, v.choice, v.poll)
-	_, err := p.t.Deliver(p.c.Depot("Polls", "*votes"), p.expect(v))
-	if p.t.Faults() == "" {
-		p.t.NoError("votes can be appended", err)
-	}
-	p.t.Settle()
+	p.voted = p.t.Span(func() {
+		_, err := p.t.Deliver(p.c.Depot("Polls", "*votes"), p.expect(v))
+		if p.t.Faults() == "" {
+			p.t.NoError("votes can be appended", err)
+		}
+		p.t.Settle()
+	})
 	return p.counted() && p.listed()
 }
 
@@ -97,14 +100,16 @@ func (p *polls) vote(v vote) bool {
 func (p *polls) burst(n int, choices ...string) (ok bool) {
 	t := p.t
 	voters := []string{"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"}[:n]
-	t.Together(p.c, Polls, func() {
-		for _, by := range voters {
-			for _, choice := range choices {
-				store(t, p.c.Depot("Polls", "*votes"), p.expect(vote{lunch, by, choice}))
+	p.voted = t.Span(func() {
+		t.Together(p.c, Polls, func() {
+			for _, by := range voters {
+				for _, choice := range choices {
+					store(t, p.c.Depot("Polls", "*votes"), p.expect(vote{lunch, by, choice}))
+				}
 			}
-		}
+		})
+		t.Settle()
 	})
-	t.Settle()
 	got, want := M{}, M{}
 	for _, choice := range choices {
 		got[choice], want[choice] = p.count(lunch, choice), 0
@@ -131,6 +136,9 @@ func (p *polls) reordered(k *grade.C, voters []string, firstWon bool) {
 	for _, by := range voters {
 		inLunch := func(r any) bool { return grade.Field(r, "by") == by && grade.Field(r, "poll") == lunch }
 		if scattered(p.t, "*votes", inLunch) {
+			if len(voters) > 1 {
+				k.During(grade.Span{}) // the votes of this voter overlap with the others
+			}
 			k.Fail("votes-reordered", "%s, the counts do not match the latest votes. The votes of %s went to different "+
 				"partitions of *votes, and a depot preserves order only within a partition.", p.what, by)
 		}
@@ -167,6 +175,7 @@ func (p *polls) counted() (ok bool) {
 			}
 			for _, choice := range options {
 				if got := p.count(poll, choice); !Equal(got, want[choice]) {
+					traceEffect(p.t, k, p.voted, "Polls", "$$counts", poll, choice)
 					p.miscounted(k, poll, choice, got, want[choice])
 					k.Equal(got, want[choice], "%s, the choice %q has the wrong count in %q.", p.what, choice, poll)
 					return
@@ -214,6 +223,7 @@ func (p *polls) listed() (ok bool) {
 				}
 			}
 			if got := selectAll(p.t, p.c, "Polls", "$$voters", Key(by), All); !Equal(Set(got), want) || len(got) != len(want) {
+				traceEffect(p.t, k, p.voted, "Polls", "$$voters", by)
 				p.unlisted(k, by, got, want)
 				k.Equal(L(got), L(want), "%s, $$voters has the wrong polls for %s.", p.what, by)
 				return

@@ -333,6 +333,7 @@ func longRoom(t *grade.T) {
 		got = append(got, make([]any, max(0, len(want)-len(got)))...)
 		for i := range want {
 			if got[i] != want[i] {
+				k.During(grade.Span{}) // all messages were processed together
 				k.Fail("long-room", "%d messages were sent to one room. Message %d in the result of the room query is wrong.",
 					len(want), i+1)
 				k.Equal(got[i], want[i], "")

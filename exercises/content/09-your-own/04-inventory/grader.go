@@ -91,7 +91,8 @@ func (s *shop) arrive(id, product string, amount int) (ok bool) {
 	if s.arrived = append(s.arrived, id); !again {
 		s.stock[product] += amount
 	}
-	request(s.t, s.depot("*arrivals"), M{"id": id, "product": product, "amount": amount})
+	record := M{"id": id, "product": product, "amount": amount}
+	requested := s.t.Span(func() { request(s.t, s.depot("*arrivals"), record) })
 	got, want := s.left(product), s.stock[product]
 	what := fmt.Sprintf("Arrival %s of %q had the amount %d", id, product, amount)
 	if again {
@@ -101,6 +102,7 @@ func (s *shop) arrive(id, product string, amount int) (ok bool) {
 		if ok = Equal(got, want); ok {
 			return
 		}
+		traceEffect(s.t, k, requested, "Inventory", "$$stock", product)
 		switch w, stray := strayed(s.t, "$$stock", product); {
 		case stray:
 			k.FailAt(w.At, w.Event, "stock-elsewhere", "%s. The stock was written on task %d, but clients look for a product "+
@@ -130,11 +132,13 @@ func (s *shop) order(id, by, product string, amount int) (ok bool) {
 	}
 	var acks Acks
 	record := M{"id": id, "product": product, "amount": amount, "by": by}
-	requested := s.t.Span(func() { acks = request(s.t, s.depot("*orders"), record) })
+	requested := s.t.Span(func() {
+		acks = request(s.t, s.depot("*orders"), record)
+		s.t.Settle()
+	})
 	if !again {
 		s.responses[id] = acks
 	}
-	s.t.Settle()
 	refused, got, want := responds(acks, "sold out"), s.left(product), s.stock[product]
 	n, _ := got.(int64)
 	verb := "placed"
@@ -166,11 +170,12 @@ func (s *shop) order(id, by, product string, amount int) (ok bool) {
 			k.During(requested)
 			k.Fail("not-told", `%s. The response must be "sold out", but the append returned %v.`, what, Value(acks))
 		case fill && int(n) == before:
+			traceEffect(s.t, k, requested, "Inventory", "$$stock", product)
 			k.Fail("not-taken", "%s. $$stock is still %d. A filled order must reduce the stock.", what, n)
 		}
 		k.Equal(got, want, "%s. $$stock has the wrong amount.", what)
 	})
-	return ok && s.listed(by, what)
+	return ok && s.listed(by, what, requested)
 }
 
 // neverStocked checks that an order is rejected if its product has never been in stock.
@@ -192,12 +197,13 @@ func (s *shop) neverStocked(product string) (ok bool) {
 }
 
 // The listed method checks that $$orders holds exactly the filled orders of a customer.
-func (s *shop) listed(by, what string) (ok bool) {
+func (s *shop) listed(by, what string, requested grade.Span) (ok bool) {
 	got, want := s.ordersOf(by), s.orders[by]
 	s.t.Check("$$orders lists each customer's filled orders", func(k *grade.C) {
 		if ok = Equal(Set(got), want) && len(got) == len(want); ok {
 			return
 		}
+		traceEffect(s.t, k, requested, "Inventory", "$$orders", by)
 		code := "order-missing"
 		if len(got) > len(want) {
 			code = "refused-is-there"

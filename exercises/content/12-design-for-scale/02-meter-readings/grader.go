@@ -22,16 +22,27 @@ func (c client) usage(check string, want, from, to int, code, why string) {
 	c.expect(check, c.query("usage", "m1", from, to), want, code, "usage(m1, %d, %d) is wrong. %s", from, to, why)
 }
 
+// addReading appends a reading of 12 Wh for minute 5, and checks a range that contains it. If the reading has changed
+// no PState, the trace follows the reading instead of the query.
+func (c client) addReading(want, from, to int, code, why string) {
+	writes := len(c.t.Writes(""))
+	sent := c.t.Span(func() { c.send("*readings", reading("m1", 5, 12)) })
+	if len(c.t.Writes("")) == writes {
+		c = c.during(sent)
+	}
+	c.usage(sums, want, from, to, code, why)
+}
+
 func Grade(t *grade.T) {
 	c := launch(t, Meters)
 	c.usage(sums, 0, 0, 10, "nil-for-zero", "The meter has no readings yet, so the result must be 0.")
-	c.send("*readings", reading("m1", 5, 12), reading("m2", 5, 100))
+	c.addReading(12, 3, 8, "reading-missing", "The meter has used 12 Wh in minute 5.")
+	c.send("*readings", reading("m2", 5, 100))
 	c.usage(sums, 12, 3, 8, "reading-missing", "The meter has used 12 Wh in minute 5, and another meter has used 100 Wh.")
 	c.usage(sums, 12, 5, 8, "start-excluded", "The meter has used 12 Wh in minute 5. A range includes its first minute.")
 	c.usage(sums, 0, 3, 5, "end-included", "The meter has used 12 Wh in minute 5. A range excludes the minute to.")
 	c.usage(sums, 0, 8, 3, "reversed-range", "If from is greater than to, the range contains no minutes.")
-	c.send("*readings", reading("m1", 5, 12))
-	c.usage(sums, 24, 5, 6, "reading-replaced", "Two readings of 12 Wh arrived for minute 5, and they add up.")
+	c.addReading(24, 5, 6, "reading-replaced", "Two readings of 12 Wh arrived for minute 5, and they add up.")
 	t.Separately(manyRanges)
 	everyFault(t, func(t *grade.T) {
 		c := launch(t, Meters)

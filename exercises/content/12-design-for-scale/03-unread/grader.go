@@ -144,15 +144,16 @@ func finishedSnoozes(t *grade.T) {
 		c.send("*snoozes", snooze("alice", kitchen, time.Second))
 		t.Pass(3 * time.Minute)
 	})
-	c.send("*snoozes", snooze("alice", kitchen, 8*time.Minute))
+	second := t.Span(func() { c.send("*snoozes", snooze("alice", kitchen, 8*time.Minute)) })
 	t.WithoutFaults(func() {
 		t.Pass(3 * time.Minute)
 		c.expect(reminds, c.elements("$$reminders", "alice"), Set{}, "finished-snooze-reminds",
 			"alice has read all messages. One of her snoozes has ended, and a second one is pending.")
 		c.send("*messages", message(kitchen, "m3"))
 		t.Pass(7 * time.Minute)
-		c.expect(reminds, c.elements("$$reminders", "alice"), Set{kitchen}, "second-snooze-lost", "alice's first snooze "+
-			"ended without a reminder. Her second one for that room has also ended, with an unread message.")
+		c.during(second).expect(reminds, c.elements("$$reminders", "alice"), Set{kitchen}, "second-snooze-lost",
+			"alice's first snooze ended without a reminder. Her second one for that room has also ended, with an unread "+
+				"message.")
 	})
 }
 
@@ -183,7 +184,7 @@ func manySnoozes(t *grade.T) {
 //
 // For example, the pairs ("x", "y:z") and ("x:y", "z") both become "x:y:z".
 func similarNames(t *grade.T) {
-	c := client{t, t.Cluster(), Unread}
+	c := client{t: t, c: t.Cluster(), m: Unread}
 	t.NoError("the module launches", c.c.Launch(t.Context(), Unread, Launch{Tasks: 1}))
 	for i, sep := range []string{"", ":", "/", "-", "|", " ", ".", "_", ",", "#"} {
 		x, z := fmt.Sprint("x", i), fmt.Sprint("z", i)

@@ -42,8 +42,7 @@ func Grade(t *grade.T) {
 		c := launch(t, Blog)
 		t.WithoutFaults(func() { c.send(first) })
 		answers := c.together(refused, refused, change)
-		c.expect(overlaps, answers[1], answers[0], "copies-differ", "Two overlapping copies of %v got different acks.",
-			Value(refused))
+		sameAcks(c, refused, answers, 0, 1)
 	})
 	// The random scenarios follow the simple ones, whose failures are easier to understand.
 	t.Separately(races)
@@ -68,6 +67,26 @@ func Grade(t *grade.T) {
 
 const overlaps = "overlapping requests leave each name with one owner"
 
+// sameAcks checks that two copies of a request have equal acks. first and second are their indexes in answers.
+func sameAcks(c client, r record, answers []any, first, second int) {
+	ok := Equal(answers[second], answers[first])
+	c.t.Check(overlaps, func(k *grade.C) {
+		if ok {
+			return
+		}
+		for i, answer := range answers {
+			if i != second && Equal(answer, answers[second]) {
+				k.During(grade.Span{}) // the ack does not identify the request
+			}
+		}
+		k.Fail("copies-differ", "Two overlapping copies of %v got different acks.", Value(r))
+		k.Equal(answers[second], answers[first], "")
+	})
+	if !ok {
+		c.t.Stop()
+	}
+}
+
 // races sends overlapping requests, each twice.
 func races(t *grade.T) {
 	c, pick := launch(t, Blog), rand.New(rand.NewSource(t.Seed())).Intn
@@ -79,8 +98,7 @@ func races(t *grade.T) {
 		}
 		answers := c.overlap(sent[0], sent[0], sent[1], sent[2], sent[1], sent[3], sent[3], sent[2])
 		for i, pair := range [][2]int{{0, 1}, {2, 4}, {3, 7}, {5, 6}} {
-			c.expect(overlaps, answers[pair[1]], answers[pair[0]], "copies-differ", "Two overlapping copies of %v got "+
-				"different acks.", Value(sent[i]))
+			sameAcks(c, sent[i], answers, pair[0], pair[1])
 		}
 		agree(c, sent)
 		if pick(2) == 0 { // so that a name is free again
