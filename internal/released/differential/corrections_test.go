@@ -71,6 +71,11 @@ var corrections = []correction{
 		lacks(`at|event|trace\[\]\.marked`, "vans", "polls")},
 	{"comparison", upToNinth, "an error prevented a result, or several results are right",
 		lacks("want|got", "four-queries", "write-a-macro", "accounts")},
+	{"another record", upToNinth + " v0.10.0", "they described another record than the one that the check names",
+		lacks("event|history|suspects|trace", "connections", "find-the-counts", "invoices", "subindex", "groups",
+			"countries", "polls", "chat", "inventory", "unread", "accounts")},
+	{"another bid", upToNinth + " v0.10.0", "the path ran for another key or record",
+		lacks(`trace\[\]\.deadEnd`, "auctions")},
 	{"siblings", "v0.6.0", "names them on standard error", func(d difference) bool {
 		return strings.Contains(d.all["included"], d.key+".go")
 	}},
