@@ -37,6 +37,8 @@ var namedRecords = []struct{ id, stored, old, new, named, traced string }{
 	{id: "auctions", stored: "as-much", named: "returned carol", traced: `"by": "carol"`},
 	{id: "auctions", stored: "a-second-early", named: "bob bid more", traced: `"by": "bob"`},
 	{id: "inventory", stored: "takes-nothing", named: "order o1", traced: `"id": "o1"`},
+	{id: "library", stored: "book-stays", named: "Return{", traced: "Return{"},
+	{id: "library", stored: "return-hops-after-check", named: `reader of "Volume 4"`, traced: "Volume 4"},
 	{id: "polls", stored: "random-microbatch", named: "The votes of alice"},
 	{id: "chat", stored: "three-digit-positions", named: "Message 102"},
 }

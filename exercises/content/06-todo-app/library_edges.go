@@ -24,6 +24,7 @@ func checkLibraryEdges(t *grade.T) {
 func (d *desk) contested() (ok bool) {
 	const name = "books and readers are consistent when commands overlap"
 	var books []string
+	d.races = map[string]grade.Span{}
 	waiting := []string{"dave", "erin", "frank", "grace"}
 	d.readers = append(d.readers, waiting...)
 	for i := range 8 {
@@ -48,7 +49,7 @@ func (d *desk) contested() (ok bool) {
 		for _, reader := range waiting {
 			commands = append(commands, Borrow{book, reader})
 		}
-		d.atOnce(200*time.Millisecond, commands...)
+		d.races[book] = d.t.Span(func() { d.atOnce(200*time.Millisecond, commands...) })
 	}
 	return d.agree(name, d.disagreement(books...), "inconsistent-overlap",
 		"Several readers borrowed and returned the same books concurrently, without faults.")

@@ -72,7 +72,7 @@ var corrections = []correction{
 	{"comparison", upToNinth, "an error prevented a result, or several results are right",
 		lacks("want|got", "four-queries", "write-a-macro", "accounts")},
 	{"another record", upToNinth + " v0.10.0", "they described another record than the one that the check names",
-		lacks("event|history|suspects|trace", "connections", "find-the-counts", "invoices", "subindex", "groups",
+		lacks(explanation, "connections", "find-the-counts", "invoices", "subindex", "groups", "library",
 			"countries", "polls", "chat", "inventory", "unread", "accounts")},
 	{"another bid", upToNinth + " v0.10.0", "the path ran for another key or record",
 		lacks(`trace\[\]\.deadEnd`, "auctions")},

@@ -101,6 +101,8 @@ type desk struct {
 	lentTo  map[string]string
 	readers []string
 	visit   grade.Span // of the latest call of visits
+	// races has the concurrent commands for each book in contested.
+	races map[string]grade.Span
 }
 
 func openLibrary(t *grade.T, faults string) *desk {
@@ -228,6 +230,8 @@ func (d *desk) rightReaders(what string) (ok bool) {
 				continue
 			}
 			ok = false
+			k.During(d.visit)
+			k.About("Library", "$$readers", grade.TaskOf(reader, libraryTasks), reader)
 			at, event, task := d.strayed("$$readers", reader)
 			switch {
 			case event != 0:
@@ -375,6 +379,9 @@ type conflict struct{ book, reader, text string }
 func (d *desk) agree(name string, c *conflict, code, scenario string) bool {
 	d.t.Check(name, func(k *grade.C) {
 		if c != nil {
+			if race, ok := d.races[c.book]; ok {
+				k.During(race)
+			}
 			aboutLoan(k, c.reader, c.book)
 			k.Fail(code, "%s Afterwards, %s.", scenario, c.text)
 		}
