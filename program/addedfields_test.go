@@ -22,7 +22,7 @@ func withFields(app []byte) string {
 	text := command.ReplaceAllString(string(app),
 		"$1\nPriority level; Color string; Tags []string; Due time.Duration; Note *string; Origin; hidden bool\n")
 	text = strings.Replace(text, `"fmt"`, `"fmt"; "time"`, 1)
-	return text + "type level int8\ntype Origin struct{ Levels map[string]level }\n"
+	return text + "type level int8\nconst (low = iota; high)\ntype Origin struct{ Levels map[string][high]level; ops int }\n"
 }
 
 // firstFailureOf grades a file, and returns its first failed check, or the zero value if it passes.
