@@ -38,9 +38,15 @@ func (g *appGrader) passes(e *exercises.Exercise, app program) bool {
 		g.err = errors.Join(g.err, err)
 		return false
 	}
-	first := slices.IndexFunc(v.Checks, failed)
-	g.verdicts[key] = v.Status == Passed || first >= 0 && v.Checks[first].Code == "no-folder"
-	return g.verdicts[key]
+	code := ""
+	if first := slices.IndexFunc(v.Checks, failed); first >= 0 {
+		code = v.Checks[first].Code
+	}
+	passed := v.Status == Passed || code == "no-folder"
+	if code != "deadline" { // the next attempt may finish in time
+		g.verdicts[key] = passed
+	}
+	return passed
 }
 
 // breaks reports whether a merged app fails e although the answer passes. An answer from an earlier release can fail a

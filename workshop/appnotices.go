@@ -20,7 +20,8 @@ func (f *Folder) AppNotices() map[string]string {
 	var removals appRemovals
 	readState(f, gapsFile, &gaps)
 	readState(f, removalsFile, &removals)
-	notices, chain, answers := map[string]string{}, f.appChain(), sync.OnceValue(f.appAnswers)
+	notices, chain := map[string]string{}, f.appChain()
+	passes, answers := sync.OnceValue(f.appPasses), sync.OnceValue(f.appAnswers)
 	var launched *exercises.Exercise
 	var removed []removal // by the exercises up to e
 	for i, e := range chain {
@@ -34,11 +35,13 @@ func (f *Folder) AppNotices() map[string]string {
 		}
 		own, _ := f.program(e) // grading reports a file that cannot be read or parsed
 		base, start, gap := f.base(e, own), f.start(e), gaps[e.ID]
-		if base.equal(start) && len(gap.Labels)+len(gap.BuiltIn)+len(removed) == 0 {
-			continue // the usual case needs no parsing
+		isUsual := base.equal(start) && len(gap.Labels)+len(gap.BuiltIn)+len(removed) == 0
+		if isUsual && (own.equal(start) || own.equal(programOf(passes()[e.ID].Answer.Files))) {
+			continue // nothing needs to be parsed
 		}
-		sentences := f.describeGaps(answers()[:i+1], f.parse("base", e, base), f.parse("start", e, start), gap)
-		notices[e.ID] = strings.TrimSpace(f.describeRemovals(answers()[i].file, removed, answers()) + sentences)
+		s, builtOn, latest := answers()[i], f.parse("base", e, base), f.parse("start", e, start)
+		text := f.describeRemovals(s.file, slices.Concat(removed, f.pendingRemovals(s, builtOn, latest)), answers())
+		notices[e.ID] = strings.TrimSpace(text + f.describeGaps(answers()[:i+1], builtOn, latest, gap))
 	}
 	for _, e := range f.Catalog.Exercises {
 		if e.App() == exercises.LaunchesApp {
@@ -83,7 +86,7 @@ func (f *Folder) describeEmptyHandler(e *exercises.Exercise) string {
 func (f *Folder) describeRemovals(file *merge.Source, removals []removal, chain []appSources) (text string) {
 	groups := map[string][]removal{} // by the version that has them
 	for _, r := range removals {
-		version := ".ramaworkshop/history/" + r.By + "/" + r.Version
+		version := ".ramaworkshop/" + r.Version
 		if file != nil && r.affects(file) && exists(filepath.Join(f.Dir, version)) { // old versions are pruned
 			groups[version] = append(groups[version], r)
 		}
@@ -101,7 +104,7 @@ func (f *Folder) describeRemovals(file *merge.Source, removals []removal, chain 
 			}
 			labels, paths = append(labels, r.Was.Label), append(paths, path)
 		}
-		text += fmt.Sprintf(" Your answer to `%s` dropped your earlier code for %s. It is still in %s.",
+		text += fmt.Sprintf(" Your answer to `%s` lacks your earlier changes to %s. They are still in %s.",
 			group[0].By, nameList(labels), nameList(paths))
 	}
 	return text

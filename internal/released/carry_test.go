@@ -219,7 +219,7 @@ func TestTaskNamesAMissingTopology(t *testing.T) {
 	l.says("first-update", "topology from `analytics` cannot be merged")
 	l.pass(removeList, withField("Due"))
 	l.has(firstUpdate, true, "$$telemetry")
-	l.says("first-update", "^Your answer to `remove-list` dropped [^.]*`TodoItem`. It is still in `[^`]*`.$") // Deadline
+	l.says("first-update", "^Your answer to `remove-list` lacks [^.]*`TodoItem`. They are still in `[^`]*`.$") // Deadline
 }
 
 func TestPassedStartFileIsKept(t *testing.T) {

@@ -178,6 +178,8 @@ type carryModel struct {
 	*appLearner
 	random *rand.Rand
 	app    apptest.App
+	// entangled lets handlers need earlier fields. Half of the seeds do not, because a refused merge relaxes the checks.
+	entangled bool
 
 	marks     map[int][]string // what each exercise's passed answer has added
 	answers   map[int]string   // the text of each passed answer
@@ -217,7 +219,7 @@ func (m *carryModel) revise(i, step int) {
 		text = strings.Replace(text, head+",", fmt.Sprintf("%s,\nCall(%s).Out(%s),", head, helper, mark), 1)
 		text = strings.Replace(text, "import (", fmt.Sprintf("import (\n\ts%d \"strings\"", step), 1)
 		need := ""
-		if earlier := regexp.MustCompile(`(Field\d+_) +int`).FindStringSubmatch(m.main(i)); earlier != nil && step%2 == 1 {
+		if earlier := regexp.MustCompile(`(Field\d+_) +int`).FindStringSubmatch(m.main(i)); earlier != nil && m.entangled && step%2 == 1 {
 			need = fmt.Sprintf(`_ = s%[1]d.Split(f%[1]d.Sprintf("%%+v", TodoItem{}), "F"+%q)[1]; `, step, earlier[1][1:])
 			text = strings.Replace(text, "import (", fmt.Sprintf("import (\n\tf%d \"fmt\"", step), 1)
 			m.needed[earlier[1]] = true
@@ -397,6 +399,7 @@ func TestCarryingAgainstModel(t *testing.T) {
 				answers: map[int]string{}, undo: map[int][]string{},
 				copies: map[int][]apptest.App{}, omitted: map[string]bool{}, needed: map[string]bool{}, leaving: map[string]int{},
 			}
+			m.entangled = seed%2 == 0
 			if release != "new" { // see the scripts that wrote the folders
 				m.marks[0], m.marks[2] = []string{"Call(isFree", "func isFree"}, []string{"*founder"}
 				m.fixed[0], m.fixed[2], m.fixed[5] = m.all(0), m.all(2), m.all(5)

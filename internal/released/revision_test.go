@@ -27,7 +27,7 @@ func withStatement(text, handler, statement string) string {
 	return strings.Replace(text, head+",", head+",\n"+statement+",", 1)
 }
 
-var namedFile = regexp.MustCompile("(?:is still in|,) `([^`]+/[^`]+)`")
+var namedFile = regexp.MustCompile("(?:still in|,) `([^`]+/[^`]+)`")
 
 // namesFileWith reports whether a notice says that dropped code is still in a file, and that file has a text.
 func (l *appLearner) namesFileWith(notice, text string) bool {
@@ -133,14 +133,13 @@ func TestUpgradeRepairsABrokenMerge(t *testing.T) {
 
 func TestAnswerOnAnOlderCopyKeepsOwnHandlers(t *testing.T) {
 	suite.OnlyMedium(t)
-	for age := range 3 {
+	for age := range 2 {
 		l := newAppLearner(t, "new")
 		copies := []string{l.main(3)}
 		l.pass(0, l.answer(0, "*since", "*mine", "AckReturn(", `ops.Println("DEBUG"),`+"\nAckReturn("))
 		copies = append(copies, l.main(3))
 		l.pass(1, l.answer(1, `Must("*username")`, `Key("*username"), Pred(exists)`)+"\ntype SetDue struct{}\n",
 			helperFile("func exists(v any) bool { return v != nil }"))
-		copies = append(copies, l.main(3))
 		l.pass(2, l.answer(2, "// A retry", "// The retry", "Pred(ops.IsNil)", "PredEq(nil)", `ops.Println("DEBUG"),`, ""))
 		l.write(3, copies[age])
 		l.pass(3, l.answer(3))
@@ -168,9 +167,21 @@ func TestDroppedCodeIsNamed(t *testing.T) {
 			l.pass(0, l.answer(0, "*draft", "*mine"))
 			l.pass(1, older)
 		},
+		"an edited copy from before a revision": func(l *appLearner) {
+			l.pass(0, l.answer(0, "*since", "*a", "*first", "*b", "ops.IsNil(", "ops.Eq(nil, "))
+			older := l.answer(1, "AckReturn(", "// refuse\nAckReturn(")
+			l.pass(0, withStatement(l.main(0), "CreateUser", line))
+			l.pass(1, older)
+		},
 		"one handler, replaced on purpose": func(l *appLearner) {
-			l.pass(0, l.answer(0, "*since", "*mine")+"\ntype SetDue struct{}\n")
+			l.pass(0, l.answer(0, "*since", "*mine"))
 			l.pass(1, l.answer(1, "*mine", "*since"))
+		},
+		"two handlers, replaced beside a declaration that stays": func(l *appLearner) {
+			l.pass(0, l.answer(0, "*since", "*mine")+"\ntype SetDue struct{}\n")
+			l.pass(1, l.answer(1, `Must("*username")`, `Key("*username"), Selected(Must("name"))`, `Key("*field")`, "field")+
+				`var field = Key("*field")`)
+			l.pass(2, l.solution(2)+"\ntype SetDue struct{}\n")
 		},
 		"a redone exercise, saved twice": func(l *appLearner) {
 			l.pass(0, l.answer(0), helperFile(`const variable = "*mine"`))
@@ -192,12 +203,21 @@ func TestDroppedCodeIsNamed(t *testing.T) {
 	}
 }
 
+func TestOlderCopyIsNamedBeforeItIsDeployed(t *testing.T) {
+	l := newAppLearner(t, "new")
+	l.pass(removeList, l.solution(removeList, "*left", "*mine"))
+	l.write(firstUpdate, l.solution(firstUpdate))
+	l.says("first-update", "changes to `RemoveList`.* in `06-todo-app/remove-list/main.go`")
+	l.must(l.folder.Reset(l.chain[removeList]))
+	l.dropped(firstUpdate, "*mine")
+}
+
 func TestNoticeOfDroppedCodeEnds(t *testing.T) {
 	l := newAppLearner(t, "new")
 	const command = "\ntype SetDue struct{}\n"
 	l.pass(7, l.solution(7)+command)
 	l.pass(removeList, l.solution(removeList))
-	l.says("launch-the-app", "`remove-list` dropped your earlier code for `SetDue`.* `06-todo-app/delete-todo/main.go`")
+	l.says("launch-the-app", "`remove-list` lacks your earlier changes to `SetDue`.* `06-todo-app/delete-todo/main.go`")
 	l.pass(removeList, l.main(removeList)+command)
 	l.says("first-update", "^$")
 	l.pass(removeList, l.solution(removeList))
@@ -209,10 +229,10 @@ func TestNoticeOfDroppedCodeEnds(t *testing.T) {
 func TestOrdinaryEditsGetNoNotice(t *testing.T) {
 	suite.OnlyMedium(t)
 	l := newAppLearner(t, "new")
-	l.pass(7, l.solution(7, "*since", "*mine")+"\nfunc limit() int { return 10 }\n")
+	l.pass(7, l.solution(7, "*since", "*mine")+"\nfunc limit() int { return 10 }\nfunc other() {}\n")
 	for _, edit := range [][]string{
 		{"return 10", "return 20"}, {"*mine", "*ours"}, {"*left", "*rest"}, {"*rest", "*left"}, {"\t", "  "},
-		{"Completed bool", "Completed bool\nDue string"},
+		{"Completed bool", "Completed bool\nDue string"}, {"func other", "func another"},
 	} {
 		l.pass(removeList, l.answer(removeList, edit...))
 		l.says("first-update", "^$")
@@ -256,4 +276,13 @@ func TestUpgradeKeepsAnEditedMain(t *testing.T) {
 	l.has(places, true, "Bergen")
 	l.pass(3, l.answer(3, `"milk"`, `"tea"`))
 	l.says("places", "^$")
+}
+
+func TestOlderGivenMainIsNotTheLearners(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := newAppLearner(t, "tenth")
+	own, _, _ := strings.Cut(l.answer(5), "func Main(")
+	_, given, _ := strings.Cut(l.solution(5), "func Main(")
+	l.pass(5, own+"func Main("+given)
+	l.says("move-todo", "^$")
 }

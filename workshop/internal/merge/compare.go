@@ -42,6 +42,17 @@ func ChangedParts(from, to *Source) []string {
 	return slices.Sorted(maps.Keys(parts))
 }
 
+// IsRenamed reports whether a function of from is in to under a new name.
+func IsRenamed(from, to *Source, name string) bool {
+	rest, isFunction := strings.CutPrefix(from.Part(name).Code, "func "+name+" ")
+	for key := range to.parts {
+		if isFunction && from.parts[key] == nil && to.Part(key).Code == "func "+key+" "+rest {
+			return true
+		}
+	}
+	return false
+}
+
 // Contains reports whether deleting tokens from p can result in other.
 func (p Part) Contains(other Part) bool {
 	rest := strings.Fields(other.Code)
