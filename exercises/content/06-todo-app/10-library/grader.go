@@ -167,7 +167,9 @@ func (d *desk) rightBook(what, book, reader, had string, got any, borrows bool) 
 		if ok {
 			return
 		}
-		k.During(d.visit)
+		if borrows { // a Return is traced without a span, which would hide its deciding statement
+			k.During(d.visit)
+		}
 		at, event, task := d.strayed("$$books", book)
 		switch {
 		case event != 0:
