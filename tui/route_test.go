@@ -68,7 +68,7 @@ func TestPlainFollowsCore(t *testing.T) {
 	suite.OnlyMedium(t)
 	h := newHarness(t, 80, 24)
 	out := transcript(t, h.workshop.Folder, h.set.env, "tour", "q", "open remove-list", "route core", "skip", "next", "list")
-	want := `(?s)type "route core".*from the reference solution.*The rules for functions.*Chapter 6.*remove-list.*fib.*Chapter 7`
+	want := `(?s)type "route core".*Write the last handler.*The rules for functions.*Chapter 6.*remove-list.*fib.*Chapter 7`
 	if !regexp.MustCompile(want).MatchString(out) {
 		t.Errorf("plain mode printed:\n%s", out)
 	}

@@ -13,8 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
 
-// AppNotices returns Markdown sentences on the code that a file lacks, by the ID of each exercise that edits or launches
-// the to-do app. It compares the current files with the stored answers that passed, so it also holds after an undo.
+// AppNotices returns Markdown sentences on the code that a file lacks, by the ID of each exercise that edits or
+// launches the to-do app. It compares the current files with the stored answers that passed, so it also holds after an
+// undo.
 func (f *Folder) AppNotices() map[string]string {
 	var gaps map[string]appGaps
 	var removals appRemovals
