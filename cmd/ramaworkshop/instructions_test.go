@@ -148,6 +148,7 @@ var instructions = map[string]string{
 		open exercise:sign-up
 		8 => ▸8 Prompt
 		also esc => ? keys
+		also 4 => ▸4 PStates
 		also 4 => $$profiles
 		/
 		type alice
