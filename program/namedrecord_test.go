@@ -39,6 +39,10 @@ var namedRecords = []struct{ id, stored, old, new, named, traced string }{
 	{id: "inventory", stored: "takes-nothing", named: "order o1", traced: `"id": "o1"`},
 	{id: "library", stored: "book-stays", named: "Return{", traced: "Return{"},
 	{id: "library", stored: "return-hops-after-check", named: `reader of "Volume 4"`, traced: "Volume 4"},
+	{
+		"who-is-there", "", "tell(fmt.Sprint(who, verb))", `tell(fmt.Sprint(who, verb)); if verb == " leaves" { break }`,
+		"replaced alice and frank", "",
+	},
 	{id: "polls", stored: "random-microbatch", named: "The votes of alice"},
 	{id: "chat", stored: "three-digit-positions", named: "Message 102"},
 }

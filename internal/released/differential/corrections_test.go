@@ -73,7 +73,7 @@ var corrections = []correction{
 		lacks("want|got", "four-queries", "write-a-macro", "accounts")},
 	{"another record", upToNinth + " v0.10.0", "they described another record than the one that the check names",
 		lacks(explanation, "connections", "find-the-counts", "invoices", "subindex", "groups", "library",
-			"countries", "polls", "chat", "inventory", "unread", "accounts")},
+			"countries", "polls", "chat", "inventory", "unread")},
 	{"another bid", upToNinth + " v0.10.0", "the path ran for another key or record",
 		lacks(`trace\[\]\.deadEnd`, "auctions")},
 	{"siblings", "v0.6.0", "names them on standard error", func(d difference) bool {

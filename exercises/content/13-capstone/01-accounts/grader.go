@@ -42,7 +42,8 @@ func Grade(t *grade.T) {
 		c := launch(t, Blog)
 		t.WithoutFaults(func() { c.send(first) })
 		answers := c.together(refused, refused, change)
-		sameAcks(c, refused, answers, 0, 1)
+		c.expect(overlaps, answers[1], answers[0], "copies-differ", "Two overlapping copies of %v got different acks.",
+			Value(refused))
 	})
 	// The random scenarios follow the simple ones, whose failures are easier to understand.
 	t.Separately(races)
