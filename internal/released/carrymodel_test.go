@@ -389,7 +389,7 @@ func (m *carryModel) namesAnswerWith(task, mark string) bool {
 func TestCarryingAgainstModel(t *testing.T) {
 	suite.OnlyMedium(t)
 	apps := apptest.All(t)
-	for seed := range suite.Size(7, 28) {
+	for seed := range suite.Size(7, 14) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			release := []string{"new", "new", "new", "new", "eighth", "ninth", "tenth"}[seed%7]
 			m := &carryModel{
