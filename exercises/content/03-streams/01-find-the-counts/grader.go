@@ -57,13 +57,14 @@ func Grade(t *grade.T) {
 			right = false
 			diagnose(t, key, got, err, t.Reads("$$counts")[before:])
 		}
-		t.Check("Everywhere returns no error", func(k *grade.C) {
-			k.During(grade.Span{})
-			k.NoError(err)
-		})
 		if err != nil {
+			t.Check("Everywhere returns no error", func(k *grade.C) {
+				k.During(grade.Span{})
+				k.NoError(err)
+			})
 			return
 		}
+		t.NoError("Everywhere returns no error", err) // unlike Check, this leaves the call for the prompt to repeat
 		t.Check("the function Everywhere finds the counts on all tasks", func(k *grade.C) {
 			k.During(grade.Span{}) // a trace would show the given module, and not the learner's function
 			k.Equal(got, actual, "Expected each task's count for %q.", key)

@@ -322,7 +322,8 @@ func (o *office) look(what, text string) bool {
 		}
 		o.mistake(what, text, person, got, want)
 		o.t.Check("people receive their messages"+o.what, func(k *grade.C) {
-			if reads := o.t.Reads("$$inbox"); len(reads) > 0 && o.mailed != (grade.Span{}) {
+			lacksMail := len(got) < len(want) && o.mailed != (grade.Span{})
+			if reads := o.t.Reads("$$inbox"); len(reads) > 0 && lacksMail {
 				k.During(o.mailed)
 				k.About("Mail", "$$inbox", reads[len(reads)-1].Task, person)
 			}

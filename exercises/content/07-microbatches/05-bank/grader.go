@@ -95,16 +95,14 @@ func (b *bank) reads(pstate string, path ...Nav) (got any) {
 	return got
 }
 
-// trace makes a failed check show what the latest transfers did to a value.
-func (b *bank) trace(k *grade.C, pstate string, keys ...any) {
+// traceTotal makes a failed check show what the latest transfers did to $$moved.
+func (b *bank) traceTotal(k *grade.C) {
 	if b.t.Faults() != "" { // a fault can also occur during the reads
 		return
 	}
 	k.During(b.booked)
-	for _, r := range b.t.Reads(pstate) {
-		if len(keys) == 0 || r.Path == fmt.Sprintf("Key(%q)", keys[0]) {
-			k.About("Bank", pstate, r.Task, keys...)
-		}
+	for _, r := range b.t.Reads("$$moved") {
+		k.About("Bank", "$$moved", r.Task)
 	}
 }
 
@@ -127,7 +125,6 @@ func (b *bank) right(what string) (ok bool) {
 		if ok = Equal(got, b.balances); ok {
 			return
 		}
-		b.trace(k, "$$balances", wrong)
 		from, _ := got[m.from].(int64)
 		to, _ := got[m.to].(int64)
 		switch streamed := !b.t.Batched(Bank, "$$balances"); {
@@ -160,7 +157,7 @@ func (b *bank) right(what string) (ok bool) {
 		const rule = "%s. $$moved must be the total of all transfers so far, in cents."
 		moved := b.reads("$$moved", Stay)
 		if !Equal(moved, b.moved) {
-			b.trace(k, "$$moved")
+			b.traceTotal(k)
 		}
 		switch ok = Equal(moved, b.moved); {
 		case ok:
