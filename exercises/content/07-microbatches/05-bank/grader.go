@@ -50,7 +50,6 @@ type bank struct {
 	moved    int
 	last     money
 	times    int
-	booked   grade.Span // the processing of the latest transfers
 }
 
 func openBank(t *grade.T) *bank {
@@ -65,22 +64,20 @@ func openBank(t *grade.T) *bank {
 
 // move appends transfers in one microbatch, and reports whether the resulting balances are correct.
 func (b *bank) move(what string, transfers ...money) bool {
-	b.booked = b.t.Span(func() {
-		b.t.Together(b.c, Bank, func() {
-			for _, m := range transfers {
-				_, err := b.t.Deliver(b.c.Depot("Bank", "*transfers"), M{"from": m.from, "to": m.to, "cents": m.cents})
-				if b.t.Faults() == "" {
-					b.t.NoError("transfers can be appended", err)
-				}
-				b.balances[m.from] -= m.cents
-				b.balances[m.to] += m.cents
-				b.moved += m.cents
-				b.times++
-				b.last = m
+	b.t.Together(b.c, Bank, func() {
+		for _, m := range transfers {
+			_, err := b.t.Deliver(b.c.Depot("Bank", "*transfers"), M{"from": m.from, "to": m.to, "cents": m.cents})
+			if b.t.Faults() == "" {
+				b.t.NoError("transfers can be appended", err)
 			}
-		})
-		b.t.Settle()
+			b.balances[m.from] -= m.cents
+			b.balances[m.to] += m.cents
+			b.moved += m.cents
+			b.times++
+			b.last = m
+		}
 	})
+	b.t.Settle()
 	return b.right(what)
 }
 
@@ -93,17 +90,6 @@ func (b *bank) reads(pstate string, path ...Nav) (got any) {
 		return 0
 	}
 	return got
-}
-
-// traceTotal makes a failed check show what the latest transfers did to $$moved.
-func (b *bank) traceTotal(k *grade.C) {
-	if b.t.Faults() != "" { // a fault can also occur during the reads
-		return
-	}
-	k.During(b.booked)
-	for _, r := range b.t.Reads("$$moved") {
-		k.About("Bank", "$$moved", r.Task)
-	}
 }
 
 // right reports whether all balances and the total are correct.
@@ -156,9 +142,6 @@ func (b *bank) right(what string) (ok bool) {
 	b.t.Check("total transferred"+suffix, func(k *grade.C) {
 		const rule = "%s. $$moved must be the total of all transfers so far, in cents."
 		moved := b.reads("$$moved", Stay)
-		if !Equal(moved, b.moved) {
-			b.traceTotal(k)
-		}
 		switch ok = Equal(moved, b.moved); {
 		case ok:
 			return
