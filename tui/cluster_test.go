@@ -267,7 +267,7 @@ func TestClusterData(t *testing.T) {
 	d.press("enter").sees("*words · 1 record", `#1  "hello"`).press("/", "7", "enter").sees("offset from 1 to 1")
 	d.press("esc").misses("*words · 1 record")
 	f.set(9, worker(1, meta.Lost, 1, ""))
-	d.sees("silent for 12s", "failed 3 times", "words.go:7:3: no number")
+	d.sees("silent for 12s", "1 record is failing in count", "words.go:7:3: no number")
 	d.press("4").press("/", "hel", "enter").sees(`▸  "hello"`, "task 0 · node1 · live")
 	f.set(10, func(*clusterview.Snapshot, *meta.Module) { f.visits++ })
 	d.sees("3  (was 2)").golden("cluster-data-pstates")
@@ -364,7 +364,8 @@ func TestClusterShowsTrouble(t *testing.T) {
 			now.WebUI = "http://127.0.0.1:8888"
 			now.Health = map[string]status.Health{"Words": {
 				Failing: []status.Failing{
-					{Topology: "count", Depot: "*words", Partition: 2, Offset: 7, Attempts: 3, Why: "words.go:7:3: no number"}, {},
+					{Topology: "count", Depot: "*words", Partition: 2, Offset: 7, Attempts: 3, Why: "words.go:7:3: no number"},
+					{Topology: "count", Blame: status.BlameBatch},
 				},
 				Migrations: []status.Migration{
 					{Object: "$$users", Tasks: 4, Done: 1, Error: "words.go:20:5: a user has no name"},
@@ -372,7 +373,7 @@ func TestClusterShowsTrouble(t *testing.T) {
 				},
 			}}
 		})
-		d.sees("2 records are failing, the first in", "✗ migration of $$users stopped", "migrating $$counts: 3 of 4", "ramaworkshop status Words",
+		d.sees("2 records are failing in count", "! The migration of $$users has stopped", "migrating $$counts: 3 of 4", "ramaworkshop status Words",
 			"http://127.0.0.1:8888").misses("$$done")
 		d.golden(fmt.Sprintf("cluster-ails-%dx%d", size[0], size[1]))
 	}

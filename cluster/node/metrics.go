@@ -71,7 +71,7 @@ func (n *Node) nodeMetrics(ctx context.Context) telemetry.Node {
 	v, _ := n.views.get()
 	out := telemetry.Node{
 		IsLeader: c != nil && c.Leads(), DiskSlow: v.health.Disk != "", DiskStalled: v.health.Disk == meta.DiskStalled,
-		CutLinks: len(v.impaired[n.cfg.Name].CutFrom),
+		CutLinks: len(v.impaired[n.cfg.Name].CutFrom), Problems: n.problems.counts(),
 	}
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()

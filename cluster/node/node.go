@@ -50,7 +50,8 @@ type Node struct {
 	clientTLS     *tls.Config // for outgoing connections; nil without TLS
 	httpTLS       *tls.Config // for the HTTP server; nil without TLS
 	ownClient     lazyClient
-	stopHTTP      func()                     // drains the HTTP server; nil if HTTP is disabled
+	stopHTTP      func() // drains the HTTP server; nil if HTTP is disabled
+	problems      problemLog
 	lastState     atomic.Pointer[meta.State] // the latest cluster state that the node has acted on
 
 	// To deploy a compiled module, a client must prove that it knows this secret, which is stored in the file
@@ -197,6 +198,7 @@ func (n *Node) open() (err error) {
 	n.run(n.reconcile)
 	n.run(n.collectBinaries)
 	n.run(n.watchStore)
+	n.run(n.watchProblems)
 	if cfg.hasRole(RoleSupervisor) {
 		n.run(n.reportMetrics)
 	}

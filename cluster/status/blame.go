@@ -3,6 +3,7 @@ package status
 import (
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -46,19 +47,6 @@ func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
 
-// Awaited describes what records are waiting for after a worker failure, such as "worker 1 on node2". If no worker is
-// absent, it returns "a retry after a worker was lost".
-func (h *Health) Awaited() string {
-	var all []string
-	for _, m := range h.absentWorkers() {
-		all = append(all, Named(m.Worker, m.Node))
-	}
-	if len(all) == 0 {
-		return "a retry after a worker was lost"
-	}
-	return joinFirstFew(all)
-}
-
 // Skippable reports whether the UI may offer to skip the record.
 func (f Failing) Skippable() bool {
 	return f.Blame != BlameWorker && (f.Blame != BlameBatch || f.GivenUp)
@@ -74,4 +62,20 @@ func Waiting(all []Failing) (waiting, failing []Failing) {
 		}
 	}
 	return waiting, failing
+}
+
+// assignBlame sets the Blame (probable cause) of each failure in h.
+func (h *Health) assignBlame(in *meta.Instance) {
+	h.blocked = map[int]bool{}
+	for _, b := range h.Busy {
+		h.blocked[in.Layout().WorkerOfTask(b.Task)] = true
+	}
+	for i := range h.Failing {
+		h.Failing[i].Blame = h.blame(h.Failing[i].failure)
+	}
+	for i := range h.Microbatches {
+		if b := &h.Microbatches[i]; b.Failed > 0 {
+			b.Blame = h.blame(b.failure)
+		}
+	}
 }

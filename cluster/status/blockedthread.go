@@ -3,11 +3,12 @@ package status
 import (
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Frees returns advice for the operator on how to unblock the given task threads by deploying a fix.
-func Frees(blocked []task.Busy) string {
+// unblockAdvice returns advice for the operator on how to unblock the given task threads by deploying a fix.
+func unblockAdvice(blocked []task.Busy) string {
 	others, migrations := false, false
 	for _, b := range blocked {
 		others, migrations = others || b.Migrating == "", migrations || b.Migrating != ""
@@ -22,4 +23,14 @@ func Frees(blocked []task.Busy) string {
 			"migration or change its ID. After the update, the migration resumes where it stopped.")
 	}
 	return strings.Join(out, " ")
+}
+
+// BlockedIn returns the threads that a worker's metrics show as blocked for longer than a status request would wait.
+func BlockedIn(w telemetry.Worker) (blocked []task.Busy) {
+	for _, t := range w.Threads {
+		if t.Late && t.Doing != nil && t.For >= Answers {
+			blocked = append(blocked, *t.Doing)
+		}
+	}
+	return blocked
 }

@@ -73,7 +73,7 @@ func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 // leaderUnconfirmed reports whether the recorded leader of worker n has sent no report for its term. The worker's tasks
 // may still have answered, because clients find a new leader before the conductors record it.
 func (h *Health) leaderUnconfirmed(m *meta.Module, n int) bool {
-	if h.queriedWorkers == nil || h.Outdated(m) {
+	if h.queriedWorkers == nil || !m.Now().Replicated() || h.Outdated(m) || !h.asks(m.Now().Workers[n]) {
 		return false
 	}
 	leader, report := m.Now().Leader(n), h.leaderReports[n]
@@ -136,6 +136,8 @@ type Row struct {
 	Groups []Group `json:"replica_groups,omitempty"`
 	// UnderReplicated counts the workers that are serving, but have fewer healthy replicas than the replication factor.
 	UnderReplicated int `json:"under_replicated,omitempty"`
+	// Problems is empty if the module is healthy, and nil if that is not known.
+	Problems []Problem `json:"problems,omitzero"`
 }
 
 // Down is the state shown for a launched module that has no running workers.
@@ -195,11 +197,7 @@ func (e Evidence) Row(m *meta.Module) Row {
 				restarts = append(restarts, Named(n, NodeOf(i, n))+" has restarted")
 			}
 		}
-		// List failed and damaged workers as faults. If the module is Running, also list workers that are not serving.
-		// In other module states, such as during an update, workers stop on purpose.
-		failed := c == NotResponding || c == Stalled || c == Partitioned || w.State == meta.Lost || w.State == meta.Down
-		if failed || c == Damaged || c == CannotStart ||
-			m.State == meta.Running && (!isServing(w) || c == Unknown && e.Asked) {
+		if hasFailed(m, w, c) || m.State == meta.Running && c == Unknown && e.Asked {
 			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))
 		}
 	}
@@ -237,6 +235,13 @@ func (e Evidence) Row(m *meta.Module) Row {
 	return r
 }
 
+// hasFailed reports whether a worker in condition c has failed or is damaged. In a running module, that includes every
+// worker that is not serving. In other states, such as during an update, workers stop on purpose.
+func hasFailed(m *meta.Module, w meta.Worker, c Condition) bool {
+	return slices.Contains([]Condition{NotResponding, Stalled, Partitioned, Damaged, CannotStart}, c) ||
+		w.State == meta.Lost || w.State == meta.Down || m.State == meta.Running && !isServing(w)
+}
+
 // Named returns a phrase such as "worker 1 on node2", or just "worker 1" if node is "".
 func Named(worker int, node string) string {
 	if node == "" {
@@ -265,24 +270,11 @@ func Predicate(c Condition) string {
 // maxListed is the maximum number of workers that one sentence names.
 const maxListed = 3
 
-func joinFirstFew(all []string) string {
-	if n := len(all) - maxListed; n > 0 {
-		all = append(all[:maxListed:maxListed], fmt.Sprintf("and %d more", n))
-	}
-	return strings.Join(all, ", ")
-}
+func joinFirstFew(all []string) string { return strings.Join(firstFew(all), ", ") }
 
-// Awaited lists the unavailable workers of m, such as "worker 1 on node2". It returns "" if there are none, or if m is
-// not running.
-func (e Evidence) Awaited(m *meta.Module) string {
-	if m.State != meta.Running || m.Now() == nil {
-		return ""
+func firstFew(all []string) []string {
+	if n := len(all) - maxListed; n > 0 {
+		return append(all[:maxListed:maxListed], fmt.Sprintf("and %d more", n))
 	}
-	var all []string
-	for n, w := range m.Now().Workers {
-		if !Available(w) || slices.Contains(e.Silent, n) || impairedWorker(m.Now(), n) != "" {
-			all = append(all, Named(n, NodeOf(m.Now(), n)))
-		}
-	}
-	return joinFirstFew(all)
+	return all
 }

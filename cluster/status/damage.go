@@ -44,10 +44,10 @@ func DamageWarning(s *meta.State, module string) string {
 }
 
 // irreparableAdvice explains why the damaged replicas of worker n cannot be replaced, and what the operator should do.
-// It returns "" if no replica is damaged or if replacement is possible.
-func irreparableAdvice(n, factor int, group []meta.Replica) string {
+// It returns the zero value if no replica is damaged or if replacement is possible.
+func irreparableAdvice(n, factor int, group []meta.Replica) (advice Remedy) {
 	if !slices.ContainsFunc(group, isDamaged) {
-		return ""
+		return advice
 	}
 	var running, startable, undamaged, sources int
 	for _, r := range group {
@@ -69,16 +69,19 @@ func irreparableAdvice(n, factor int, group []meta.Replica) string {
 	}
 	switch quorum := factor/2 + 1; {
 	case undamaged == 0 && running >= quorum:
-		return fmt.Sprintf("Worker %d has no undamaged copy. %s", n, meta.NoUndamagedCopy)
+		advice.Text = fmt.Sprintf("Worker %d has no undamaged copy. %s", n, meta.NoUndamagedCopy)
+		advice.Discards = sinceBackup
 	case undamaged == 0:
-		return fmt.Sprintf("Worker %d has no undamaged copy, and cannot run. Copy its directories before you change them, "+
-			"and restore a backup.", n)
+		advice.Text = fmt.Sprintf("Worker %d has no undamaged copy, and cannot run. Copy its directories before you change "+
+			"them, and restore a backup.", n)
+		advice.Discards = sinceBackup
 	case startable < quorum:
-		return fmt.Sprintf("Worker %d has too few undamaged replicas for a quorum, so the damaged ones cannot be replaced. "+
-			`Restore a backup, or continue from an undamaged replica: see "ramaworkshop rebuild --help".`, n)
+		advice.Text = fmt.Sprintf("Worker %d has too few undamaged replicas for a quorum, so the damaged ones cannot be "+
+			`replaced. Restore a backup, or continue from an undamaged replica: see "ramaworkshop rebuild --help".`, n)
+		advice.Discards = missingWrites
 	case running < quorum || sources == 0:
-		return fmt.Sprintf("The damaged replicas of worker %d cannot be replaced until its undamaged replicas are "+
+		advice.Text = fmt.Sprintf("The damaged replicas of worker %d cannot be replaced until its undamaged replicas are "+
 			"running.", n)
 	}
-	return ""
+	return advice
 }

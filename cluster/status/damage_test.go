@@ -58,7 +58,7 @@ func TestAdviceOnDamagedReplicas(t *testing.T) {
 			}
 			v.Copies = append(v.Copies, c)
 		}
-		for command, advice := range map[string][]string{"status": Advice(RowOf(m).Groups), "verify": v.Advice()} {
+		for command, advice := range map[string][]string{"status": Advice(RowOf(m).Groups, nil), "verify": v.Advice()} {
 			got := strings.Join(advice, " ")
 			reassures := strings.Contains(got, "No action") || strings.Contains(got, "automatically") ||
 				strings.Contains(got, "is being rebuilt")

@@ -46,8 +46,12 @@ func impairmentNotes(i meta.Impairment) string {
 // impairmentAdvice describes each impairment and suggests remedies.
 func impairmentAdvice(all meta.Impairments) (out []string) {
 	for _, fault := range all.Faults() {
-		out = append(out, strings.ToUpper(fault[:1])+fault[1:]+".")
+		out = append(out, sentence(fault))
 	}
+	return append(out, impairmentRemedies(all)...)
+}
+
+func impairmentRemedies(all meta.Impairments) (out []string) {
 	disks, links := false, false
 	for _, i := range all {
 		disks, links = disks || i.Disk != "", links || len(i.CutFrom) > 0

@@ -28,12 +28,12 @@ func TestImpairedConditions(t *testing.T) {
 			"is under-replicated: the disk of c has stalled, the replica of worker 0 on c is stalled", "Check the disk", true},
 		{replicatedModule(), meta.Impairments{"a": {Disk: meta.DiskStalled}},
 			"is degraded: the disk of a has stalled, worker 0 on a " +
-				"is stalled, the replica of worker 0 on a is stalled", "The disk of a has stalled.", false},
+				"is stalled, the replica of worker 0 on a is stalled", "The disk of a has stalled", false},
 		{replicatedModule(), meta.Impairments{"c": {Disk: meta.DiskSlow}},
 			"is running; the disk of c is slow", "Check the disk", true},
 		{replicatedModule(), cutLink("a", "b"),
 			"is under-replicated: the link between a and b is cut, the replica of worker 0 on b " +
-				"is unreachable", "The link between a and b is cut. Check the network", true},
+				"is unreachable", "Check the network", true},
 		{replicatedModule(), cutLink("b", "c"),
 			"is running; the link between b and c is cut", "Check the network", true},
 		{unreplicated(), cutLink("a", "b"), "is degraded: the link between a and b is cut, worker 0 on a is partitioned, " +
@@ -41,8 +41,8 @@ func TestImpairedConditions(t *testing.T) {
 		{unreplicated(), cutLink("a", "c"), "is running; the link between a and c is cut", "", true},
 	} {
 		s := (&meta.State{Modules: map[string]*meta.Module{"M": c.m}}).WithImpairments(c.impaired)
-		r := RowOf(s.Modules["M"])
-		if advice := strings.Join(Advice(r.Groups), " "); r.Summary() != c.want || !strings.Contains(advice, c.wantAdvice) {
+		r := Evidence{}.Checked(s.Modules["M"], nil)
+		if advice := fmt.Sprint(r.Problems); r.Summary() != c.want || !strings.Contains(advice, c.wantAdvice) {
 			t.Errorf("%v: the module %s, want %s; the advice is %q", c.impaired, r.Summary(), c.want, advice)
 		}
 		for _, module := range []string{"", "M"} {
@@ -74,7 +74,7 @@ func TestRebuildIsPromisedOnlyOnOtherNodes(t *testing.T) {
 		state := map[string]meta.WorkerState{"c": meta.Lost, "d": meta.Serving}[node]
 		(*group)[2].Leaving = true
 		*group = append(*group, meta.Replica{ID: 4, Joining: true, Worker: meta.Worker{Node: node, State: state}})
-		advice := strings.Join(Advice(RowOf(m).Groups), " ")
+		advice := fmt.Sprint(Evidence{}.Problems(m, nil))
 		if strings.Contains(advice, "are being rebuilt") != want || strings.Contains(advice, "Start or reconnect node c") == want {
 			t.Errorf("with a replacement on %s, the advice is %q", node, advice)
 		}

@@ -25,7 +25,7 @@ func TestRemedyLeadsToRunning(t *testing.T) {
 		c.nodes, c.stopped = append(c.nodes, c.stopped...), nil
 		for attempt := 0; !c.settle(); attempt++ {
 			var err error
-			switch remedy := status.Remedy(c.module()); {
+			switch remedy := status.Recovery(c.module()).Text; {
 			case attempt == 20:
 				c.fail("the module does not recover; the remedy is %q", remedy)
 			case strings.Contains(remedy, `"ramaworkshop rebuild m"`):

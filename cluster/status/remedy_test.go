@@ -16,7 +16,7 @@ func TestLaunchFailureIsNotALostQuorum(t *testing.T) {
 	}}}
 	for range 2 { // as an older node reports it, and then as a current one does
 		row := RowOf(m)
-		text := row.Summary() + strings.Join(Advice(row.Groups), " ") + Remedy(m)
+		text := row.Summary() + strings.Join(Advice(row.Groups, nil), " ") + Recovery(m).Text
 		if !strings.HasPrefix(text, "is down: worker 0 cannot start") || strings.Contains(text, "rebuild") ||
 			!strings.Contains(text, "--action update") {
 			t.Error(text)

@@ -56,7 +56,7 @@ type Group struct {
 
 	// damageAdvice tells the operator how to recover. It is set only if the group has a damaged replica that cannot be
 	// replaced.
-	damageAdvice string
+	damageAdvice Remedy
 }
 
 // Replica describes one member of a Group.
@@ -158,7 +158,7 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 			out.Condition = Leader
 		}
 		if follower != nil && report.KnowsLag(*follower) {
-			out.Lag, out.Snapshot = &follower.Lag, follower.Snapshot && follower.Active && g.damageAdvice == ""
+			out.Lag, out.Snapshot = &follower.Lag, follower.Snapshot && follower.Active && g.damageAdvice.Text == ""
 		}
 		if out.working = slices.Contains([]Condition{Leader, Follower, Unknown}, out.Condition); out.working {
 			g.Working++
@@ -254,14 +254,35 @@ func ReplicaFaults(groups []Group, failedOnly bool) (out []string) {
 	return out
 }
 
-// Advice returns sentences that explain how the unhealthy groups will recover, and what the operator can do.
-func Advice(groups []Group) (out []string) {
-	add := func(s string) {
-		if s != "" && !slices.Contains(out, s) {
-			out = append(out, s)
+// PlainReplicaFaults describes the faulty replicas of the given groups, in phrases such as "3 replicas on node2 are
+// unreachable". Unlike ReplicaFaults, it avoids the word "lost", which learners take to mean data loss.
+func PlainReplicaFaults(groups []Group, failedOnly bool) []string {
+	groups = slices.Clone(groups)
+	for n := range groups {
+		groups[n].Replicas = slices.Clone(groups[n].Replicas)
+		for at, r := range groups[n].Replicas {
+			if r.Condition == Condition(meta.Lost) {
+				groups[n].Replicas[at].Condition = Unreachable
+			}
 		}
 	}
-	impaired := meta.Impairments{}
+	return ReplicaFaults(groups, failedOnly)
+}
+
+// Advice returns sentences that explain how the groups will recover. It is for states that are not problems, such as a
+// replica that is catching up, and omits the remedies that the given problems already have.
+func Advice(groups []Group, problems []Problem) (out []string) {
+	for _, r := range harmlessFirst(groupRemedies(groups)) {
+		if !HasRemedy(problems, r.Text) {
+			out = append(out, r.String())
+		}
+	}
+	return out
+}
+
+// groupRemedies explains how the unhealthy groups will recover, and what the operator can do. See harmlessFirst.
+func groupRemedies(groups []Group) (out []Remedy) {
+	add := func(text string) { out = append(out, Remedy{Text: text}) }
 	for _, g := range groups {
 		noQuorum := g.Condition == NoQuorum || g.Condition == Condition(meta.Lost)
 		switch {
@@ -272,23 +293,23 @@ func Advice(groups []Group) (out []string) {
 			add("Clients wait during an election, and continue when the new leader has taken over.")
 		}
 		for _, r := range g.Replicas {
-			impaired[r.Node] = r.impairment
 			// Do not tell the operator that a replacement is in progress when it may be stuck. It may be stuck if no
 			// leader is known, or if g.damageAdvice is set.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
-				g.Condition != Unknown && g.Condition != Electing && (noQuorum || g.damageAdvice == "") {
+				g.Condition != Unknown && g.Condition != Electing && (noQuorum || g.damageAdvice.Text == "") {
 				add(r.advice(noQuorum))
 			}
 		}
-		add(g.damageAdvice)
+		out = append(out, g.damageAdvice)
 		// Explain what to do if the failed replicas never return, unless g.damageAdvice already covers all of them.
-		if noQuorum && (g.damageAdvice == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
+		if noQuorum && (g.damageAdvice.Text == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {
-			add(`If the other replicas are lost permanently, restore a backup or see "ramaworkshop rebuild --help".`)
+			const text = `If the other replicas are lost permanently, restore a backup or see "ramaworkshop rebuild --help".`
+			out = append(out, Remedy{Text: text, Discards: missingWrites})
 		}
 	}
-	return append(out, impairmentAdvice(impaired)...)
+	return out
 }
 
 // advice returns the operator's next step for a replica, or "".
@@ -311,7 +332,7 @@ func (r Replica) advice(noQuorum bool) string {
 	case r.Condition == Condition(meta.Down):
 		return fmt.Sprintf("Node %s keeps trying to restart its replica. See the worker's log on that node.", r.Node)
 	case r.Condition == Unreachable && len(r.impairment.CutFrom) > 0:
-		// The advice about a cut link comes from impairmentAdvice instead.
+		// The advice about a cut link comes from impairmentRemedies instead.
 	case r.Condition == Unreachable, r.Condition == NotResponding:
 		return fmt.Sprintf("Check that node %s is running and that the other nodes can reach it.", r.Node)
 	case r.Condition == Joining && !noQuorum:

@@ -25,7 +25,7 @@ func replicatedModule(lost ...string) *meta.Module {
 
 func TestNoProgressIsClaimedWithoutLeader(t *testing.T) {
 	replicas := []Replica{{Node: "b", Condition: Joining}, {Node: "b", Condition: Damaged, Leaving: true}}
-	if got := Advice([]Group{{Condition: Unknown, Replicas: replicas}}); got != nil {
+	if got := Advice([]Group{{Condition: Unknown, Replicas: replicas}}, nil); got != nil {
 		t.Errorf("the advice is %q", got)
 	}
 }
@@ -91,7 +91,7 @@ func TestReplicatedConditions(t *testing.T) {
 		if got := fmt.Sprint(r.Groups[0].Working, " ", conditions, " ", r.Summary()); got != c.want || r.Groups[0].Term != 2 {
 			t.Errorf("%s: %s in term %d, want %s", c.name, got, r.Groups[0].Term, c.want)
 		}
-		if got := strings.Join(Advice(r.Groups), " "); !strings.Contains(got, c.wantAdvice) || c.wantAdvice == "" && got != "" {
+		if got := strings.Join(Advice(r.Groups, nil), " "); !strings.Contains(got, c.wantAdvice) || c.wantAdvice == "" && got != "" {
 			t.Errorf("%s: the advice is %q, want %q", c.name, got, c.wantAdvice)
 		}
 	}

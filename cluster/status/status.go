@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
@@ -17,8 +18,25 @@ import (
 func Rows(seen *api.Seen) []Row {
 	rows := []Row{}
 	for _, name := range slices.Sorted(maps.Keys(seen.State.Modules)) {
-		rows = append(rows, Evidence{NoLeader: seen.Leader == ""}.Row(seen.State.Modules[name]))
+		rows = append(rows, Evidence{NoLeader: seen.Leader == ""}.Checked(seen.State.Modules[name], nil))
 	}
+	return rows
+}
+
+// CheckedRows is like Rows, but also asks the workers for the modules' problems. It does not wait for a worker whose
+// process does not respond. The problems of that worker's module are then those that the metadata shows.
+func CheckedRows(ctx context.Context, c *client.Opened, seen *api.Seen) []Row {
+	rows, start := Rows(seen), time.Now()
+	_ = runConcurrently(len(rows), func(at int) error {
+		m := seen.State.Modules[rows[at].Name]
+		if !Checkable(m) || slices.ContainsFunc(m.Now().Workers, isFrozen) || time.Since(start) > Answers {
+			return nil
+		}
+		if h := (request{impatient: true}).health(ctx, c, m); !h.abandoned {
+			rows[at].Problems = h.Evidence(m, rows[at].NoLeader).Problems(m, &h)
+		}
+		return nil
+	})
 	return rows
 }
 
@@ -41,8 +59,8 @@ type Module struct {
 func Known(seen *api.Seen, name string) Module {
 	m := seen.State.Modules[name]
 	out := Module{
-		Row: Evidence{NoLeader: seen.Leader == ""}.Row(m), Instances: m.Instances, Options: m.Options,
-		Topologies: []Topology{}, Lags: []Lag{}, Health: emptyHealth(""), Remedy: Remedy(m),
+		Row: Evidence{NoLeader: seen.Leader == ""}.Checked(m, nil), Instances: m.Instances, Options: m.Options,
+		Topologies: []Topology{}, Lags: []Lag{}, Health: emptyHealth(""), Remedy: Recovery(m).Text,
 	}
 	for _, o := range seen.State.Log {
 		if o.Module == name {
@@ -52,10 +70,10 @@ func Known(seen *api.Seen, name string) Module {
 	return out
 }
 
-// Ask queries the module's workers, and updates m with their responses.
-func (m *Module) Ask(ctx context.Context, c *client.Opened, recorded *meta.Module) {
-	m.Health = HealthOf(ctx, c, recorded)
-	m.Row = m.Evidence(recorded, m.NoLeader).Row(recorded)
+// SetHealth updates m with the responses of the module's workers.
+func (m *Module) SetHealth(h Health, recorded *meta.Module) {
+	m.Health = h
+	m.Row = h.Evidence(recorded, m.NoLeader).Checked(recorded, &h)
 }
 
 // WorkerCondition returns the condition of worker n of one of the module's instances.
@@ -87,7 +105,7 @@ func Of(ctx context.Context, c *client.Opened, name string) (Module, error) {
 	if len(m.Instances) > 0 {
 		var wg sync.WaitGroup
 		wg.Go(func() { m.Topologies, m.Lags = Backlog(ctx, c, seen.State.Modules[name]) })
-		m.Ask(ctx, c, seen.State.Modules[name])
+		m.SetHealth(HealthOf(ctx, c, seen.State.Modules[name]), seen.State.Modules[name])
 		wg.Wait()
 	}
 	return m, nil

@@ -63,19 +63,6 @@ func TestCondition(t *testing.T) {
 	}
 }
 
-// TestAwaited checks that Awaited lists the workers that are lost or unresponsive. It must omit a worker that is
-// running again after a restart.
-func TestAwaited(t *testing.T) {
-	m := &meta.Module{State: meta.Running, Instances: []*meta.Instance{{Workers: []meta.Worker{
-		worker(meta.Serving, "crashed"), worker(meta.Lost, ""), worker(meta.Serving, supervisor.Unresponsive),
-		worker(meta.Serving, ""),
-	}}}}
-	const want = "worker 1 on node1, worker 2 on node1, worker 3 on node1"
-	if got := (Evidence{Asked: true, Silent: []int{3}}).Awaited(m); got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
 // TestBlame checks which cause the status reports for a failing topology. It may blame the record only if the record is
 // clearly at fault. For a timeout, it must blame an unresponsive worker, if there is one.
 func TestBlame(t *testing.T) {
@@ -104,8 +91,8 @@ func TestBlame(t *testing.T) {
 				t.Errorf("%+v in situation %d: %+v, want %s", c.failure, i, f, c.want[i])
 			}
 			e := h.Evidence(&meta.Module{Instances: []*meta.Instance{in}}, false)
-			if (len(e.Silent) == 1) != (i == 1) || e.Blocked != (i == 2) || (h.Awaited() == "worker 1 on node1") != (i == 1) {
-				t.Errorf("situation %d: %+v, waiting for %s", i, e, h.Awaited())
+			if (len(e.Silent) == 1) != (i == 1) || e.Blocked != (i == 2) || (len(h.absentWorkers()) == 1) != (i == 1) {
+				t.Errorf("situation %d: %+v, waiting for %v", i, e, h.absentWorkers())
 			}
 		}
 	}

@@ -196,7 +196,7 @@ func (v Verification) Advice() (out []string) {
 				})
 			}
 		}
-		advice := irreparableAdvice(c.Worker, v.Factor, group)
+		advice := irreparableAdvice(c.Worker, v.Factor, group).String()
 		switch {
 		case advice != "":
 		case c.Verdict == Corrupt:

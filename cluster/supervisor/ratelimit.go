@@ -28,7 +28,7 @@ func (r *RateLimit) Allow(now time.Time) (ok bool, suppressed int) {
 }
 
 // warningsPerMinute limits how many warnings are copied from one worker to the node's log in a minute.
-const warningsPerMinute = 10
+const warningsPerMinute = 8
 
 // warn writes a worker's failure report to the worker's log. It also copies the report to the node's log, subject to a
 // rate limit.

@@ -42,6 +42,8 @@ type Node struct {
 	Restarts            []Restarts
 	Replication         []Replication
 	Modules             []Module
+	// Problems counts the problems that the node has found, by module and kind.
+	Problems map[string]map[string]int
 	// DiskSlow is also set whenever DiskStalled is set.
 	//
 	// CutLinks is the number of running nodes that are cut off from this node.
@@ -76,6 +78,7 @@ var (
 	cutLinks       = desc("node_cut_links", "Running nodes that this node cannot reach, or that cannot reach it.")
 	moduleImpaired = desc("module_impaired_workers", "Workers that are blocked by a stalled disk or a cut link.", "module")
 	moduleDamaged  = desc("module_damaged_copies", "Replicas or unreplicated workers with damaged data.", "module")
+	moduleProblems = desc("module_problems", "Problems of the module that this node has found.", "module", "kind")
 )
 
 // Describe implements prometheus.Collector. It declares no metrics in advance, which allows Collect to send any metric.
@@ -92,6 +95,11 @@ func (n Node) Collect(out chan<- prometheus.Metric) {
 	for _, m := range n.Modules {
 		gaugeSender(out, m.Name)(moduleImpaired, float64(m.Impaired))
 		gaugeSender(out, m.Name)(moduleDamaged, float64(m.Damaged))
+	}
+	for module, kinds := range n.Problems {
+		for kind, count := range kinds {
+			gaugeSender(out, module)(moduleProblems, float64(count), kind)
+		}
 	}
 	for _, r := range n.Replication {
 		r.collect(out)

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Trouble is a problem that slows down a module or stops part of it.
+// Trouble is a warning about a module's load: a backlog, slow writes or a hot partition. A healthy module can have one.
+// For faults, see status.Problem.
 type Trouble struct {
 	Module string `json:"module"`
 	// Topology and Worker locate the problem. For a problem that affects the whole module, Topology is "" and Worker is
@@ -18,8 +18,6 @@ type Trouble struct {
 	Topology string `json:"topology,omitempty"`
 	Worker   int    `json:"worker"`
 	What     string `json:"what"`
-	// Held is set if an event is blocking a task thread.
-	Held bool `json:"held,omitempty"`
 	// Lagging is set if the topology has a backlog that it will not process soon.
 	Lagging bool `json:"lagging,omitempty"`
 }
@@ -74,7 +72,7 @@ func (c Change) withBaseline() (_ Change, ratesKnown bool) {
 	return Change{c.Now, &baseline}, false
 }
 
-// Troubles examines the workers' reports, and returns the problems that it finds in each module.
+// Troubles examines the workers' reports, and returns the warnings about each module.
 func Troubles(changes []Change) []Trouble {
 	var out []Trouble
 	modules := map[string][]Change{}
@@ -90,8 +88,8 @@ func Troubles(changes []Change) []Trouble {
 }
 
 func moduleTroubles(module string, changes []Change) (out []Trouble) {
-	sum, kinds := map[Key]Point{}, map[string]string{}
-	current := map[string]task.TopologyStats{} // each topology's latest stats, summed over the workers
+	sum := map[Key]Point{}
+	behind := map[string]int64{} // each topology's backlog, summed over the workers
 	ratesKnown := true
 	for i, c := range changes {
 		c, all := c.withBaseline()
@@ -102,15 +100,7 @@ func moduleTroubles(module string, changes []Change) (out []Trouble) {
 		}
 		now := w.Sum()
 		for i, t := range w.Topologies {
-			kinds[t.Name] = t.Kind
-			all := current[t.Name]
-			all.Plus(&now.Topologies[i])
-			current[t.Name] = all
-		}
-		for _, t := range w.Threads {
-			if t.Late && !t.Storing {
-				out = append(out, Trouble{Module: module, Worker: w.Worker, What: describeBlocked(t), Held: true})
-			}
+			behind[t.Name] += now.Topologies[i].Behind
 		}
 		l := sum[OfWorker(module, w.Worker)].Load()
 		slow := func(format string, args ...any) {
@@ -127,13 +117,11 @@ func moduleTroubles(module string, changes []Change) (out []Trouble) {
 			slow("more than %v", statsTimeout)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(kinds)) {
+	for _, name := range slices.Sorted(maps.Keys(behind)) {
 		work := sum[OfTopology(module, name)].Work()
-		work.Failing, work.Behind = float64(current[name].Failing), float64(current[name].Behind)
-		if what := topologyProblem(work, kinds[name], ratesKnown); what != "" {
-			out = append(out, Trouble{
-				Module: module, Topology: name, Worker: -1, What: what, Lagging: ratesKnown && work.lagging(),
-			})
+		work.Behind = float64(behind[name])
+		if ratesKnown && work.lagging() { // whether a backlog matters depends on the processing rate
+			out = append(out, Trouble{Module: module, Topology: name, Worker: -1, What: describeBacklog(work), Lagging: true})
 		}
 	}
 	if at, share := hotTask(changes, sum[OfTasks(module)]); at >= 0 {
@@ -141,25 +129,6 @@ func moduleTroubles(module string, changes []Change) (out []Trouble) {
 			What: fmt.Sprintf("hot partition: task %d is doing %.0f%% of the work", at, 100*share)})
 	}
 	return out
-}
-
-// blockedThreshold is how long an event may run before a Go function is assumed to be blocking the thread.
-const blockedThreshold = 10 * time.Second
-
-// Blocked reports whether a thread has been in one event for so long that a Go function must be blocking the thread.
-func Blocked(t task.Stats) bool { return t.Late && !t.Storing && t.For >= blockedThreshold }
-
-// describeBlocked describes what is blocking an unresponsive thread.
-func describeBlocked(t task.Stats) string {
-	what := fmt.Sprintf("an event has been running for more than %v", statsTimeout)
-	if t.For >= blockedThreshold {
-		what = fmt.Sprintf("a Go function has been running for %v", t.For.Round(time.Second))
-	}
-	where := fmt.Sprint("thread ", t.Thread)
-	if t.Doing != nil { // Doing is nil if the worker runs an earlier release
-		where = t.Doing.String()
-	}
-	return fmt.Sprintf("%s and is blocking its task thread (%s)", what, where)
 }
 
 // hotTask finds a task that does much more work than the module's other tasks. It returns the task's number and its
@@ -188,27 +157,10 @@ func (w Work) rate() float64 { return float64(w.Records) / max(1e-9, w.Time.Seco
 
 func (w Work) lagging() bool { return w.Behind >= 100 && w.Behind >= w.rate()*maxBacklogTime.Seconds() }
 
-// topologyProblem describes a topology's problems, or returns "" if it has none. Whether a backlog is a problem depends
-// on the processing rate, so backlogs are ignored unless ratesKnown is true.
-func topologyProblem(w Work, kind string, ratesKnown bool) string {
-	var out []string
-	switch {
-	case kind != Stream || w.Failing == 0:
-	case w.Failing == 1:
-		out = append(out, "1 record is failing and being retried")
-	default:
-		out = append(out, fmt.Sprintf("%.0f records are failing and being retried", w.Failing))
+func describeBacklog(w Work) string {
+	if w.rate() < 0.1 {
+		return fmt.Sprintf("a backlog of %.0f records is not being processed", w.Behind)
 	}
-	if kind == Microbatch && w.Failing > 0 {
-		out = append(out, "microbatches are failing and being retried")
-	}
-	switch rate := w.rate(); {
-	case !ratesKnown || !w.lagging():
-	case rate < 0.1:
-		out = append(out, fmt.Sprintf("a backlog of %.0f records is not being processed", w.Behind))
-	default:
-		out = append(out, fmt.Sprintf("a backlog of %.0f records will take about %v to process", w.Behind,
-			time.Duration(w.Behind/rate*float64(time.Second)).Round(time.Second)))
-	}
-	return strings.Join(out, "; ")
+	return fmt.Sprintf("a backlog of %.0f records will take about %v to process", w.Behind,
+		time.Duration(w.Behind/w.rate()*float64(time.Second)).Round(time.Second))
 }

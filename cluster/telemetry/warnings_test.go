@@ -13,7 +13,6 @@ import (
 // warnings.
 func TestTroubles(t *testing.T) {
 	for want, inject := range map[string]func(w *Worker){
-		"count: 4 records are failing and being retried":                    func(w *Worker) { w.Threads[0].Topologies[0].Failing = 2 },
 		"count: a backlog of 2000 records will take about 8m20s to process": func(w *Worker) { w.Threads[1].Topologies[0].Behind = 993 },
 		": hot partition: task 0 is doing 97% of the work": func(w *Worker) {
 			w.Threads[0].Tasks[0].Ran += time.Second
@@ -27,12 +26,6 @@ func TestTroubles(t *testing.T) {
 				}
 				w.Threads[i].Turns = 100
 			}
-		},
-		"worker 0: a Go function has been running for 45s and is blocking its task thread (task 1, topology count)": func(w *Worker) {
-			w.Threads[1].Late, w.Threads[1].For, w.Threads[1].Doing = true, 45*time.Second, &task.Busy{Task: 1, Topology: "count"}
-		},
-		"worker 0: an event has been running for more than 1s and is blocking its task thread (thread 2)": func(w *Worker) {
-			w.Threads[1].Late = true
 		},
 	} {
 		var changes []Change
@@ -66,40 +59,38 @@ func TestTroubles(t *testing.T) {
 	}
 }
 
-// TestTroublesOfSome checks the warnings when only one of two workers reports. The reported number of failing records
+// TestTroublesOfSome checks the warnings when only one of two workers reports. The reported backlog
 // must not be extrapolated to both workers.
 func TestTroublesOfSome(t *testing.T) {
 	w := sampleReport(10)
-	w.Threads[0].Topologies[0].Failing = 2
+	w.Threads[0].Topologies[0].Behind = 993
 	got := Troubles([]Change{{&w, nil}, {&Worker{Module: w.Module, Worker: 1, Workers: 2}, nil}})
-	if len(got) == 0 || got[0].What != "2 records are failing and being retried" {
+	if len(got) == 0 || !strings.HasPrefix(got[0].What, "a backlog of 1000 records") {
 		t.Errorf("got %v", got)
 	}
 }
 
-// TestTroublesOfLongAgo checks that the first report from a long-running worker causes warnings only for ongoing
-// problems. The report's counters also include problems that ended long ago.
+// TestTroublesOfLongAgo checks that the first report from a long-running worker causes no warnings.
+// The report's counters also include problems that ended long ago.
 func TestTroublesOfLongAgo(t *testing.T) {
 	for _, c := range []struct {
-		up      time.Duration
-		failing int
-		want    string
+		up   time.Duration
+		want string
 	}{
-		{time.Hour, 0, "[]"},
-		{time.Hour, 1, "[{M batches -1 microbatches are failing and being retried false false}]"},
-		{10 * time.Second, 0, "[{M  0 slow disk: a write takes 1s, and the threads spend 100% of their time waiting for writes false false} " +
-			"{M batches -1 a backlog of 200 records is not being processed false true} {M  -1 hot partition: task 1 is doing 100% of the work false false}]"},
+		{time.Hour, "[]"},
+		{10 * time.Second, "[{M  0 slow disk: a write takes 1s, and the threads spend 100% of their time waiting for writes false} " +
+			"{M batches -1 a backlog of 200 records is not being processed true} {M  -1 hot partition: task 1 is doing 100% of the work false}]"},
 	} {
 		w := Worker{Module: "M", Workers: 1, NumTasks: 2, Up: c.up, Topologies: []Topology{{"batches", Microbatch}},
 			Threads: []task.Stats{{
 				Turns: 10_000, Tasks: []task.TaskStats{{Task: 0, Events: 1}, {Task: 1, Events: 999, Ran: time.Minute}},
-				Topologies: []task.TopologyStats{{Failed: 7, Behind: 200, Failing: c.failing}},
+				Topologies: []task.TopologyStats{{Failed: 7, Behind: 200}},
 			}}}
 		for range 10_000 {
 			w.Threads[0].Stored.Add(time.Second)
 		}
 		if got := fmt.Sprint(Troubles([]Change{{&w, nil}})); got != c.want {
-			t.Errorf("after %v, with %d that fail: %s, want %s", c.up, c.failing, got, c.want)
+			t.Errorf("after %v: %s, want %s", c.up, got, c.want)
 		}
 	}
 }

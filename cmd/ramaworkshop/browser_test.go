@@ -162,14 +162,14 @@ func TestBrowser(t *testing.T) {
 			for _, n := range []string{"5", "7"} { // numbers make the topology fail
 				l.expect("!the record is being retried", "append", "Visits <b>", "*visits", n)
 			}
-			b.followLinks(navStep{"Visits", "2 records failing"}, navStep{"count", "Failing records"})
+			b.followLinks(navStep{"Visits", "2 records are failing"}, navStep{"count", "Failing records"})
 			skip := func() {
 				b.do(chromedp.Click(chromedp.CSS(".failing summary")))
 				b.awaitText("cannot be undone")
 				b.click("Skip this record")
 			}
 			skip()
-			b.awaitText("1 record failing") // the other record is still listed
+			b.awaitText("1 record is failing") // the other record is still listed
 			skip()
 			b.awaitGone("Failing records")
 			b.followLinks(navStep{"Visits", "Topologies"})

@@ -50,7 +50,7 @@ func TestStatusWithoutLeader(t *testing.T) {
 	matchesAll(t, l.awaitOutput("on node3 is lost", "modules"), first, `degraded`, `!running`)
 	matchesAll(t, l.awaitOutput("count ", "status", "Visits <b>"), first, `is degraded`, `node2 +lost`, `node3 +lost`,
 		`count +stream +unknown`, `!skip-record|Filter`)
-	l.awaitPage("/", "The cluster has no leader.*Conductor node3 is missing.*is degraded")
+	l.awaitPage("/", "The cluster has no leader.*is degraded.*Conductor node3 is missing")
 	l.awaitPage("/metrics", `cluster_has_leader 0.*cluster_live_nodes 1.*node_is_leader 0.*worker_restarts_total.*worker_up\S+ <b>\S+ 1`)
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
@@ -25,17 +26,26 @@ type moduleList struct {
 func (l moduleList) MarshalJSON() ([]byte, error) { return json.Marshal(l.rows) }
 
 func newModules() *cobra.Command {
-	return nodeRequestCommand(&cobra.Command{
+	cmd := &cobra.Command{
 		Use: "modules", Short: "List the modules of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop modules",
-		Long: "List the modules of a cluster. The output shows each module's state and how many\ntasks, threads and " +
-			"workers it has.\n\nThis command shows the state that the cluster has recorded, and does not contact\nthe " +
-			`workers. To query a module's workers, use "ramaworkshop status".`,
-	}, func(ctx context.Context, c *api.Client, _ []string) (moduleList, error) {
+		Long: `List the modules of a cluster. The output shows each module's state, how many
+tasks, threads and workers it has, and its problems.
+
+The state is the one that the cluster has recorded. The command asks the workers
+for their problems, but does not wait for a worker that is dead. For the details
+and remedies of a problem, use "ramaworkshop status".`,
+	}
+	return nodeRequestCommand(cmd, func(ctx context.Context, c *api.Client, _ []string) (moduleList, error) {
 		seen, err := c.Newer(ctx, api.StateQuery{})
 		if err != nil {
 			return moduleList{}, err
 		}
-		return moduleList{status.Rows(seen), seen.Leader == ""}, nil
+		list := moduleList{status.Rows(seen), seen.Leader == ""}
+		if opened, err := targetOf(cmd).open(ctx); err == nil { // otherwise the problems stay unknown
+			defer opened.Close()
+			list.rows = status.CheckedRows(ctx, opened, seen)
+		}
+		return list, nil
 	}, printModules)
 }
 
@@ -60,8 +70,15 @@ func printModules(w io.Writer, l moduleList) error {
 		if r.Reason != "" {
 			fmt.Fprintf(w, "%s: %s\n", value.Escape(r.Name), hangingIndent(r.Reason))
 		}
-		if r.Detail != "" {
-			printLine(w, `%s %s. See "ramaworkshop status %s".`, r.Name, r.Summary(), cliargs.Quote(r.Name))
+		see := fmt.Sprintf(`See "ramaworkshop status %s".`, cliargs.Quote(r.Name))
+		switch {
+		case len(r.Problems) > 0 || r.Detail != "":
+			printLine(w, "%s %s. %s", r.Name, r.Headline(), see)
+		case r.Problems == nil && r.State == meta.Running:
+			printLine(w, "%s could not be checked in time. %s", r.Name, see)
+		}
+		for _, p := range r.Problems {
+			printLine(w, "  ! %s", p.Text)
 		}
 	}
 	return nil

@@ -46,9 +46,9 @@ func TestWorkerIsLost(t *testing.T) {
 	workers := all.Instances[0].Workers
 	lost := 1 + slices.IndexFunc(workers[1:], func(w meta.Worker) bool { return w.Node != "node1" })
 	l.expect("Killed ", "cluster", "kill", workers[lost].Node)
-	l.awaitPage("/modules/Visits%20%3Cb%3E", "is lost .its node is unavailable")
+	l.awaitPage("/modules/Visits%20%3Cb%3E", "is lost.*its node is unavailable.*running only on")
 	page := l.get("/modules/Visits%20%3Cb%3E", "X-Again", "1")
-	for _, want := range []string{"running only on the available workers", "waiting until all workers are available", "$$counts", "class=\"state degraded\""} {
+	for _, want := range []string{"running only on the available workers", "is lost.</span></td>", "$$counts", "class=\"state degraded\""} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page has no %q: %s", want, page)
 		}
@@ -58,7 +58,7 @@ func TestWorkerIsLost(t *testing.T) {
 		len(m.Microbatches) != 1 || m.State != meta.Running || m.Away() != 1 {
 		t.Errorf("with worker %d lost, status is %+v", lost, m)
 	}
-	l.expect("is degraded: worker "+strconv.Itoa(lost)+" on "+workers[lost].Node+" is lost", "status", visits)
+	l.expect("is degraded, with 1 problem\n\n! Worker "+strconv.Itoa(lost)+" on "+workers[lost].Node+" is lost", "status", visits)
 }
 
 const endlessSource = `package endless
@@ -108,6 +108,6 @@ func TestEndlessIsNamed(t *testing.T) {
 			}
 		})
 	}
-	l.awaitPage("/", `Endless</a>: .* is blocking its task thread .task \d, topology turns, record at offset 0 `)
-	l.awaitPage("/modules/Endless", "A Go function has not returned and is blocking")
+	l.awaitPage("/", `Endless</a> is degraded.* blocked by a Go function.*task \d, topology turns, record at offset 0 `)
+	l.awaitPage("/modules/Endless", "blocked by a Go function that has not returned")
 }

@@ -34,7 +34,8 @@ func newSkipRecord() *cobra.Command {
 		Use:   "skip-record MODULE TOPOLOGY '*DEPOT' PARTITION OFFSET",
 		Short: "Skip a failing record in a stream topology",
 		Long: "Stop retrying a failing record in a stream topology. The record stays in the\ndepot, and the topology " +
-			"treats it as processed. To list the failing records, run\n\"ramaworkshop status MODULE\".",
+			"treats it as processed, so its remaining effects are\ndiscarded. If the record is valid, deploy a fix instead. " +
+			"To list the failing\nrecords, run \"ramaworkshop status MODULE --json\".",
 		Example: "  ramaworkshop skip-record Words count '*words' 2 17",
 	}, 5, 5, func(ctx context.Context, c *client.Opened, args []string) (s skipResult, err error) {
 		s = skipResult{Module: args[0], Topology: args[1], Depot: args[2], Source: source}
@@ -51,7 +52,8 @@ func newSkipRecord() *cobra.Command {
 		if errors.Is(err, task.ErrNotFailing) {
 			err = fmt.Errorf(`%w; run "ramaworkshop status %s" to list the failing records`, err, s.Module)
 		} else if err != nil && isMicrobatch(ctx, c, s.Module, s.Topology) {
-			err = fmt.Errorf("%w\n%s is a microbatch topology, which cannot skip a record. %s", err, s.Topology, unblockAdvice)
+			err = fmt.Errorf("%w\n%s is a microbatch topology, which cannot skip a record. Deploy an update that handles "+
+				"the record or drops it with Filter", err, s.Topology)
 		}
 		return s, err
 	}, func(cmd *cobra.Command, s skipResult) error {

@@ -22,9 +22,10 @@ import (
 func newStatus() *cobra.Command {
 	return moduleCommand(&cobra.Command{
 		Use: "status MODULE", Short: "Show the status of a module",
-		Long: `Show the status of a module: its workers and their replicas, depots and PStates,
-the backlog of each topology, failing records, migrations, settings, options and
-recent operations.`,
+		Long: `Show the status of a module. Its problems come first, each with its remedies.
+They are followed by the workers and their replicas, depots and PStates, the
+backlog of each topology, migrations, settings, options and recent operations.
+With --json, the output also lists every failing record.`,
 		Example: "  ramaworkshop status Words",
 	}, 1, 1, func(ctx context.Context, c *client.Opened, args []string) (status.Module, error) {
 		return status.Of(ctx, c, args[0])
@@ -33,17 +34,21 @@ recent operations.`,
 
 func printStatus(w io.Writer, s status.Module) error {
 	printNoLeader(w, s.NoLeader)
-	fmt.Fprint(w, value.Escape(s.Name+" "+s.Summary()))
+	fmt.Fprint(w, value.Escape(s.Name+" "+s.Headline()))
 	switch {
-	case s.Reason == "":
+	case s.Reason == "", s.State == meta.Failed: // a failed launch is listed as a problem
 	// The module is running but has a problem, such as "degraded". s.Reason is about an earlier event, so do not print
 	// it as if it were the cause.
-	case s.State == meta.Running && s.Condition != status.Condition(s.State):
+	case s.State == meta.Running && (s.Condition != status.Condition(s.State) || len(s.Problems) > 0):
 		fmt.Fprintf(w, "\nEarlier, %s", hangingIndent(s.Reason))
 	default:
 		fmt.Fprintf(w, ": %s", hangingIndent(s.Reason))
 	}
 	fmt.Fprintln(w)
+	for _, p := range s.Problems {
+		fmt.Fprintln(w)
+		printProblem(w, "! ", p)
+	}
 	for _, i := range s.Instances {
 		fmt.Fprintf(w, "\nInstance %d: %s on %s", i.Number, plural.Count(i.Tasks, "task"), plural.Count(i.Threads, "thread"))
 		if i.Replicated() {
@@ -63,12 +68,12 @@ func printStatus(w io.Writer, s status.Module) error {
 			return err
 		}
 	}
-	if s.Remedy != "" {
+	if s.Remedy != "" && !status.HasRemedy(s.Problems, s.Remedy) {
 		printLine(w, "%s", s.Remedy)
 	}
 	printObjects(w, s.Objects)
 	printTopologies(w, s.Topologies)
-	printHealth(w, &s.Health, s.Name)
+	printMigrations(w, s.Migrations)
 	if len(s.Options) > 0 {
 		fmt.Fprintln(w, "\nOptions:")
 	}
@@ -95,7 +100,7 @@ func printStatus(w io.Writer, s status.Module) error {
 
 func printWorkers(w io.Writer, s status.Module, i *meta.Instance) error {
 	if i.Replicated() {
-		return printGroups(w, i, s.GroupsOf(i))
+		return printGroups(w, i, s.GroupsOf(i), s.Problems)
 	}
 	t := newTable(w, "WORKER", "NODE", "STATE", "ADDRESS")
 	for n, worker := range i.Workers {

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// printGroups prints the workers of a replicated instance and their replicas, with advice for any failed replicas.
-func printGroups(w io.Writer, i *meta.Instance, groups []status.Group) error {
+// printGroups prints the workers of a replicated instance and their replicas, with advice that the problems lack.
+func printGroups(w io.Writer, i *meta.Instance, groups []status.Group, problems []status.Problem) error {
 	t := newTable(w, "WORKER", "LEADER", "STATE", "REPLICAS", "TERM", "ADDRESS")
 	for n, g := range groups {
 		t.row(n, orDash(g.Leader), g.Condition, fmt.Sprintf("%d/%d", g.Working, g.Factor), g.Term,
@@ -35,14 +35,14 @@ func printGroups(w io.Writer, i *meta.Instance, groups []status.Group) error {
 	}
 	for _, g := range groups {
 		for _, r := range g.Replicas {
-			// Print why the replica has failed. Skip replicas on lost nodes, which status.Advice reports below.
+			// Print why the replica has failed. Skip replicas on lost nodes, which the problems explain.
 			if r.Reason != "" && r.Condition != status.Condition(meta.Lost) {
 				fmt.Fprintf(w, "  replica of worker %d on %s: %s\n",
 					g.Worker, value.Escape(r.Node), hangingIndent(r.Reason))
 			}
 		}
 	}
-	for _, s := range status.Advice(groups) {
+	for _, s := range status.Advice(groups, problems) {
 		printLine(w, "%s", s)
 	}
 	return nil

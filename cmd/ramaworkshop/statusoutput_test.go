@@ -76,7 +76,7 @@ func TestPrintWithoutLeader(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	matchesAll(t, modules.String(), first, `Bank +degraded`, `worker 1 on n2 is lost`, `!running`)
+	matchesAll(t, modules.String(), first, `Bank +degraded`, `Worker 1 on n2 is lost`, `!running`)
 	matchesAll(t, module.String(), first, `Bank is degraded`, `0 +n1 +unknown`, `1 +n2 +lost`, `!running`)
 	matchesAll(t, nodes.String(), first, `n1 +alive, drained`, `Conductor n2 is missing`, `node recover`)
 }
@@ -84,24 +84,25 @@ func TestPrintWithoutLeader(t *testing.T) {
 // TestPrintFrozenWorker checks that the status output does not advise skipping a record that is only waiting for a
 // frozen worker. That advice must appear only if the record itself is bad.
 func TestPrintFrozenWorker(t *testing.T) {
-	m := status.Known(bankState("n1", meta.Worker{Node: "n2", State: meta.Serving, Reason: supervisor.Unresponsive}),
-		"Bank")
+	seen := bankState("n1", meta.Worker{Node: "n2", State: meta.Serving, Reason: supervisor.Unresponsive})
+	m := status.Known(seen, "Bank")
 	m.Missing = []status.Missing{{Worker: 1, Node: "n2", Why: "is not responding"}}
 	m.Failing = []status.Failing{{Topology: "ids", Blame: status.BlameWorker}}
 	m.Microbatches = []status.Microbatch{{Topology: "money", Failed: 1, Blame: status.BlameWorker}}
 	m.Topologies = []status.Topology{{Topology: telemetry.Topology{Name: "ids", Kind: "stream"}, Partial: true}}
 	text := func() string {
+		m.SetHealth(m.Health, seen.State.Modules["Bank"])
 		var b strings.Builder
 		if err := printStatus(&b, m); err != nil {
 			t.Fatal(err)
 		}
 		return b.String()
 	}
-	matchesAll(t, text(), `^Bank is degraded: worker 1 on n2 is not responding`, `1 +n2 +not responding`, `ids +stream +unknown`,
-		`Records waiting for worker 1 on n2: 1`, `money is waiting for worker 1 on n2`, `!skip|Filter|no leader`)
+	matchesAll(t, text(), `^Bank is degraded, with 1 problem\n\n! Worker 1 on n2 is not responding`, `1 +n2 +not responding`, `ids +stream +unknown`,
+		`1 stored record is waiting`, `money is waiting`, `!skip|Filter|no leader`)
 	m.Failing = append(m.Failing, status.Failing{Topology: "ids", Depot: "d", Offset: 4, Blame: status.BlameBatch},
 		status.Failing{Topology: "ids", Depot: "d", Offset: 5, Blame: status.BlameRecord, Why: "bad\x1b\nBank is running"})
-	matchesAll(t, text(), `Failing records: 2`, `skip-record Bank ids d 0 5`, `bad\\x1b\n +Bank is running`)
+	matchesAll(t, text(), `2 records are failing in ids`, `skip-record Bank ids d 0 5`, `bad\\x1b\n +Bank is running`)
 }
 
 func TestEscaper(t *testing.T) {

@@ -12,7 +12,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // explainAfter is how long a command waits before it explains the delay.
@@ -50,18 +49,24 @@ func explainIfSlow(cmd *cobra.Command, explain func(context.Context) string) (st
 func (r *targetFlags) delayReason(ctx context.Context, c *client.Opened, module string) string {
 	ctx, cancel := context.WithTimeout(ctx, status.Answers)
 	defer cancel()
+	seen, err := c.Node().State(ctx, api.StateQuery{})
+	if err != nil {
+		return ""
+	}
+	m := seen.State.Modules[module]
+	if m == nil || m.Now() == nil {
+		return ""
+	}
 	var out []string
-	if seen, err := c.Node().State(ctx, api.StateQuery{}); err == nil {
-		if m := seen.State.Modules[module]; m != nil && m.Now() != nil {
-			for n, w := range m.Now().Workers {
-				if w.State != meta.Serving {
-					out = append(out, r.describeDownWorker(m, m.Now(), n))
-				}
-			}
+	for n, w := range m.Now().Workers {
+		if w.State != meta.Serving {
+			out = append(out, r.describeDownWorker(m, m.Now(), n))
 		}
 	}
 	if busy, err := c.Busy(ctx, module); err == nil && len(busy) > 0 {
-		out = append(out, describeBlocked(busy))
+		var text strings.Builder
+		printProblem(&text, "", status.BlockedThreads(m, busy))
+		out = append(out, strings.TrimSpace(text.String()))
 	}
 	return strings.Join(out, "\n")
 }
@@ -181,13 +186,4 @@ func (r *targetFlags) downWorkerReporter(cmd *cobra.Command) func(m *meta.Module
 				r.describeDownWorker(m, i, n))
 		}
 	}
-}
-
-// describeBlocked describes blocked task threads and what to do about them.
-func describeBlocked(busy []task.Busy) string {
-	s := "A task thread is blocked by a Go function that has not returned:\n"
-	for _, b := range busy {
-		s += fmt.Sprintf("  %v\n", b)
-	}
-	return s + status.Frees(busy) + "\nTo update the module, run: ramaworkshop deploy --action update --source ..."
 }

@@ -162,7 +162,7 @@ func TestPages(t *testing.T) {
 	}
 	// Append a number, which makes the topology fail. The overview page must link to the failing record.
 	l.expect("!the record is being retried", "append", "Visits <b>", "*visits", "5")
-	wantLink := `topologies/count">Topology count of Visits &lt;b&gt;</a>: 1 record is failing`
+	wantLink := `topologies/count">1 record is failing in count`
 	for deadline := time.Now().Add(waitLimit); ; time.Sleep(200 * time.Millisecond) {
 		_, body := get("/")
 		if strings.Contains(body, wantLink) {

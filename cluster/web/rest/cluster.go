@@ -74,7 +74,7 @@ func (a *apiRequest) modules() (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return status.Rows(seen), nil
+	return status.CheckedRows(a.ctx, a.c, seen), nil
 }
 
 func (a *apiRequest) module() (any, error) { return status.Of(a.ctx, a.c, a.r.PathValue("module")) }

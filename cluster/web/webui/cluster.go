@@ -40,7 +40,7 @@ func matches(text, search string) bool {
 	return strings.Contains(strings.ToLower(text), strings.ToLower(strings.TrimSpace(search)))
 }
 
-// trouble is a problem that needs the operator's attention.
+// trouble is a fault of the cluster, or a note about a module that is not one of its problems.
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
@@ -81,7 +81,7 @@ func (a *pageRequest) evidence(m *meta.Module, workers []worker) status.Evidence
 				e.Silent = append(e.Silent, w.Nth)
 			}
 			e.Leaders[w.Nth] = w.Told.Group
-			e.Blocked = e.Blocked || slices.ContainsFunc(w.Told.Threads, telemetry.Blocked)
+			e.Blocked = e.Blocked || len(status.BlockedIn(w.Told)) > 0
 		}
 	}
 	if len(e.Silent) > 0 && !isRefresh(a.r) {

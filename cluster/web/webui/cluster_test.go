@@ -62,7 +62,7 @@ func TestFirstPageReportsFaults(t *testing.T) {
 		return w.Body.String()
 	}
 	assertContains(t, get("/"), status.NoLeader, "Conductor c is missing",
-		"Bank</a> is degraded: worker 1 on b is not responding", ">unknown<")
+		"Bank</a> is degraded, with 1 problem", "Worker 1 on b is not responding.", "problems yet: 1 module", ">unknown<")
 	assertContains(t, get("/nodes"), status.NoLeader, "Conductor c is missing", ", drained")
 	assertContains(t, get("/conductors"), "Conductor c is missing")
 	seen.Leader = "a"
@@ -104,13 +104,12 @@ func TestNoSkipButtonForLostWorker(t *testing.T) {
 		h := status.Health{Failing: []status.Failing{{Topology: "ids", Blame: blame}}, Missing: []status.Missing{{Worker: 1, Node: "b"}}}
 		w := httptest.NewRecorder()
 		Cluster{pages: templates}.write(w, http.StatusOK, "topology", view{Module: "Bank", Body: topologyBody{
-			topology: topologies(p, &h)[0], Charts: charts{Missing: true},
+			topology: topologies(p, &h, nil)[0], Charts: charts{Missing: true},
 		}})
 		return w.Body.String()
 	}
 	assertContains(t, render(status.BlameRecord), "Skip this record")
 	page := render(status.BlameWorker)
-	assertContains(t, page, "1 record waiting for worker 1 on b")
 	if strings.Contains(page+render(status.BlameBatch), "Skip this record") {
 		t.Error("the page offers to skip a good record")
 	}

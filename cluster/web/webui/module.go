@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 var errBadRequest = errors.New("invalid form data")
@@ -24,10 +25,13 @@ type topology struct {
 	Name, Kind string
 	Reads      []string // the depots that the topology reads
 	Paused     bool
-	Trouble    string
-	Failing    []status.Failing
-	Waits      string // a note on how unavailable workers affect the topology, or ""
-	Unknown    bool   // true if the topology's status is unknown
+	// Problem is the text of the first problem that affects the topology, or "".
+	Problem string
+	// Failing has up to maxRows of the topology's failing records, and Unlisted counts the others.
+	Failing  []status.Failing
+	Unlisted int
+	Partial  bool // true if some workers are unavailable
+	Unknown  bool // true if the topology's status is unknown
 }
 
 type moduleBody struct {
@@ -99,17 +103,9 @@ func (a *pageRequest) module() (string, any, error) {
 	b.Module = status.Known(a.snapshot, name)
 	// Send the requests concurrently, so that a slow worker does not delay the other requests.
 	var wg sync.WaitGroup
-	switch {
-	case b.Condition == status.Condition(status.Down):
-		b.Ask(a.ctx, c, a.snapshot.State.Modules[name])
-	case len(b.Instances) > 0:
-		wg.Go(func() {
-			p, err := status.Within(a.ctx, func() (*task.Program, error) { return c.Program(name) })
-			b.Ask(a.ctx, c, a.snapshot.State.Modules[name])
-			if err == nil {
-				b.Topologies, b.Of, b.Objects = topologies(p, &b.Health), targets(p), status.Objects(p)
-			}
-		})
+	var p *task.Program
+	if b.Condition != status.Condition(status.Down) && len(b.Instances) > 0 {
+		wg.Go(func() { p, _ = status.Within(a.ctx, func() (*task.Program, error) { return c.Program(name) }) })
 		wg.Go(func() {
 			r := a.readingsOf(name)
 			b.Troubles, b.Vitals = r.troubles, r.vitals(a.snapshot.State.Modules[name], history{})
@@ -132,11 +128,12 @@ func (a *pageRequest) module() (string, any, error) {
 		}
 	}
 	wg.Wait()
-	if len(b.Busy) > 0 {
-		// The page already lists the blocked task threads, so hide their symptoms, such as a running worker that does
-		// not respond.
-		b.Troubles = slices.DeleteFunc(b.Troubles, func(t telemetry.Trouble) bool { return t.Held })
-		b.Missing = slices.DeleteFunc(b.Missing, func(m status.Missing) bool { return !m.Unavailable })
+	b.Row = a.checked(a.snapshot.State.Modules[name])
+	if h := a.health(name); h != nil {
+		b.Health = *h
+	}
+	if p != nil {
+		b.Topologies, b.Of, b.Objects = topologies(p, a.health(name), b.Problems), targets(p), status.Objects(p)
 	}
 	return name, b, nil
 }
@@ -144,48 +141,32 @@ func (a *pageRequest) module() (string, any, error) {
 // minBusyFraction is the fraction of time that a task must be busy before it can be reported as a hot partition.
 const minBusyFraction = 0.05
 
-// topologies returns a module's topologies, ordered by kind.
-func topologies(p *task.Program, h *status.Health) []topology {
+// topologies returns a module's topologies, ordered by kind. h is nil if the workers have not answered yet.
+func topologies(p *task.Program, h *status.Health, problems []status.Problem) []topology {
 	var out []topology
-	unavailable := slices.ContainsFunc(h.Missing, func(m status.Missing) bool { return m.Unavailable })
-	unknown := h.Silent != "" || len(h.Missing) > 0
-	waiting, failing := status.Waiting(h.Failing)
 	for _, s := range p.Streams {
-		t := topology{Name: s.Name, Kind: "stream", Reads: status.Reads(p, s.Sources), Unknown: unknown}
-		if unavailable {
-			t.Waits = "running only on the available workers"
-		}
-		other := func(f status.Failing) bool { return f.Topology != s.Name }
-		t.Failing = slices.DeleteFunc(slices.Clone(failing), other)
-		if n := len(slices.DeleteFunc(slices.Clone(waiting), other)); n > 0 {
-			t.Waits = countNoun(int64(n), "record") + " waiting for " + h.Awaited()
-		}
-		if n := len(t.Failing); n == 1 {
-			t.Trouble = "1 record failing: " + t.Failing[0].Why
-		} else if n > 1 {
-			t.Trouble = countNoun(int64(n), "record") + " failing; the first: " + t.Failing[0].Why
-		}
-		out = append(out, t)
+		out = append(out, topology{Name: s.Name, Kind: "stream", Reads: status.Reads(p, s.Sources)})
 	}
 	for _, m := range p.Microbatches {
-		t := topology{Name: m.Name, Kind: "microbatch", Reads: status.Reads(p, m.Sources), Unknown: true}
-		if unavailable {
-			t.Waits = "waiting until all workers are available"
-		}
-		for _, b := range h.Microbatches {
-			if b.Topology == m.Name {
-				t.Paused, t.Unknown = b.Paused, unknown
-				if b.Blame == status.BlameWorker {
-					t.Waits = "waiting for " + h.Awaited()
-				} else if b.Failed > 0 {
-					t.Trouble = "blocked after " + countNoun(int64(b.Failed), "failed attempt") + ": " + b.Why
-				}
-			}
-		}
-		out = append(out, t)
+		out = append(out, topology{Name: m.Name, Kind: "microbatch", Reads: status.Reads(p, m.Sources)})
 	}
 	for _, q := range p.Queries {
-		out = append(out, topology{Name: q.Name, Kind: "query", Unknown: unknown})
+		out = append(out, topology{Name: q.Name, Kind: "query"})
+	}
+	for i := range out {
+		t := &out[i]
+		if at := slices.IndexFunc(problems, func(problem status.Problem) bool { return problem.Affects(p, i) }); at >= 0 {
+			t.Problem = problems[at].Text
+		}
+		if t.Unknown = h == nil || !h.Complete(); h == nil {
+			continue
+		}
+		t.Partial = len(h.Missing) > 0
+		t.Paused = slices.ContainsFunc(h.Microbatches, func(b status.Microbatch) bool {
+			return b.Topology == t.Name && b.Paused
+		})
+		_, failing := status.Waiting(lists.Filter(h.Failing, func(f status.Failing) bool { return f.Topology == t.Name }))
+		t.Failing, t.Unlisted = failing[:min(len(failing), maxRows)], max(0, len(failing)-maxRows)
 	}
 	return out
 }
@@ -194,7 +175,7 @@ func topologies(p *task.Program, h *status.Health) []topology {
 // Topologies and depots that accept the same options share one entry.
 func targets(p *task.Program) []target {
 	var names []string
-	for _, t := range topologies(p, &status.Health{}) {
+	for _, t := range topologies(p, nil, nil) {
 		names = append(names, t.Name)
 	}
 	for _, d := range p.Depots {
@@ -221,7 +202,6 @@ func targets(p *task.Program) []target {
 type topologyBody struct {
 	topology
 	Troubles []telemetry.Trouble
-	Busy     []task.Busy // the module's blocked task threads
 	Charts   charts
 	Lags     []lag
 }
@@ -231,19 +211,14 @@ func (a *pageRequest) topology() (string, any, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	name, h := a.r.PathValue("name"), status.Health{}
-	all := topologies(p, &h)
+	name, all := a.r.PathValue("name"), topologies(p, nil, nil)
 	i := slices.IndexFunc(all, func(t topology) bool { return t.Name == name })
 	if i < 0 {
 		return "", nil, status.NoObject(p, "topology", name)
 	}
-	b := topologyBody{topology: all[i]}
+	var b topologyBody
 	// Send the requests concurrently, so that a slow worker does not delay the other requests.
 	var wg sync.WaitGroup
-	wg.Go(func() {
-		h = status.HealthOf(a.ctx, c, a.snapshot.State.Modules[p.Name])
-		b.topology, b.Busy = topologies(p, &h)[i], h.Busy
-	})
 	wg.Go(func() {
 		r := a.readingsOf(p.Name)
 		if r.lags == nil {
@@ -258,6 +233,7 @@ func (a *pageRequest) topology() (string, any, error) {
 	})
 	wg.Go(func() { b.Charts = a.topologyCharts(c, p.Name, all[i]) })
 	wg.Wait()
+	b.topology = topologies(p, a.health(p.Name), nil)[i]
 	return name, b, nil
 }
 

@@ -50,7 +50,7 @@ func (r moduleRow) urgency() int {
 		return unavailable
 	case r.Condition == status.Degraded:
 		return impaired
-	case r.Reason != "", r.Detail != "", r.Condition == status.Unknown, len(r.readings.troubles) > 0:
+	case len(r.Problems) > 0, r.Reason != "", r.Detail != "", r.Condition == status.Unknown, len(r.readings.troubles) > 0:
 		return troubled
 	case r.State != meta.Running:
 		return changing
@@ -96,14 +96,16 @@ func (a *pageRequest) modules() (string, any, error) {
 	surveyed := a.survey(slices.Concat(shown, others))
 	wg.Wait()
 	for i := range rows {
-		if r := &rows[i]; surveyed[r.Name] != nil {
+		r := &rows[i]
+		if surveyed[r.Name] != nil {
 			r.readings = surveyed[r.Name]
 			r.Row = a.evidence(r.module, r.readings.workers).Row(r.module)
 		}
+		r.Problems = a.checked(r.module).Problems
 	}
 	sortModules(rows)
 	b := modulesBody{
-		listed: filterRows(find, rows, moduleRow.searchText), Troubles: a.problems(conductors, rows),
+		listed: filterRows(find, rows, moduleRow.searchText), Troubles: a.notes(conductors, rows),
 		Unasked: len(rows) - len(surveyed), Latest: a.latestOperations(a.snapshot.State.Log, 5),
 		NoHistory: a.newCharts().Missing,
 	}
@@ -135,8 +137,8 @@ func (a *pageRequest) historiesOf(modules []*meta.Module) map[string]history {
 	})
 }
 
-// problems lists the problems of the cluster, and then those of the modules.
-func (a *pageRequest) problems(conductors []status.Conductor, rows []moduleRow) (out []trouble) {
+// notes lists the faults of the cluster, and then the modules' failed operations, restarts and load.
+func (a *pageRequest) notes(conductors []status.Conductor, rows []moduleRow) (out []trouble) {
 	if s := status.Divergence(conductors); s != "" {
 		out = append(out, trouble{What: s})
 	}
@@ -149,10 +151,10 @@ func (a *pageRequest) problems(conductors []status.Conductor, rows []moduleRow) 
 		}
 	}
 	for _, r := range rows {
-		if r.Reason != "" {
+		if r.Reason != "" && r.State != meta.Failed {
 			out = append(out, trouble{Module: r.Name, What: r.Reason})
 		}
-		if r.Detail != "" {
+		if r.Detail != "" && len(r.Problems) == 0 {
 			out = append(out, trouble{Module: r.Name, What: r.Summary(), Predicate: true})
 		}
 		for _, t := range r.readings.troubles {

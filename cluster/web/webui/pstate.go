@@ -42,8 +42,6 @@ type pstateBody struct {
 	Key, InnerKey string
 	IsPrefix      bool
 	Problem       string
-	// Holdup says why the topology is not updating the PState, or is "".
-	Holdup string
 	// LacksLinks is set if a task could not be searched for links.
 	LacksLinks atomic.Bool
 	// Home is the task that clients ask for the open entry.
@@ -85,17 +83,7 @@ func (a *pageRequest) valuePage(noun string, isDepot bool) (string, any, error) 
 	ctx, cancel := context.WithTimeout(a.r.Context(), maxRounds*wait)
 	defer cancel()
 	b := &pstateBody{reader: r, instance: a.snapshot.State.Modules[p.Name].Now(), Module: p.Name, PState: o}
-	var wg sync.WaitGroup
-	if !isDepot {
-		wg.Go(func() {
-			h := status.HealthOf(a.ctx, c, a.snapshot.State.Modules[p.Name])
-			if isRefresh(a.r) || a.ctx.Err() == nil { // the first rendering waits too briefly to call a worker silent
-				b.Holdup = h.Holdups(p)[name].Why
-			}
-		})
-	}
 	b.load(ctx, a.r.URL.Query())
-	wg.Wait()
 	return name, b, nil
 }
 

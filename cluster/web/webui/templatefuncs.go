@@ -19,6 +19,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/bytesize"
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -27,7 +29,7 @@ var funcs = template.FuncMap{
 	"version":  func() string { return version },
 	"route":    moduleLink,
 	"noLeader": func() string { return status.NoLeader },
-	"frees":    status.Frees,
+	"command":  func(words []string) string { return lists.Join(words, " ", cliargs.Quote) },
 	"blamed":   blamedLogLink,
 	"replicas": replicasOf,
 	"far":      conductorLag,

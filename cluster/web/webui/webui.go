@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/web/auth"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Cluster configures the web UI and gives it access to the cluster.
@@ -42,6 +43,7 @@ type Cluster struct {
 	reports   *reportHistory
 	depots    *depotCache
 	histories *histories
+	checks    *checks
 }
 
 const (
@@ -84,7 +86,9 @@ type view struct {
 	// The Still field turns off the page's automatic refresh. For example, the result of a form submission must not
 	// refresh, because fetching its URL again would return a different page.
 	Still bool
-	Body  any
+	// Problems is shown at the top of the page.
+	Problems problemList
+	Body     any
 }
 
 // Changes reports whether the viewer is allowed to modify the cluster.
@@ -98,6 +102,10 @@ type pageRequest struct {
 	token    meta.Token
 	snapshot *api.Seen
 	nodes    status.Nodes
+	// healths has a function for each module that is being checked, which waits for the result. See startChecks.
+	healths map[string]func() *status.Health
+	// blocked has the blocked task threads that the workers' metrics have shown, by module.
+	blocked map[string][]task.Busy
 }
 
 // Profiles lists the route patterns of profile requests. These are the only requests that run for more than a few
@@ -107,6 +115,7 @@ var Profiles = []string{"GET /modules/{module}/workers/{worker}/profile/{kind}",
 // New returns the HTTP handler of the web UI.
 func New(c Cluster) http.Handler {
 	c.reports, c.depots, c.histories = &reportHistory{}, &depotCache{}, &histories{byModule: map[string]cachedHistory{}}
+	c.checks = newChecks()
 	c.pages = sync.OnceValue(func() map[string]*template.Template { return parsePages(c.Prefix) })
 	mux := http.NewServeMux()
 	show := func(pattern, name string, body func(a *pageRequest) (title string, body any, err error)) {
@@ -188,7 +197,7 @@ func (c Cluster) show(
 ) {
 	ctx, cancel := context.WithTimeout(r.Context(), workerTimeout(r))
 	defer cancel()
-	a := &pageRequest{Cluster: c, ctx: ctx, r: r}
+	a := &pageRequest{Cluster: c, ctx: ctx, r: r, blocked: map[string][]task.Busy{}}
 	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
 	if !a.authorize(w, &v, meta.Read) {
 		return
@@ -201,7 +210,11 @@ func (c Cluster) show(
 	}
 	err := a.loadCluster(&v)
 	if err == nil {
+		modules := a.modulesOfPage()
+		a.startChecks(modules)
 		v.Title, v.Body, err = body(a)
+		v.Problems = a.listProblems(modules)
+		v.Problems.WithRemedies = name == "module" || name == "topology"
 	}
 	code := http.StatusOK
 	if err != nil {
@@ -261,6 +274,7 @@ func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *pageReq
 		err = fmt.Errorf("%w: %w", errBadRequest, err)
 	} else if err = a.loadCluster(&v); err == nil {
 		err = act(a)
+		c.checks.forget(v.Module)
 	}
 	if err != nil {
 		p := a.problem(err)

@@ -46,13 +46,8 @@ func (w worker) Shown() status.Condition {
 	return w.Condition
 }
 
-// Replicas returns the data for the table of the worker's replicas.
-func (w worker) Replicas() replicaTable {
-	if w.Group == nil {
-		return replicaTable{}
-	}
-	return replicasOf(w.Module, []status.Group{*w.Group})
-}
+// Groups returns the worker's replica group as a list, for the table of its replicas.
+func (w worker) Groups() []status.Group { return []status.Group{*w.Group} }
 
 // assess sets the health condition of the worker and of its replicas.
 func (w *worker) assess(e status.Evidence) {
@@ -70,8 +65,12 @@ type replicaTable struct {
 	Advice []string
 }
 
-func replicasOf(module string, groups []status.Group) replicaTable {
-	return replicaTable{module, groups, status.Advice(groups)}
+func replicasOf(v view, groups []status.Group) replicaTable {
+	var problems []status.Problem
+	for _, r := range v.Problems.Modules {
+		problems = append(problems, r.Problems...)
+	}
+	return replicaTable{v.Module, groups, status.Advice(groups, problems)}
 }
 
 // workersOf returns the cluster's workers that match a filter.
@@ -141,6 +140,7 @@ func (a *pageRequest) fetchMetrics(ws []worker) error {
 		})
 		if at >= 0 && reports[at].Threads != nil {
 			w.Told = reports[at]
+			a.blocked[w.Module] = append(a.blocked[w.Module], status.BlockedIn(w.Told)...)
 			w.Before = a.reports.baseline(&reports[at])
 			w.Busy = busyPercent(&w.Told, w.Before)
 			w.assess(status.Evidence{Asked: true})
@@ -151,7 +151,7 @@ func (a *pageRequest) fetchMetrics(ws []worker) error {
 	return nil
 }
 
-// troubles fetches the metrics of the workers in ws, and returns the problems that those metrics show.
+// troubles fetches the metrics of the workers in ws, and returns the warnings about their load.
 func (a *pageRequest) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	if err := a.fetchMetrics(ws); err != nil {
 		return nil, err
@@ -160,16 +160,7 @@ func (a *pageRequest) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	for i := range ws {
 		changes = append(changes, telemetry.Change{Now: &ws[i].Told, Before: ws[i].Before})
 	}
-	found := telemetry.Troubles(changes)
-	for i, t := range found {
-		// The counters show that a topology is failing or lagging, but not why. Check whether a missing worker is the
-		// cause.
-		m := a.snapshot.State.Modules[t.Module]
-		if awaited := a.evidence(m, ws).Awaited(m); awaited != "" && t.Topology != "" {
-			found[i].What = "records are waiting for " + awaited
-		}
-	}
-	return found, nil
+	return telemetry.Troubles(changes), nil
 }
 
 // readingsOf fetches the metrics of one module.

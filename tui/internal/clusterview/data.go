@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/inspector"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -93,6 +94,8 @@ func (d *Data) Update(s Sample) {
 // Placeholder explains why the panes have nothing to show, or returns "".
 func (d *Data) Placeholder() string {
 	switch {
+	case d.Sample.Err != nil && len(d.Sample.Problems) > 0:
+		return escapeText(d.Sample.Problems[0].Text) + " " + inspector.Sentence(d.Sample.Err.Error())
 	case d.Sample.Err != nil:
 		return draw.Capitalize(escapeText(d.Sample.Err.Error())) + "."
 	case d.Sample.Program == nil:
@@ -101,19 +104,24 @@ func (d *Data) Placeholder() string {
 	return ""
 }
 
-// Status names the module and the time of the sample, or else the first partition that cannot be read.
+// Status names the module, counts its problems and gives the time of the sample. Without problems, it can name
+// a partition that cannot be read instead.
 func (d *Data) Status() string {
 	s := d.Sample
 	if len(s.Tasks) == 0 {
 		return ""
 	}
+	name := draw.Title.Render(value.Escape(s.Module))
+	sampled := draw.Muted.Render(" · sampled at " + s.At.Local().Format(time.TimeOnly))
+	if len(s.Problems) > 0 {
+		name += draw.Failure.Render(" has " + plural.Count(len(s.Problems), "problem"))
+	}
 	for n, t := range s.Tasks {
-		if err := t.Err(); err != nil && !t.IsOld {
+		if err := t.Err(); err != nil && !t.IsOld && len(s.Problems) == 0 {
 			return draw.Failure.Render(value.Escape(fmt.Sprintf("✗ task %d: %v", n, err)))
 		}
 	}
-	return draw.Title.Render(value.Escape(s.Module)) +
-		draw.Muted.Render(" · sampled at "+s.At.Local().Format(time.TimeOnly))
+	return name + sampled
 }
 
 // NextModule returns the module after the sampled one. There must be at least one.
@@ -164,9 +172,9 @@ func (s Sample) Nodes() (nodes []string) {
 
 // Setting returns what a sample knows about the module's tasks and topologies.
 func (s Sample) Setting() inspector.Setting {
-	setting := inspector.Setting{Nodes: s.Nodes(), Unreachable: s.Reader == nil}
+	setting := inspector.Setting{Nodes: s.Nodes(), Unreachable: s.Reader == nil, Unchecked: s.Problems == nil}
 	if s.Program != nil {
-		setting.Holdups = s.Health.Holdups(s.Program)
+		setting.Holdups = status.Holdups(s.Program, s.Problems)
 	}
 	return setting
 }

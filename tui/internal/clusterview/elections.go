@@ -48,7 +48,7 @@ func groupChanges(m *meta.Module, prev, cur *meta.Instance, at time.Time) (out [
 		}
 	}
 	underReplicated := func(g status.Group) bool { return g.Working < g.Factor }
-	failed := replicaFaults(after, true)
+	failed := status.PlainReplicaFaults(after, true)
 	switch {
 	case m.State != meta.Running:
 	case len(failed) > 0 && len(status.ReplicaFaults(before, true)) == 0:

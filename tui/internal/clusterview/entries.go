@@ -113,16 +113,11 @@ func failEntry(r status.Failing, tasks int) journal.Entry {
 }
 
 func (s Sample) notes() *stepper.Sampled {
-	notes := &stepper.Sampled{Tasks: make([]stepper.SampledTask, s.Instance.Tasks)}
+	notes := &stepper.Sampled{Tasks: make([]stepper.SampledTask, s.Instance.Tasks), DrawProblems: s.drawProblems}
 	objects := browse.ObjectsOf(s.Program)
 	for _, o := range objects {
 		if o.Private {
 			notes.Private = append(notes.Private, o.Name)
-		}
-	}
-	for _, b := range s.Health.Microbatches {
-		if why := s.Health.HoldupOf(b).Why; why != "" {
-			notes.Holdups = append(notes.Holdups, escapeText(why))
 		}
 	}
 	for n, node := range s.Nodes() {

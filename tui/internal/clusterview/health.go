@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
@@ -90,58 +91,14 @@ func sampleHealth(ctx context.Context, c *client.Opened, s *meta.State) (all map
 // escapeText makes text from a cluster safe to draw. It shows control characters as visible escapes.
 func escapeText(s string) string { return draw.Sanitize(value.EscapeLines(s)) }
 
-// describeProblems returns one sentence for each problem with a module's topologies or data.
-func describeProblems(m *meta.Module, h status.Health) []string {
-	var out []string
-	add := func(format string, args ...any) { out = append(out, escapeText(fmt.Sprintf(format, args...))) }
-	waiting, failing := status.Waiting(h.Failing)
-	if n := len(waiting); n > 0 {
-		add("%s waiting for %s", plural.Count(n, "record"), h.Awaited())
+// describeMigrations describes the migrations in progress. h may be nil.
+func describeMigrations(h *status.Health) []string {
+	if h == nil {
+		return nil
 	}
-	if n := len(failing); n > 0 {
-		f := failing[0]
-		fail := "1 record is failing"
-		if n > 1 {
-			fail = plural.Count(n, "record") + " are failing, the first"
-		}
-		attempts := plural.Count(f.Attempts, "attempt")
-		if f.GivenUp {
-			attempts = "abandoned"
-		}
-		add("%s in %s at %s partition %d offset %d (%s): %s",
-			fail, f.Topology, f.Depot, f.Partition, f.Offset, attempts, f.Why)
-	}
-	for _, b := range h.Microbatches {
-		if why := h.HoldupOf(b).Why; why != "" {
-			add("%s", why)
-		}
-	}
-	for _, g := range h.Migrations {
-		if g.Error != "" {
-			add("migration of %s stopped: %s", g.Object, g.Error)
-		}
-	}
-	for _, b := range h.Busy {
-		add("a Go function is blocking its task thread: %v", b)
-	}
-	if h.Silent != "" && m.State == meta.Running && allWorkersOK(m) {
-		add("topology status is unknown: %s", h.Silent)
-	}
-	for _, w := range h.Missing {
-		// Mention an unresponsive worker only if the metadata claims that it is serving. Otherwise, the worker's own
-		// row already shows its state.
-		if w.State == meta.Serving && !w.Unavailable {
-			add("%v", w)
-		}
-	}
-	return out
-}
-
-// describeMigrations describes the migrations in progress.
-func describeMigrations(h status.Health) []string {
 	var out []string
 	for _, g := range h.Migrations {
-		if g.Error == "" && g.Done+g.Unreported < g.Tasks {
+		if g.Error == "" && g.Unfinished() {
 			out = append(out, escapeText(fmt.Sprintf("migrating %s: %d of %s done", g.Object, g.Done,
 				plural.Count(g.Tasks, "task"))))
 		}
@@ -149,22 +106,50 @@ func describeMigrations(h status.Health) []string {
 	return out
 }
 
-// healthRows draws a module's migrations and problems. Each problem gets at most maxLines lines. A hint below the
-// problems refers to "ramaworkshop status" for the details.
-func healthRows(m *meta.Module, h status.Health, w, maxLines int) []string {
-	var rows []string
-	for _, s := range describeMigrations(h) {
-		rows = append(rows, draw.Indent(draw.Wrap(s, w-2), draw.Warning.Render(draw.BusyGlyph)+" ")...)
-	}
-	problems := describeProblems(m, h)
-	for _, s := range problems {
-		wrapped := draw.TruncateLines(draw.Wrap(s, w-2), maxLines, w-2)
-		rows = append(rows, draw.Indent(wrapped, draw.Failure.Render("✗ "))...)
-	}
-	if len(problems) > 0 {
-		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
+// problemRows draws a module's problems with their details and remedies.
+func problemRows(problems []status.Problem, w int) (rows []string) {
+	for _, p := range problems {
+		rows = append(rows, draw.Indent(draw.Wrap(escapeText(p.Text), w-2), problemMark())...)
+		for _, detail := range p.Details {
+			rows = append(rows, draw.Indent(draw.Wrap(escapeText(detail), w-4), "    ")...)
+		}
+		for _, r := range p.Remedies {
+			rows = append(rows, draw.Indent(draw.Wrap(escapeText(r.String()), w-2), "  ")...)
+			if r.Command != nil {
+				command := value.Escape(lists.Join(r.Command, " ", cliargs.Quote))
+				rows = append(rows, draw.Indent(commandLines(command, w-2), "  ")...)
+			}
+		}
 	}
 	return rows
+}
+
+// briefProblemRows draws each problem in at most maxLines lines, without its remedies.
+func briefProblemRows(problems []status.Problem, w, maxLines int) (rows []string) {
+	for _, p := range problems {
+		lines := draw.Wrap(escapeText(p.Text), w-2)
+		if len(p.Details) > 0 && len(lines) < maxLines {
+			lines = append(lines, draw.Wrap(escapeText(p.Details[0]), w-2)...)
+		}
+		rows = append(rows, draw.Indent(draw.TruncateLines(lines, maxLines, w-2), problemMark())...)
+	}
+	return rows
+}
+
+func problemMark() string { return draw.Failure.Render("! ") }
+
+// statusCommandLines draws the command that shows the remedies of a module's problems.
+func statusCommandLines(module string, w int) []string {
+	return commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(module)), w)
+}
+
+// drawProblems draws as much of the sampled module's problems as fits in w by h cells.
+func (s Sample) drawProblems(w, h int) []string {
+	if rows := problemRows(s.Problems, w); len(rows) <= h {
+		return rows
+	}
+	rows := briefProblemRows(s.Problems, w, max(1, (h-1)/len(s.Problems)))
+	return draw.TruncateLines(append(rows, statusCommandLines(s.Module, w)...), h, w)
 }
 
 // commandLines draws a shell command, wrapped to w cells.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
-	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
@@ -43,19 +42,4 @@ func (s *Snapshot) conductorsElecting() bool {
 		}
 	}
 	return status.Nodes(s.Nodes).NoLeader() && 2*connected > voters
-}
-
-// replicaFaults describes the faulty replicas of the given groups, in phrases such as "3 replicas on node2 are
-// unreachable". Unlike status.ReplicaFaults, it avoids the word "lost", which learners take to mean data loss.
-func replicaFaults(groups []status.Group, failedOnly bool) []string {
-	groups = slices.Clone(groups)
-	for n := range groups {
-		groups[n].Replicas = slices.Clone(groups[n].Replicas)
-		for at, r := range groups[n].Replicas {
-			if r.Condition == status.Condition(meta.Lost) {
-				groups[n].Replicas[at].Condition = status.Unreachable
-			}
-		}
-	}
-	return status.ReplicaFaults(groups, failedOnly)
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
@@ -61,8 +60,7 @@ func (v *View) moduleRows(w int, level detail) (rows []string) {
 
 // needsAttention reports whether a module has a problem, or a migration in progress.
 func (v *View) needsAttention(m *meta.Module) bool {
-	h, _ := v.health(m)
-	return m.Reason != "" || !allWorkersOK(m) || len(describeProblems(m, h))+len(describeMigrations(h)) > 0 ||
+	return m.Reason != "" || !allWorkersOK(m) || len(v.problems[m.Name])+len(describeMigrations(v.health(m))) > 0 ||
 		v.evidence(m).Row(m).Condition == status.UnderReplicated
 }
 
@@ -70,7 +68,8 @@ func (v *View) needsAttention(m *meta.Module) bool {
 func (v *View) headRows(m *meta.Module, w int, level detail) []string {
 	row := v.evidence(m).Row(m)
 	row.Detail = "" // omit worker details, which are drawn in separate rows
-	head, size := draw.Title.Render(value.Escape(m.Name))+" "+row.Summary(), ""
+	row.Problems = v.problems[m.Name]
+	head, size := draw.Title.Render(value.Escape(m.Name))+" "+row.Headline(), ""
 	if i := m.Now(); i != nil {
 		size = draw.Muted.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
 	}
@@ -90,51 +89,39 @@ func (v *View) headRows(m *meta.Module, w int, level detail) []string {
 
 func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	rows, e := v.headRows(m, w, level), v.evidence(m)
-	if m.Reason != "" {
+	if m.Reason != "" && m.State != meta.Failed { // a failed launch is listed as a problem
 		rows = append(rows, draw.Indent(draw.Wrap(escapeText(m.Reason), w-2), draw.Failure.Render("✗ "))...)
 	}
-	groups, maxLines := e.Row(m).Groups, 4
-	switch level {
-	case fullDetail:
-		maxLines = math.MaxInt
-	case minimalDetail:
-		maxLines = 2
+	groups, problems := e.Row(m).Groups, v.problems[m.Name]
+	switch {
+	case len(problems) == 0:
+	case level == fullDetail:
+		rows = append(rows, problemRows(problems, w)...)
+	case level == minimalDetail:
+		rows = append(rows, briefProblemRows(problems, w, 2)...)
+	default:
+		rows = slices.Concat(rows, briefProblemRows(problems, w, 4), statusCommandLines(m.Name, w))
 	}
-	h, _ := v.health(m)
-	rows = append(rows, healthRows(m, h, w, maxLines)...)
+	for _, s := range describeMigrations(v.health(m)) {
+		rows = append(rows, draw.Indent(draw.Wrap(s, w-2), draw.Warning.Render(draw.BusyGlyph)+" ")...)
+	}
 	for _, i := range m.Instances {
 		if len(m.Instances) > 1 {
 			rows = append(rows, draw.Muted.Render(draw.Truncate(instanceLabel(m, i), w)))
 		}
 		rows = append(rows, v.instanceRows(m, i, e, w, level)...)
 	}
-	faults := replicaFaults(groups, m.State != meta.Running)
-	for _, s := range faults {
-		rows = append(rows, draw.Indent(draw.Wrap(escapeText(s), w-2), signs[status.UnderReplicated].draw()+" ")...)
-	}
-	switch {
-	case len(faults) == 0:
-	case level == fullDetail:
-		rows = append(rows, replicaDetails(groups, w)...)
-	// Suggest the status command. Skip modules with problems, because healthRows makes the same suggestion for them.
-	case level == everyWorker && len(describeProblems(m, h)) == 0:
-		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
-	}
-	return rows
-}
-
-// replicaDetails draws the reasons for replica failures, with advice on fixing them.
-func replicaDetails(groups []status.Group, w int) (rows []string) {
-	var texts []string
-	for _, g := range groups {
-		for _, r := range g.Replicas {
-			if r.Failed() && r.Reason != "" {
-				texts = append(texts, fmt.Sprintf("replica of worker %d on %s: %s", g.Worker, r.Node, r.Reason))
-			}
+	// Replicas that are starting, joining or catching up are not problems.
+	failed := status.PlainReplicaFaults(groups, true)
+	for _, s := range status.PlainReplicaFaults(groups, m.State != meta.Running) {
+		if !slices.Contains(failed, s) {
+			rows = append(rows, draw.Indent(draw.Wrap(escapeText(s), w-2), draw.Warning.Render(draw.BusyGlyph)+" ")...)
 		}
 	}
-	for _, s := range append(texts, status.Advice(groups)...) {
-		rows = append(rows, draw.Indent(draw.Wrap(escapeText(s), w-2), "  ")...)
+	if level == fullDetail {
+		for _, s := range status.Advice(groups, problems) {
+			rows = append(rows, draw.Indent(draw.Wrap(escapeText(s), w-2), "  ")...)
+		}
 	}
 	return rows
 }

@@ -47,6 +47,8 @@ type Sample struct {
 	// Reader reads any part of the data while the watch lasts. It is nil if Err is set.
 	Reader *browse.Reader
 	Health status.Health
+	// Problems is nil until the module has been checked.
+	Problems []status.Problem
 	// Tasks holds the samples of up to maxTasks tasks.
 	Tasks []TaskSample
 	// Err is the reason why there are no tasks, or nil.
@@ -171,7 +173,7 @@ type Sampler struct {
 
 	state   asyncRequest[*meta.State]
 	program asyncRequest[*task.Program]
-	health  asyncRequest[status.Health]
+	health  asyncRequest[*status.Health]
 	tasks   []asyncRequest[TaskSample]
 }
 
@@ -207,21 +209,23 @@ func (l *Sampler) Sample(ctx context.Context, lanes Lanes) (Sample, error) {
 	case !slices.Contains(modules, l.module):
 		return Sample{Module: l.module, Modules: modules, Err: clustercmd.ModuleGone(l.module, modules)}, nil
 	}
-	module, instance := l.module, state.Modules[l.module].Now()
+	m := state.Modules[l.module]
+	module, instance := l.module, m.Now()
 	if l.tasks == nil || l.store != instance.Store {
 		l.store, l.program = instance.Store, asyncRequest[*task.Program]{}
-		l.health = asyncRequest[status.Health]{last: status.Health{Silent: "not all workers have answered yet"}}
+		l.health = asyncRequest[*status.Health]{}
 		l.tasks = make([]asyncRequest[TaskSample], min(instance.Tasks, maxTasks))
 	}
 	p, err := refresh(ctx, l, &l.program, errSilent, func() (*task.Program, error) { return l.readProgram(module) })
 	s := Sample{At: time.Now(), Module: module, Modules: modules, Instance: instance, Program: p, Err: err}
+	s.Problems = status.Evidence{}.Problems(m, nil)
 	if err != nil {
 		return s, nil
 	}
 	r := browse.OfModule(l.c, p, l.timeouts)
 	r.Previews, r.Version, r.Sources = &l.previews, instance.UniqueID(), browse.SourcesOf(p)
 	if time.Since(l.health.began) >= healthInterval*time.Duration(max(1, p.Tasks/maxTasks)) { // it asks every task
-		l.health.start(&l.inFlight, func() (status.Health, error) { return l.readHealth(ctx, state.Modules[module]), nil })
+		l.health.start(&l.inFlight, func() (*status.Health, error) { return new(l.readHealth(ctx, m)), nil })
 	}
 	for i := range l.tasks {
 		if lanes == (Lanes{}) {
@@ -233,7 +237,10 @@ func (l *Sampler) Sample(ctx context.Context, lanes Lanes) (Sample, error) {
 	waitCtx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
 	s.awaitsHealth = !l.health.wait(waitCtx)
-	s.Reader, s.Health = r, l.health.last
+	s.Reader = r
+	if h := l.health.last; h != nil && !h.Outdated(m) {
+		s.Health, s.Problems = *h, h.Evidence(m, false).Problems(m, h)
+	}
 	for i := range l.tasks {
 		responded := l.tasks[i].wait(waitCtx)
 		s.Tasks = append(s.Tasks, l.tasks[i].last)

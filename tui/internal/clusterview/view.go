@@ -24,6 +24,7 @@ type View struct {
 
 	failedWorkers map[workerKey]bool
 	meters        meters
+	problems      map[string][]status.Problem // of the latest snapshot, by module
 }
 
 // Reset discards the latest cluster snapshot and throughput measurements. Call it whenever the view starts watching the
@@ -43,29 +44,31 @@ func (v *View) Update(s Snapshot) {
 		v.events = v.events[max(0, len(v.events)-maxEvents):]
 	}
 	v.meters.add(s.Activity)
-	v.Snapshot = &s
+	v.Snapshot, v.problems = &s, map[string][]status.Problem{}
+	if s.State == nil {
+		return
+	}
+	for name, m := range s.State.Modules {
+		v.problems[name] = v.evidence(m).Problems(m, v.health(m))
+	}
 }
 
-// health returns the latest health report of a module's workers. It returns false if there is no report, or if the
+// health returns the latest health report of a module's workers. It returns nil if there is no report, or if the
 // workers have changed since the report.
-func (v *View) health(m *meta.Module) (status.Health, bool) {
+func (v *View) health(m *meta.Module) *status.Health {
 	if h, ok := v.Snapshot.Health[m.Name]; ok && !h.Outdated(m) {
-		return h, true
+		return &h
 	}
-	return status.Health{}, false
+	return nil
 }
 
 // evidence returns direct observations of m's workers, from the latest health report and activity sample. They are
 // needed because the worker states in the cluster's metadata can be stale.
 func (v *View) evidence(m *meta.Module) status.Evidence {
-	var known *status.Health
-	if h, ok := v.health(m); ok {
-		known = &h
-	}
 	// The recorded worker states are stale if the cluster has no leader to update them. An election is too brief to
 	// make them stale.
 	stale := status.Nodes(v.Snapshot.Nodes).NoLeader() && !v.Snapshot.conductorsElecting()
-	return v.meters.refine(known.Evidence(m, stale), m)
+	return v.meters.refine(v.health(m).Evidence(m, stale), m)
 }
 
 // Reachable reports whether the cluster responded in the latest snapshot.

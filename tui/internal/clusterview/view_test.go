@@ -12,43 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// TestDescribeProblems checks that each kind of problem produces one sentence, and a healthy module produces none.
-func TestDescribeProblems(t *testing.T) {
-	words := healthy().State.Modules["Words"]
-	for want, h := range map[string]status.Health{
-		"": {Microbatches: []status.Microbatch{{Topology: "sum", Records: 7}}, Migrations: []status.Migration{{Tasks: 2}}},
-		"1 record is failing in count at *words partition 0 offset 1 (abandoned): no number": {
-			Failing: []status.Failing{{Topology: "count", Depot: "*words", Offset: 1, GivenUp: true, Why: "no number"}},
-		},
-		"sum is blocked after 1 failed attempt: no number": {
-			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Why: "no number"}},
-		},
-		"1 record waiting for worker 1 on node2; sum is waiting for worker 1 on node2": {
-			Failing:      []status.Failing{{Topology: "count", Blame: status.BlameWorker}},
-			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Blame: status.BlameWorker}},
-			Missing:      []status.Missing{{Worker: 1, Node: "node2", State: meta.Lost}},
-		},
-		`sum is blocked after 1 failed attempt: \x1b[2J\x9b`: {
-			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Why: "\x1b[2J\x9b"}},
-		},
-		"sum is paused": {Microbatches: []status.Microbatch{{Topology: "sum", Paused: true}}},
-		"worker 1 on node2 has given no answer in 2s": {Missing: []status.Missing{
-			{Worker: 1, Node: "node2", State: meta.Serving, Why: "has given no answer in 2s"}, {State: meta.Lost},
-		}},
-		"topology status is unknown: no answer in 2s": {Silent: "no answer in 2s"},
-	} {
-		if got := strings.Join(describeProblems(words, h), "; "); got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
-	}
-	words.Instances[0].Workers[0].State = meta.Down
-	if got := describeProblems(words, status.Health{Silent: "no answer"}); got != nil {
-		t.Errorf("that a worker is down is said already, and again: %q", got)
-	}
-}
-
 func TestOnlyRespondingTasksAreMigrating(t *testing.T) {
-	got := describeMigrations(status.Health{Migrations: []status.Migration{
+	got := describeMigrations(&status.Health{Migrations: []status.Migration{
 		{Object: "$$a", Tasks: 4, Done: 2, Unreported: 2}, {Object: "$$b", Tasks: 4, Done: 1, Unreported: 2},
 	}})
 	if len(got) != 1 || !strings.HasPrefix(got[0], "migrating $$b") {

@@ -27,8 +27,9 @@ type Setting struct {
 	Notation brief.Notation
 	// Nodes has the node of each task. It is nil in a simulation.
 	Nodes []string
-	// Holdups says why PStates are not up to date.
-	Holdups map[string]status.Holdup
+	// Holdups says why PStates are not up to date. Unchecked is set while that is not known.
+	Holdups   map[string]status.Holdup
+	Unchecked bool
 	// Unreachable is set if the module cannot be read now. Warning is shown below the rows, unless it is "".
 	Unreachable bool
 	Warning     string
@@ -115,8 +116,8 @@ func (d drawing) header() string {
 		labels = append(labels, draw.Failure.Render("stale"))
 	case d.Nodes == nil || d.Err != nil || task == browse.NoTask && len(d.Missing) > 0:
 	case d.Holdups[p.Object].State != "":
-		labels = append(labels, draw.Failure.Render("topology "+d.Holdups[p.Object].State))
-	case d.Busy():
+		labels = append(labels, draw.Failure.Render(d.Holdups[p.Object].State))
+	case d.Busy() || d.Unchecked:
 		labels = append(labels, draw.Muted.Render(draw.Pad(draw.BusyGlyph, len("live"))))
 	case time.Since(d.ReadAt) > maxLiveAge:
 		labels = append(labels, draw.Warning.Render("read at "+d.ReadAt.Format(time.TimeOnly)))
@@ -161,7 +162,7 @@ func (d drawing) notes() (lines []string) {
 		texts = append(texts, fmt.Sprintf("this entry is stored on task %d, but clients ask task %d", row.Task, row.Home))
 	}
 	if why := d.Holdups[d.View.Place.Object].Why; why != "" {
-		texts = append(texts, "topology "+why)
+		texts = append(texts, why)
 	}
 	lines = d.warnings(texts)
 	if _, isWhole := d.Printer.Whole(row.Key, d.w/2); selected && row.In == value.KindMap && !isWhole {

@@ -136,7 +136,7 @@ func (p *plain) sayPage(ctx context.Context, r *browse.Reader, s inspector.Setti
 		p.browsed.at = page.Elements[0].Position()
 	}
 	if why := s.Holdups[to.place.Object].Why; why != "" {
-		p.say("%s", inspector.Sentence("topology "+why))
+		p.say("%s", inspector.Sentence(why))
 	}
 	if page.MoreBefore && len(page.Elements) > 0 {
 		p.browsed.first = p.browsed.at

@@ -6,6 +6,10 @@ import (
 	"errors"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
@@ -74,6 +78,41 @@ func Cluster(ctx context.Context, o Options, c *subject.Cluster) error {
 		if !p.startLive(c.Prompt().Source, c.Prompt().Commands) {
 			return errors.New("the prompt could not start")
 		}
+		p.sayProblems()
 		return cmp.Or(p.prompt(nil), p.err, context.Cause(ctx))
 	})
+}
+
+// sayProblems prints the problems of the prompt's module, if it has any.
+func (p *plain) sayProblems() {
+	selected := p.live.commands.Selection()
+	if selected.Module == "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(p.ctx, plainInputLimit)
+	defer cancel()
+	var m status.Module
+	c, err := selected.Target.Open(ctx)
+	if err == nil {
+		defer c.Close()
+		m, err = status.Of(ctx, c, selected.Module)
+	}
+	say := func(text string) { p.say("%s", value.Escape(text)) }
+	if err != nil {
+		say("Cannot check " + selected.Module + " for problems: " + err.Error())
+	} else if len(m.Problems) > 0 {
+		say(m.Name + " " + m.Headline() + ".")
+	}
+	for _, problem := range m.Problems {
+		say("Problem: " + problem.Text)
+		for _, detail := range problem.Details {
+			say("Detail: " + detail)
+		}
+		for _, r := range problem.Remedies {
+			say("Remedy: " + r.String())
+			if r.Command != nil {
+				say("Command: " + lists.Join(r.Command, " ", cliargs.Quote))
+			}
+		}
+	}
 }

@@ -163,6 +163,9 @@ func (v *PartitionsView) drawBoxes(g grid, w int, current *journal.Entry, m *jou
 
 // liveNotes returns at most n lines for below the boxes of a live run, which do not shrink to make room.
 func (v *PartitionsView) liveNotes(w, n int, m *journal.Module, t *Travel) []string {
+	if t.Sampled != nil { // underBoxes has drawn the problems
+		return nil
+	}
 	notes := slices.Concat(failures(t, m, w, max(2, n-1), v.CanSkip), fills(m, w, max(2, n)))
 	return draw.TruncateLines(slices.DeleteFunc(notes, draw.IsBlank), n, w)
 }
@@ -188,6 +191,10 @@ func (v *PartitionsView) underBoxes(w, h int, m *journal.Module, t *Travel) (lin
 	if !v.HideReplicas {
 		replicas := replicaTable(t, m, w, h-minBoxHeight-2)
 		add(replicas, len(replicas))
+	}
+	if t.Sampled != nil {
+		problems := t.Sampled.DrawProblems(w, h/2)
+		add(problems, len(problems))
 	}
 	if t.Live {
 		return lines, reserved

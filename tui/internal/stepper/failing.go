@@ -41,11 +41,7 @@ func in(millis int64) string {
 func failures(t *Travel, m *journal.Module, w, most int, canSkip bool) []string {
 	var out []string
 	if t.Sampled != nil {
-		for _, text := range t.Sampled.Holdups {
-			for _, l := range draw.Indent(draw.TruncateLines(draw.Wrap(text, w-2), reasonLines, w-2), "✗ ") {
-				out = append(out, draw.Failure.Render(l))
-			}
-		}
+		return t.Sampled.DrawProblems(w, most)
 	}
 	if len(m.Failing) == 0 {
 		return out

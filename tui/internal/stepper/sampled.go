@@ -13,8 +13,8 @@ type Sampled struct {
 	Tasks []SampledTask
 	// Private lists the PStates that clients cannot read.
 	Private []string
-	// Holdups describes the microbatch topologies that are paused or blocked.
-	Holdups []string
+	// DrawProblems draws the module's problems in at most w by h cells.
+	DrawProblems func(w, h int) []string
 }
 
 // SampledTask describes one task of a real cluster.

@@ -1,0 +1,157 @@
+package status
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+func twoWorkers() *meta.Module {
+	runs := worker(meta.Serving, "")
+	return &meta.Module{Name: "M", State: meta.Running, Instances: []*meta.Instance{{
+		Tasks: 2, Threads: 2, Workers: []meta.Worker{runs, runs},
+	}}}
+}
+
+func failingRecord(offset int, f task.Failure) Failing {
+	return Failing{Topology: "s", Depot: "*d", Offset: int64(offset), Attempts: 2, Why: f.Error(), failure: &f}
+}
+
+func problemsOf(m *meta.Module, h Health) []Problem {
+	h.assignBlame(m.Now())
+	return h.Evidence(m, false).Problems(m, &h)
+}
+
+// TestCombinedFaults checks every combination of faults: none hides another, and no remedy loses data needlessly.
+func TestCombinedFaults(t *testing.T) {
+	thrown := task.Failure{At: "m.go:1", Cause: task.CauseThrown}
+	faults := []struct {
+		kind  Kind
+		plant func(m *meta.Module, h *Health)
+	}{
+		{WorkerUnavailable, func(m *meta.Module, h *Health) {
+			m.Now().Workers[1].State = meta.Lost
+			h.Missing = append(h.Missing, Missing{Worker: 1, Unavailable: true})
+			h.Failing = append(h.Failing, failingRecord(1, task.Failure{Cause: task.CauseDied}))
+		}},
+		{ThreadBlocked, func(_ *meta.Module, h *Health) {
+			h.Busy, h.Missing = []task.Busy{{Task: 0}}, append(h.Missing, Missing{Worker: 0})
+		}},
+		{MigrationStopped, func(_ *meta.Module, h *Health) { h.Migrations = []Migration{{Object: "$$p", Error: "no"}} }},
+		{RecordsFailing, func(_ *meta.Module, h *Health) {
+			h.Failing = append(h.Failing, failingRecord(2, task.Failure{Cause: task.CauseBatch}), failingRecord(3, thrown))
+		}},
+		{MicrobatchFailing, func(_ *meta.Module, h *Health) {
+			h.Microbatches[0].Failed, h.Microbatches[0].failure = 1, &thrown
+		}},
+		{TopologyPaused, func(_ *meta.Module, h *Health) { h.Microbatches[0].Paused = true }},
+	}
+	for chosen := range 1 << len(faults) {
+		m, h := twoWorkers(), Health{Microbatches: []Microbatch{{Topology: "mb"}}}
+		var got, want []Kind
+		for i, f := range faults {
+			if chosen>>i&1 == 1 {
+				f.plant(m, &h)
+				want = append(want, f.kind)
+			}
+		}
+		mayBeValid := slices.Contains(want, ThreadBlocked) || slices.Contains(want, MigrationStopped)
+		problems := problemsOf(m, h)
+		for _, p := range problems {
+			got = append(got, p.Kind)
+			last := p.Remedies[len(p.Remedies)-1]
+			switch skips := strings.Join(last.Command, " ") == "ramaworkshop skip-record M s *d 0 3"; {
+			case p.Remedies[0].Discards != "":
+				t.Errorf("%v: the first remedy of %s discards data", want, p.Kind)
+			case p.Kind == RecordsFailing && skips == mayBeValid, skips && !strings.Contains(last.String(), "discards"):
+				t.Errorf("%v: the remedies are %#v", want, p.Remedies)
+			}
+		}
+		if problems == nil || !slices.Equal(got, want) {
+			t.Errorf("got %v, want %v", problems, want)
+		}
+	}
+}
+
+func TestProblemTexts(t *testing.T) {
+	died := task.Failure{Cause: task.CauseDied}
+	for want, plant := range map[string]func(m *meta.Module, h *Health){
+		"status_unknown": func(_ *meta.Module, h *Health) { h.Silent = "no response" },
+		"[worker 1 on n sent nothing]": func(_ *meta.Module, h *Health) {
+			h.Missing = []Missing{{Worker: 1, Node: "n", Why: "sent nothing"}}
+		},
+		"Worker 1 on node1 is not responding.": func(m *meta.Module, _ *Health) {
+			m.Now().Workers[1].Reason = supervisor.Unresponsive
+		},
+		"data_damaged":     func(m *meta.Module, _ *Health) { m.Now().Workers[1].Reason = meta.DataDamaged },
+		"launch_failed":    func(m *meta.Module, _ *Health) { m.State = meta.Failed },
+		"topology_waiting": func(_ *meta.Module, h *Health) { h.Failing = []Failing{failingRecord(0, died)} },
+		"are retried after an update": func(_ *meta.Module, h *Health) {
+			h.Failing = []Failing{{GivenUp: true, failure: &died}}
+		},
+		"might not be the cause": func(_ *meta.Module, h *Health) {
+			h.Failing = []Failing{failingRecord(0, task.Failure{Cause: task.CauseTimeout})}
+		},
+		"updated 3 hours ago": func(_ *meta.Module, h *Health) {
+			h.Microbatches, h.updated = []Microbatch{{Failed: 1}}, time.Now().Add(-3*time.Hour)
+		},
+	} {
+		m, h := twoWorkers(), Health{}
+		plant(m, &h)
+		if got := problemsOf(m, h); len(got) != 1 || len(got[0].Remedies) == 0 || !strings.Contains(fmt.Sprint(got), want) {
+			t.Errorf("got %v, want one problem with %q", got, want)
+		}
+	}
+}
+
+func TestUncheckedIsNeitherHealthyNorAProblem(t *testing.T) {
+	updating := twoWorkers()
+	updating.State, updating.Now().Leaving, updating.Now().Workers[0].State = meta.Updating, true, meta.Ended
+	for name, got := range map[string][]Problem{
+		"not asked":       Evidence{}.Problems(twoWorkers(), nil),
+		"updating":        problemsOf(updating, Health{Silent: "no response"}),
+		"an update began": problemsOf(twoWorkers(), Health{Silent: "no response", superseded: true}),
+	} {
+		if got != nil {
+			t.Errorf("%s: got %#v, want nil", name, got)
+		}
+	}
+}
+
+func TestManyFailingRecordsAreOneProblem(t *testing.T) {
+	h := Health{Failing: []Failing{failingRecord(0, task.Failure{At: "m.go:1", Text: strings.Repeat("é", 1<<20)})}}
+	for n := 1; n < 100_000; n++ {
+		f := task.Failure{At: "m.go:2", Text: fmt.Sprint("cannot parse ", n)}
+		if n <= 9 {
+			f = task.Failure{At: "m.go:3", Text: "divide by zero"}
+		}
+		h.Failing = append(h.Failing, failingRecord(n, f))
+	}
+	got := problemsOf(twoWorkers(), h)
+	want := []string{
+		"m.go:2: cannot parse 10 (99990 records with 99990 different errors, such as *d partition 0 offset 10, 2 attempts)",
+		"m.go:3: divide by zero (9 records, such as *d partition 0 offset 1, 2 attempts)",
+	}
+	if len(got) != 1 || len(got[0].Details) != 3 || !slices.Equal(got[0].Details[:2], want) || len(got[0].Details[2]) > 1000 {
+		t.Errorf("got %.2000s", fmt.Sprint(got))
+	}
+}
+
+func TestManualListsEveryKind(t *testing.T) {
+	manual, err := os.ReadFile("../../docs/cluster/monitoring.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, kind := range Kinds {
+		if !strings.Contains(string(manual), "| `"+string(kind)+"` |") {
+			t.Errorf("the manual does not describe %s", kind)
+		}
+	}
+}

@@ -1,0 +1,268 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// topologyProblems returns the problems that a module's workers have reported.
+func (h *Health) topologyProblems(m *meta.Module) (all []Problem) {
+	if len(h.Busy) > 0 {
+		all = append(all, BlockedThreads(m, h.Busy))
+	}
+	for _, g := range h.Migrations {
+		if g.Error != "" {
+			all = append(all, stoppedMigration(m, g))
+		}
+	}
+	// While a worker is unavailable, its own problem mentions the topologies that wait for it.
+	workerIsMissing := len(h.absentWorkers()) > 0
+	for _, records := range groupBy(h.Failing, func(f Failing) string { return f.Topology }) {
+		waiting, failing := Waiting(records)
+		if len(failing) > 0 {
+			all = append(all, h.failingRecords(m, failing))
+		}
+		// One failed attempt is normal when a worker restarts or hands over.
+		waiting = lists.Filter(waiting, func(f Failing) bool { return f.Attempts > 1 || f.GivenUp })
+		if len(waiting) > 0 && !workerIsMissing {
+			all = append(all, waitingTopology(m, waiting[0].Topology, describeErrors(waiting), anyGivenUp(waiting)))
+		}
+	}
+	for _, b := range h.Microbatches {
+		switch {
+		case b.Failed > 0 && b.Blame != BlameWorker:
+			all = append(all, h.failingMicrobatch(m, b))
+		case b.Failed > 1 && !workerIsMissing:
+			all = append(all, waitingTopology(m, b.Topology, []string{errorText(b.failure, b.Why)}, false))
+		}
+		if b.Paused {
+			all = append(all, Problem{
+				Kind: TopologyPaused, Topology: b.Topology, Text: "Topology " + b.Topology + " is paused.",
+				Remedies: []Remedy{{
+					Text: "Its records wait until you resume it.", Command: command("resume-topology", m.Name, b.Topology),
+				}},
+			})
+		}
+	}
+	return all
+}
+
+// BlockedThreads returns the problem of a module whose given task threads are blocked. There must be at least one.
+func BlockedThreads(m *meta.Module, busy []task.Busy) Problem {
+	p := Problem{
+		Kind: ThreadBlocked, Remedies: []Remedy{{Text: unblockAdvice(busy), Command: updateCommand(m)}},
+		Text: countAre(len(busy), "task thread") + " blocked by a Go function that has not returned.",
+	}
+	for _, b := range busy {
+		p.Details = append(p.Details, b.String())
+		p.Nodes = append(p.Nodes, m.Now().Workers[m.Now().Layout().WorkerOfTask(b.Task)].Node)
+	}
+	p.Details, p.Nodes = firstFew(p.Details), slices.Compact(slices.Sorted(slices.Values(p.Nodes)))
+	return p
+}
+
+func stoppedMigration(m *meta.Module, g Migration) Problem {
+	return Problem{
+		Kind: MigrationStopped, Object: g.Object, Details: []string{shorten(g.Error)},
+		Text: fmt.Sprintf("The migration of %s has stopped. Values that it cannot convert are unreadable.", g.Object),
+		Remedies: []Remedy{
+			{Text: "Fix the migration function without changing the migration's ID, and deploy it.", Command: updateCommand(m)},
+			{Text: "To go back instead, deploy the previous version. If it needs a reverse migration, deploy says so."},
+		},
+	}
+}
+
+// failingRecords returns the problem of one stream topology.
+func (h *Health) failingRecords(m *meta.Module, records []Failing) Problem {
+	p := Problem{Kind: RecordsFailing, Topology: records[0].Topology}
+	p.Text = countAre(len(records), "record") + " failing in " + p.Topology + "." + h.describeUpdate()
+	// A record that fails only because of its batch says nothing about the cause.
+	suspects := lists.Filter(records, func(f Failing) bool { return f.Blame != BlameBatch })
+	if len(suspects) == 0 {
+		suspects = records
+	}
+	p.Details = describeErrors(suspects)
+	if n := len(records) - len(suspects); n > 0 {
+		p.Details = append(p.Details, plural.Count(n, "record")+" last failed because of another record in the same batch")
+	}
+	fate := "Failing records are stored, and will be retried. "
+	if anyGivenUp(records) {
+		fate = givenUp + " "
+	}
+	p.Remedies = []Remedy{h.codeRemedy(m, fate)}
+	at := slices.IndexFunc(records, func(f Failing) bool { return f.Blame == BlameRecord })
+	skip := "If a record is invalid, you can skip it instead."
+	if at < 0 {
+		at = slices.IndexFunc(records, Failing.Skippable)
+		skip = "You can skip a record instead, but it might not be the cause."
+	}
+	if at < 0 || h.otherCause() != "" {
+		return p
+	}
+	f := records[at]
+	args := command("skip-record", m.Name, f.Topology, f.Depot, strconv.Itoa(f.Partition), fmt.Sprint(f.Offset))
+	if f.Source != "" {
+		args = append(args, "--source", f.Source)
+	}
+	p.Remedies = append(p.Remedies, Remedy{Text: skip, Command: args, Discards: "its remaining effects"})
+	return p
+}
+
+const givenUp = "Failing records are stored. Those that have reached topology.max.retries are retried after an update."
+
+func anyGivenUp(records []Failing) bool {
+	return slices.ContainsFunc(records, func(f Failing) bool { return f.GivenUp })
+}
+
+func (h *Health) failingMicrobatch(m *meta.Module, b Microbatch) Problem {
+	p := Problem{
+		Kind: MicrobatchFailing, Topology: b.Topology, Details: []string{errorText(b.failure, b.Why)},
+		Text: fmt.Sprintf("Topology %s is blocked after %s.%s", b.Topology, plural.Count(b.Failed, "failed attempt"),
+			h.describeUpdate()),
+		Remedies: []Remedy{h.codeRemedy(m, "The records are stored, and will be retried. ")},
+	}
+	if b.Blame == BlameRecord && h.otherCause() == "" {
+		p.Remedies = append(p.Remedies, Remedy{
+			Text: "If a record is invalid, the update can drop it with Filter.", Discards: "its effects",
+		})
+	}
+	return p
+}
+
+func waitingTopology(m *meta.Module, topology string, details []string, hasGivenUp bool) Problem {
+	r := Remedy{Text: "The records are stored, and will be retried. If this persists, check the network between the workers."}
+	if hasGivenUp {
+		r = Remedy{Text: givenUp, Command: command("deploy", "--action", "update", "--module", m.Name)}
+	}
+	return Problem{
+		Kind: TopologyWaiting, Topology: topology, Details: details, Remedies: []Remedy{r},
+		Text: "Topology " + topology + " is waiting for a retry after a worker was lost.",
+	}
+}
+
+// describeWaiting describes the records and microbatches that have failed only because a worker is unavailable.
+func (h *Health) describeWaiting() (out []string) {
+	if waiting, _ := Waiting(h.Failing); len(waiting) > 0 {
+		out = append(out, countAre(len(waiting), "stored record")+" waiting for a retry")
+	}
+	for _, b := range h.Microbatches {
+		if b.Failed > 0 && b.Blame == BlameWorker {
+			out = append(out, "topology "+b.Topology+" is waiting, and will resume automatically")
+		}
+	}
+	return firstFew(out)
+}
+
+// otherCause names a problem of the module that makes valid records fail, or returns "".
+func (h *Health) otherCause() string {
+	switch {
+	case len(h.Busy) > 0:
+		return "A blocked task thread"
+	case slices.ContainsFunc(h.Migrations, func(g Migration) bool { return g.Error != "" }):
+		return "A stopped migration"
+	}
+	return ""
+}
+
+// codeRemedy returns the harmless remedy for a failing topology. fate says what happens to the records meanwhile.
+func (h *Health) codeRemedy(m *meta.Module, fate string) Remedy {
+	switch {
+	case h.otherCause() != "":
+		return Remedy{Text: fate + h.otherCause() + " can make valid records fail, so repair that first."}
+	case h.updated.IsZero():
+		return Remedy{Text: fate + "If the code is at fault, deploy a fix.", Command: updateCommand(m)}
+	}
+	return Remedy{Text: fate + "If the code is at fault, deploy a fix or the previous version.", Command: updateCommand(m)}
+}
+
+// describeUpdate returns a space and a sentence about the module's latest update, if that was in the last day.
+func (h *Health) describeUpdate() string {
+	const format = " The module was updated %s ago."
+	switch age := time.Since(h.updated); {
+	case age < time.Minute:
+		return fmt.Sprintf(format, "less than a minute")
+	case age < time.Hour:
+		return fmt.Sprintf(format, plural.Count(int(age.Minutes()), "minute"))
+	case age < 24*time.Hour:
+		return fmt.Sprintf(format, plural.Count(int(age.Hours()), "hour"))
+	}
+	return ""
+}
+
+// describeErrors groups failing records by their statement and error, and describes the largest groups. Errors often
+// quote their record, so a statement with many different errors gets a single line.
+func describeErrors(records []Failing) (out []string) {
+	statement := func(f Failing) string { return cmp.Or(f.failure, &task.Failure{}).At }
+	describe := func(f Failing, group string) {
+		out = append(out, fmt.Sprintf("%s (%s%s partition %d offset %d, %s)", errorText(f.failure, f.Why), group, f.Depot,
+			f.Partition, f.Offset, plural.Count(f.Attempts, "attempt")))
+	}
+	for _, ofStatement := range largestFirst(groupBy(records, statement)) {
+		groups := largestFirst(groupBy(ofStatement, func(f Failing) string { return f.Why }))
+		if len(groups) >= maxListed {
+			describe(groups[0][0], fmt.Sprintf("%d records with %d different errors, such as ", len(ofStatement), len(groups)))
+			continue
+		}
+		for _, g := range groups {
+			if len(g) == 1 {
+				describe(g[0], "")
+			} else {
+				describe(g[0], fmt.Sprintf("%d records, such as ", len(g)))
+			}
+		}
+	}
+	return firstFew(out)
+}
+
+// groupBy groups records by a key, in the order of each key's first record.
+func groupBy(records []Failing, key func(Failing) string) (groups [][]Failing) {
+	indexes := map[string]int{}
+	for _, f := range records {
+		at, ok := indexes[key(f)]
+		if !ok {
+			at, indexes[key(f)] = len(groups), len(groups)
+			groups = append(groups, nil)
+		}
+		groups[at] = append(groups[at], f)
+	}
+	return groups
+}
+
+func largestFirst(groups [][]Failing) [][]Failing {
+	slices.SortStableFunc(groups, func(a, b []Failing) int { return len(b) - len(a) })
+	return groups
+}
+
+// errorText returns the statement and the error of a failure, without its topology. If f is nil, it uses fallback.
+func errorText(f *task.Failure, fallback string) string {
+	if f == nil {
+		return shorten(fallback)
+	}
+	return shorten((&task.Failure{At: f.At, Text: f.Text}).Error())
+}
+
+// shorten omits the middle of a long error. Its start names the statement, and its end often names the record.
+func shorten(text string) string {
+	const kept = 300 // bytes at each end
+	if len(text) <= 2*kept {
+		return text
+	}
+	return strings.ToValidUTF8(text[:kept]+" … "+text[len(text)-kept:], "")
+}
+
+// countAre returns a phrase such as "1 record is" or "2 records are".
+func countAre(n int, noun string) string {
+	if n == 1 {
+		return plural.Count(n, noun) + " is"
+	}
+	return plural.Count(n, noun) + " are"
+}

@@ -1,0 +1,118 @@
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+)
+
+// workerProblems returns at most one problem for all faults of a module's workers, replicas and nodes, because they
+// usually share their cause and their remedies. The worst fault decides the kind. h may be nil.
+func (e Evidence) workerProblems(m *meta.Module, h *Health) []Problem {
+	i := m.Now()
+	p := Problem{Nodes: slices.Collect(maps.Keys(i.Impaired))}
+	var unavailable, damaged, reasons []string
+	for n, w := range i.Workers {
+		c := e.workerCondition(i, n)
+		if !hasFailed(m, w, c) {
+			continue
+		}
+		name := Named(n, NodeOf(i, n))
+		if c == Damaged {
+			damaged = append(damaged, name+" "+Predicate(c))
+		} else {
+			unavailable = append(unavailable, name+" "+Predicate(c))
+		}
+		if i.Replicated() {
+			continue
+		}
+		p.Nodes, p.Remedies = append(p.Nodes, w.Node), append(p.Remedies, workerRemedies(w, c)...)
+		if w.Reason != "" {
+			reasons = append(reasons, name+": "+w.Reason)
+		}
+	}
+	groups := e.Groups(m, i)
+	for _, g := range groups {
+		for _, r := range lists.Filter(g.Replicas, Replica.Failed) {
+			p.Nodes = append(p.Nodes, r.Node)
+			if r.Reason != "" && r.Condition != Condition(meta.Lost) {
+				reasons = append(reasons, "replica of "+Named(g.Worker, r.Node)+": "+r.Reason)
+			}
+		}
+	}
+	replicas := PlainReplicaFaults(groups, true)
+	faults := slices.Concat(i.Impaired.Faults(), unavailable, damaged, replicas)
+	switch {
+	case len(faults) == 0:
+		return nil
+	case len(unavailable) > 0:
+		p.Kind = WorkerUnavailable
+	case DamagedCopies(m) > 0:
+		p.Kind = DataDamaged
+	case len(replicas) > 0:
+		p.Kind = ReplicaUnavailable
+	default:
+		p.Kind = NodeImpaired
+	}
+	p.Text, p.Details = sentence(joinFirstFew(faults)), firstFew(reasons)
+	if h != nil && p.Kind == WorkerUnavailable {
+		p.Details = append(p.Details, h.describeWaiting()...)
+	}
+	p.Nodes = slices.Compact(slices.Sorted(slices.Values(p.Nodes)))
+	p.Remedies = append(p.Remedies, groupRemedies(groups)...)
+	for _, text := range impairmentRemedies(i.Impaired) {
+		p.Remedies = append(p.Remedies, Remedy{Text: text})
+	}
+	p.Remedies = harmlessFirst(append(p.Remedies, Recovery(m)))
+	return []Problem{p}
+}
+
+// workerRemedies returns the remedies for a failed worker that has no replicas.
+func workerRemedies(w meta.Worker, c Condition) []Remedy {
+	switch {
+	case c == Condition(meta.Lost):
+		return []Remedy{
+			{Text: fmt.Sprintf("Start or reconnect node %s, and its workers will continue with their data.", w.Node)},
+			{Text: "If a node's disk is lost, restore a backup.", Discards: sinceBackup},
+		}
+	case isDamaged(meta.Replica{Worker: w}):
+		return []Remedy{{Text: meta.NoUndamagedCopy, Discards: sinceBackup}}
+	case c == NotResponding:
+		return []Remedy{{Text: "A node restarts a worker that does not respond within --worker-timeout. Check the " +
+			"node's memory and CPU."}}
+	case c == Condition(meta.Down):
+		return []Remedy{{Text: fmt.Sprintf("Node %s keeps trying to restart its worker. See the worker's log.", w.Node)}}
+	}
+	return nil
+}
+
+// unknownStatus returns a problem if workers that should be running have not answered, and no other problem says why.
+func (e Evidence) unknownStatus(m *meta.Module, h *Health) []Problem {
+	i := m.Now()
+	p := Problem{Kind: StatusUnknown, Text: "The state of the topologies is unknown."}
+	isUnexplained := func(n int) bool {
+		return n < len(i.Workers) && !h.blocked[n] && !hasFailed(m, i.Workers[n], e.workerCondition(i, n))
+	}
+	for n := range i.Workers {
+		if h.Silent != "" && h.asks(i.Workers[n]) && isUnexplained(n) {
+			p.Details = []string{h.Silent}
+		}
+	}
+	for _, w := range h.Missing {
+		if !w.Unavailable && isUnexplained(w.Worker) {
+			p.Details, p.Nodes = append(p.Details, w.String()), append(p.Nodes, w.Node)
+		}
+	}
+	if p.Details == nil {
+		return nil
+	}
+	p.Details, p.Nodes = firstFew(p.Details), slices.Compact(slices.Sorted(slices.Values(p.Nodes)))
+	p.Remedies = []Remedy{{
+		Text:    "If this persists, check the load on the workers, that their ports can be reached, and their nodes.",
+		Command: command("nodes"),
+	}}
+	return []Problem{p}
+}
