@@ -3,6 +3,7 @@ package browse
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -68,6 +69,7 @@ func (q Query) meanings(examples []any) (keys []any, prefix string) {
 		add(n, nil)
 		add(float64(n), nil)
 	}
+	add(strconv.Unquote(text))
 	add(q.Text, nil) // the spaces around the text count if a key has them
 	add(text, nil)
 	for _, quoted := range []string{strings.TrimSuffix(text, "…"), text + `"`} {
@@ -135,7 +137,19 @@ func (r *Reader) Key(ctx context.Context, p Place, q Query) (Element, error) {
 	if len(keys) == 0 {
 		return Element{}, cmp.Or(wrong, err)
 	}
+	if o.Schema == nil && q.isAmbiguous(keys[0]) {
+		keys[0] = q.Text
+	}
 	return Element{Key: keys[0], Task: max(0, p.Task)}, nil
+}
+
+// isAmbiguous reports whether the text is more likely a string than the key that it parses to, as nil and 0xab are.
+// JSON, quoted strings, collections and UUIDs as the screen shows them are not ambiguous.
+func (q Query) isAmbiguous(key any) bool {
+	if value.KindOf(key) == value.KindUUID {
+		return q.Names.Expand(q.Text) != value.String(key)
+	}
+	return value.KindOf(key) != value.KindString && brief.IsLeaf(key) && !json.Valid([]byte(q.Text))
 }
 
 // parse returns those meanings of a query that the schema allows.

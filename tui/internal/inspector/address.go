@@ -3,12 +3,10 @@ package inspector
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/idnames"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
-	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
 )
 
 // An Address is a typed place: "$$PSTATE KEY, KEY" or "*DEPOT TASK, OFFSET".
@@ -36,43 +34,32 @@ func cutObject(r *browse.Reader, text string) (o browse.Object, rest string, err
 	return o, rest, err
 }
 
-// ParseAddress parses an address. Commas separate keys, unless a top-level key starts with the whole text.
+// ParseAddress parses an address. See browse.Reader.SplitKeys for the forms of its keys.
 func ParseAddress(ctx context.Context, r *browse.Reader, text string, names *idnames.Table) (Address, error) {
 	o, rest, err := cutObject(r, text)
 	if err != nil {
 		return Address{}, err
 	}
-	a, keys := Address{Object: o, Task: browse.NoTask}, syntax.SplitValues(rest)
-	if o.IsDepot || !o.Keyed && len(keys) > 0 {
-		a.Task, err = strconv.Atoi(strings.Join(keys[:min(1, len(keys))], ""))
-		if err != nil || a.Task < 0 || a.Task >= o.Partitions {
+	a := Address{Object: o, Task: browse.NoTask}
+	if o.IsDepot || !o.Keyed && rest != "" {
+		var ok bool
+		if a.Task, rest, ok = o.CutTask(rest); !ok {
 			return a, fmt.Errorf("name a task from 0 to %d after %s, and separate keys with commas", o.Partitions-1, o.Name)
 		}
-		keys = keys[1:]
-	} else if strings.Contains(rest, ",") {
-		if _, err := r.Find(ctx, browse.Place{Object: o.Name, Task: a.Task}, browse.Query{Text: rest}); err == nil {
-			keys = []string{rest}
-		}
 	}
-	for _, key := range keys {
-		a.Keys = append(a.Keys, browse.Query{Text: key, Names: names})
-	}
+	a.Keys = r.SplitKeys(ctx, browse.Place{Object: o.Name, Task: a.Task}, browse.Query{Text: rest, Names: names})
 	return a, nil
 }
 
 // ScanAt prepares the search for the keys of a typed address, which need not be stored.
 func ScanAt(ctx context.Context, r *browse.Reader, text string, names *idnames.Table) (browse.Scan, error) {
-	a, err := ParseAddress(ctx, r, text, names)
+	o, keys, err := cutObject(r, text)
 	if err != nil {
 		return browse.Scan{}, err
 	}
-	place := browse.Place{Object: a.Name, Task: a.Task}
-	for _, q := range a.Keys {
-		e, err := r.Key(ctx, place, q)
-		if err != nil {
-			return browse.Scan{}, err
-		}
-		place = place.Of(e)
+	place, err := r.ParsePlace(ctx, o, browse.Query{Text: keys, Names: names})
+	if err != nil {
+		return browse.Scan{}, err
 	}
 	return r.NewScan(ctx, place)
 }

@@ -1,14 +1,13 @@
 package stepper
 
 import (
-	"encoding/json"
-	"strconv"
+	"context"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
-	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -47,28 +46,18 @@ func (t *Travel) HistoryOfRow(m *journal.Module, pstate string, task int, keys [
 	return t.withGaps(Histories{x.OfValue(p, o)})
 }
 
-// HistoryOfKeys is like HistoryOfRow for keys that the user has typed, on any task. The value need not exist.
+// HistoryOfKeys is like HistoryOfRow for keys that the user has typed. The value need not exist.
 func (t *Travel) HistoryOfKeys(m *journal.Module, pstate, text string) Histories {
-	p := m.PStates[pstate]
-	keys := t.parseKeys(p, text)
-	parsedExists := strings.TrimSpace(text) == text && stores(p, keys...)
-	if !parsedExists && stores(p, text) {
-		keys = []any{text} // a string that was pasted without quotes
+	r := browse.OfJournal(m)
+	o, err := r.Object(pstate)
+	var p browse.Place
+	if err == nil {
+		p, err = r.ParsePlace(context.Background(), o, browse.Query{Text: text, Names: t.Keys.Names()})
 	}
-	return t.HistoryOfRow(m, pstate, history.AnyTask, keys)
-}
-
-// stores reports whether any task has a value under some keys.
-func stores(p *journal.PState, keys ...any) bool {
-	if p == nil {
-		return false
+	if err != nil {
+		return Histories{{Title: "No history", Lines: []history.Line{{Text: value.Escape(err.Error())}}}}
 	}
-	for _, partition := range p.Tasks {
-		if _, ok := brief.At(partition, keys...); ok {
-			return true
-		}
-	}
-	return false
+	return t.HistoryOfRow(m, pstate, p.Task, p.Keys) // browse.NoTask equals history.AnyTask
 }
 
 // withGaps adds a note if the journal is only a part of the run.
@@ -88,34 +77,6 @@ func (t *Travel) withGaps(hs Histories) Histories {
 		h.Lines = append(h.Lines, history.Line{Text: note})
 	}
 	return hs
-}
-
-// maxTypedKeys bounds the time for a pasted text of many words. The rest of such a text counts as one key.
-const maxTypedKeys = 32
-
-// parseKeys splits text at spaces. A word is JSON, a UUID as the panes show it, or else a bare string. Other
-// notations, such as nil and 0xab, count only if p has that key.
-func (t *Travel) parseKeys(p *journal.PState, text string) (keys []any) {
-	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
-		if len(keys) == maxTypedKeys {
-			return append(keys, text)
-		}
-		if quoted, err := strconv.QuotedPrefix(text); err == nil {
-			s, _ := strconv.Unquote(quoted)
-			keys, text = append(keys, s), text[len(quoted):]
-			continue
-		}
-		var word string
-		word, text, _ = strings.Cut(text, " ")
-		key, err := t.Keys.Names().ParseKey(word)
-		isUUID := value.KindOf(key) == value.KindUUID && t.Keys.Names().Expand(word) == value.String(key)
-		isAmbiguous := !isUUID && !json.Valid([]byte(word))
-		if err != nil || isAmbiguous && !stores(p, append(keys, key)...) {
-			key = word
-		}
-		keys = append(keys, key)
-	}
-	return keys
 }
 
 // historyRow is a row of a history's outline.

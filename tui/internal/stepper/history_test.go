@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -16,11 +15,10 @@ func TestTypedKeys(t *testing.T) {
 		journal.Entry{Kind: journal.Write, Object: "$$p", Path: []any{"a", []byte{0xab}}, New: true}))
 	travel.GoTo(2)
 	for text, want := range map[string]string{
-		"a nil": `["a" "nil"]`, "b 0xab": `["b" "0xab"]`, "a 0xab": `["a" 0xab]`, "1, NaN": `["1," "NaN"]`,
-		`null 1.50 "x y" [1,2]`: `[nil 1.5 "x y" [1 2]]`, id: "[" + id + "]", upper: `["` + upper + `"]`,
+		"a nil": `["a"]["nil"]`, "b 0xab": `["b"]["0xab"]`, "a 0xab": `["a"][0xab]`, "1, NaN": `[1]["NaN"]`,
+		`null 1.50 "x y" [1,2]`: `[nil][1.5]["x y"][[1 2]]`, id: "[" + id + "]", upper: `["` + upper + `"]`,
 	} {
-		keys := travel.parseKeys(travel.Module("").PStates["$$p"], text)
-		if got := value.String(value.NewList(keys...)); got != want {
+		if got := travel.HistoryOfKeys(travel.Module(""), "$$p", text)[0].Title; got != "History of $$p"+want {
 			t.Errorf("%s: got %s, want %s", text, got, want)
 		}
 	}
