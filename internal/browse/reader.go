@@ -137,6 +137,8 @@ func (r *Reader) read(ctx context.Context, o Object, p Place, w window) (Page, e
 		return !slices.ContainsFunc(nearest.Elements, func(e Element) bool { return e.Task == task })
 	})
 	page := r.merge(ctx, o, p, tasks, w, w)
+	// If keys were deleted between the reads, the page can extend past keys of the tasks that were left out.
+	page.Elements = slices.DeleteFunc(page.Elements, func(e Element) bool { return !nearest.covers(e) })
 	maps.Copy(page.Missing, nearest.Missing)
 	page.Exists, page.Kind = nearest.Exists, nearest.Kind
 	page.MoreBefore, page.MoreAfter = page.MoreBefore || nearest.MoreBefore, page.MoreAfter || nearest.MoreAfter

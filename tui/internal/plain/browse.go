@@ -21,6 +21,8 @@ const (
 	browseElements, browseWidth = 10, 400
 )
 
+var errNoPage = errors.New("nothing further in that direction")
+
 // browsed is the page that the word browse has printed last. next follows its last element.
 type browsed struct {
 	place       browse.Place
@@ -100,7 +102,7 @@ func (p *plain) sayPage(ctx context.Context, r *browse.Reader, s inspector.Setti
 		return nil
 	case name == "next" && to.next.Edge == browse.End, name == "previous" && to.first.Edge == browse.Start:
 		if len(to.missing) == 0 {
-			return errors.New("nothing further in that direction")
+			return errNoPage
 		}
 		to.first = to.at // the tasks that were missing may have more
 	case name == "next":
@@ -116,8 +118,10 @@ func (p *plain) sayPage(ctx context.Context, r *browse.Reader, s inspector.Setti
 		before, after = browseElements, 0
 	}
 	page, err := r.Page(ctx, to.place, to.first, before, after)
-	if len(page.Elements) == 0 && page.MoreBefore { // the position is after the last key
-		page, err = r.Page(ctx, to.place, to.first, browseElements, 0)
+	isPastEnd := len(page.Elements) == 0 && page.MoreBefore && !page.MoreAfter
+	if isPastEnd && !turns {
+		before, after = browseElements, 0
+		page, err = r.Page(ctx, to.place, to.first, before, after)
 	}
 	if err != nil {
 		return err
@@ -125,9 +129,23 @@ func (p *plain) sayPage(ctx context.Context, r *browse.Reader, s inspector.Setti
 	if len(page.Elements) == 0 && len(page.Missing) > 0 { // the position stays, so that the word can be repeated
 		return fmt.Errorf("cannot read this page of %s (%s); try again", to.place.Object, page.Missing)
 	}
+	continues := page.MoreAfter
+	if after == 0 {
+		continues = page.MoreBefore
+	}
+	if len(page.Elements) == 0 && continues {
+		return fmt.Errorf("the keys on this page of %s were deleted while it was being read; try again", to.place.Object)
+	}
+	if len(page.Elements) == 0 && turns {
+		return errNoPage
+	}
 	p.browsed = browsed{place: to.place, missing: page.Missing, next: browse.Position{Edge: browse.End}}
 	if len(page.Elements) > browseElements {
 		p.browsed.next, page.Elements = page.Elements[browseElements].Position(), page.Elements[:browseElements]
+	} else if page.MoreAfter && after > 0 {
+		// Keys were deleted during the read. Positions are ordered by key and then by task, so this one follows the page.
+		p.browsed.next = page.Elements[len(page.Elements)-1].Position()
+		p.browsed.next.Task++
 	} else if page.MoreAfter {
 		p.browsed.next = to.first
 	}
