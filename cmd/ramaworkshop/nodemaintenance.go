@@ -237,20 +237,33 @@ func newNodeRecover() *cobra.Command {
 // confirm asks the user a question, and reports whether the answer is yes.
 func confirm(cmd *cobra.Command, question string) bool {
 	fmt.Fprint(cmd.OutOrStdout(), question)
-	line := make(chan string, 1)
-	go func() {
-		s, err := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
-		if err != nil {
+	select {
+	case a := <-readAnswer(cmd.InOrStdin()):
+		if a.err != nil {
 			fmt.Fprintln(cmd.OutOrStdout())
 		}
-		line <- strings.ToLower(strings.TrimSpace(s))
-	}()
-	select {
-	case answer := <-line:
-		return answer == "yes" || answer == "y"
+		return a.isYes()
 	case <-cmd.Context().Done():
 		return false
 	}
+}
+
+// typedAnswer is a line of input, trimmed and in lower case. err is set if the input ended before the line did.
+type typedAnswer struct {
+	text string
+	err  error
+}
+
+func (a typedAnswer) isYes() bool { return a.text == "yes" || a.text == "y" }
+
+// readAnswer reads one line in a goroutine, so that the caller can stop waiting. The read itself cannot be canceled.
+func readAnswer(in io.Reader) <-chan typedAnswer {
+	answer := make(chan typedAnswer, 1)
+	go func() {
+		line, err := bufio.NewReader(in).ReadString('\n')
+		answer <- typedAnswer{strings.ToLower(strings.TrimSpace(line)), err}
+	}()
+	return answer
 }
 
 func printRecovery(w io.Writer, r *node.Recovery) {
