@@ -1,10 +1,9 @@
 package op
 
 import (
-	"errors"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 func init() {
@@ -93,8 +92,9 @@ func isOf(class string, v any) bool {
 	return class == k.String()
 }
 
-var errNoClass = errors.New("ops.IsA takes a class and a value, but neither argument is a class: pass a class such " +
-	"as String, Long or ClassOf(Item{})")
+var errNoClass = errcode.WrongType.About("ops.IsA").Errorf(
+	"ops.IsA takes a class and a value, but neither argument is a class: pass a class such " +
+		"as String, Long or ClassOf(Item{})")
 
 func className(v any) (string, bool) {
 	r, ok := v.(*value.Record)

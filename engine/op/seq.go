@@ -1,7 +1,6 @@
 package op
 
 import (
-	"fmt"
 	"iter"
 	"math"
 	"slices"
@@ -188,8 +187,9 @@ func nth(a, i any) (any, error) {
 	}
 	if s, ok := a.(path.Struct); ok {
 		if s.Shape() != path.ShapeList {
-			return nil, fmt.Errorf("ops.Nth cannot index this PState structure, because it is not a List: navigate to its " +
-				"elements with All or a range in the path")
+			return nil, errcode.WrongType.About("ops.Nth").Errorf(
+				"ops.Nth cannot index this PState structure, because it is not a List: navigate to its " +
+					"elements with All or a range in the path")
 		}
 		v, _, err := storedGet(s, n)
 		return v, err

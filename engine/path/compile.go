@@ -68,6 +68,9 @@ type Error struct {
 	Path, Nav string
 	// Reason says what it met and what it takes.
 	Reason error
+	// Rejected is set if the navigator or its function rejected a value or an argument. It is never set if stored data
+	// could not be read.
+	Rejected bool
 }
 
 func (e *Error) Error() string {
@@ -88,10 +91,21 @@ func (a at) err(reason error) error {
 	if errors.As(reason, &inner) {
 		return reason
 	}
-	return &Error{Brief(a.path[:a.i+1]), a.path[a.i].Name, reason}
+	return &Error{Path: Brief(a.path[:a.i+1]), Nav: a.path[a.i].Name, Reason: reason}
 }
 
-func (a at) errf(format string, args ...any) error { return a.err(fmt.Errorf(format, args...)) }
+func (a at) errf(format string, args ...any) error { return a.reject(nil, fmt.Errorf(format, args...)) }
+
+// reject is like wrap, for the error of a function that received v. A function that received a stored structure may
+// have failed to read it, so that error does not count as a rejection.
+func (a at) reject(v any, reason error) error {
+	err := a.wrap(reason)
+	if e, ok := err.(*Error); ok && err != reason {
+		_, stored := v.(Struct)
+		e.Rejected = !stored
+	}
+	return err
+}
 
 // misfit is the error of a navigator at a value of a wrong kind.
 func (a at) misfit(v any, wants string) error {
@@ -158,7 +172,7 @@ func ending(p []Nav, places bool) *chain {
 		},
 		get: of,
 		xf: func(_ *Env, v any) (any, bool, error) {
-			return nil, false, &Error{Brief(p), "", ErrNoTerminal}
+			return nil, false, &Error{Path: Brief(p), Reason: ErrNoTerminal}
 		},
 	}
 }
@@ -248,7 +262,7 @@ func (c *Compiled) Transform(e *Env, root any) (any, error) {
 		return nil, errors.New("None cannot remove the top-level value: navigate to a key or an element first")
 	}
 	if v, err = value.Nested(v); err != nil {
-		return nil, &Error{Brief(c.nav), "", err}
+		return nil, &Error{Path: Brief(c.nav), Reason: err}
 	}
 	return v, nil
 }

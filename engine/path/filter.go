@@ -37,10 +37,11 @@ func caller(a at, n *Nav) func(e *Env, v any) (any, error) {
 	if len(args) == 0 && fn.Call1 != nil {
 		return func(e *Env, v any) (any, error) {
 			v, err := shown(v)
-			if err == nil {
-				v, err = fn.Call1(e, v)
+			if err != nil {
+				return nil, a.err(err)
 			}
-			return v, a.wrap(err)
+			out, err := fn.Call1(e, v)
+			return out, a.reject(v, err)
 		}
 	}
 	return func(e *Env, v any) (any, error) {
@@ -53,8 +54,8 @@ func caller(a at, n *Nav) func(e *Env, v any) (any, error) {
 		for _, x := range args {
 			vs = append(vs, x.of(e))
 		}
-		v, err = fn.Call(e, vs)
-		return v, a.wrap(err)
+		out, err := fn.Call(e, vs)
+		return out, a.reject(v, err)
 	}
 }
 

@@ -44,7 +44,8 @@ func buildSRangeDynamic(a at, n *Nav, next *chain) (*chain, error) {
 		if err != nil {
 			return nil, err
 		}
-		return f.Call(e, append([]any{l}, more...))
+		bound, err := f.Call(e, append([]any{l}, more...))
+		return bound, a.reject(l, err)
 	}
 	return srange(a, next, func(e *Env, l any) (from, to any, err error) {
 		if from, err = call(e, n.Fn, l); err == nil {

@@ -26,7 +26,7 @@ func buildTerm(a at, n *Nav, _ *chain) (*chain, error) {
 		}
 		if len(e.collected) > 0 {
 			nv, err := callCollected(e, n, v)
-			return nv, true, a.wrap(err)
+			return nv, true, a.reject(v, err)
 		}
 		nv, err := call(e, v)
 		return nv, true, err

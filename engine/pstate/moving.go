@@ -135,10 +135,19 @@ func (p *Partition) moved(q *place, v any, at func() []any) (any, error) {
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("migration %q of %s (%s): %w", q.mig.ID, p.name, keysString(at()), err)
+		return nil, MigrationError{fmt.Errorf("migration %q of %s (%s): %w", q.mig.ID, p.name, keysString(at()), err)}
 	}
 	return out, nil
 }
+
+// MigrationError reports that a migration could not convert a stored value.
+type MigrationError struct{ Err error }
+
+// Error returns the message of Err.
+func (e MigrationError) Error() string { return e.Err.Error() }
+
+// Unwrap returns Err.
+func (e MigrationError) Unwrap() error { return e.Err }
 
 // current is moved for the value of a row that may already be converted.
 func (p *Partition) current(q *place, key string, view View, v any, at func() []any) (any, error) {

@@ -203,6 +203,9 @@ func (w *wire) error(err *error) {
 	switch {
 	case f != nil && f.Error() == text:
 		*err = f
+		if slices.Contains(names, any(invalidReadName)) {
+			*err = invalidRead{f}
+		}
 		return
 	case s != nil:
 		*err = s

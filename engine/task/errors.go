@@ -63,6 +63,7 @@ var wireErrors = [...]struct {
 	{"not stored", ErrNotStored},
 	{"stored", ErrStored},
 	{"migration", ErrMigration},
+	{invalidReadName, ErrInvalidRead},
 }
 
 // ErrClosed is returned by calls on a closed cluster.

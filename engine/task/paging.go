@@ -244,7 +244,7 @@ func (t *Task) selectOn(more *morePages) {
 
 func (t *Task) selected(m *Select, out []any, steps *path.Steps, err error) {
 	if err != nil {
-		out, err = nil, failureOf("", err)
+		out, err = nil, selectFailure(err)
 	}
 	e := journal.Entry{
 		Kind: journal.Select, Object: t.pstates[m.PState].Definition().Name, Text: pathString(m.Path), Vals: out,

@@ -1,0 +1,41 @@
+package task
+
+import (
+	"errors"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
+)
+
+// ErrInvalidRead matches the error of a read that the client must change: its path does not apply to the data, or its
+// result is too large. Workers of v0.10.0 and earlier do not report it.
+var ErrInvalidRead = errors.New("invalid read")
+
+// invalidReadName is the name of ErrInvalidRead in the wire format.
+const invalidReadName = "invalid read"
+
+// invalidRead makes an error match ErrInvalidRead, and keeps its message.
+type invalidRead struct{ error }
+
+func (e invalidRead) Unwrap() error      { return e.error }
+func (invalidRead) Is(target error) bool { return target == ErrInvalidRead }
+
+// selectFailure returns the answer to a select that failed with err.
+func selectFailure(err error) error {
+	f := failureOf("", err)
+	// A migration is the module's code, although it runs during the select and can fail with the same codes as a path.
+	if errors.As(err, new(pstate.MigrationError)) {
+		return f
+	}
+	switch f.info.Code {
+	case errcode.SubindexedValue, errcode.WrongType, errcode.OutOfRange, errcode.NoTerminal:
+		return invalidRead{f}
+	}
+	var pathErr *path.Error
+	rejected := errors.As(err, &pathErr) && pathErr.Rejected
+	if rejected || errors.Is(err, ErrInvalidRead) {
+		return invalidRead{f}
+	}
+	return f
+}
