@@ -99,7 +99,7 @@ func TestOpenAPIResponses(t *testing.T) {
 		{"/rest/{module}/depot/{name}/appendBatch", "*out", "", `{"data": [1]}`, `400 {"error":"module Ledger has no depot`},
 		{"/rest/{module}/pstate/{name}/select", "$$cents", "", `["ann", ["all"]]`, `200 [5,5]`},
 		{"/rest/{module}/pstate/{name}/selectOne", "$$cents", "", `["ann", ["first"]]`, `200 5`},
-		{"/rest/{module}/pstate/{name}/selectOne", "$$cents", "", `["ann", ["all"]]`, `500 `},
+		{"/rest/{module}/pstate/{name}/selectOne", "$$cents", "", `["ann", ["all"]]`, `400 `},
 		{"/rest/{module}/query/{name}/invoke", "same", "", `[{"#__set": [1]}]`, `200 [1]`},
 		{"/api/modules", "", "", "", "200 [{"},
 		{"/api/modules/{module}", "", "", "", "200 "},

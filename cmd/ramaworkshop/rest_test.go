@@ -40,8 +40,10 @@ var Notes = Module("Notes", func(setup *Setup, topologies *Topologies) {
 	keep := topologies.Stream("keep")
 	keep.DeclarePState("$$notes", MapSchema(String, MapSchema(String, Object)))
 	keep.DeclarePState("$$own", MapSchema(String, Long), Private)
+	keep.DeclarePState("$$index", MapSchema(String, MapSchema(String, Long).Subindexed()))
 	keep.Source("*notes", Keys("*who", "*what", "*value"),
 		LocalTransform("$$notes", Key("*who", "*what"), TermVal("*value")),
+		LocalTransform("$$index", Key("*who", "*what"), TermVal(1)),
 		AckReturn("*value"),
 	)
 	every := topologies.Stream("every")
@@ -49,6 +51,11 @@ var Notes = Module("Notes", func(setup *Setup, topologies *Topologies) {
 	every.Source("*things", "*t",
 		LocalTransform("$$things", Key("*t"), TermVal("*t")),
 		AckReturn("*t"),
+	)
+	topologies.Query("whole", In("*who"), "*all",
+		HashPartition("*who"),
+		LocalSelect("$$index", Key("*who"), View(ops.Inc)).Out("*all"),
+		OriginPartition(),
 	)
 	topologies.Query("count", In("*who"), "*n",
 		HashPartition("*who"),
@@ -124,9 +131,20 @@ func TestREST(t *testing.T) {
 		{"query/count/invoke", `[]`, 400, `query count takes 1 argument, but got 0`},
 		{"query/count/invoke", `"al"`, 400, `the request body must be a list of arguments, such as ["hello", 3], but got "al"`},
 
-		// Valid requests that fail because of the stored data.
-		{"pstate/$$notes/selectOne", `["al", "xs", ["all"]]`, 500, "selectOne requires exactly one value, but the path visits 3"},
-		{"pstate/$$notes/select", `["al", "xs", ["mapKeys"]]`, 500, "select from $$notes: "},
+		// Paths that do not apply to the stored data.
+		{"pstate/$$notes/selectOne", `["al", "xs", ["all"]]`, 400,
+			"selectOne requires exactly one value, but the path visits 3"},
+		{"pstate/$$notes/select", `["al", "xs", ["mapKeys"]]`, 400, "select from $$notes: "},
+		{"pstate/$$notes/select", `["al", "xs", ["nth", "x"]]`, 400, "select from ...an index must be a Long"},
+		{"pstate/$$notes/select", `["al", "xs", ["srange", 2, 9]]`, 400, "select from $$notes: "},
+		{"pstate/$$notes/select", `["al", "xs", 0, ["view", "#__f/", 0]]`, 400, "select from ...division by zero"},
+		{"pstate/$$index/select", `["al"]`, 400, "select from ...cannot be read as one value"},
+		{"pstate/$$index/selectOne", `[["pkey", "al"], ["mapVals"]]`, 400, "select from ...cannot be read as one value"},
+		{"pstate/$$index/select", `["al", ["view", "#__finc"]]`, 400, "select from $$index: "},
+		{"pstate/$$index/select", `["al", ["view", "#__fnth", 0]]`, 400, "select from ...it is not a List"},
+
+		// In a query, the same path is a failure of the module's code.
+		{"query/whole/invoke", `["al"]`, 500, "topology whole: "},
 	} {
 		status, got := l.post(at+"/rest/Notes/"+q.path, q.body, "")
 		prefix, substr, _ := strings.Cut(q.want, "...")

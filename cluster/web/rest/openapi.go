@@ -183,7 +183,7 @@ func (o operation) responses(all schemas) object {
 		"default": response("The request failed.", problem{}),
 	}
 	if o.body != nil {
-		out["500"] = response("A valid request failed.", failed)
+		out["500"] = response("The cluster or the module's code failed.", failed)
 	}
 	if _, ok := o.results[0].(Batch); ok {
 		out["207"] = response("At least one record failed.", Batch{})

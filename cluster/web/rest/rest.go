@@ -50,6 +50,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // New returns the handler for the routes under /rest. For each request, the handler calls open() to get a cluster
@@ -141,8 +142,11 @@ func appendTo(r *request) (any, error) {
 		return nil, err
 	}
 	p, err := r.c.AppendContext(r.ctx, r.module, r.name, v, level)
-	if err != nil { // the depot exists but rejects the record
+	if errcode.Of(err).Code == errcode.NoPartitioningKey {
 		return nil, &badRequest{err}
+	}
+	if err != nil {
+		return nil, err
 	}
 	a, err := p.Wait(r.ctx)
 	if err != nil {
@@ -182,6 +186,10 @@ func selectAll(r *request) ([]any, error) {
 		return nil, err
 	}
 	vs, err := r.c.Select(r.ctx, r.module, r.name, p, key)
+	// Only a select is at fault for these errors. In a query or a topology, the path is the module's code.
+	if errors.Is(err, task.ErrInvalidRead) || errcode.Of(err).Code == errcode.SubindexedValue {
+		return nil, &badRequest{err}
+	}
 	out := make([]any, len(vs))
 	for i, v := range vs {
 		out[i] = value.JSON(v)
@@ -192,7 +200,7 @@ func selectAll(r *request) ([]any, error) {
 func selectOne(r *request) (any, error) {
 	vs, err := selectAll(r)
 	if err == nil && len(vs) != 1 {
-		err = fmt.Errorf("selectOne requires exactly one value, but the path visits %d values: use select instead", len(vs))
+		err = badf("selectOne requires exactly one value, but the path visits %d values: use select instead", len(vs))
 	}
 	if err != nil {
 		return nil, err

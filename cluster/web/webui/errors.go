@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 var errNoPage = errors.New("page not found")
@@ -32,8 +33,10 @@ func codeOf(err error) int {
 	case errors.Is(err, meta.ErrNotFound), errors.Is(err, engine.ErrModuleNotFound), errors.Is(err, errNoPage),
 		errors.Is(err, engine.ErrObjectNotFound):
 		return http.StatusNotFound
-	case errors.Is(err, errBadRequest):
+	case errors.Is(err, errBadRequest), errors.Is(err, task.ErrOption):
 		return http.StatusBadRequest
+	case errors.Is(err, task.ErrNotFailing):
+		return http.StatusConflict
 	}
 	return http.StatusServiceUnavailable
 }
