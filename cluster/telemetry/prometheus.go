@@ -49,6 +49,8 @@ type Node struct {
 	// CutLinks is the number of running nodes that are cut off from this node.
 	DiskSlow, DiskStalled bool
 	CutLinks              int
+	// RefusedTokens counts the HTTP requests that were refused because of their token, by reason.
+	RefusedTokens map[string]int64
 }
 
 // Module holds per-module metrics. A node can compute them without querying the workers.
@@ -69,6 +71,7 @@ type Restarts struct {
 var (
 	hasLeader      = desc("cluster_has_leader", "Whether this node knows of a cluster leader.")
 	isLeader       = desc("node_is_leader", "Whether this node is the leader of the cluster.")
+	refusedTokens  = desc("http_refused_tokens_total", "HTTP requests refused because of their token.", "reason")
 	liveNodes      = desc("cluster_live_nodes", "Nodes that this node sees as alive, including itself.")
 	workerRestarts = desc("worker_restarts_total", "Restarts of the worker after it crashed or stopped "+
 		"responding.", workerLabels...)
@@ -103,6 +106,9 @@ func (n Node) Collect(out chan<- prometheus.Metric) {
 	}
 	for _, r := range n.Replication {
 		r.collect(out)
+	}
+	for reason, count := range n.RefusedTokens {
+		out <- prometheus.MustNewConstMetric(refusedTokens, prometheus.CounterValue, float64(count), reason)
 	}
 	for _, r := range n.Restarts {
 		out <- prometheus.MustNewConstMetric(workerRestarts, prometheus.CounterValue, float64(r.Count),
