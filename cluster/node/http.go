@@ -28,10 +28,12 @@ import (
 // web UI.
 func (n *Node) serveHTTP(l net.Listener) {
 	via := proxyOf(n.cfg.HTTPPrefix)
+	refusals := auth.NewRefusals(n.log)
 	var d *auth.Authorizer
 	if n.clientTLS != nil {
 		d = &auth.Authorizer{
 			Tokens: n.tokens, Cluster: func() string { return n.data.identity().Cluster }, Prefix: via.path,
+			Refusals: refusals,
 		}
 	}
 	mux := http.NewServeMux()
@@ -67,7 +69,12 @@ func (n *Node) serveHTTP(l net.Listener) {
 			fmt.Fprint(w, status.DamageWarning(seen.State, r.FormValue("module")))
 		}
 	})
-	mux.Handle("GET /metrics", d.Require(meta.Read, telemetry.Metrics(n.nodeMetrics, n.workerMetrics), http.Error))
+	metrics := telemetry.Metrics(func(ctx context.Context) telemetry.Node {
+		own := n.nodeMetrics(ctx)
+		own.RefusedTokens = refusals.Counts()
+		return own
+	}, n.workerMetrics)
+	mux.Handle("GET /metrics", d.Require(meta.Read, metrics, http.Error))
 	modules := rest.New(n.clusterClient)
 	mux.Handle("/rest/", d.Require(meta.Read, modules, rest.Error))
 	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Require(meta.Append, modules, rest.Error))

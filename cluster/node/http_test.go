@@ -122,6 +122,13 @@ func TestTokens(t *testing.T) {
 	if got := ask("read", "GET", "/metrics"); !strings.HasPrefix(got, "401") {
 		t.Errorf("with a token that was revoked: %.300s", got)
 	}
+	ask("", "POST", "/sign-in")
+	metrics := ask("admin", "GET", "/metrics")
+	for _, want := range []string{`{reason="missing"} 5`, `{reason="invalid"} 3`, `{reason="role"} 4`} {
+		if !strings.Contains(metrics, "\nramaworkshop_http_refused_tokens_total"+want+"\n") {
+			t.Errorf("the metrics lack the refused tokens %s:\n%s", want, metrics)
+		}
+	}
 	if s := must[*api.Seen](t)(node.State(t.Context(), api.StateQuery{})).State; len(s.Tokens) > 0 {
 		t.Error("who asks how the cluster is gets hashes of tokens")
 	}

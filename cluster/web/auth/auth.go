@@ -39,6 +39,8 @@ type Authorizer struct {
 	// Prefix is the URL path to which the sign-in cookie is restricted. It keeps the browser from sending the token to
 	// other applications behind the same reverse proxy.
 	Prefix string
+	// Refusals records the requests that are refused because of their token.
+	Refusals *Refusals
 }
 
 // Refusal is the reason why a request was rejected. It never contains a token.
@@ -62,11 +64,13 @@ func (d *Authorizer) Check(r *http.Request, required meta.Role) (meta.Token, err
 	}
 	text := d.tokenOf(r)
 	if text == "" {
+		d.Refusals.add(r, reasonMissing, "")
 		return meta.Token{}, refuse(http.StatusUnauthorized, "this request requires a token with the %s "+
 			"role%s", required, tokenAdvice(required))
 	}
-	t, err := d.Lookup(r.Context(), text)
+	t, err := d.Lookup(r, text)
 	if err == nil && !t.Role.May(required) {
+		d.Refusals.add(r, reasonRole, text)
 		err = refuse(http.StatusForbidden, "this request requires a token with the %s role, but your token has the %s "+
 			"role%s", required, t.Role,
 			tokenAdvice(required))
@@ -79,14 +83,16 @@ func tokenAdvice(role meta.Role) string {
 		`"Authorization: Bearer TOKEN"`, role)
 }
 
-// Lookup returns the token that has the given secret text.
-func (d *Authorizer) Lookup(ctx context.Context, text string) (meta.Token, error) {
-	all, err := d.Tokens(ctx)
+// Lookup returns the token that has the given secret text, which was sent with r.
+func (d *Authorizer) Lookup(r *http.Request, text string) (meta.Token, error) {
+	all, err := d.Tokens(r.Context())
 	if err != nil {
 		return meta.Token{}, refuse(http.StatusServiceUnavailable, "cannot verify the token right now: %v", err)
 	}
-	t, ok := all[meta.Hash([]byte(strings.TrimSpace(text)))]
+	text = strings.TrimSpace(text)
+	t, ok := all[meta.Hash([]byte(text))]
 	if !ok {
+		d.Refusals.add(r, reasonInvalid, text)
 		return t, refuse(http.StatusUnauthorized, "the token is not valid: it was revoked, has expired, or belongs to "+
 			"another cluster")
 	}

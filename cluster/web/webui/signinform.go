@@ -66,7 +66,7 @@ func (c Cluster) signIn(w http.ResponseWriter, r *http.Request) {
 	back := localPath(r.PostFormValue("back"))
 	if c.Auth != nil {
 		text := r.PostFormValue("token")
-		_, err := c.Auth.Lookup(r.Context(), text)
+		_, err := c.Auth.Lookup(r, text)
 		var refusal *auth.Refusal
 		if errors.As(err, &refusal) {
 			c.showSignIn(w, refusal.Code, signInBody{Back: back, Wrong: refusal.Text})
