@@ -41,7 +41,7 @@ func TestHistoryOfValue(t *testing.T) {
 	travel := stepper.NewTravel(filteredRun(250))
 	travel.Truncated = "The journal was cut."
 	got := travel.HistoryOfKeys(travel.Module(""), "$$p", `"漢 字"`)[0].String()
-	if !strings.Contains(got, "… 150 records not shown") || !strings.HasSuffix(got, "is false\n  The journal was cut.") {
+	if !strings.Contains(got, "… 150 records not shown") || !strings.HasSuffix(got, "first.\n  The journal was cut.") {
 		t.Error(got)
 	}
 }

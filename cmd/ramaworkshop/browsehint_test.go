@@ -44,7 +44,7 @@ func TestBrowseHintOnACluster(t *testing.T) {
 	w.expect("8deploy --action launch --source "+source+"\r", "task 0 · only", "!◌ deploy")
 	w.expect(`append "ann"`+"\r", "stored and processed")
 	w.expect(`select Key("ann")`+"\r", "go to the PStates pane")
-	w.expect("history $$tags ann\r", `Records that contain "ann"`, "1 found · done")
+	w.expect("history $$tags ann\r", `Records that contain "ann"`, "1 found · done", "Newest first", "!time unknown")
 
 	for command, hints := range map[string]int{"inspect --plain": 2, "repl": 0} {
 		cmd := exec.CommandContext(t.Context(), "ramaworkshop", append(strings.Fields(command), "--cluster", n.Address())...)

@@ -14,6 +14,8 @@ import (
 type Record struct {
 	Offset int64
 	Value  any
+	// Millis is the Unix time of the append in milliseconds, or 0 if it is unknown.
+	Millis int64
 	// A depot migration can leave a record without a Value. If the migration dropped the record, Dropped is set. If it
 	// failed on the record, the Why field holds the error.
 	Dropped bool

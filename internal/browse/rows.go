@@ -31,6 +31,8 @@ type Row struct {
 	Omitted int
 	Change  Change
 	Was     any // set if Change is Changed
+	// Millis is Record.Millis for a match of a Scan.
+	Millis int64
 
 	anchor Position // of the page's element
 	inner  []any    // the keys from that element to this one

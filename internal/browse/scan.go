@@ -149,7 +149,8 @@ func (s *Scan) advance(ctx context.Context, r *Reader, limit int, isDue func(par
 		}
 		for _, record := range slices.Backward(p.held) {
 			e := Element{Key: record.Offset, Value: record.Value, Task: p.task, Home: p.task}
-			rows = append(rows, Row{Element: e, Place: Place{Object: p.depot}.Of(e), In: value.KindList})
+			place := Place{Object: p.depot}.Of(e)
+			rows = append(rows, Row{Element: e, Place: place, In: value.KindList, Millis: record.Millis})
 		}
 		due[i].held = nil
 	}

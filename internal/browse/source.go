@@ -136,7 +136,7 @@ func (s routerSource) RecordPage(ctx context.Context, name string, n int, from, 
 		if !errors.Is(err, task.ErrMigration) {
 			records := make([]Record, len(page.Records))
 			for i, r := range page.Records {
-				records[i] = Record{Offset: r.Offset, Value: r.Value}
+				records[i] = Record{Offset: r.Offset, Value: r.Value, Millis: r.Millis}
 			}
 			return records, page.Next, err
 		}

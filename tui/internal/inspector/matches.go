@@ -3,14 +3,26 @@ package inspector
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// maxMatchLines limits the lines of one match. Matches wrap, because the user compares their fields.
-const maxMatchLines = 4
+// maxMatchLines limits the lines of a match's record. Records wrap, because the user compares their fields.
+const maxMatchLines = 3
+
+// MatchOrder describes a list of matches. Partitions have no common order, and the clocks of their nodes can differ.
+const MatchOrder = "Newest first within each partition. Append times use each node's clock."
+
+// AppendTime formats the time at which a match was appended, in the local time zone.
+func AppendTime(row browse.Row) string {
+	if row.Millis == 0 {
+		return "time unknown"
+	}
+	return time.UnixMilli(row.Millis).Format(time.DateTime + ".000")
+}
 
 var scanStates = map[browse.ScanState]string{
 	browse.Scanning: "searching, esc to stop", browse.ScanWaiting: "waiting, esc to stop",
@@ -25,6 +37,10 @@ func (d drawing) matches(h int) []string {
 	}
 	notes := draw.TruncateLines(draw.Wrap(Sentence(extent), d.w), 2, d.w)
 	notes = draw.TruncateLines(append(notes, d.warnings(append(gaps, d.Note, d.Warning))...), max(1, h/3), d.w)
+	if len(d.Rows) > 0 {
+		order := draw.Wrap(draw.Muted.Render(MatchOrder), d.w)
+		notes = append(draw.TruncateLines(order, max(1, h/4), d.w), notes...)
+	}
 	height := max(1, h-1-len(notes))
 	d.drawn = max(1, height/max(1, d.matchLines))
 	top := d.Top(d.drawn)
@@ -53,9 +69,11 @@ func (d drawing) match(row browse.Row, selected bool) []string {
 	if selected {
 		lead = draw.Current.Render(draw.HereGlyph) + "  "
 	}
-	lead += draw.Muted.Render(fmt.Sprintf("%s task %d #%d", value.Escape(row.Place.Object), row.Task, row.Key)) + "  "
-	lead = draw.Truncate(draw.Pad(lead, min(d.w/3, len(row.Place.Object)+len("    task 0 #00000  "))), 2*d.w/3)
-	w := max(1, d.w-draw.Width(lead))
+	lead += draw.Muted.Render(fmt.Sprintf("%s  %s task %d #%d",
+		AppendTime(row), value.Escape(row.Place.Object), row.Task, row.Key))
+	const indent = "     "
+	w := max(1, d.w-len(indent))
 	record := d.Printer.Value(row.Value, w*maxMatchLines*3/4) // wrapping leaves some cells unused
-	return draw.Indent(draw.TruncateLines(draw.Wrap(record, w), maxMatchLines, w), lead)
+	lines := draw.Indent(draw.TruncateLines(draw.Wrap(record, w), maxMatchLines, w), indent)
+	return append([]string{draw.Truncate(lead, d.w)}, lines...)
 }

@@ -33,7 +33,8 @@ func (p *plain) sayRecords(ctx context.Context, r *browse.Reader, s inspector.Se
 	sayRows := func(rows []browse.Row) {
 		for _, row := range rows {
 			record := s.Printer.Value(row.Value, browseWidth)
-			p.say("  %s, task %d, offset %d: %s", value.Escape(row.Place.Object), row.Task, row.Key, record)
+			p.say("  %s, task %d, offset %d, %s: %s",
+				value.Escape(row.Place.Object), row.Task, row.Key, inspector.AppendTime(row), record)
 		}
 		found += len(rows)
 	}
@@ -48,6 +49,8 @@ func (p *plain) sayRecords(ctx context.Context, r *browse.Reader, s inspector.Se
 	}
 	if found == 0 {
 		p.say("  None found.")
+	} else {
+		p.say("%s", inspector.MatchOrder)
 	}
 	p.sayProgress()
 	switch {

@@ -2,7 +2,9 @@ package stepper
 
 import (
 	"context"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -36,14 +38,14 @@ func (t *Travel) HistoryOfEntry(e *journal.Entry) Histories {
 		until = int(e.ID)
 	}
 	x, o := t.historyIndex(until)
-	return t.withGaps(x.Of(e.ID, o))
+	return t.withGaps(t.withTimes(x.Of(e.ID, o)))
 }
 
 // HistoryOfRow explains the value under some keys on a task, at the current position.
 func (t *Travel) HistoryOfRow(m *journal.Module, pstate string, task int, keys []any) Histories {
 	x, o := t.historyIndex(t.Pos)
 	p := history.Place{Module: m.Name, PState: pstate, Task: task, Keys: keys}
-	return t.withGaps(Histories{x.OfValue(p, o)})
+	return t.withGaps(t.withTimes(Histories{x.OfValue(p, o)}))
 }
 
 // HistoryOfKeys is like HistoryOfRow for keys that the user has typed. The value need not exist.
@@ -58,6 +60,44 @@ func (t *Travel) HistoryOfKeys(m *journal.Module, pstate, text string) Histories
 		return Histories{{Title: "No history", Lines: []history.Line{{Text: value.Escape(err.Error())}}}}
 	}
 	return t.HistoryOfRow(m, pstate, p.Task, p.Keys) // browse.NoTask equals history.AnyTask
+}
+
+// withTimes adds the time of its append to each record, and a note on the order.
+func (t *Travel) withTimes(hs Histories) Histories {
+	first := slices.IndexFunc(t.All, func(e *journal.Entry) bool { return e.Millis != 0 })
+	for _, h := range hs {
+		note := "In order of processing, oldest first."
+		hasTimes := false
+		for i, l := range h.Lines {
+			if e := t.appendOf(t.index.Entry(l.Entry)); e != nil && e.Millis != 0 && !l.Nested {
+				elapsed := time.Duration(e.Millis-t.All[first].Millis) * time.Millisecond
+				h.Lines[i].Text += ", appended at " + elapsed.String()
+				hasTimes = true
+			}
+		}
+		if hasTimes {
+			note += " Times count from the start of the journal, on the run's clock."
+		}
+		if len(h.Lines) > 1 {
+			h.Lines = append(h.Lines, history.Line{Text: note})
+		}
+	}
+	return hs
+}
+
+// appendOf returns the append of the record whose processing begins at an entry, or nil if the journal has none.
+func (t *Travel) appendOf(start *journal.Entry) *journal.Entry {
+	if start == nil || start.Kind != journal.Event && start.Kind != journal.Read {
+		return nil
+	}
+	for _, e := range slices.Backward(t.All[:start.ID]) {
+		samePartition := e.Module == start.Module && e.Object == start.Object && e.Partition == start.Partition
+		sameRecord := samePartition && e.Offset == start.Offset && e.Why != journal.WhyTick // offsets do not identify ticks
+		if e.Kind == journal.Append && (e.ID == start.Cause || sameRecord) {
+			return e
+		}
+	}
+	return nil
 }
 
 // withGaps adds a note if the journal is only a part of the run.

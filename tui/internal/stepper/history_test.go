@@ -23,3 +23,24 @@ func TestTypedKeys(t *testing.T) {
 		}
 	}
 }
+
+// TestHistoryTimes checks that a record shows the time of its append, even if it was processed later and out of order.
+func TestHistoryTimes(t *testing.T) {
+	travel := NewTravel(tuitest.Journal(2,
+		journal.Entry{Kind: journal.Append, Object: "*d", New: "a", Millis: 1000},
+		journal.Entry{Kind: journal.Append, Object: "*d", New: "a", Millis: 1250, Partition: 1},
+		journal.Entry{Kind: journal.Event, Cause: 3, Task: 1, Millis: 5000},
+		journal.Entry{Kind: journal.Read, Object: "*d", New: "a", Millis: 6000},
+		journal.Entry{Kind: journal.Read, Object: "*mirror", New: "a", Millis: 7000}))
+	travel.GoTo(6)
+	rest := travel.HistoryOfKeys(travel.Module(""), "$$p", "a")[0].String()
+	for _, want := range []string{
+		"task 1, appended at 250ms\n", "task 0, appended at 0s\n", "*mirror on task 0\n", "In order of processing",
+	} {
+		_, after, found := strings.Cut(rest, want)
+		if !found {
+			t.Fatalf("%q is not in\n%s", want, rest)
+		}
+		rest = after
+	}
+}
