@@ -113,9 +113,10 @@ func (f *fakeCluster) sample(module string) clusterview.Sample {
 	if instance.Workers[1].State != meta.Serving {
 		s.Tasks[1].Silent = 12 * time.Second
 		s.Health.Failing = []status.Failing{{
-			Depot: "*words", Partition: 2, Offset: 6, Attempts: 3, Why: "words.go:7:3: no number",
+			Topology: "count", Depot: "*words", Partition: 2, Offset: 6, Attempts: 3, Why: "words.go:7:3: no number",
 		}}
 	}
+	s.Problems = status.Evidence{}.Problems(f.snapshot.State.Modules["Words"], &s.Health)
 	// The sample stands in for all the data.
 	data := clusterview.NewData()
 	data.Update(s)
@@ -268,7 +269,7 @@ func TestClusterData(t *testing.T) {
 	d.press("esc").misses("*words · 1 record")
 	f.set(9, worker(1, meta.Lost, 1, ""))
 	d.sees("silent for 12s", "1 record is failing in count", "words.go:7:3: no number")
-	d.press("4").press("/", "hel", "enter").sees(`▸  "hello"`, "task 0 · node1 · live")
+	d.press("4").press("/", "hel", "enter").sees(`▸  "hello"`, "task 0 · node1 · topology waiting")
 	f.set(10, func(*clusterview.Snapshot, *meta.Module) { f.visits++ })
 	d.sees("3  (was 2)").golden("cluster-data-pstates")
 	d.press("o").sees("is private: only its module")
@@ -299,7 +300,7 @@ func TestFromAKeyToItsRecords(t *testing.T) {
 	for state, b := range map[string]status.Microbatch{"paused": {Paused: true}, "blocked": {Failed: 2, Why: "by zero"}} {
 		b.Topology = "count"
 		f.set(5, func(*clusterview.Snapshot, *meta.Module) { f.health.Microbatches = []status.Microbatch{b} })
-		d.press("4").sees("node1 · topology "+state).misses("· live").press("3").sees("✗ count is "+state, b.Why)
+		d.press("4").sees("node1 · topology "+state).misses("· live").press("3").sees("! Topology count is "+state, b.Why)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
@@ -57,7 +58,7 @@ func (e Evidence) workerProblems(m *meta.Module, h *Health) []Problem {
 	default:
 		p.Kind = NodeImpaired
 	}
-	p.Text, p.Details = sentence(joinFirstFew(faults)), firstFew(reasons)
+	p.Text, p.Details = sentence(strings.Join(firstFew(faults), "; ")), firstFew(reasons)
 	if h != nil && p.Kind == WorkerUnavailable {
 		p.Details = append(p.Details, h.describeWaiting()...)
 	}

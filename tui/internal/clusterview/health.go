@@ -128,7 +128,8 @@ func problemRows(problems []status.Problem, w int) (rows []string) {
 func briefProblemRows(problems []status.Problem, w, maxLines int) (rows []string) {
 	for _, p := range problems {
 		lines := draw.Wrap(escapeText(p.Text), w-2)
-		if len(p.Details) > 0 && len(lines) < maxLines {
+		// The row of an unavailable worker already has its reason.
+		if len(p.Details) > 0 && len(lines) < maxLines && p.Kind != status.WorkerUnavailable {
 			lines = append(lines, draw.Wrap(escapeText(p.Details[0]), w-2)...)
 		}
 		rows = append(rows, draw.Indent(draw.TruncateLines(lines, maxLines, w-2), problemMark())...)
