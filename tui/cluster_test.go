@@ -97,7 +97,6 @@ func (f *fakeCluster) sample(module string) clusterview.Sample {
 	instance.Tasks, instance.Threads = 4, 2
 	s := clusterview.Sample{
 		At: f.snapshot.At, Module: module, Modules: []string{"Other", "Words"}, Instance: &instance,
-		Health: f.health,
 		Program: &task.Program{
 			Name: module, Tasks: 4, Depots: []task.Depot{{Definition: &depot.Definition{Name: "*words"}}},
 			Microbatches: []task.Microbatch{{Topology: task.Topology{Name: "count"}, Sources: []task.Source{{}}}},
@@ -110,13 +109,14 @@ func (f *fakeCluster) sample(module string) clusterview.Sample {
 			wordSample("hello", 1+f.visits, false), wordSample("\x1b[2J", 1, false), wordSample("many", 7, true), {},
 		},
 	}
+	health := f.health
 	if instance.Workers[1].State != meta.Serving {
 		s.Tasks[1].Silent = 12 * time.Second
-		s.Health.Failing = []status.Failing{{
+		health.Failing = []status.Failing{{
 			Topology: "count", Depot: "*words", Partition: 2, Offset: 6, Attempts: 3, Why: "words.go:7:3: no number",
 		}}
 	}
-	s.Problems = status.Evidence{}.Problems(f.snapshot.State.Modules["Words"], &s.Health)
+	s.Problems = status.Evidence{}.Problems(f.snapshot.State.Modules["Words"], &health)
 	// The sample stands in for all the data.
 	data := clusterview.NewData()
 	data.Update(s)
@@ -218,7 +218,8 @@ func TestCluster(t *testing.T) {
 				worker(0, meta.Lost, 1, "its node is unavailable")(now, words)
 			})
 			d.sees("node2 is now the lead", "no leader for thread 0").golden(name("cluster-lost"))
-			d.press("enter").sees("Cluster at 09:00:09", "launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
+			d.press("enter").sees("Cluster at 09:00:09", "Start or reconnect node node1")
+			d.press("space").sees("launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
 			f.set(12, func(now *clusterview.Snapshot, _ *meta.Module) {
 				*now = clusterview.Snapshot{At: fakecluster.Clock(12), Err: clustercmd.ErrNoCluster}
 			})

@@ -2,6 +2,7 @@ package node
 
 import (
 	"log/slog"
+	"maps"
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
@@ -30,9 +31,9 @@ func (id problemID) logger(log *slog.Logger, module string) *slog.Logger {
 	return log
 }
 
-// update records the result of a check, and reports whether the module has no problem. If the check was not complete,
+// update records the result of a check, and reports whether the problems have changed. If the check was not complete,
 // the problems that the workers reported earlier are not known to have ended, and stay.
-func (l *problemLog) update(log *slog.Logger, module string, found []status.Problem, complete bool) (healthy bool) {
+func (l *problemLog) update(log *slog.Logger, module string, found []status.Problem, complete bool) (changed bool) {
 	l.mu.Lock()
 	before := l.started[module]
 	l.mu.Unlock() // a log on a stalled disk must not block the metrics
@@ -59,7 +60,7 @@ func (l *problemLog) update(log *slog.Logger, module string, found []status.Prob
 		l.started = map[string]map[problemID]bool{}
 	}
 	l.started[module] = now
-	return len(now) == 0
+	return !maps.Equal(before, now)
 }
 
 // remove ends the problems of a module that no longer exists.

@@ -17,15 +17,20 @@ import (
 const (
 	// A module is checked every checkInterval while something happens to it, and otherwise every idleCheckInterval.
 	checkInterval, idleCheckInterval = 2 * time.Second, time.Minute
+	// After a check that found nothing new, the next one waits pausePerCheck times as long as that check took. This
+	// limits the load, because the workers send every failing record.
+	pausePerCheck = 30
 	// maxChecks limits the modules that are checked at the same time.
 	maxChecks = 8
 )
 
 // A checkSchedule decides when a module is checked for problems.
 type checkSchedule struct {
-	// signs is the result of signsOfChange at the latest check.
-	signs string
-	// The next check runs between earliest and latest, as soon as the signs differ.
+	// metadata and logBytes describe the cluster state and the logs of the module's workers at the latest check. A
+	// worker logs its failing records and blocked threads, and other problems start with a change of the metadata.
+	metadata string
+	logBytes int64
+	// Unless the metadata changes, the next check runs between earliest and latest, as soon as the logs have changed.
 	earliest, latest time.Time
 }
 
@@ -49,17 +54,18 @@ func (n *Node) watchProblems(ctx context.Context) {
 				n.problems.remove(n.log, name)
 			}
 		}
+		metadata := fmt.Sprint(v.version(), v.digest, v.lostNodes)
 		var checks sync.WaitGroup
 		slots := make(chan struct{}, maxChecks)
 		for name, m := range v.displayState.Modules {
 			if schedules[name] == nil {
 				schedules[name] = &checkSchedule{}
 			}
-			s, signs, now := schedules[name], n.signsOfChange(v, m), time.Now()
-			if now.Before(s.earliest) || now.Before(s.latest) && signs == s.signs {
+			s, logBytes, now := schedules[name], n.logBytes(m), time.Now()
+			if due := metadata != s.metadata || now.After(s.latest) || now.After(s.earliest) && logBytes != s.logBytes; !due {
 				continue
 			}
-			s.signs = signs
+			s.metadata, s.logBytes = metadata, logBytes
 			slots <- struct{}{}
 			checks.Go(func() {
 				defer func() { <-slots }()
@@ -70,22 +76,20 @@ func (n *Node) watchProblems(ctx context.Context) {
 	}
 }
 
-// signsOfChange returns a text that changes when a problem may have started, and that costs the workers nothing. A
-// worker logs failing records and blocked threads, and every other problem starts with a change of the metadata.
-func (n *Node) signsOfChange(v *view, m *meta.Module) string {
-	signs := fmt.Sprint(v.version(), v.digest, v.lostNodes)
+// logBytes returns the total size of the logs of a module's workers on this node.
+func (n *Node) logBytes(m *meta.Module) (total int64) {
 	if m.Now() == nil {
-		return signs
+		return 0
 	}
 	for number, w := range m.Now().Workers {
 		if w.Node != n.cfg.Name {
 			continue
 		}
 		if log, err := os.Stat(n.logPath(m.Name, number)); err == nil {
-			signs += fmt.Sprint(" ", log.Size())
+			total += log.Size()
 		}
 	}
-	return signs
+	return total
 }
 
 // checkModule looks for a module's problems, and schedules the next check.
@@ -108,10 +112,13 @@ func (n *Node) checkModule(ctx context.Context, m *meta.Module, s *checkSchedule
 	if ctx.Err() != nil {
 		return
 	}
-	healthy := n.problems.update(n.log, m.Name, h.Evidence(m, false).Problems(m, h), complete)
-	s.earliest = start.Add(h.Pause(time.Since(start)))
+	found := h.Evidence(m, false).Problems(m, h)
+	s.earliest = start
+	if changed := n.problems.update(n.log, m.Name, found, complete); !changed {
+		s.earliest = start.Add(min(idleCheckInterval, pausePerCheck*time.Since(start)))
+	}
 	s.latest = s.earliest
-	if healthy && complete && !migrating { // a worker does not log that its migration has stopped
+	if len(found) == 0 && complete && !migrating { // a worker does not log that its migration has stopped
 		s.latest = start.Add(idleCheckInterval)
 	}
 }

@@ -37,20 +37,14 @@ type Health struct {
 	superseded bool
 	// updated is the time of the module's latest update. It is set only if a topology is failing.
 	updated time.Time
+	// reported caches the result of topologyProblems, which reads every failing record.
+	reported []Problem
 }
 
 // Complete reports whether every worker that was asked has answered for all its tasks.
 func (h *Health) Complete() bool {
-	return h.Silent == "" && !h.superseded && !slices.ContainsFunc(h.Missing, func(w Missing) bool { return !w.Unavailable })
-}
-
-// Pause returns the minimum interval between requests like the one for h, which took the given time. It limits the load
-// on the workers. Waiting for a worker that does not answer causes no load. h may be nil.
-func (h *Health) Pause(took time.Duration) time.Duration {
-	if h == nil || !h.Complete() {
-		return took
-	}
-	return 10 * took
+	return h.Silent == "" && !h.superseded &&
+		!slices.ContainsFunc(h.Missing, func(w Missing) bool { return !w.Unavailable })
 }
 
 // Outdated reports whether the module's workers have changed since h was collected, for example by restarting or by

@@ -55,8 +55,8 @@ func harmlessFirst(all []Remedy) []Remedy {
 	return append(harmless, discarding...)
 }
 
-// Recovery returns the remedy that makes a module serve again. It returns the zero value if the module needs no command,
-// or if only the return of a node or a backup can help.
+// Recovery returns the remedy that makes a module serve again. It returns the zero value if the module needs no
+// command, or if only the return of a node or a backup can help.
 func Recovery(m *meta.Module) Remedy {
 	i := m.Now()
 	if i == nil || i.Leaving || m.State == meta.Launching {

@@ -59,10 +59,12 @@ func (q request) health(ctx context.Context, c *client.Opened, m *meta.Module) H
 	}
 	h := q.replicaHealth(ctx, c, m)
 	h.request, h.queriedWorkers, h.superseded = q, m.Now().Workers, !Checkable(m)
-	hasFailures := len(h.Failing) > 0 || slices.ContainsFunc(h.Microbatches, func(b Microbatch) bool { return b.Failed > 0 })
+	hasFailures := len(h.Failing) > 0 ||
+		slices.ContainsFunc(h.Microbatches, func(b Microbatch) bool { return b.Failed > 0 })
 	if !h.superseded && (hasFailures || !h.Complete()) {
 		h.addOperations(ctx, c, m, hasFailures)
 	}
+	h.reported = h.topologyProblems(m)
 	return h
 }
 

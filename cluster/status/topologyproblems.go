@@ -16,6 +16,9 @@ import (
 
 // topologyProblems returns the problems that a module's workers have reported.
 func (h *Health) topologyProblems(m *meta.Module) (all []Problem) {
+	if h.reported != nil {
+		return h.reported
+	}
 	if len(h.Busy) > 0 {
 		all = append(all, BlockedThreads(m, h.Busy))
 	}
@@ -139,7 +142,7 @@ func (h *Health) failingMicrobatch(m *meta.Module, b Microbatch) Problem {
 }
 
 func waitingTopology(m *meta.Module, topology string, details []string, hasGivenUp bool) Problem {
-	r := Remedy{Text: "The records are stored, and will be retried. If this persists, check the network between the workers."}
+	r := Remedy{Text: "The records are stored, and will be retried. If this persists, check the workers' network."}
 	if hasGivenUp {
 		r = Remedy{Text: givenUp, Command: command("deploy", "--action", "update", "--module", m.Name)}
 	}

@@ -76,8 +76,8 @@ var Endless = Module("Endless", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestEndlessIsNamed blocks a task thread with an infinite loop. The web UI's overview page must name the looping code
-// the first time that the page is loaded.
+// TestEndlessIsNamed blocks a task thread with an infinite loop. The web UI's overview page must report it, and the
+// module's page must name the looping code.
 func TestEndlessIsNamed(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
@@ -108,6 +108,6 @@ func TestEndlessIsNamed(t *testing.T) {
 			}
 		})
 	}
-	l.awaitPage("/", `Endless</a> is degraded.* blocked by a Go function.*task \d, topology turns, record at offset 0 `)
-	l.awaitPage("/modules/Endless", "blocked by a Go function that has not returned")
+	l.awaitPage("/", `Endless</a> is degraded.* blocked by a Go function`)
+	l.awaitPage("/modules/Endless", `has not returned.*task \d, topology turns, record at offset 0 `)
 }

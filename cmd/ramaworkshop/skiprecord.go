@@ -52,8 +52,9 @@ func newSkipRecord() *cobra.Command {
 		if errors.Is(err, task.ErrNotFailing) {
 			err = fmt.Errorf(`%w; run "ramaworkshop status %s" to list the failing records`, err, s.Module)
 		} else if err != nil && isMicrobatch(ctx, c, s.Module, s.Topology) {
-			err = fmt.Errorf("%w\n%s is a microbatch topology, which cannot skip a record. Deploy an update that handles "+
-				"the record or drops it with Filter", err, s.Topology)
+			err = fmt.Errorf("%w\n%s is a microbatch topology, which cannot skip a record. Change its code to handle "+
+				"the record or to drop it with Filter. Then run: ramaworkshop deploy --action update --source PATH",
+				err, s.Topology)
 		}
 		return s, err
 	}, func(cmd *cobra.Command, s skipResult) error {

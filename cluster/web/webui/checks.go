@@ -29,6 +29,9 @@ type check struct {
 // maxCheckAge is how long the result of a check is shown after the next one is due.
 const maxCheckAge = 10 * time.Second
 
+// pausePerCheck limits the load on the workers: the interval between checks is this multiple of their duration.
+const pausePerCheck = 10
+
 func newChecks() *checks {
 	return &checks{slots: make(chan struct{}, maxLookups), byModule: map[string]*check{}}
 }
@@ -73,7 +76,10 @@ func (cs *checks) run(c *check, ask func() status.Health) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	close(c.pending)
-	c.health, c.next, c.pending = &h, start.Add(h.Pause(time.Since(start))), nil
+	c.health, c.next, c.pending = &h, time.Now(), nil
+	if h.Complete() { // waiting for a worker that does not answer causes no load
+		c.next = start.Add(pausePerCheck * time.Since(start))
+	}
 }
 
 // expire drops the results that are too old to show.

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
@@ -43,9 +42,6 @@ func (s Sample) travel(changes map[partitionKey]change) *stepper.Travel {
 	}
 	for n, t := range s.Tasks {
 		last = append(last, journal.Entry{Kind: journal.Commit, Task: n, Names: slices.Collect(maps.Keys(t.Partitions))})
-	}
-	for _, r := range s.Health.Failing {
-		last = append(last, failEntry(r, s.Instance.Tasks))
 	}
 	// The panes prefer the last entries, so those are the records that were seen most recently.
 	rank := map[journal.Kind]int{journal.Append: 1}
@@ -97,19 +93,6 @@ func (j *sampleJournal) addEntries(e journal.Entry, before, now Partition) {
 			j.marked = append(j.marked, change)
 		}
 	}
-}
-
-func failEntry(r status.Failing, tasks int) journal.Entry {
-	e := journal.Entry{
-		Kind: journal.Fail, Topology: r.Topology, Object: r.Depot, Why: r.Source, Task: r.Partition % tasks,
-		Partition: r.Partition, Offset: r.Offset, To: r.Attempts, Text: escapeText(r.Why),
-	}
-	if r.Next != nil {
-		e.Key = r.Next.UnixMilli()
-	} else if !r.GivenUp {
-		e.Key = int64(0)
-	}
-	return e
 }
 
 func (s Sample) notes() *stepper.Sampled {

@@ -25,12 +25,13 @@ const (
 	noThreads                   // every worker; a serving worker's threads are listed only if they fit on its line
 	problemsOnly                // like noThreads, but serving workers are counted instead of listed
 	minimalDetail               // omits serving workers and shortens problems; a healthy module has one line
+	oneLineEach                 // if several modules need attention, each has one line too
 )
 
 // moduleRows draws the modules with their workers, below the picture of the nodes.
 func (v *View) moduleRows(w int, level detail) (rows []string) {
 	if status.Nodes(v.Snapshot.Nodes).NoLeader() {
-		maxLines := map[bool]int{true: 1, false: math.MaxInt}[level == minimalDetail]
+		maxLines := map[bool]int{true: 1, false: math.MaxInt}[level >= minimalDetail]
 		text, mark := status.NoLeader, signs[status.NoQuorum]
 		if v.Snapshot.conductorsElecting() {
 			text, mark = "The conductors are electing a lead conductor. Workers elect their own leaders, and the roles "+
@@ -45,7 +46,14 @@ func (v *View) moduleRows(w int, level detail) (rows []string) {
 	}
 	// Put the unhealthy modules at the top, so that they stay visible if the pane is too small for every module.
 	serving, failing := partition(unhealthy, allWorkersOK)
+	if len(unhealthy) < 2 {
+		level = min(level, minimalDetail)
+	}
 	for at, m := range slices.Concat(failing, serving, healthy) {
+		if level == oneLineEach {
+			rows = append(rows, v.moduleLine(m, w))
+			continue
+		}
 		if level == everyWorker || level == fullDetail || at > 0 && (level != minimalDetail || at <= len(unhealthy)) {
 			rows = append(rows, "")
 		}
@@ -56,6 +64,19 @@ func (v *View) moduleRows(w int, level detail) (rows []string) {
 		}
 	}
 	return rows
+}
+
+// moduleLine draws a module and its first problem in one line.
+func (v *View) moduleLine(m *meta.Module, w int) string {
+	problems := v.problems[m.Name]
+	if len(problems) == 0 {
+		return v.headRows(m, w, minimalDetail)[0]
+	}
+	line := problemMark() + draw.Title.Render(value.Escape(m.Name))
+	if len(problems) > 1 {
+		line += ", " + plural.Count(len(problems), "problem")
+	}
+	return draw.Truncate(line+": "+value.Escape(problems[0].Text), w)
 }
 
 // needsAttention reports whether a module has a problem, or a migration in progress.

@@ -46,7 +46,6 @@ type Sample struct {
 	Program    *task.Program
 	// Reader reads any part of the data while the watch lasts. It is nil if Err is set.
 	Reader *browse.Reader
-	Health status.Health
 	// Problems is nil until the module has been checked.
 	Problems []status.Problem
 	// Tasks holds the samples of up to maxTasks tasks.
@@ -54,7 +53,7 @@ type Sample struct {
 	// Err is the reason why there are no tasks, or nil.
 	Err error
 
-	awaitsHealth bool // set while the request for Health is pending
+	awaitsHealth bool // set while the request for the problems is pending
 }
 
 // TaskSample holds a task's latest response.
@@ -239,7 +238,7 @@ func (l *Sampler) Sample(ctx context.Context, lanes Lanes) (Sample, error) {
 	s.awaitsHealth = !l.health.wait(waitCtx)
 	s.Reader = r
 	if h := l.health.last; h != nil && !h.Outdated(m) {
-		s.Health, s.Problems = *h, h.Evidence(m, false).Problems(m, h)
+		s.Problems = h.Evidence(m, false).Problems(m, h)
 	}
 	for i := range l.tasks {
 		responded := l.tasks[i].wait(waitCtx)

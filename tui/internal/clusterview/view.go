@@ -113,6 +113,9 @@ func (v *View) Render(w, h int, dirHint string) []string {
 	if len(rows) > maxRows {
 		maxRows = heightLeft(1)
 	}
+	if len(rows) > maxRows {
+		rows = slices.Concat(picture, v.moduleRows(w, oneLineEach))
+	}
 	lines := v.clipRows(rows, w, maxRows)
 	if len(history) == 0 || h-len(lines) < 2 {
 		return lines

@@ -79,3 +79,21 @@ func TestClusterConditions(t *testing.T) {
 		}
 	}, "^✗ The cluster has no leader", `Wo\\nrds\\x1b is in an unknown state`, "worker 0  node1  unknown")
 }
+
+func TestEveryTroubledModuleFits(t *testing.T) {
+	s, names := healthy(), []string{"A", "B", "C", "D", "Words"}
+	s.Health = map[string]status.Health{}
+	for _, name := range names {
+		s.State.Modules[name] = healthy().State.Modules["Words"]
+		s.State.Modules[name].Name = name
+		s.Health[name] = status.Health{Microbatches: []status.Microbatch{{Topology: "t\x1b", Failed: 1, Why: "no"}}}
+	}
+	v := View{}
+	v.Update(s)
+	text := ansi.Strip(strings.Join(v.Render(78, 16, "here"), "\n"))
+	for _, name := range names {
+		if !strings.Contains(text, name+`: Topology t\x1b is blocked`) {
+			t.Errorf("the problem of %s is missing:\n%s", name, text)
+		}
+	}
+}
