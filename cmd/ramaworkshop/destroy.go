@@ -85,19 +85,27 @@ func (r *targetFlags) offerToCancel(ctx context.Context, c *client.Opened, modul
 		address += " (in " + r.local.Folder() + ")"
 	}
 	printLine(os.Stderr, "This will permanently delete module %s and its data from the cluster at %s.", module, address)
-	if err := countDown(ctx, os.Stdin, os.Stderr); err != nil {
+	var keyboard io.Reader
+	if !hasPendingInput(os.Stdin) { // earlier input, such as a pasted command, is for the shell
+		keyboard = os.Stdin
+	}
+	if err := countDown(ctx, keyboard, os.Stderr); err != nil {
 		return &failure{error: fmt.Errorf("%w; module %s was not destroyed", err, module), code: exitUsage}
 	}
 	return nil
 }
 
 // countDown returns nil after destroySeconds, or as soon as the user presses enter. It needs no answer, because scripts
-// run on terminals too.
+// run on terminals too. Any answer but "yes" cancels. If in is nil, only ctx can end the wait.
 func countDown(ctx context.Context, in io.Reader, out io.Writer) error {
 	defer fmt.Fprintln(out)
-	answers := readAnswer(in)
+	var answers <-chan typedAnswer
+	keys := "ctrl+c to cancel"
+	if in != nil {
+		answers, keys = readAnswer(in), keys+", or enter to delete now"
+	}
 	for left := destroySeconds; left > 0; {
-		fmt.Fprintf(out, "\rDeleting in %2d s. Press ctrl+c to cancel, or enter to delete now. ", left)
+		fmt.Fprintf(out, "\rDeleting in %2d s. Press %s. ", left, keys)
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
@@ -108,10 +116,8 @@ func countDown(ctx context.Context, in io.Reader, out io.Writer) error {
 			case a.err != nil: // the end of the input is not an answer
 			case a.text == "" || a.isYes():
 				return context.Cause(ctx)
-			case a.text == "no" || a.text == "n":
-				return errors.New("canceled")
 			default:
-				answers = readAnswer(in)
+				return errors.New("canceled")
 			}
 		}
 	}

@@ -22,7 +22,7 @@ func TestDestroyCountdown(t *testing.T) {
 	}{
 		{want: whole},
 		{closed: true, want: whole},
-		{typed: "ls\n", want: whole},
+		{typed: "cancel\n", canceled: true},
 		{typed: "\n"},
 		{typed: "yes\n"},
 		{typed: "No\n", canceled: true},
@@ -66,6 +66,16 @@ func TestDestroyOnATerminal(t *testing.T) {
 	run(destroy+"s", "", 2, "not found, so nothing was deleted")
 	run(destroy+"s --yes", "", 2, "not found, so nothing was deleted")
 	run("exec "+destroy, "\x03", 130, "module Ledger was not destroyed")
+
+	// An enter that was typed before the countdown does not end it.
+	tty, output, wait := startInTerminal(t, l.shellCommand("read first; exec "+destroy))
+	for _, step := range [][2]string{{"\n\n", "9 s. Press ctrl+c to cancel."}, {"\x03", "was not destroyed"}} {
+		if _, err := io.WriteString(tty, step[0]); err != nil {
+			t.Fatal(err)
+		}
+		output.expect(step[1])
+	}
+	wait()
 	run(destroy, "\n", 0, "Destroyed")
 
 	if err := os.WriteFile(filepath.Join(l.dir, "ledger.go"), []byte(ledger), 0o600); err != nil {
