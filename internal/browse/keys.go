@@ -42,22 +42,37 @@ func (q Query) split(separators string) (keys []Query) {
 
 // SplitKeys divides a typed text into nested keys, starting at a place. The text can be one key ("New York"), or have
 // commas ("New York, parks") or spaces ("alice lists") between keys. The first of these forms that names a stored value
-// is chosen. If none does, commas have priority over spaces.
+// is chosen, or else one that starts with a stored key. If none does, commas have priority over spaces.
 func (r *Reader) SplitKeys(ctx context.Context, p Place, q Query) []Query {
 	whole, byCommas, bySpaces := []Query{q}, q.split(","), q.split(" \t")
-	if q.Text == "" || slices.Equal(whole, byCommas) && slices.Equal(whole, bySpaces) {
+	var byWords []Query // for keys with an unbalanced quote or bracket
+	for _, word := range strings.SplitN(q.Text, " ", maxTypedKeys) {
+		byWords = append(byWords, Query{Text: word, Names: q.Names})
+	}
+	forms := slices.CompactFunc([][]Query{whole, byCommas, bySpaces, byWords}, slices.Equal)
+	if q.Text == "" || len(forms) == 1 {
 		return byCommas
 	}
-	for _, keys := range slices.CompactFunc([][]Query{whole, byCommas, bySpaces}, slices.Equal) {
+	for _, keys := range forms {
 		if r.stores(ctx, p, keys) {
+			return keys
+		}
+	}
+	for _, keys := range forms {
+		if len(keys) > 1 && r.stores(ctx, p, keys[:1]) && r.mayNest(ctx, p, keys, true) {
 			return keys
 		}
 	}
 	if _, err := r.Find(ctx, p, q); err == nil { // a key starts with the text
 		return whole
 	}
-	if len(byCommas) == 1 && len(bySpaces) > 1 && r.mayNest(ctx, p, bySpaces[0], bySpaces[1]) {
-		return bySpaces
+	if len(byCommas) == 1 && len(bySpaces) > 1 {
+		// On a cluster, a missing key such as San Jose needs no quotes. A simulation has no schemas.
+		o, _ := r.Object(p.Object)
+		cannotLookUp := !o.Keyed && p.Task == NoTask
+		if r.mayNest(ctx, p, bySpaces, o.Schema == nil || cannotLookUp || strings.ContainsAny(q.Text[:1], `"[`)) {
+			return bySpaces
+		}
 	}
 	return byCommas
 }
@@ -74,22 +89,27 @@ func (r *Reader) stores(ctx context.Context, p Place, keys []Query) bool {
 	return true
 }
 
-// mayNest reports whether the schema allows one key within another. In a map of counts, "New York" can only be one key.
-func (r *Reader) mayNest(ctx context.Context, p Place, outer, inner Query) bool {
-	p, err := r.resolve(ctx, p, []Query{outer, inner})
+// mayNest reports whether the schema allows the second key within the first. In a map of counts, "New York" can only be
+// one key. If the schema also allows the two to be one string, and does not name the second, the result is inDoubt.
+func (r *Reader) mayNest(ctx context.Context, p Place, keys []Query, inDoubt bool) bool {
+	p, err := r.resolve(ctx, p, keys[:2])
 	if err != nil {
 		return false
 	}
 	o, _ := r.Object(p.Object)
-	s := o.SchemaAt(p.Keys[:len(p.Keys)-1])
-	if s != nil && s.Kind == pstate.ClassSchema {
+	outer, inner := p.Keys[len(p.Keys)-2], p.Keys[len(p.Keys)-1]
+	inDoubt = inDoubt || value.KindOf(outer) != value.KindString
+	switch s := o.SchemaAt(p.Keys[:len(p.Keys)-1]); {
+	case s == nil:
+	case s.Kind == pstate.ClassSchema:
 		withKeys := []value.Kind{value.KindNone, value.KindMap, value.KindSet, value.KindList, value.KindRecord}
-		return slices.Contains(withKeys, s.Class)
+		return inDoubt && slices.Contains(withKeys, s.Class)
+	case s.Kind == pstate.ListSchema:
+		return inDoubt && value.KindOf(inner) == value.KindLong
+	case s.Kind == pstate.FixedSchema:
+		return o.SchemaAt(p.Keys) != nil
 	}
-	if s != nil && s.Kind == pstate.ListSchema {
-		return value.KindOf(p.Keys[len(p.Keys)-1]) == value.KindLong
-	}
-	return s == nil || s.Kind != pstate.FixedSchema || o.SchemaAt(p.Keys) != nil
+	return inDoubt
 }
 
 // ParsePlace returns the place in a PState that typed keys name, which need not be stored. Its task is NoTask, unless

@@ -11,7 +11,8 @@ import (
 func TestParsePlace(t *testing.T) {
 	lists := value.MapOf("lists", true, "to do", true)
 	m := journal.At([]*journal.Entry{{Module: "M", To: 2, Vals: []any{"$$p"}}}, 1).Modules["M"]
-	m.PStates["$$p"].Tasks[1] = value.MapOf("alice", lists, "New York", lists, "a,b", lists, "http://x", lists)
+	m.PStates["$$p"].Tasks[1] = value.MapOf("alice", lists, "New York", lists, "a,b", lists, "http://x", lists,
+		":(", lists, `5"`, lists, "alice left x", lists)
 	r := OfJournal(m)
 	check := func(text, want string) {
 		t.Helper()
@@ -20,6 +21,7 @@ func TestParsePlace(t *testing.T) {
 			t.Errorf("%q with the schema %v: got %s, %v; want [%s]", text, r.Objects[0].Schema, got, err, want)
 		}
 	}
+	check("nobody 7", `"nobody" 7`)
 	object := class(value.KindNone)
 	// A simulation has no schemas.
 	for _, schema := range []*pstate.Schema{nil, {Kind: pstate.MapSchema, Key: object, Elem: object}} {
@@ -32,7 +34,11 @@ func TestParsePlace(t *testing.T) {
 			`"New York" "lists"`: {"New York, lists", `"New York" lists`},
 			`"a,b" "lists"`:      {"a,b lists", `"a,b", lists`},
 			`"http://x" "lists"`: {"http://x lists", "http://x, lists"},
-			`"nobody" 7`:         {"nobody 7", "nobody, 7"},
+			`"nobody" 7`:         {`"nobody" 7`, "nobody, 7"},
+			`":(" "lists"`:       {":( lists"},
+			`"5\"" "lists"`:      {`5" lists`},
+			`"a,b" "y"`:          {"a,b y"},
+			`"alice" "left"`:     {"alice left"},
 			`[1 2] "x"`:          {"[1 2] x", "[1,2] x", "[1, 2], x"},
 		} {
 			for _, text := range texts {
@@ -41,9 +47,9 @@ func TestParsePlace(t *testing.T) {
 		}
 	}
 
-	// A key that is not stored keeps its spaces if the schema rules out two keys.
+	// A key that is not stored keeps its spaces on a cluster, unless its second word is a declared field.
 	fixed := &pstate.Schema{Kind: pstate.FixedSchema, Fields: []pstate.Field{{Key: "lists", Schema: object}}}
-	for _, elem := range []*pstate.Schema{class(value.KindLong), {Kind: pstate.ListSchema, Elem: object}, fixed} {
+	for _, elem := range []*pstate.Schema{class(value.KindLong), {Kind: pstate.ListSchema, Elem: object}, object, fixed} {
 		r.Objects[0].Schema.Elem = elem
 		check("San Jose", `"San Jose"`)
 	}

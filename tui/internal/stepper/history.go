@@ -69,7 +69,10 @@ func (t *Travel) withTimes(hs Histories) Histories {
 		note := "In order of processing, oldest first."
 		hasTimes := false
 		for i, l := range h.Lines {
-			if e := t.appendOf(t.index.Entry(l.Entry)); e != nil && e.Millis != 0 && !l.Nested {
+			if l.Nested {
+				continue
+			}
+			if e := t.appendOf(t.index.Entry(l.Entry)); e != nil && e.Millis != 0 {
 				elapsed := time.Duration(e.Millis-t.All[first].Millis) * time.Millisecond
 				h.Lines[i].Text += ", appended at " + elapsed.String()
 				hasTimes = true
