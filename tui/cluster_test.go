@@ -219,7 +219,7 @@ func TestCluster(t *testing.T) {
 			})
 			d.sees("node2 is now the lead", "no leader for thread 0").golden(name("cluster-lost"))
 			d.press("enter").sees("Cluster at 09:00:09", "Start or reconnect node node1")
-			d.press("space").sees("launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
+			d.press("space", "space").sees("launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
 			f.set(12, func(now *clusterview.Snapshot, _ *meta.Module) {
 				*now = clusterview.Snapshot{At: fakecluster.Clock(12), Err: clustercmd.ErrNoCluster}
 			})
@@ -274,7 +274,7 @@ func TestClusterData(t *testing.T) {
 	f.set(10, func(*clusterview.Snapshot, *meta.Module) { f.visits++ })
 	d.sees("3  (was 2)").golden("cluster-data-pstates")
 	d.press("o").sees("is private: only its module")
-	d.press("m").sees("Other · sampled")
+	d.press("m").sees("Other has 2 problems · sampled")
 	d.press("5").misses("sampled at")
 }
 

@@ -32,7 +32,7 @@ func (id problemID) logger(log *slog.Logger, module string) *slog.Logger {
 }
 
 // update records the result of a check, and reports whether the problems have changed. If the check was not complete,
-// the problems that the workers reported earlier are not known to have ended, and stay.
+// the problems of topologies and migrations are not known to have ended, and stay.
 func (l *problemLog) update(log *slog.Logger, module string, found []status.Problem, complete bool) (changed bool) {
 	l.mu.Lock()
 	before := l.started[module]
@@ -48,7 +48,7 @@ func (l *problemLog) update(log *slog.Logger, module string, found []status.Prob
 	for id, started := range before {
 		switch {
 		case !started || now[id]:
-		case !complete && id.kind.NeedsWorkers():
+		case !complete && id.topology+id.object != "":
 			now[id] = true
 		default:
 			id.logger(log, module).Info("problem ended")

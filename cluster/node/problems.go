@@ -17,9 +17,9 @@ import (
 const (
 	// A module is checked every checkInterval while something happens to it, and otherwise every idleCheckInterval.
 	checkInterval, idleCheckInterval = 2 * time.Second, time.Minute
-	// After a check that found nothing new, the next one waits pausePerCheck times as long as that check took. This
-	// limits the load, because the workers send every failing record.
-	pausePerCheck = 30
+	// After a check that found nothing new, the next one waits pausePerCheck times as long as that check took, up to
+	// maxPause. This limits the load, because the workers send every failing record.
+	pausePerCheck, maxPause = 30, 15 * time.Second
 	// maxChecks limits the modules that are checked at the same time.
 	maxChecks = 8
 )
@@ -27,7 +27,7 @@ const (
 // A checkSchedule decides when a module is checked for problems.
 type checkSchedule struct {
 	// metadata and logBytes describe the cluster state and the logs of the module's workers at the latest check. A
-	// worker logs its failing records and blocked threads, and other problems start with a change of the metadata.
+	// worker logs its failing records and blocked threads, and most other problems start with new metadata.
 	metadata string
 	logBytes int64
 	// Unless the metadata changes, the next check runs between earliest and latest, as soon as the logs have changed.
@@ -115,7 +115,7 @@ func (n *Node) checkModule(ctx context.Context, m *meta.Module, s *checkSchedule
 	found := h.Evidence(m, false).Problems(m, h)
 	s.earliest = start
 	if changed := n.problems.update(n.log, m.Name, found, complete); !changed {
-		s.earliest = start.Add(min(idleCheckInterval, pausePerCheck*time.Since(start)))
+		s.earliest = start.Add(min(maxPause, pausePerCheck*time.Since(start)))
 	}
 	s.latest = s.earliest
 	if len(found) == 0 && complete && !migrating { // a worker does not log that its migration has stopped

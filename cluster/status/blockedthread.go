@@ -1,10 +1,13 @@
 package status
 
 import (
+	"slices"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // unblockAdvice returns advice for the operator on how to unblock the given task threads by deploying a fix.
@@ -25,12 +28,41 @@ func unblockAdvice(blocked []task.Busy) string {
 	return strings.Join(out, " ")
 }
 
-// BlockedIn returns the threads that a worker's metrics show as blocked for longer than a status request would wait.
-func BlockedIn(w telemetry.Worker) (blocked []task.Busy) {
-	for _, t := range w.Threads {
-		if t.Late && t.Doing != nil && t.For >= Answers {
-			blocked = append(blocked, *t.Doing)
+// setBusy records the threads that were too busy to answer, from probes at the start and the end of a request. A thread
+// that has moved on to another event in between is only working through a backlog.
+func (h *Health) setBusy(layout placement.Layout, first, last []task.Busy) {
+	for _, b := range slices.Concat(last, first) {
+		sameThread := func(other task.Busy) bool { return layout.ThreadOf(other.Task) == layout.ThreadOf(b.Task) }
+		hasAnswered := h.unanswered != nil && !h.unanswered[b.Task]
+		if hasAnswered || slices.ContainsFunc(h.Busy, sameThread) {
+			continue
+		}
+		h.Busy = append(h.Busy, b)
+		if !slices.Contains(first, b) || !slices.Contains(last, b) {
+			h.advancing = append(h.advancing, b)
 		}
 	}
-	return blocked
+}
+
+// stuck returns the busy threads that have stayed in one event.
+func (h *Health) stuck() []task.Busy {
+	return lists.Filter(h.Busy, func(b task.Busy) bool { return !slices.Contains(h.advancing, b) })
+}
+
+// BlockedThreads returns the problem of a module whose given task threads are blocked. There must be at least one.
+func BlockedThreads(m *meta.Module, busy []task.Busy) Problem {
+	cause := "a Go function that has not returned"
+	if slices.ContainsFunc(busy, func(b task.Busy) bool { return b.Depot == "" }) { // its event can cover many records
+		cause = "slow code, or by " + cause
+	}
+	p := Problem{
+		Kind: ThreadBlocked, Remedies: []Remedy{{Text: unblockAdvice(busy), Command: updateCommand(m)}},
+		Text: countAre(len(busy), "task thread") + " blocked by " + cause + ".",
+	}
+	for _, b := range busy {
+		p.Details = append(p.Details, b.String())
+		p.Nodes = append(p.Nodes, m.Now().Workers[m.Now().Layout().WorkerOfTask(b.Task)].Node)
+	}
+	p.Details, p.Nodes = firstFew(p.Details), slices.Compact(slices.Sorted(slices.Values(p.Nodes)))
+	return p
 }

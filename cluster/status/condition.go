@@ -138,6 +138,8 @@ type Row struct {
 	UnderReplicated int `json:"under_replicated,omitempty"`
 	// Problems is empty if the module is healthy, and nil if that is not known.
 	Problems []Problem `json:"problems,omitzero"`
+	// Unchecked is set if a running module may have further problems, because its workers were busy or were not asked.
+	Unchecked bool `json:"unchecked,omitempty"`
 }
 
 // Down is the state shown for a launched module that has no running workers.

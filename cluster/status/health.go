@@ -31,6 +31,8 @@ type Health struct {
 	request
 	// unanswered has the tasks that were asked, but did not answer. It is nil if no task could be asked.
 	unanswered map[int]bool
+	// advancing has the elements of Busy whose threads are making progress.
+	advancing []task.Busy
 	// abandoned is set if an impatient request has stopped waiting.
 	abandoned bool
 	// superseded is set if an operation was replacing the workers during the request, which explains their silence.

@@ -42,15 +42,11 @@ const (
 	StatusUnknown      Kind = "status_unknown"
 )
 
-var recordedKinds = []Kind{LaunchFailed, WorkerUnavailable, DataDamaged, ReplicaUnavailable, NodeImpaired}
-
 // Kinds lists all kinds in the order in which problems are shown. A problem can cause those of the later kinds.
-var Kinds = slices.Concat(recordedKinds, []Kind{
-	ThreadBlocked, MigrationStopped, RecordsFailing, MicrobatchFailing, TopologyWaiting, TopologyPaused, StatusUnknown,
-})
-
-// NeedsWorkers reports whether only a module's workers know of problems of this kind.
-func (k Kind) NeedsWorkers() bool { return !slices.Contains(recordedKinds, k) }
+var Kinds = []Kind{
+	LaunchFailed, WorkerUnavailable, DataDamaged, ReplicaUnavailable, NodeImpaired, ThreadBlocked, MigrationStopped,
+	RecordsFailing, MicrobatchFailing, TopologyWaiting, TopologyPaused, StatusUnknown,
+}
 
 // Problems returns the problems of a module. h is nil if its workers have not been asked. The result is then nil unless
 // the metadata shows a problem, because a module that has not been checked is not known to be healthy.
@@ -70,11 +66,19 @@ func (e Evidence) Problems(m *meta.Module, h *Health) []Problem {
 	}
 	all = append(all, h.topologyProblems(m)...)
 	all = append(all, e.unknownStatus(m, h)...)
-	if all == nil {
+	if all == nil && e.isConclusive(m, h) {
 		return []Problem{}
 	}
 	slices.SortStableFunc(all, func(a, b Problem) int { return slices.Index(Kinds, a.Kind) - slices.Index(Kinds, b.Kind) })
 	return all
+}
+
+// isConclusive reports whether the result of Problems accounts for everything that the workers have left unanswered.
+func (e Evidence) isConclusive(m *meta.Module, h *Health) bool {
+	if h == nil || !Checkable(m) || h.superseded || len(h.advancing) > 0 {
+		return false
+	}
+	return !h.Complete() || len(e.Silent) == len(h.Missing) // otherwise a leader has not reported its replicas
 }
 
 // Checkable reports whether a module's workers are expected to answer. They are not while an operation starts or stops
@@ -90,7 +94,7 @@ func Checkable(m *meta.Module) bool {
 // Checked returns a module's row together with its problems. h is nil if its workers have not been asked.
 func (e Evidence) Checked(m *meta.Module, h *Health) Row {
 	r := e.Row(m)
-	r.Problems = e.Problems(m, h)
+	r.Problems, r.Unchecked = e.Problems(m, h), m.State == meta.Running && !e.isConclusive(m, h)
 	return r
 }
 

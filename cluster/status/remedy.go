@@ -18,7 +18,7 @@ type Remedy struct {
 }
 
 const (
-	sinceBackup   = "the writes since the backup"
+	sinceBackup   = "the writes since the backup that you restore"
 	missingWrites = "the writes that the remaining copy lacks"
 )
 

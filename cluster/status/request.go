@@ -120,41 +120,44 @@ func (q request) replicaHealth(ctx context.Context, c *client.Opened, m *meta.Mo
 	return h
 }
 
-// workerHealth asks the tasks for their status. A thread counts as blocked only if its task never answers, because a
-// healthy thread under load can also have long turns.
+// workerHealth asks the tasks for their status. If they are slow, it also probes their processes.
 func (q request) workerHealth(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	if !slices.ContainsFunc(m.Now().Workers, q.asks) {
 		return emptyHealth(noWorker)
 	}
+	probe := func(ctx context.Context, timeout time.Duration) ([]task.Busy, error) {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		return c.Busy(ctx, m.Name)
+	}
 	start := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, Answers)
+	asking, cancel := context.WithTimeout(ctx, Answers)
 	defer cancel()
-	var busy []task.Busy
+	var first []task.Busy
+	var err error
 	var abandoned bool
-	var probe sync.WaitGroup
-	probe.Go(func() {
+	var probing sync.WaitGroup
+	probing.Go(func() {
 		select {
-		case <-ctx.Done():
-			return
+		case <-asking.Done():
 		case <-time.After(probeAfter):
-		}
-		probeCtx, stop := context.WithTimeout(ctx, q.timeout())
-		defer stop()
-		var err error
-		if busy, err = c.Busy(probeCtx, m.Name); err != nil && q.impatient && ctx.Err() == nil {
-			abandoned = true
-			cancel()
+			first, err = probe(asking, q.timeout())
+			if abandoned = err != nil && q.impatient && asking.Err() == nil; abandoned {
+				cancel()
+			}
 		}
 	})
-	h := q.awaitHealth(ctx, c, m, start)
+	h := q.awaitHealth(asking, c, m, start)
 	cancel()
-	probe.Wait()
-	for _, b := range busy {
-		if h.unanswered == nil || h.unanswered[b.Task] {
-			h.Busy = append(h.Busy, b)
+	probing.Wait()
+	last := first
+	if err == nil && !h.Complete() {
+		if again, err := probe(ctx, probeTimeout); err == nil {
+			last = again
 		}
 	}
 	h.abandoned = abandoned
+	h.setBusy(m.Now().Layout(), first, last)
 	h.assignBlame(m.Now())
 	return h
 }

@@ -33,7 +33,8 @@ func CheckedRows(ctx context.Context, c *client.Opened, seen *api.Seen) []Row {
 			return nil
 		}
 		if h := (request{impatient: true}).health(ctx, c, m); !h.abandoned {
-			rows[at].Problems = h.Evidence(m, rows[at].NoLeader).Problems(m, &h)
+			checked := h.Evidence(m, rows[at].NoLeader).Checked(m, &h)
+			rows[at].Problems, rows[at].Unchecked = checked.Problems, checked.Unchecked
 		}
 		return nil
 	})

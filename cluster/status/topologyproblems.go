@@ -19,8 +19,8 @@ func (h *Health) topologyProblems(m *meta.Module) (all []Problem) {
 	if h.reported != nil {
 		return h.reported
 	}
-	if len(h.Busy) > 0 {
-		all = append(all, BlockedThreads(m, h.Busy))
+	if stuck := h.stuck(); len(stuck) > 0 {
+		all = append(all, BlockedThreads(m, stuck))
 	}
 	for _, g := range h.Migrations {
 		if g.Error != "" {
@@ -59,20 +59,6 @@ func (h *Health) topologyProblems(m *meta.Module) (all []Problem) {
 	return all
 }
 
-// BlockedThreads returns the problem of a module whose given task threads are blocked. There must be at least one.
-func BlockedThreads(m *meta.Module, busy []task.Busy) Problem {
-	p := Problem{
-		Kind: ThreadBlocked, Remedies: []Remedy{{Text: unblockAdvice(busy), Command: updateCommand(m)}},
-		Text: countAre(len(busy), "task thread") + " blocked by a Go function that has not returned.",
-	}
-	for _, b := range busy {
-		p.Details = append(p.Details, b.String())
-		p.Nodes = append(p.Nodes, m.Now().Workers[m.Now().Layout().WorkerOfTask(b.Task)].Node)
-	}
-	p.Details, p.Nodes = firstFew(p.Details), slices.Compact(slices.Sorted(slices.Values(p.Nodes)))
-	return p
-}
-
 func stoppedMigration(m *meta.Module, g Migration) Problem {
 	return Problem{
 		Kind: MigrationStopped, Object: g.Object, Details: []string{shorten(g.Error)},
@@ -108,7 +94,7 @@ func (h *Health) failingRecords(m *meta.Module, records []Failing) Problem {
 		at = slices.IndexFunc(records, Failing.Skippable)
 		skip = "You can skip a record instead, but it might not be the cause."
 	}
-	if at < 0 || h.otherCause() != "" {
+	if at < 0 || h.OtherCause() != "" {
 		return p
 	}
 	f := records[at]
@@ -133,7 +119,7 @@ func (h *Health) failingMicrobatch(m *meta.Module, b Microbatch) Problem {
 			h.describeUpdate()),
 		Remedies: []Remedy{h.codeRemedy(m, "The records are stored, and will be retried. ")},
 	}
-	if b.Blame == BlameRecord && h.otherCause() == "" {
+	if b.Blame == BlameRecord && h.OtherCause() == "" {
 		p.Remedies = append(p.Remedies, Remedy{
 			Text: "If a record is invalid, the update can drop it with Filter.", Discards: "its effects",
 		})
@@ -144,7 +130,7 @@ func (h *Health) failingMicrobatch(m *meta.Module, b Microbatch) Problem {
 func waitingTopology(m *meta.Module, topology string, details []string, hasGivenUp bool) Problem {
 	r := Remedy{Text: "The records are stored, and will be retried. If this persists, check the workers' network."}
 	if hasGivenUp {
-		r = Remedy{Text: givenUp, Command: command("deploy", "--action", "update", "--module", m.Name)}
+		r = Remedy{Text: givenUp, Command: updateCommand(m)}
 	}
 	return Problem{
 		Kind: TopologyWaiting, Topology: topology, Details: details, Remedies: []Remedy{r},
@@ -156,6 +142,9 @@ func waitingTopology(m *meta.Module, topology string, details []string, hasGiven
 func (h *Health) describeWaiting() (out []string) {
 	if waiting, _ := Waiting(h.Failing); len(waiting) > 0 {
 		out = append(out, countAre(len(waiting), "stored record")+" waiting for a retry")
+		if anyGivenUp(waiting) {
+			out = append(out, "those that have reached topology.max.retries are retried only after an update")
+		}
 	}
 	for _, b := range h.Microbatches {
 		if b.Failed > 0 && b.Blame == BlameWorker {
@@ -165,8 +154,8 @@ func (h *Health) describeWaiting() (out []string) {
 	return firstFew(out)
 }
 
-// otherCause names a problem of the module that makes valid records fail, or returns "".
-func (h *Health) otherCause() string {
+// OtherCause names a problem of the module that makes valid records fail, or returns "".
+func (h *Health) OtherCause() string {
 	switch {
 	case len(h.Busy) > 0:
 		return "A blocked task thread"
@@ -179,8 +168,8 @@ func (h *Health) otherCause() string {
 // codeRemedy returns the harmless remedy for a failing topology. fate says what happens to the records meanwhile.
 func (h *Health) codeRemedy(m *meta.Module, fate string) Remedy {
 	switch {
-	case h.otherCause() != "":
-		return Remedy{Text: fate + h.otherCause() + " can make valid records fail, so repair that first."}
+	case h.OtherCause() != "":
+		return Remedy{Text: fate + h.OtherCause() + " can make valid records fail, so repair that first."}
 	case h.updated.IsZero():
 		return Remedy{Text: fate + "If the code is at fault, deploy a fix.", Command: updateCommand(m)}
 	}

@@ -110,7 +110,8 @@ func (e Evidence) unknownStatus(m *meta.Module, h *Health) []Problem {
 	if p.Details == nil {
 		return nil
 	}
-	p.Details, p.Nodes = firstFew(p.Details), slices.Compact(slices.Sorted(slices.Values(p.Nodes)))
+	p.Details = append(firstFew(p.Details), h.describeWaiting()...)
+	p.Nodes = slices.Compact(slices.Sorted(slices.Values(p.Nodes)))
 	p.Remedies = []Remedy{{
 		Text:    "If this persists, check the load on the workers, that their ports can be reached, and their nodes.",
 		Command: command("nodes"),

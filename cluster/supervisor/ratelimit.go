@@ -27,7 +27,8 @@ func (r *RateLimit) Allow(now time.Time) (ok bool, suppressed int) {
 	return true, suppressed
 }
 
-// warningsPerMinute limits how many warnings are copied from one worker to the node's log in a minute.
+// warningsPerMinute limits how many warnings are copied from one worker to the node's log in a minute. With the
+// two lines about the start and the end of their problem, that makes ten.
 const warningsPerMinute = 8
 
 // warn writes a worker's failure report to the worker's log. It also copies the report to the node's log, subject to a

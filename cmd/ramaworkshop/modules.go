@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
@@ -71,14 +70,14 @@ func printModules(w io.Writer, l moduleList) error {
 			fmt.Fprintf(w, "%s: %s\n", value.Escape(r.Name), hangingIndent(r.Reason))
 		}
 		see := fmt.Sprintf(`See "ramaworkshop status %s".`, cliargs.Quote(r.Name))
-		switch {
-		case len(r.Problems) > 0 || r.Detail != "":
+		if len(r.Problems) > 0 || r.Detail != "" {
 			printLine(w, "%s %s. %s", r.Name, r.Headline(), see)
-		case r.Problems == nil && r.State == meta.Running:
-			printLine(w, "%s could not be checked in time. %s", r.Name, see)
 		}
 		for _, p := range r.Problems {
 			printLine(w, "  ! %s", p.Text)
+		}
+		if r.Unchecked {
+			printLine(w, "The topologies of %s could not be checked in time. %s", r.Name, see)
 		}
 	}
 	return nil

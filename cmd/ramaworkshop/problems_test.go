@@ -204,7 +204,7 @@ func TestProblemsInEveryView(t *testing.T) {
 			broken: []string{"/*microbatch*/", `Call(reject, "*k"),`}, keys: []string{"!e"},
 		},
 		{
-			name: "hanging function", kind: status.ThreadBlocked, text: "1 task thread is blocked by a Go function",
+			name: "hanging function", kind: status.ThreadBlocked, text: "1 task thread is blocked by",
 			broken: []string{"/*microbatch*/", `Call(hang, "*k"),`}, keys: []string{"!hang"},
 		},
 		{
@@ -275,8 +275,27 @@ func TestProblemsInEveryView(t *testing.T) {
 	}
 }
 
-// TestHealthyModuleHasNoProblem watches a module under load and during updates. Its events are slower than the first
-// load of a page, and its turns are longer than client.LongTurn.
+func TestProblemsWithoutLeader(t *testing.T) {
+	suite.OnlyLong(t)
+	t.Parallel()
+	m := startMeters(t)
+	m.update("/*stream*/", `Call(reject, "*k"),`)
+	m.expect("Killed", "cluster", "kill", "node2")
+	m.expect("Killed", "cluster", "kill", "node3")
+	m.awaitPage("/metrics", "cluster_has_leader 0")
+	var appends sync.WaitGroup
+	t.Cleanup(appends.Wait) // those for the dead workers wait until the test ends
+	for i := range 12 {
+		appends.Go(func() { m.output("append", "Meters", "*in", fmt.Sprintf(`{"k": "!%d"}`, i)) })
+	}
+	m.await("the gauge", m.gauges, `(?s)records_failing.*worker_unavailable`)
+	if lines := m.logged(`problem started.*records_failing`); len(lines) != 1 {
+		t.Errorf("the nodes have logged %q", lines)
+	}
+}
+
+// TestHealthyModuleHasNoProblem watches a module under load and during updates. Its slow records share a turn that is
+// longer than the timeouts of a page and of a status request.
 func TestHealthyModuleHasNoProblem(t *testing.T) {
 	suite.OnlyMedium(t)
 	for _, factor := range []string{"1", "3"} {
@@ -285,7 +304,7 @@ func TestHealthyModuleHasNoProblem(t *testing.T) {
 				suite.OnlyLong(t)
 			}
 			m := startMeters(t, "--replication-factor", factor)
-			slow := []string{"/*stream*/", `Call(hang, "*k"),`, "time.Hour", "600 * time.Millisecond"}
+			slow := []string{"/*stream*/", `Call(hang, "*k"),`, "time.Hour", "20 * time.Millisecond"}
 			var keys []string
 			for i := range 5000 {
 				keys = append(keys, fmt.Sprint("k", i))
@@ -304,9 +323,8 @@ func TestHealthyModuleHasNoProblem(t *testing.T) {
 			for range 2 {
 				m.update(slow...)
 				m.store(keys)
-				for range 3 {
-					m.expect("", "append", "Meters", "*in", `{"k": "!hang"}`)
-				}
+				m.store(slices.Repeat([]string{"!hang"}, 300))
+				m.expect("", "append", "Meters", "*in", `{"k": "!hang"}`)
 			}
 			m.awaitPage("/metrics", `module_problems\{kind="records_failing",module="Meters"\} 0`)
 			if problems, lines := m.problems(), m.logged("problem started"); problems == nil || len(problems)+len(lines) > 0 {

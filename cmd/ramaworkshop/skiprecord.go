@@ -50,7 +50,7 @@ func newSkipRecord() *cobra.Command {
 		}
 		err = c.Skip(ctx, s.Module, s.Topology, s.Depot, s.Source, s.Partition, s.Offset)
 		if errors.Is(err, task.ErrNotFailing) {
-			err = fmt.Errorf(`%w; run "ramaworkshop status %s" to list the failing records`, err, s.Module)
+			err = fmt.Errorf(`%w; run "ramaworkshop status %s --json" to list the failing records`, err, s.Module)
 		} else if err != nil && isMicrobatch(ctx, c, s.Module, s.Topology) {
 			err = fmt.Errorf("%w\n%s is a microbatch topology, which cannot skip a record. Change its code to handle "+
 				"the record or to drop it with Filter. Then run: ramaworkshop deploy --action update --source PATH",

@@ -45,6 +45,9 @@ func printStatus(w io.Writer, s status.Module) error {
 		fmt.Fprintf(w, ": %s", hangingIndent(s.Reason))
 	}
 	fmt.Fprintln(w)
+	if s.Unchecked {
+		fmt.Fprintln(w, "Some workers were too busy to report their problems. Try again later.")
+	}
 	for _, p := range s.Problems {
 		fmt.Fprintln(w)
 		printProblem(w, "! ", p)

@@ -81,7 +81,7 @@ func (a *pageRequest) evidence(m *meta.Module, workers []worker) status.Evidence
 				e.Silent = append(e.Silent, w.Nth)
 			}
 			e.Leaders[w.Nth] = w.Told.Group
-			e.Blocked = e.Blocked || len(status.BlockedIn(w.Told)) > 0
+			e.Blocked = e.Blocked || slices.ContainsFunc(w.Told.Threads, telemetry.Blocked)
 		}
 	}
 	if len(e.Silent) > 0 && !isRefresh(a.r) {

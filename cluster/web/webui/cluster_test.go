@@ -62,7 +62,7 @@ func TestFirstPageReportsFaults(t *testing.T) {
 		return w.Body.String()
 	}
 	assertContains(t, get("/"), status.NoLeader, "Conductor c is missing",
-		"Bank</a> is degraded, with 1 problem", "Worker 1 on b is not responding.", "problems yet: 1 module", ">unknown<")
+		"Bank</a> is degraded, with 1 problem", "Worker 1 on b is not responding.", "problems yet: 2 modules", ">unknown<")
 	assertContains(t, get("/nodes"), status.NoLeader, "Conductor c is missing", ", drained")
 	assertContains(t, get("/conductors"), "Conductor c is missing")
 	seen.Leader = "a"
@@ -100,8 +100,8 @@ func TestReplicaTables(t *testing.T) {
 // the record itself causes the failure. It must not appear if the cause is a lost worker.
 func TestNoSkipButtonForLostWorker(t *testing.T) {
 	p := &task.Program{Streams: []task.Stream{{Topology: task.Topology{Name: "ids"}}}}
-	render := func(blame status.Blame) string {
-		h := status.Health{Failing: []status.Failing{{Topology: "ids", Blame: blame}}, Missing: []status.Missing{{Worker: 1, Node: "b"}}}
+	render := func(blame status.Blame, busy ...task.Busy) string {
+		h := status.Health{Busy: busy, Failing: []status.Failing{{Topology: "ids", Blame: blame}}, Missing: []status.Missing{{Worker: 1, Node: "b"}}}
 		w := httptest.NewRecorder()
 		Cluster{pages: templates}.write(w, http.StatusOK, "topology", view{Module: "Bank", Body: topologyBody{
 			topology: topologies(p, &h, nil)[0], Charts: charts{Missing: true},
@@ -110,7 +110,7 @@ func TestNoSkipButtonForLostWorker(t *testing.T) {
 	}
 	assertContains(t, render(status.BlameRecord), "Skip this record")
 	page := render(status.BlameWorker)
-	if strings.Contains(page+render(status.BlameBatch), "Skip this record") {
+	if strings.Contains(page+render(status.BlameBatch)+render(status.BlameUnknown, task.Busy{}), "Skip this record") {
 		t.Error("the page offers to skip a good record")
 	}
 }

@@ -30,8 +30,10 @@ type topology struct {
 	// Failing has up to maxRows of the topology's failing records, and Unlisted counts the others.
 	Failing  []status.Failing
 	Unlisted int
-	Partial  bool // true if some workers are unavailable
-	Unknown  bool // true if the topology's status is unknown
+	// MayBeValid is set if another problem makes valid records fail, so that none should be skipped.
+	MayBeValid bool
+	Partial    bool // true if some workers are unavailable
+	Unknown    bool // true if the topology's status is unknown
 }
 
 type moduleBody struct {
@@ -161,7 +163,7 @@ func topologies(p *task.Program, h *status.Health, problems []status.Problem) []
 		if t.Unknown = h == nil || !h.Complete(); h == nil {
 			continue
 		}
-		t.Partial = len(h.Missing) > 0
+		t.Partial, t.MayBeValid = len(h.Missing) > 0, h.OtherCause() != ""
 		t.Paused = slices.ContainsFunc(h.Microbatches, func(b status.Microbatch) bool {
 			return b.Topology == t.Name && b.Paused
 		})

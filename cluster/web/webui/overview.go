@@ -101,7 +101,9 @@ func (a *pageRequest) modules() (string, any, error) {
 			r.readings = surveyed[r.Name]
 			r.Row = a.evidence(r.module, r.readings.workers).Row(r.module)
 		}
-		r.Problems = a.checked(r.module).Problems
+		if checked := a.checked(r.module); len(checked.Problems) > 0 {
+			r.Row = checked
+		}
 	}
 	sortModules(rows)
 	b := modulesBody{

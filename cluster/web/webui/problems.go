@@ -66,17 +66,16 @@ func (a *pageRequest) health(module string) *status.Health {
 // checked returns the row of a module with its problems.
 func (a *pageRequest) checked(m *meta.Module) status.Row {
 	h := a.health(m.Name)
-	if h == nil && len(a.blocked[m.Name]) > 0 { // a blocked thread delays the check, but not the metrics
-		h = &status.Health{Busy: a.blocked[m.Name]}
-	}
 	return h.Evidence(m, a.snapshot.Leader == "").Checked(m, h)
 }
 
 func (a *pageRequest) listProblems(modules []*meta.Module) (list problemList) {
 	for _, m := range modules {
-		switch r := a.checked(m); {
-		case r.Problems == nil && m.State == meta.Running:
+		r := a.checked(m)
+		if r.Unchecked {
 			list.Unchecked++
+		}
+		switch {
 		case len(r.Problems) == 0:
 		case len(list.Modules) < maxTroubles:
 			list.Modules = append(list.Modules, r)

@@ -16,7 +16,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/web/auth"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Cluster configures the web UI and gives it access to the cluster.
@@ -104,8 +103,6 @@ type pageRequest struct {
 	nodes    status.Nodes
 	// healths has a function for each module that is being checked, which waits for the result. See startChecks.
 	healths map[string]func() *status.Health
-	// blocked has the blocked task threads that the workers' metrics have shown, by module.
-	blocked map[string][]task.Busy
 }
 
 // Profiles lists the route patterns of profile requests. These are the only requests that run for more than a few
@@ -197,7 +194,7 @@ func (c Cluster) show(
 ) {
 	ctx, cancel := context.WithTimeout(r.Context(), workerTimeout(r))
 	defer cancel()
-	a := &pageRequest{Cluster: c, ctx: ctx, r: r, blocked: map[string][]task.Busy{}}
+	a := &pageRequest{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
 	if !a.authorize(w, &v, meta.Read) {
 		return

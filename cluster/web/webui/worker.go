@@ -140,7 +140,6 @@ func (a *pageRequest) fetchMetrics(ws []worker) error {
 		})
 		if at >= 0 && reports[at].Threads != nil {
 			w.Told = reports[at]
-			a.blocked[w.Module] = append(a.blocked[w.Module], status.BlockedIn(w.Told)...)
 			w.Before = a.reports.baseline(&reports[at])
 			w.Busy = busyPercent(&w.Told, w.Before)
 			w.assess(status.Evidence{Asked: true})

@@ -73,6 +73,9 @@ func (v *View) moduleLine(m *meta.Module, w int) string {
 		return v.headRows(m, w, minimalDetail)[0]
 	}
 	line := problemMark() + draw.Title.Render(value.Escape(m.Name))
+	if row := v.evidence(m).Row(m); row.Condition != status.Condition(meta.Running) {
+		line += " is " + string(row.Condition)
+	}
 	if len(problems) > 1 {
 		line += ", " + plural.Count(len(problems), "problem")
 	}
