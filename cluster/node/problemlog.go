@@ -45,10 +45,12 @@ func (l *problemLog) update(log *slog.Logger, module string, found []status.Prob
 			id.logger(log, module).Warn("problem started", "problem", value.Escape(p.Brief()))
 		}
 	}
+	_, lacksWorker := now[problemID{kind: status.WorkerUnavailable}]
 	for id, started := range before {
 		switch {
 		case !started || now[id]:
-		case !complete && id.topology+id.object != "":
+		// A microbatch needs every worker, so the loss of one hides whether it would still fail.
+		case !complete && id.topology+id.object != "", lacksWorker && id.kind == status.MicrobatchFailing:
 			now[id] = true
 		default:
 			id.logger(log, module).Info("problem ended")

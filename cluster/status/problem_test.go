@@ -90,6 +90,9 @@ func TestProblemTexts(t *testing.T) {
 		"Worker 1 on node1 is not responding.": func(m *meta.Module, _ *Health) {
 			m.Now().Workers[1].Reason = supervisor.Unresponsive
 		},
+		"has crashed repeatedly": func(m *meta.Module, _ *Health) {
+			m.Now().Workers[1].Reason = "restarted after 5 unexpected exits; cause of the last exit: exit status 2"
+		},
 		"data_damaged":     func(m *meta.Module, _ *Health) { m.Now().Workers[1].Reason = meta.DataDamaged },
 		"launch_failed":    func(m *meta.Module, _ *Health) { m.State = meta.Failed },
 		"topology_waiting": func(_ *meta.Module, h *Health) { h.Failing = []Failing{failingRecord(0, died)} },
@@ -136,8 +139,8 @@ func TestManyFailingRecordsAreOneProblem(t *testing.T) {
 	}
 	got := problemsOf(twoWorkers(), h)
 	want := []string{
-		"m.go:2: cannot parse 10 (99990 records with 99990 different errors, such as *d partition 0 offset 10, 2 attempts)",
-		"m.go:3: divide by zero (9 records, such as *d partition 0 offset 1, 2 attempts)",
+		"m.go:2: cannot parse 10 (99990 records fail at this statement, including *d partition 0 offset 10, 2 attempts)",
+		"m.go:3: divide by zero (9 records, including *d partition 0 offset 1, 2 attempts)",
 	}
 	if len(got) != 1 || len(got[0].Details) != 3 || !slices.Equal(got[0].Details[:2], want) || len(got[0].Details[2]) > 1000 {
 		t.Errorf("got %.2000s", fmt.Sprint(got))

@@ -270,15 +270,19 @@ func PlainReplicaFaults(groups []Group, failedOnly bool) []string {
 }
 
 // Advice returns sentences that explain how the groups will recover. It is for states that are not problems, such as a
-// replica that is catching up, and omits the remedies that the given problems already have.
+// replica that is catching up, and returns nothing if one of the given problems already has the groups' remedies.
 func Advice(groups []Group, problems []Problem) (out []string) {
-	for _, r := range harmlessFirst(groupRemedies(groups)) {
-		if !HasRemedy(problems, r.Text) {
-			out = append(out, r.String())
-		}
+	remedies := harmlessFirst(groupRemedies(groups))
+	if len(remedies) == 0 || HasRemedy(problems, remedies[0].Text) {
+		return nil
+	}
+	for _, r := range remedies {
+		out = append(out, r.String())
 	}
 	return out
 }
+
+const lostQuorum = `If the other replicas are lost permanently, restore a backup or see "ramaworkshop rebuild --help".`
 
 // groupRemedies explains how the unhealthy groups will recover, and what the operator can do. See harmlessFirst.
 func groupRemedies(groups []Group) (out []Remedy) {
@@ -305,8 +309,7 @@ func groupRemedies(groups []Group) (out []Remedy) {
 		if noQuorum && (g.damageAdvice.Text == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {
-			const text = `If the other replicas are lost permanently, restore a backup or see "ramaworkshop rebuild --help".`
-			out = append(out, Remedy{Text: text, Discards: missingWrites})
+			out = append(out, Remedy{Text: lostQuorum, Discards: missingWrites})
 		}
 	}
 	return out

@@ -148,7 +148,7 @@ func (h *Health) describeWaiting() (out []string) {
 	}
 	for _, b := range h.Microbatches {
 		if b.Failed > 0 && b.Blame == BlameWorker {
-			out = append(out, "topology "+b.Topology+" is waiting, and will resume automatically")
+			out = append(out, "topology "+b.Topology+" is waiting, and will retry automatically")
 		}
 	}
 	return firstFew(out)
@@ -201,14 +201,14 @@ func describeErrors(records []Failing) (out []string) {
 	for _, ofStatement := range largestFirst(groupBy(records, statement)) {
 		groups := largestFirst(groupBy(ofStatement, func(f Failing) string { return f.Why }))
 		if len(groups) >= maxListed {
-			describe(groups[0][0], fmt.Sprintf("%d records with %d different errors, such as ", len(ofStatement), len(groups)))
+			describe(groups[0][0], fmt.Sprintf("%d records fail at this statement, including ", len(ofStatement)))
 			continue
 		}
 		for _, g := range groups {
 			if len(g) == 1 {
 				describe(g[0], "")
 			} else {
-				describe(g[0], fmt.Sprintf("%d records, such as ", len(g)))
+				describe(g[0], fmt.Sprintf("%d records, including ", len(g)))
 			}
 		}
 	}

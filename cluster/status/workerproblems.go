@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
@@ -17,15 +18,19 @@ func (e Evidence) workerProblems(m *meta.Module, h *Health) []Problem {
 	p := Problem{Nodes: slices.Collect(maps.Keys(i.Impaired))}
 	var unavailable, damaged, reasons []string
 	for n, w := range i.Workers {
-		c := e.workerCondition(i, n)
-		if !hasFailed(m, w, c) {
-			continue
-		}
-		name := Named(n, NodeOf(i, n))
-		if c == Damaged {
+		c, name := e.workerCondition(i, n), Named(n, NodeOf(i, n))
+		switch {
+		case c == Damaged:
 			damaged = append(damaged, name+" "+Predicate(c))
-		} else {
+		case hasFailed(m, w, c):
 			unavailable = append(unavailable, name+" "+Predicate(c))
+		case supervisor.KeepsCrashing(w):
+			unavailable = append(unavailable, name+" has crashed repeatedly")
+			p.Remedies = append(p.Remedies, Remedy{
+				Text: "See the worker's log. If the code is at fault, deploy a fix.", Command: updateCommand(m),
+			})
+		default:
+			continue
 		}
 		if i.Replicated() {
 			continue
@@ -67,8 +72,27 @@ func (e Evidence) workerProblems(m *meta.Module, h *Health) []Problem {
 	for _, text := range impairmentRemedies(i.Impaired) {
 		p.Remedies = append(p.Remedies, Remedy{Text: text})
 	}
-	p.Remedies = harmlessFirst(append(p.Remedies, Recovery(m)))
+	p.Remedies = harmlessFirst(e.withRecovery(m, p.Remedies))
 	return []Problem{p}
+}
+
+// withRecovery adds the remedies that apply to the module or the cluster as a whole.
+func (e Evidence) withRecovery(m *meta.Module, remedies []Remedy) []Remedy {
+	for n := range m.Now().Workers {
+		if slices.ContainsFunc(m.Now().Processes(n), func(r meta.Replica) bool { return r.State == meta.Lost }) {
+			remedies = append(remedies, Remedy{Text: `For a local node, use "ramaworkshop cluster start", "resume" or "heal".`})
+		}
+	}
+	if e.NoLeader {
+		remedies = append(remedies, Remedy{
+			Text: `Updates, rebuilds and restores need a leader. "ramaworkshop nodes" says how to get one.`,
+		})
+	}
+	recovery := Recovery(m)
+	if recovery.Discards != "" { // it names the rebuild that lostQuorum only refers to
+		remedies = slices.DeleteFunc(remedies, func(r Remedy) bool { return r.Text == lostQuorum })
+	}
+	return append(remedies, recovery)
 }
 
 // workerRemedies returns the remedies for a failed worker that has no replicas.
@@ -113,7 +137,7 @@ func (e Evidence) unknownStatus(m *meta.Module, h *Health) []Problem {
 	p.Details = append(firstFew(p.Details), h.describeWaiting()...)
 	p.Nodes = slices.Compact(slices.Sorted(slices.Values(p.Nodes)))
 	p.Remedies = []Remedy{{
-		Text:    "If this persists, check the load on the workers, that their ports can be reached, and their nodes.",
+		Text:    "If this persists, check that the nodes are running and that you can reach the workers' ports.",
 		Command: command("nodes"),
 	}}
 	return []Problem{p}

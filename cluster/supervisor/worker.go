@@ -281,8 +281,16 @@ func (w *worker) servingReason() string {
 	case w.recentCrashes == 1:
 		return "restarted after an unexpected exit: " + w.crashReason
 	}
-	return fmt.Sprintf("restarted after %d unexpected exits; cause of the last exit: %s",
-		w.recentCrashes, w.crashReason)
+	return fmt.Sprintf(repeatedCrashes+"; cause of the last exit: %s", w.recentCrashes, w.crashReason)
+}
+
+// repeatedCrashes starts the Reason of a worker that keeps crashing. Released nodes send it, so it must not change.
+const repeatedCrashes = "restarted after %d unexpected exits"
+
+// KeepsCrashing reports whether a serving worker has crashed repeatedly, and has not yet stayed up for long.
+func KeepsCrashing(w meta.Worker) bool {
+	_, err := fmt.Sscanf(w.Reason, repeatedCrashes, new(int))
+	return w.State == meta.Serving && err == nil
 }
 
 // writeCommands forwards the supervisor's commands, such as "ping" and "leave", to a worker process's standard input.

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // moduleList is the result of the modules command. Its JSON form contains only the rows.
@@ -70,8 +71,10 @@ func printModules(w io.Writer, l moduleList) error {
 			fmt.Fprintf(w, "%s: %s\n", value.Escape(r.Name), hangingIndent(r.Reason))
 		}
 		see := fmt.Sprintf(`See "ramaworkshop status %s".`, cliargs.Quote(r.Name))
-		if len(r.Problems) > 0 || r.Detail != "" {
-			printLine(w, "%s %s. %s", r.Name, r.Headline(), see)
+		if len(r.Problems) > 0 {
+			printLine(w, "%s has %s. %s", r.Name, plural.Count(len(r.Problems), "problem"), see)
+		} else if r.Detail != "" {
+			printLine(w, "%s %s. %s", r.Name, r.Summary(), see)
 		}
 		for _, p := range r.Problems {
 			printLine(w, "  ! %s", p.Text)

@@ -168,7 +168,7 @@ func (m meters) await(name string, view func() string, pattern string) {
 	if !eventually(func() bool { text = view(); return regexp.MustCompile(pattern).MatchString(text) != not }) {
 		m.Fatalf("%s: matches %q: %v, want %v:\n%s", name, pattern, not, !not, text)
 	}
-	if !strings.HasPrefix(name, "/") && strings.Contains(text, "\x1b[2J") {
+	if strings.Contains(text, "\x1b[2J") {
 		m.Errorf("%s does not escape an error: %q", name, text)
 	}
 }
@@ -227,7 +227,7 @@ func TestProblemsInEveryView(t *testing.T) {
 		views := m.views()
 		inspector := openWindow(t, "ramaworkshop", "inspect", "--dir", m.dir)
 		for name, view := range views {
-			m.await(name, view, `(?s)is \w+, with \d problem.*`+regexp.QuoteMeta(f.text))
+			m.await(name, view, `(?s)(is \w+, with|has) \d problem.*`+regexp.QuoteMeta(f.text))
 		}
 		inspector.expect("", f.text)
 		inspector.expect("3", "lead conductor", ", with ", f.text)

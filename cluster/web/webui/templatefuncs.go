@@ -30,6 +30,7 @@ var funcs = template.FuncMap{
 	"route":    moduleLink,
 	"noLeader": func() string { return status.NoLeader },
 	"command":  func(words []string) string { return lists.Join(words, " ", cliargs.Quote) },
+	"visible":  value.EscapeLines,
 	"blamed":   blamedLogLink,
 	"replicas": replicasOf,
 	"far":      conductorLag,

@@ -94,6 +94,9 @@ func (v *View) headRows(m *meta.Module, w int, level detail) []string {
 	row.Detail = "" // omit worker details, which are drawn in separate rows
 	row.Problems = v.problems[m.Name]
 	head, size := draw.Title.Render(value.Escape(m.Name))+" "+row.Headline(), ""
+	if v.Snapshot.Checking {
+		head += draw.Muted.Render(" · checking")
+	}
 	if i := m.Now(); i != nil {
 		size = draw.Muted.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
 	}

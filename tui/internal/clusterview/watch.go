@@ -40,6 +40,8 @@ type Snapshot struct {
 	Err   error
 	// Health holds the workers' reports by module name. It is nil until the first reports arrive.
 	Health map[string]status.Health
+	// Checking is set while the first reports are awaited.
+	Checking bool
 	// Activity is the latest sample of the workers' counters, or nil before the first.
 	Activity *Activity
 	// WebUI is the URL of the web UI, or "" if it is unknown.
@@ -212,7 +214,7 @@ func watchNode(
 		}
 		if cur.State != nil && (cur.State != reported.State || !reflect.DeepEqual(cur.Nodes, reported.Nodes) ||
 			!reflect.DeepEqual(cur.Health, reported.Health) || !reflect.DeepEqual(cur.Activity, reported.Activity)) {
-			cur.At = time.Now()
+			cur.At, cur.Checking = time.Now(), cur.Health == nil
 			report(cur)
 			reported = cur
 		}
