@@ -16,7 +16,7 @@ import (
 
 const (
 	// A module is checked every checkInterval while something happens to it, and otherwise every idleCheckInterval.
-	checkInterval, idleCheckInterval = 2 * time.Second, time.Minute
+	checkInterval, idleCheckInterval = 2 * time.Second, 5 * time.Minute
 	// After a check that found nothing new, the next one waits pausePerCheck times as long as that check took, up to
 	// maxPause. This limits the load, because the workers send every failing record.
 	pausePerCheck, maxPause = 30, 15 * time.Second

@@ -94,7 +94,7 @@ func (v *View) headRows(m *meta.Module, w int, level detail) []string {
 	row.Detail = "" // omit worker details, which are drawn in separate rows
 	row.Problems = v.problems[m.Name]
 	head, size := draw.Title.Render(value.Escape(m.Name))+" "+row.Headline(), ""
-	if v.Snapshot.Checking {
+	if v.Snapshot.Checking && row.Problems == nil {
 		head += draw.Muted.Render(" · checking")
 	}
 	if i := m.Now(); i != nil {
