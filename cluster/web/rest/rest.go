@@ -142,11 +142,12 @@ func appendTo(r *request) (any, error) {
 		return nil, err
 	}
 	p, err := r.c.AppendContext(r.ctx, r.module, r.name, v, level)
-	if errcode.Of(err).Code == errcode.NoPartitioningKey {
-		return nil, &badRequest{err}
-	}
-	if err != nil {
+	switch {
+	case err == nil:
+	case errors.Is(err, task.ErrNotStored), errors.Is(err, task.ErrClosed): // the workers cannot be reached
 		return nil, err
+	default: // the depot exists but rejects the record
+		return nil, &badRequest{err}
 	}
 	a, err := p.Wait(r.ctx)
 	if err != nil {
