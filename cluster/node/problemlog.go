@@ -41,7 +41,8 @@ func (l *problemLog) update(log *slog.Logger, module string, found []status.Prob
 	for _, p := range found {
 		id := problemID{p.Kind, p.Topology, p.Object}
 		started, foundBefore := before[id]
-		if now[id] = foundBefore; foundBefore && !started {
+		now[id] = foundBefore
+		if foundBefore && !started {
 			id.logger(log, module).Warn("problem started", "problem", value.Escape(p.Brief()))
 		}
 	}

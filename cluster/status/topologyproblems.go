@@ -81,7 +81,7 @@ func (h *Health) failingRecords(m *meta.Module, records []Failing) Problem {
 	}
 	p.Details = describeErrors(suspects)
 	if n := len(records) - len(suspects); n > 0 {
-		p.Details = append(p.Details, plural.Count(n, "record")+" last failed because of another record in the same batch")
+		p.Details = append(p.Details, fmt.Sprint("records that last failed because of another in their batch: ", n))
 	}
 	fate := "Failing records are stored, and will be retried. "
 	if anyGivenUp(records) {
@@ -141,7 +141,7 @@ func waitingTopology(m *meta.Module, topology string, details []string, hasGiven
 // describeWaiting describes the records and microbatches that have failed only because a worker is unavailable.
 func (h *Health) describeWaiting() (out []string) {
 	if waiting, _ := Waiting(h.Failing); len(waiting) > 0 {
-		out = append(out, countAre(len(waiting), "stored record")+" waiting for a retry")
+		out = append(out, fmt.Sprint("stored records that are waiting for a retry: ", len(waiting)))
 		if anyGivenUp(waiting) {
 			out = append(out, "those that have reached topology.max.retries are retried only after an update")
 		}

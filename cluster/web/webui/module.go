@@ -160,7 +160,8 @@ func topologies(p *task.Program, h *status.Health, problems []status.Problem) []
 		if at := slices.IndexFunc(problems, func(problem status.Problem) bool { return problem.Affects(p, i) }); at >= 0 {
 			t.Problem = problems[at].Text
 		}
-		if t.Unknown = h == nil || !h.Complete(); h == nil {
+		t.Unknown = h == nil || !h.Complete()
+		if h == nil {
 			continue
 		}
 		t.Partial, t.MayBeValid = len(h.Missing) > 0, h.OtherCause() != ""
