@@ -250,7 +250,7 @@ func TestLostWorkerIsSeen(t *testing.T) {
 			worker(1, meta.Lost, 1, "its node is unavailable")(now, words)
 			now.State.Modules["Drafts"].Instances[0].Workers[1].State = meta.Lost
 		})
-		d.sees("Drafts is degraded", "Worker 1 on node2 is lost").settle()
+		d.sees("Drafts is degraded", "worker 1  node2  lost").settle()
 		if n := strings.Count(d.screen(), "✗ worker 1  node2  lost"); n != 2 {
 			t.Errorf("%d of 2 lost workers are seen:\n%s", n, d.screen())
 		}

@@ -25,7 +25,7 @@ const (
 	noThreads                   // every worker; a serving worker's threads are listed only if they fit on its line
 	problemsOnly                // like noThreads, but serving workers are counted instead of listed
 	minimalDetail               // omits serving workers and shortens problems; a healthy module has one line
-	oneLineEach                 // if several modules need attention, each has one line too
+	oneLineEach                 // if more than two modules need attention, each has one line too
 )
 
 // moduleRows draws the modules with their workers, below the picture of the nodes.
@@ -46,7 +46,7 @@ func (v *View) moduleRows(w int, level detail) (rows []string) {
 	}
 	// Put the unhealthy modules at the top, so that they stay visible if the pane is too small for every module.
 	serving, failing := partition(unhealthy, allWorkersOK)
-	if len(unhealthy) < 2 {
+	if len(unhealthy) <= 2 {
 		level = min(level, minimalDetail)
 	}
 	for at, m := range slices.Concat(failing, serving, healthy) {
@@ -124,6 +124,8 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	case len(problems) == 0:
 	case level == fullDetail:
 		rows = append(rows, problemRows(problems, w)...)
+	case level == minimalDetail && problems[0].Kind == status.WorkerUnavailable && !allWorkersOK(m):
+		rows = append(rows, briefProblemRows(problems[1:], w, 2)...) // the workers' rows show the first one
 	case level == minimalDetail:
 		rows = append(rows, briefProblemRows(problems, w, 2)...)
 	default:
