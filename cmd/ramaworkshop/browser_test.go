@@ -176,7 +176,7 @@ func TestBrowser(t *testing.T) {
 			b.do(chromedp.Click(chromedp.CSS("#set-option summary")))
 			b.awaitText("Whole module")
 			b.followLinks(navStep{"$$counts", `"comes later"`}, navStep{"Workers", "running"},
-				navStep{"Visits", "Restarts"}, navStep{"Nodes", "Address"}, navStep{"node1", "node process"},
+				navStep{"Visits <b> 0", "Restarts"}, navStep{"Nodes", "Address"}, navStep{"node1", "node process"},
 				navStep{"Conductors", "up to date"}, navStep{"Operations", "launch"})
 		})
 	}

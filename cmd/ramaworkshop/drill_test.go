@@ -22,7 +22,7 @@ func TestDrillExercisesOnCluster(t *testing.T) {
 	d.wantFinding("no-drill", e, "before a drill", e.Solution, "")
 	// checkExercise covers the drill whose fault is a hot partition. The table below covers the other faults.
 	d.checkExercise(e)
-	const failing, lost = `\*orders (partition \d) offset`, `on (node\d) is lost`
+	const failing, lost = `\*orders (partition \d) offset`, `on (node\d) is unreachable`
 	for _, c := range []struct{ seed, cause, symptom, finding, repair string }{
 		{
 			"4", "PoisonRecord", failing, "still-failing",

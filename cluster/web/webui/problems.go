@@ -16,8 +16,9 @@ type problemList struct {
 	Modules []status.Row
 	More    int
 	// Unchecked counts the running modules whose workers have not answered yet, or were not asked.
-	Unchecked    int
-	WithRemedies bool
+	Unchecked int
+
+	WithDetails, WithRemedies bool
 }
 
 // modulesOfPage returns the modules whose problems the page shows: its own module, or else all. Those that match the

@@ -211,7 +211,7 @@ func (c Cluster) show(
 		a.startChecks(modules)
 		v.Title, v.Body, err = body(a)
 		v.Problems = a.listProblems(modules)
-		v.Problems.WithRemedies = name == "module" || name == "topology"
+		v.Problems.WithDetails, v.Problems.WithRemedies = v.Module != "", name == "module" || name == "topology"
 	}
 	code := http.StatusOK
 	if err != nil {
