@@ -360,7 +360,7 @@ func TestClusterLostWorker(t *testing.T) {
 		"depot", "Words", "*words")
 	l.expect(`!"end": 0,`+"\n"+`    "silent": "the worker did not respond`, "depot", "Words", "*words", "--json")
 	l.expect("*words    Random", "status", "Words")
-	l.expectEventually("worker 1 on node2 is lost", "status", "Words")
+	l.expectEventually("Worker 1 on node2 is lost", "status", "Words")
 }
 
 // TestClusterPartition checks that both sides of a network partition keep running and report each other as gone. After
