@@ -33,6 +33,8 @@ require (
 	github.com/spf13/pflag v1.0.9 // the flags of cobra's commands
 	github.com/tidwall/btree v1.8.2 // a mutable ordered map for a PState's uncommitted rows
 	github.com/tinylib/msgp v1.6.5 // MessagePack, without reflection
+	// Do not upgrade yaegi to v0.16.3. In 1<<k == 256, its fixUntyped gives the shift the type bool, so the function
+	// silently returns at that expression. interp/testdata/corpus/shifts.go detects this.
 	github.com/traefik/yaegi v0.16.1 // interprets the functions that interp/internal/fast does not support
 	github.com/yuin/goldmark v1.8.8 // parses the Markdown of lessons
 	go.etcd.io/raft/v3 v3.7.0 // replicates workers; it has no goroutines or clocks, so it also runs in the simulator

@@ -1,4 +1,4 @@
-// Package cluster has no code. Its subpackages run modules in several processes and on several machines.
+// Package cluster groups the packages that run modules in several processes and on several machines. It has no code.
 //
 // Start with package node, the server. A node's conductor replicates the metadata (meta) with Raft, and its supervisor
 // starts the workers, which run the task threads of package engine. Programs reach a module through package client, and
