@@ -94,6 +94,22 @@ var App = Module("App", func(setup *Setup, ts *Topologies) {
 		"wrapped by a formatter": {
 			base: version{body: "Let(1)"}, ours: version{body: "\nLet(\n1,\n),\n"}, theirs: version{body: "Let(3)"}, want: "Let(3)",
 		},
+		"comma before a sign": {
+			base: version{body: "Let(L{5 - 1})"}, ours: version{body: "Let(L{5 - 1})"},
+			theirs: version{body: "Let(L{5, -1})"}, want: "L{5, -1}",
+		},
+		"removed comma before a parenthesis": {
+			base: version{body: "Let(L{Key, (1)})"}, ours: version{body: "Let(L{Key, (1)})"},
+			theirs: version{body: "Let(L{Key(1)})"}, want: "L{Key(1)}",
+		},
+		"comma before a comment and a sign": {
+			base: version{body: "Let(L{5 /* c */ ^ 1})"}, ours: version{body: "Let(L{5, /* c */ ^1})"},
+			theirs: version{body: "Let(3)"}, want: "^1", conflicts: "T",
+		},
+		"wrapped before a sign": {
+			base: version{body: "Let(L{5, -1})"}, ours: version{body: "Let(L{\n5,\n-1,\n})"},
+			theirs: version{body: "Let(3)"}, want: "Let(3)",
+		},
 		"comment in an empty handler": {
 			ours: version{body: "// my plan\n"}, theirs: version{body: "Let(3)"}, want: "// my plan On(T{}, Keys(), Let(3))",
 		},

@@ -288,20 +288,32 @@ func Changes(from, to *Source) []string {
 	return slices.Sorted(maps.Keys(labels))
 }
 
-// tokens returns text without what a formatter may change: space, commas and semicolons.
+// continuations can start an expression, but can also continue one. A separator before them has a meaning, as in
+// {5, -1} and {5 - 1}.
+var continuations = []token.Token{
+	token.ADD, token.SUB, token.MUL, token.AND, token.XOR, token.ARROW, token.LPAREN, token.LBRACK, token.LBRACE,
+}
+
+// tokens returns text without what a formatter may change: space, and separators that precede no continuation.
 func tokens(text string) string {
 	var s scanner.Scanner
 	var out strings.Builder
 	s.Init(token.NewFileSet().AddFile("", -1, len(text)), []byte(text), nil, scanner.ScanComments)
+	isSeparated := false
 	for {
 		switch _, kind, literal := s.Scan(); kind {
 		case token.EOF:
 			return out.String()
 		case token.COMMA, token.SEMICOLON:
+			isSeparated = true
 		case token.COMMENT:
 			out.WriteString(strings.Join(strings.Fields(literal), "") + " ")
 		default:
+			if isSeparated && slices.Contains(continuations, kind) {
+				out.WriteString(", ")
+			}
 			out.WriteString(cmp.Or(literal, kind.String()) + " ")
+			isSeparated = false
 		}
 	}
 }
