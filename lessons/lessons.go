@@ -21,6 +21,7 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 )
@@ -153,6 +154,18 @@ var number = regexp.MustCompile(`^\d+-`)
 // Name is the name of a chapter, lesson or exercise: its folder's or file's, without the number
 // that orders it.
 func Name(file string) string { return number.ReplaceAllString(file, "") }
+
+// FindChapter returns the chapter with the given number, ID or directory name, or nil.
+func FindChapter(chapters []*Chapter, name string) *Chapter {
+	name = strings.TrimRight(name, `/\`)
+	number, _ := strconv.Atoi(name) // 0 if the name is not a number
+	for i, c := range chapters {
+		if number == i+1 || name == c.ID || Name(name) == c.ID {
+			return c
+		}
+	}
+	return nil
+}
 
 // Find returns the lesson of that id, nil when there is none.
 func Find(cs []*Chapter, id string) *Lesson {

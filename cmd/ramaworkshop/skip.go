@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -69,25 +67,13 @@ chapters, and reopens any skipped exercises from that chapter on.`,
 	return cmd
 }
 
-// findChapter returns the chapter with the given number, ID or directory name, or nil.
-func findChapter(folder *workshop.Folder, name string) *lessons.Chapter {
-	name = strings.TrimRight(name, `/\`)
-	number, _ := strconv.Atoi(name) // 0 if the name is not a number
-	for i, c := range folder.Chapters {
-		if number == i+1 || name == c.ID || name == fmt.Sprintf("%02d-%s", i+1, c.ID) {
-			return c
-		}
-	}
-	return nil
-}
-
 // selected returns the exercises that the arguments select, in course order. An argument names an exercise or a whole
 // chapter.
 func selected(folder *workshop.Folder, args []string) ([]*exercises.Exercise, error) {
 	var named []*exercises.Exercise
 	var chapters []string
 	for _, arg := range args {
-		if c := findChapter(folder, arg); c != nil && folder.Catalog.Find(arg) == nil {
+		if c := lessons.FindChapter(folder.Chapters, arg); c != nil && folder.Catalog.Find(arg) == nil {
 			chapters = append(chapters, c.ID)
 			continue
 		}
@@ -140,7 +126,7 @@ func skip(w io.Writer, folder *workshop.Folder, es []*exercises.Exercise) error 
 }
 
 func skipTo(w io.Writer, folder *workshop.Folder, name string) error {
-	chapter := findChapter(folder, name)
+	chapter := lessons.FindChapter(folder.Chapters, name)
 	if chapter == nil {
 		return fmt.Errorf(`unknown chapter %q; use a number from 1 to %d, as shown by "ramaworkshop list"`, name,
 			len(folder.Chapters))

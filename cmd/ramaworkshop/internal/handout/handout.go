@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -92,14 +91,11 @@ func (h *Handout) add(id string) bool {
 			return true
 		}
 	}
-	for i, c := range h.course.Chapters {
-		name := strings.TrimPrefix(id, "chapter:")
-		if name == c.ID || lessons.Name(name) == c.ID || strings.TrimLeft(name, "0") == strconv.Itoa(i+1) {
-			h.addChapter(c, h.course.Route)
-			return true
-		}
+	c := lessons.FindChapter(h.course.Chapters, strings.TrimPrefix(id, "chapter:"))
+	if c != nil {
+		h.addChapter(c, h.course.Route)
 	}
-	return false
+	return c != nil
 }
 
 // knownRoutes returns the course's routes by ID. The full route is nil, so it fits every course.
