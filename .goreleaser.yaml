@@ -26,7 +26,7 @@ archives:
       - goos: windows
         formats: [zip]
     wrap_in_directory: true
-    files: [README.md, CHANGELOG.md, LICENSE, "docs/**.{md,svg,png}", packaging/made/*]
+    files: [README.md, CHANGELOG.md, LICENSE, "docs/**.{md,svg,png}", "packaging/made/{completions,copyright,library}"]
 nfpms:
   - formats: [deb]
     # The project has no mailbox. Debian requires an address, and .invalid is reserved.
@@ -55,10 +55,9 @@ nfpms:
         dst: /usr/share/zsh/vendor-completions/_ramaworkshop
       - src: packaging/made/completions/fish
         dst: /usr/share/fish/vendor_completions.d/ramaworkshop.fish
-      - src: docs/**.{md,svg,png}
-        dst: /usr/share/doc/ramaworkshop # a trailing slash would flatten the directories
-      - src: CHANGELOG.md
-        dst: /usr/share/doc/ramaworkshop/changelog
+      - src: packaging/made/doc
+        dst: /usr/share/doc/ramaworkshop
+        type: tree
       - src: packaging/made/library
         dst: /usr/share/ramaworkshop/library
         type: tree
