@@ -57,12 +57,25 @@ replace ` + strings.TrimSpace(modulePath+" "+version) + ` => ./` + stubs + "\n")
 
 const folderStubs = ".ramaworkshop/stubs/ramaworkshop"
 
+// editorImports is an extra file in the stub of ops, which nearly every program imports. gopls offers a package of a
+// replaced module only if the workspace already depends on it. In rama, these imports would form a cycle.
+const editorImports = `package ops
+
+// These imports let an editor find the packages that your code does not use yet.
+import (
+	_ "` + modulePath + `/rama/aggs"
+	_ "` + modulePath + `/rama/helpers"
+	_ "` + modulePath + `/rama/ramatest"
+)
+`
+
 // writeStubs writes a Go module with the declarations of the DSL to dir.
 func writeStubs(dir string, write func(path string, b []byte) error) error {
 	for name, b := range map[string][]byte{
 		"go.mod":                      []byte("module " + modulePath + "\n\ngo 1.18\n"),
 		"rama/rama.go":                ramaStub,
 		"rama/ops/ops.go":             opsStub,
+		"rama/ops/editor.go":          []byte(editorImports),
 		"rama/aggs/aggs.go":           aggsStub,
 		"rama/helpers/helpers.go":     helpersStub,
 		"rama/invariant/invariant.go": invariantStub,

@@ -86,6 +86,33 @@ func main() {
 	}
 }
 
+// TestEditorFindsEveryPackage checks that a folder or project depends on every stub. gopls does not complete or import
+// the other ones.
+func TestEditorFindsEveryPackage(t *testing.T) {
+	suite.OnlyMedium(t)
+	for _, kind := range []string{"folder", "program", "service"} {
+		dir := t.TempDir()
+		if kind == "folder" {
+			open(t, dir)
+		} else if err := workshop.NewProject(dir, workshop.ProjectOptions{Service: kind == "service"}); err != nil {
+			t.Fatal(err)
+		}
+		stubs, err := goTool(dir, "list", own+"...")
+		if err != nil {
+			t.Fatalf("%v\n%s", err, stubs)
+		}
+		deps, err := goTool(dir, "list", "-deps", "./...")
+		if err != nil {
+			t.Fatalf("%v\n%s", err, deps)
+		}
+		for stub := range strings.Lines(stubs) {
+			if !strings.Contains(deps, stub) {
+				t.Errorf("a new %s does not depend on %s", kind, stub)
+			}
+		}
+	}
+}
+
 // TestEditorMarks checks the errors that an editor shows when it uses the DSL stubs. An invalid partitioner or option
 // must be reported at the right source position.
 func TestEditorMarks(t *testing.T) {
