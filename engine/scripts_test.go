@@ -20,7 +20,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-//go:generate go test -vet=off . -run Scripts -rewrite
+//go:generate go test -tags medium -vet=off . -run Scripts -rewrite
 
 // TestModuleScripts runs the scripts in testdata/modules, which test the lifecycle of modules and their
 // data. A command's input is the text below it in the script. The commands are:

@@ -17,7 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
-//go:generate go test -vet=off . -run Language|Mistakes|^TestSession$ -rewrite
+//go:generate go test -tags medium -vet=off . -run Language|Mistakes|^TestSession$ -rewrite
 
 const languageDir = "testdata/language"
 

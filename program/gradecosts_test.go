@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-//go:generate go test -vet=off . -run StoredCosts|StoredCheckCounts -rewrite
+//go:generate go test -tags medium -vet=off . -run StoredCosts|StoredCheckCounts -rewrite
 
 var rewrite = flag.Bool("rewrite", false, "regenerate referencecosts.txt and checkcounts.txt in package exercises")
 

@@ -21,8 +21,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-//go:generate go test -vet=off . -run NavNames -rewrite
-//go:generate go test -vet=off . -run NavigatorScripts -rewrite
+//go:generate go test -tags medium -vet=off . -run NavNames -rewrite
+//go:generate go test -tags medium -vet=off . -run NavigatorScripts -rewrite
 
 // The scripts in testdata/navigators say, for each navigator, what it visits and what a transform
 // through it makes of a value:

@@ -24,7 +24,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-//go:generate go test -vet=off . -run Documentation|Screens|PlainTranscript -rewrite
+//go:generate go test -tags medium -vet=off . -run Documentation|Screens|PlainTranscript -rewrite
 
 var rewrite = flag.Bool("rewrite", false, "write the goldens anew")
 

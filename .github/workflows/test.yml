@@ -31,7 +31,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: 1.27.x # .ci/run uses Go 1.26
-      - run: go test -timeout 30m -tags medium -run . ./...
+      - run: go test -timeout 30m -tags medium ./...
 
   # The tests have never run on these systems, except under Wine (".ci/long windows"). Remove continue-on-error when they
   # have passed.
@@ -53,7 +53,7 @@ jobs:
         with:
           go-version: ${{ matrix.go }}
       - run: go run ./cmd/ramaworkshop check --solutions first-module
-      - run: go test -timeout 30m -tags medium -run . ${{ matrix.packages }}
+      - run: go test -timeout 30m -tags medium ${{ matrix.packages }}
 
   vulnerabilities:
     runs-on: ubuntu-latest

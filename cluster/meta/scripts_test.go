@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-//go:generate go test -vet=off . -run Scripts -rewrite
+//go:generate go test -tags medium -vet=off . -run Scripts -rewrite
 
 // TestScripts runs the scripts in testdata/scripts. A script applies commands in sequence, one second apart.
 // The directive "do" takes one command per line:

@@ -19,7 +19,7 @@ import (
 
 // The DSL reference needs the stubs, whose package "go generate ./..." would reach later.
 //go:generate go generate ../../workshop
-//go:generate go test -vet=off . -run Reference$|^TestClojure$|ExerciseCount|^TestScripts$/^first_start$ -rewrite
+//go:generate go test -tags medium -vet=off . -run Reference$|^TestClojure$|ExerciseCount|^TestScripts$/^first_start$ -rewrite
 
 // generatedMark separates the introduction of a reference page from the part that is generated from the code.
 const generatedMark = "<!-- The rest is generated: go generate ./... -->\n"

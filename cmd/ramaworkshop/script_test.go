@@ -120,7 +120,7 @@ func TestScripts(t *testing.T) {
 func sizeScript(t *testing.T, e *testscript.Env, byDefault ...string) {
 	name := strings.TrimPrefix(filepath.Base(e.WorkDir), "script-")
 	if !slices.Contains(byDefault, name) && !suite.Medium(t) {
-		e.T().Skip("part of the medium suite: pass -run " + t.Name() + "/" + name)
+		e.T().Skip(suite.MediumSkip)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-//go:generate go test -vet=off . -run Plan -rewrite
+//go:generate go test -tags medium -vet=off . -run Plan -rewrite
 
 // TestPlans runs the scripts in testdata.
 //

@@ -251,7 +251,7 @@ func TestCarryingKeepsALink(t *testing.T) {
 	l, target := newAppLearner(t, "new"), filepath.Join(t.TempDir(), "app.go")
 	l.must(os.Rename(l.path(analytics, "main.go"), target))
 	if err := os.Symlink(target, l.path(analytics, "main.go")); err != nil {
-		t.Skip(err)
+		t.Skip("needs the permission to create symbolic links:", err)
 	}
 	l.pass(removeList, l.solution(removeList, "*left", "*mine"))
 	if text, err := os.ReadFile(target); !strings.Contains(string(text), "*mine") {

@@ -9,11 +9,17 @@ import (
 // CGO_ENABLED to match that binary. It also sets GOPROXY=off to prevent network access.
 func ShareBuildCache(t *testing.T) {
 	t.Setenv("GOPROXY", "off")
+	t.Setenv("CGO_ENABLED", buildSetting("CGO_ENABLED"))
+}
+
+// buildSetting returns a flag or variable with which the test binary was built, or "".
+func buildSetting(key string) string {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {
-			if s.Key == "CGO_ENABLED" {
-				t.Setenv(s.Key, s.Value)
+			if s.Key == key {
+				return s.Value
 			}
 		}
 	}
+	return ""
 }

@@ -1,11 +1,11 @@
 // Package suite tells tests which of three sizes is running. The default suite ("go test ./...") shows that every
-// feature works. The medium suite (.ci/run) has every check that a change must pass. The long suite (.ci/long) adds the
-// exhaustive variants. Each includes the smaller ones.
+// feature works. The medium suite ("go test -tags medium ./...") has every check that a change must pass. The long
+// suite (.ci/long) adds the exhaustive variants. Each includes the smaller ones.
 package suite
 
 import (
-	"flag"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -36,22 +36,28 @@ func Size[T any](quick, long T) T {
 // ReducedAttr is the attribute of a test that the default suite has skipped or reduced.
 const ReducedAttr = "reduced"
 
-// Medium reports whether t runs at least at its medium size. A test does so whenever -run has selected it. Otherwise,
-// Medium marks t with ReducedAttr, so that .ci/run selects it after the default suite.
+// isTagged reports whether the tests were built with the tag "medium". A constant in a tagged file would make the go
+// command compile every package's tests twice, once for each suite.
+func isTagged() bool { return slices.Contains(strings.Split(buildSetting("-tags"), ","), "medium") }
+
+// Medium reports whether t runs at least at its medium size. If it does not, Medium marks t with ReducedAttr, so that
+// .ci/run selects it after the default suite.
 func Medium(t testing.TB) bool {
-	if Long() || flag.Lookup("test.run").Value.String() != "" {
+	if Long() || isTagged() {
 		return true
 	}
 	t.Attr(ReducedAttr, "true")
 	return false
 }
 
+// MediumSkip is the message of a test that the default suite skips.
+const MediumSkip = "part of the medium suite: pass -tags medium"
+
 // OnlyMedium skips the test in the default suite.
 func OnlyMedium(t testing.TB) {
 	t.Helper()
 	if !Medium(t) {
-		name, _, _ := strings.Cut(t.Name(), "/")
-		t.Skip("part of the medium suite: pass -run " + name)
+		t.Skip(MediumSkip)
 	}
 }
 

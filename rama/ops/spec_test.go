@@ -24,7 +24,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-//go:generate go test -vet=off . -run Specification -rewrite
+//go:generate go test -tags medium -vet=off . -run Specification -rewrite
 
 var rewrite = flag.Bool("rewrite", false, "write what the operations do into testdata")
 

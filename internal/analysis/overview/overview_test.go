@@ -21,7 +21,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-//go:generate go test -vet=off . -run . -rewrite
+//go:generate go test -tags medium -vet=off . -rewrite
 
 var rewrite = flag.Bool("rewrite", false, "regenerate the expected output")
 

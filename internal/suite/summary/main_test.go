@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestSummary runs the tests in testdata as .ci/run does: first all of them, and then the reduced ones by name.
+// TestSummary runs the tests in testdata as .ci/run does: first all of them, and then the reduced ones with the tag. It
+// is in the default suite, because it would otherwise be skipped if the tag stopped working.
 func TestSummary(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Setenv(suite.Variable, "")
 	run := func(args ...string) (printed, reduced, slowest string) {
 		events, _ := exec.Command("go", append([]string{"test", "-vet=off", "-json", "./testdata"}, args...)...).Output()
@@ -31,7 +31,7 @@ func TestSummary(t *testing.T) {
 		}
 		return out.String(), read("reduced"), read("slowest")
 	}
-	printed, reduced, slowest := run()
+	printed, reduced, slowest := run("-tags=")
 	if reduced != "testdata TestFew\ntestdata TestSubtest\n" || !strings.Contains(slowest, " s  testdata TestPasses\n") {
 		t.Errorf("reduced:\n%s\nslowest:\n%s", reduced, slowest)
 	}
@@ -40,7 +40,10 @@ func TestSummary(t *testing.T) {
 			t.Errorf("contains %q: want %v in\n%s", text, want, printed)
 		}
 	}
-	printed, reduced, _ = run("-run", "^(TestFew|TestSubtest)$")
+	if _, filtered, _ := run("-tags=", "-run", "."); filtered != reduced {
+		t.Errorf("-run has changed the size of tests; reduced:\n%s", filtered)
+	}
+	printed, reduced, _ = run("-tags=other,medium", "-run", "^(TestFew|TestSubtest)$")
 	if reduced != "" || !strings.Contains(printed, "size 2") || !strings.Contains(printed, "medium ran") {
 		t.Errorf("reduced:\n%s\nprinted:\n%s", reduced, printed)
 	}

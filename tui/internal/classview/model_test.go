@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
 
-//go:generate go test -vet=off . -run Screens -rewrite
+//go:generate go test -tags medium -vet=off . -run Screens -rewrite
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the golden file")
 
