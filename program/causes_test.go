@@ -216,7 +216,6 @@ func (v variant) check(t *testing.T, native bool) {
 }
 
 func TestNilEntryIsNotShownAsMissing(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	e := exercises.All().Find("remove-list")
 	answer := strings.Replace(string(e.Solution), `Key("*listID"), None)`, `Must("*listID"), TermVal(nil))`, 1)

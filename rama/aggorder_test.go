@@ -152,7 +152,6 @@ func TestEveryAggregatorIsClassified(t *testing.T) {
 // TestAggregatorsIgnorePartitioning checks that order-independent aggregators give the same result for any number of
 // tasks, and for any distribution and order of the rows.
 func TestAggregatorsIgnorePartitioning(t *testing.T) {
-	suite.OnlyMedium(t)
 	values := map[string]L{} // maps a query's name to its possible input values
 	m := Module("M", func(_ *Setup, topologies *Topologies) {
 		cases := orderFreeCases()

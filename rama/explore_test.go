@@ -72,7 +72,6 @@ func TestExploreFindsABugThatNeedsTwoFaults(t *testing.T) {
 // TestExploreAgreesWithBruteForce checks that ExploreFaults tries the same fault combinations as a brute-force
 // enumeration. Only combinations in which every fault actually occurs are compared.
 func TestExploreAgreesWithBruteForce(t *testing.T) {
-	suite.OnlyMedium(t)
 	canonical := func(faults string) string {
 		return strings.Join(slices.Sorted(strings.SplitSeq(faults, "; ")), "; ")
 	}

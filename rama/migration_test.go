@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -142,7 +141,6 @@ func TestMigrationFails(t *testing.T) {
 // A process that ends at any moment of an update or a migration: launched again on what it left, the
 // module goes on, and every value is the function's of what was acknowledged.
 func TestMigrationSurvives(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	const n = 3000
 	dir := t.TempDir()

@@ -17,7 +17,6 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -37,7 +36,6 @@ import (
 // visited value. Every case also runs against PStates that
 // hold the value; there, a subindexed structure cannot be visited as a whole.
 func TestNavigatorScripts(t *testing.T) {
-	suite.OnlyMedium(t)
 	files, err := filepath.Glob("testdata/navigators/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 	"github.com/ramaworkshop/ramaworkshop/storage"
@@ -57,7 +56,6 @@ var user = MapSchema(String, FixedKeys{
 
 // A subindexed structure of 100,000 elements is written at once and read element by element.
 func TestLargeSubindexed(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	s := newStates(t, MapSchema(String, MapSchema(Long, Long).Subindexed()))
 	big := M{}

@@ -36,7 +36,6 @@ func twoStepModule(mode Retry, limit int, wait bool, step func(n, step int64) er
 // updated meanwhile: what a retry mode promises about the records in the depot holds, and what was
 // acknowledged is there.
 func TestRecovery(t *testing.T) {
-	suite.OnlyMedium(t)
 	for _, mode := range []Retry{Individual, AllAfter, NoRetry} {
 		for seed := range suite.Size[uint64](2, 12) {
 			t.Run(fmt.Sprint(mode, "-", seed), func(t *testing.T) { recovery(t, mode, seed, 0) })

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -120,7 +119,6 @@ func TestOtherFaultsDoNotRerun(t *testing.T) {
 // TestInterruptedRerunIsRetried checks that a rerun reaches the last record, "c", even if another fault interrupts it.
 // A rerun is a fault that makes a task process its recent records again.
 func TestInterruptedRerunIsRetried(t *testing.T) {
-	suite.OnlyMedium(t)
 	m := logModule(AllAfter, HashPartition(farKey), HashPartition(logKey))
 	for _, got := range searchLogs(t, m, "rerun; stop; lose", 2) {
 		if !strings.HasSuffix(got, "c") || !strings.Contains(got, "a") || !strings.Contains(got, "b") {

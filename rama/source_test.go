@@ -10,7 +10,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -54,7 +53,6 @@ func launched(t testing.TB, c *Cluster, m *ModuleDef, tasks int) *Cluster {
 // A source begins with a depot that it has not seen where StartFrom says; from then on it goes on
 // where it was.
 func TestStartFrom(t *testing.T) {
-	suite.OnlyMedium(t)
 	const second = int64(1000)
 	for name, c := range map[string]struct {
 		from any

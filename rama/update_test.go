@@ -285,7 +285,6 @@ func TestUpdateProxies(t *testing.T) {
 // What a schema may become without a migration, and what it may not: on an update, and when a module
 // is launched on its data again.
 func TestSchemaChanges(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	set := SetSchema(Long)
 	for _, c := range []struct {

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -300,7 +299,6 @@ func TestUpdateToMirrorEachOther(t *testing.T) {
 // A mirror goes on, whichever of the two modules is updated: every record comes once, every read and
 // append is answered.
 func TestMirrorsGoOnOverUpdates(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, tasks := range [][2]int{{4, 2}, {2, 4}} {
 		clusters(t, func(t *testing.T, c *Cluster) {

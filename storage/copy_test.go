@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -114,7 +113,6 @@ func drainCopy(t *testing.T, c *storage.Copy, to *storage.DB) {
 // TestCopyGivenUp starts a copy that is never read, and writes until the writer blocks. Closing the copy must
 // let the remaining writes finish.
 func TestCopyGivenUp(t *testing.T) {
-	suite.OnlyMedium(t)
 	db := open(t, "")
 	c := db.Copy(testModule, []int{0})
 	wrote := make(chan bool)

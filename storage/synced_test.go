@@ -73,7 +73,6 @@ func flipBit(b []byte) { b[0] ^= 4 }
 // TestLostWritesAreNoticed damages the synced part of a log or manifest. The store must then either open with all its
 // writes or refuse to open.
 func TestLostWritesAreNoticed(t *testing.T) {
-	suite.OnlyMedium(t)
 	for _, c := range []struct{ count, size int }{{40, 50}, {12, 9000}, {2, 60_000}} {
 		db := openForTest(t, Options{Dir: t.TempDir()})
 		fill(t, db, 0, 1, 10)

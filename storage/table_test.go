@@ -6,13 +6,10 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
-
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestSmallAgreesWithPebble makes the same random calls on both stores, with writes while iterators are open.
 func TestSmallAgreesWithPebble(t *testing.T) {
-	suite.OnlyMedium(t)
 	play := func(seed uint64, small bool) (seen []string) {
 		db, err := Open(Options{Small: small})
 		must(err)

@@ -14,7 +14,6 @@ func (h *harness) typed(s string) *harness { return h.press(strings.Split(s, "")
 
 // TestFind checks that search also matches lesson text, shows the context, and opens the lesson at the match.
 func TestFind(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	h := newHarness(t, 80, 24).press("/").typed("NoneElem").has("find: NoneElem", "Paths that write", "NoneElem visits an element")
 	h.press("enter").has("Showing matches for “NoneElem”. Press esc to clear the filter.")
@@ -116,7 +115,6 @@ func TestSearchResultsHaveNoMarkup(t *testing.T) {
 // TestCheckShowsVerdict checks that pressing "c" in any pane shows the grader's verdict. The header must say what was
 // graded.
 func TestCheckShowsVerdict(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}, {150, 50}} {
 		h := newHarness(t, size[0], size[1]).open(countsID)

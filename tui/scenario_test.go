@@ -131,7 +131,6 @@ func TestLongLinesOfASolution(t *testing.T) {
 
 // A reset can be undone as a whole.
 func TestResetAndUndo(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	d := start(t, 80, 24, nil).open(countsID)
 	d.press("u").sees("Nothing to undo")

@@ -1,5 +1,3 @@
-//go:build medium
-
 package deploy
 
 import (

@@ -11,8 +11,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 var (
@@ -240,7 +238,6 @@ func (h *randomRun) restart(side int) error {
 }
 
 func TestWhateverBreaks(t *testing.T) {
-	suite.OnlyMedium(t)
 	play := func(seed uint64) {
 		var err error
 		synctest.Test(t, func(t *testing.T) {

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // manualSamples returns the Go samples of the manual. It skips the pages that have their own tests.
@@ -286,7 +284,6 @@ func Main(ctx context.Context) error {
 
 // TestManualSamples checks that every Go sample of the manual runs, and has the result that the manual states.
 func TestManualSamples(t *testing.T) {
-	suite.OnlyMedium(t)
 	t.Parallel()
 	samples := manualSamples(t)
 	used := map[int]bool{}

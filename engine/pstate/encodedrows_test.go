@@ -9,7 +9,6 @@ import (
 	"testing"
 	"weak"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -142,7 +141,6 @@ func TestLargeRowsInManyPartitions(t *testing.T) {
 }
 
 func TestEvictionReleasesTheMap(t *testing.T) {
-	suite.OnlyMedium(t)
 	const count = 100_000
 	liveHeap := func() int {
 		var m runtime.MemStats

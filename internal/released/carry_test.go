@@ -170,7 +170,6 @@ func TestDeployedAppWinsOverAnalytics(t *testing.T) {
 }
 
 func TestUpgradeKeepsALineDeleted(t *testing.T) {
-	suite.OnlyMedium(t)
 	l := newAppLearner(t, "new")
 	l.record(7, l.solution(7, "AckReturn(", `ops.Println("DEBUG"),`+"\nAckReturn("))
 	l.record(removeList, l.solution(removeList))

@@ -98,7 +98,6 @@ func TestMergeKeepsAnAnswerPassing(t *testing.T) {
 
 // The grader of first-update cannot pass without a cluster, but tries the file first.
 func TestMergeKeepsAnUpdatePassing(t *testing.T) {
-	suite.OnlyMedium(t)
 	l := newAppLearner(t, "new")
 	l.pass(removeList, l.solution(removeList, profileKeys, profileKeys+` "touched": Long,`))
 	l.pass(firstUpdate, withStatement(apptest.SolveFirstUpdate(l.main(firstUpdate)), "EditProfileField", touchUser))

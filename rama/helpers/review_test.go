@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/helpers"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -14,7 +13,6 @@ import (
 
 // A module that uses the helpers as documented has no errors, although retries advance their internal counters.
 func TestReview(t *testing.T) {
-	suite.OnlyMedium(t)
 	for _, kind := range []string{"stream", "microbatch"} {
 		m := Module("Notes", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*notes", HashBy("user"))

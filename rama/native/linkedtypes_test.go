@@ -1,5 +1,3 @@
-//go:build medium
-
 package native
 
 import (

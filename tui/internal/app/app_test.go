@@ -167,7 +167,6 @@ func TestEveryAction(t *testing.T) {
 }
 
 func TestActivityCountsAnAddedCommand(t *testing.T) {
-	suite.OnlyMedium(t)
 	const counts = "MapSchema(String, Long)"
 	for _, schema := range []string{counts, counts + ".Subindexed()", "Object", `FixedKeys{"SetDue": Long}`} {
 		file := solution(t, "analytics", counts, schema, "On(AddTodo{}", `On(SetDue{}, Keys("*listID")), On(AddTodo{}`)
@@ -177,7 +176,6 @@ func TestActivityCountsAnAddedCommand(t *testing.T) {
 }
 
 func TestTextStaysText(t *testing.T) {
-	suite.OnlyMedium(t)
 	l := open(t, solution(t, "remove-list")).signUp().act(alice, "+ list", "", "Home").sees("Home")
 	name := l.state.Names.Names()[0]
 	id, _ := l.state.Names.Lookup(name)
@@ -207,7 +205,6 @@ func TestMistakesInTheModule(t *testing.T) {
 }
 
 func TestEmptyHandlers(t *testing.T) {
-	suite.OnlyMedium(t)
 	const (
 		branch = `On(ShareList{}, Keys("*username", "*listID", "*toUsername")`
 		source = `s.Source("*userDepot", "*command", `
@@ -253,7 +250,6 @@ func TestReadsAreBounded(t *testing.T) {
 }
 
 func TestListsAreInOrderOfCreation(t *testing.T) {
-	suite.OnlyMedium(t)
 	l := open(t, solution(t, "remove-list")).signUp()
 	var want []string
 	for i := range 23 {
@@ -275,14 +271,12 @@ func TestListsAreInOrderOfCreation(t *testing.T) {
 }
 
 func TestEmptyAppOffersLoad(t *testing.T) {
-	suite.OnlyMedium(t)
 	l := open(t, string(exercises.All().Find("edit-todo").Solution)).act(alice, "+ load", "", "")
 	l.Exercise = "move-todo"
 	l.act(bob, "eggs", "move up", "").sees("Write it and save").enter("undo").enter("undo").sees("+ load")
 }
 
 func TestListNames(t *testing.T) {
-	suite.OnlyMedium(t)
 	l := open(t, solution(t, "create-list")).signUp().act(alice, "+ list", "", " ")
 	if l.sees("Alice Bob + list + list"); l.Text == nil {
 		t.Error("a blank name has closed the field")
@@ -312,7 +306,6 @@ func TestRetriesAreReportedInALongRun(t *testing.T) {
 }
 
 func TestPendingCrashNamesItsTask(t *testing.T) {
-	suite.OnlyMedium(t)
 	l := open(t, solution(t, "add-todo")).signUp().act(alice, "+ list", "", "Home").enter("crash").act(alice, "+ item", "", "milk")
 	if !strings.Contains(l.out.String(), "It will crash task 1.") {
 		t.Error(l.out.String())
@@ -320,7 +313,6 @@ func TestPendingCrashNamesItsTask(t *testing.T) {
 }
 
 func TestResolvedFailureIsNotReported(t *testing.T) {
-	suite.OnlyMedium(t)
 	l := open(t, solution(t, "create-list")).signUp().enter("lose").act(alice, "+ list", "", "Home").enter("wait").sees("Home")
 	shown := runview.New(runview.Live)
 	shown.Load(runview.LiveTravel(l.state), nil, "")
@@ -333,7 +325,6 @@ func TestResolvedFailureIsNotReported(t *testing.T) {
 }
 
 func TestReadsLeaveTheSimulationAlone(t *testing.T) {
-	suite.OnlyMedium(t)
 	record := func(reads bool) string {
 		l := open(t, solution(t, "analytics"))
 		for _, input := range []string{
@@ -415,7 +406,6 @@ func TestSilentProfileOffersNoSignUp(t *testing.T) {
 }
 
 func TestShortLanesCountHiddenWrites(t *testing.T) {
-	suite.OnlyMedium(t)
 	const module = `package main
 import . "github.com/ramaworkshop/ramaworkshop/rama"
 var App = Module("App", func(setup *Setup, topologies *Topologies) {

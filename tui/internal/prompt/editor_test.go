@@ -14,7 +14,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live/syntax"
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -75,7 +74,6 @@ func TestEditing(t *testing.T) {
 
 // TestCursorIsOnItsCharacter checks the rows at each position of a text, and across the edges of the window.
 func TestCursorIsOnItsCharacter(t *testing.T) {
-	suite.OnlyMedium(t)
 	const part = "func f(界 int) {\n\treturn a-very-long-word-that-does-not-fit + b\x1b\n\n}"
 	m := NewEditor(EditorOptions{})
 	m.Load(strings.Repeat(part, 3*window/len(part)), 0)
@@ -164,7 +162,6 @@ func TestEditsOfRecalledInputsAreKept(t *testing.T) {
 }
 
 func TestInputPastTheLimitIsSubmittedWhole(t *testing.T) {
-	suite.OnlyMedium(t)
 	m := NewEditor(EditorOptions{IsPrompt: true})
 	marked(m, "f(", strings.Repeat("x", syntax.MaxText), "ctrl+j")
 	if !m.done || m.buf.len() != syntax.MaxText+2 {

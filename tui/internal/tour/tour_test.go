@@ -10,7 +10,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -67,7 +66,6 @@ func TestStory(t *testing.T) {
 
 // TestSurvivesEveryCrash checks that the tour's result does not depend on the moment of the crash.
 func TestSurvivesEveryCrash(t *testing.T) {
-	suite.OnlyMedium(t)
 	clean, err := Replicated.run(t.Context(), program.RunOptions{Journal: true})
 	if err != nil {
 		t.Fatal(err)
