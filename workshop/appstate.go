@@ -93,6 +93,11 @@ func (f *Folder) base(e *exercises.Exercise, own program) program {
 	} else if readState(f, baseFile(e), &files) {
 		return programOf(files)
 	}
+	// No merge records the base of the first exercise, and an upgrade may have changed its start file since the pass.
+	var pass appPass
+	if !IsSeeded(e) && readState(f, passFile(e), &pass) {
+		return programOf(pass.Answer.Base)
+	}
 	return program{main: e.Start}
 }
 

@@ -277,6 +277,18 @@ func TestUpgradeKeepsAnEditedMain(t *testing.T) {
 	l.says("places", "^$")
 }
 
+// v0.10.0's Main has struct literals without field names, which do not compile once the learner adds a field.
+func TestRegradingKeepsTheUpgradedMain(t *testing.T) {
+	suite.OnlyMedium(t)
+	l := newAppLearner(t, "tenth")
+	l.carry()
+	for _, addition := range []string{"", "\n// Revised.\n", "\nfunc revised() {}\n"} {
+		l.pass(0, l.main(0)+addition)
+		l.has(removeList, false, "AddTodo{home")
+	}
+	l.has(removeList, true, "func revised()")
+}
+
 func TestOlderGivenMainIsNotTheLearners(t *testing.T) {
 	suite.OnlyMedium(t)
 	l := newAppLearner(t, "tenth")
