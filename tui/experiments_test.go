@@ -53,6 +53,16 @@ func TestExperimentsFitOnOneScreen(t *testing.T) {
 	}
 }
 
+// The keys that a sample's error names must work while the lesson has the focus.
+func TestSampleLeadsToItsSubindexedSet(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	d := startLive(t, 120, 36)
+	d.sees("ramaworkshop").press("/").sees("find:").press("lesson:subindexing").sees("find: lesson:subindexing")
+	d.press("enter", "enter").sees("lesson · ").press("e").sees("stop editing")
+	d.press(".Subindexed()", "enter").sees("press 4").press("4").sees("▸4 PStates", `#{"bob" "cy"}`)
+}
+
 func tryExperiment(d *driver, l *lessons.Lesson, i int) {
 	s, e := l.Samples[i], l.Experiment(i)
 	instruction := compact(strings.Join(new(markdown.Renderer).Render(e.Text, 76), " "))
