@@ -215,6 +215,26 @@ func (v variant) check(t *testing.T, native bool) {
 	}
 }
 
+func TestEmptyCollectionIsNotShownAsNil(t *testing.T) {
+	t.Parallel()
+	cases := []struct{ id, old, replacement, got string }{
+		{"add-todo", `AfterElem, TermVal("*item")`, `TermVal(L{})`, "[]"},
+		{"add-todo", `AfterElem, TermVal("*item")`, `TermVal(nil)`, "nil"},
+		{"create-list", `"owners": Set{"*username"}`, `"owners": Set{}`, "#{}"},
+	}
+	for _, c := range cases[:suite.Few(t, 1, len(cases))] {
+		e := exercises.All().Find(c.id)
+		answer := strings.Replace(string(e.Solution), c.old, c.replacement, 1)
+		v, err := grader(t).Grade(t.Context(), e, []byte(answer), patient)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !slices.ContainsFunc(v.Checks, func(k grade.Check) bool { return k.Got == c.got }) {
+			t.Errorf("with %s, no check got %s: %+v", c.replacement, c.got, v.Checks)
+		}
+	}
+}
+
 func TestNilEntryIsNotShownAsMissing(t *testing.T) {
 	t.Parallel()
 	e := exercises.All().Find("remove-list")

@@ -22,6 +22,7 @@ type fault struct {
 	key       string // of a list by its name
 	field     string
 	got, want any
+	empty     any  // the stored collection, if got is nil because readable has omitted it
 	unchanged bool // the entry is the same as at the previous comparison
 }
 
@@ -68,7 +69,11 @@ func (r *run) compare(how string) {
 			keys = append(keys, f.field)
 		}
 		k.About("TodoAppModule", f.pstate, grade.TaskOf(keys[0], r.tasks), keys...)
-		k.Equal(r.shown(f.field, f.got), r.shown(f.field, f.want), "%s", text)
+		got := r.shown(f.field, f.got)
+		if got == nil {
+			got = f.empty
+		}
+		k.Equal(got, r.shown(f.field, f.want), "%s", text)
 	})
 }
 
@@ -226,6 +231,9 @@ func (r *run) inPartition(p partition) fault {
 			return fault{kind: missing, pstate: p.pstate, task: p.task, key: k, want: want[k]}
 		}
 		f := r.inValue(r.readable(v), want[k])
+		if f.kind == differs && f.got == nil {
+			f.empty = grade.Field(v, f.field)
+		}
 		if f.kind == fine {
 			f = r.inTime(p.pstate+" "+k, v)
 		}

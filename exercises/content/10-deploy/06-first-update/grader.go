@@ -54,7 +54,14 @@ func Grade(t *grade.T) {
 		case !updated:
 			k.Fail("not-updated", "Your file has the new handler, but the cluster is still running the old one. To update it, "+
 				"run:%s", update)
-		case migrated, greeted && there:
+		}
+	})
+	if !updated || migrated {
+		return
+	}
+	t.Check("a sign-up shows the new handler", func(k *grade.C) {
+		switch {
+		case greeted && there:
 		case there:
 			k.Fail("old-handler", "dave signed up before this version was deployed, so his profile does not show what the "+
 				"new handler does. Sign up another user:%s", signUp("erin"))
