@@ -150,7 +150,8 @@ func (r *targetFlags) describeDownGroup(g status.Group) string {
 // restoreCommand returns the command that the user should run to bring an unavailable node back.
 func (r *targetFlags) restoreCommand(node string) string {
 	if r.local == nil {
-		return `"ramaworkshop serve" on that machine, with the same flags as before`
+		return `"ramaworkshop serve" on that machine, with the same flags as before ` +
+			`(or "ramaworkshop cluster start ` + node + `" in its workshop folder, if "cluster up" created it)`
 	}
 	subcommand := "start"
 	nodes, _ := r.local.Nodes() // an error is unlikely, because the same files were read a moment ago
