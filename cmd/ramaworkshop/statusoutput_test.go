@@ -61,7 +61,8 @@ func TestPrintReplicas(t *testing.T) {
 	matchesAll(t, render(seen), `0 +- +no quorum +1/3`, `Start or reconnect node n1`, `!node remove`)
 	m := seen.State.Modules["Bank"]
 	matchesAll(t, (&targetFlags{}).describeDownWorker(m, m.Now(), 0), `^Worker 0 has no quorum: it needs 2 of its 3 replicas, but has 1\.`,
-		`replica on n3 is lost; to restart that node, run "ramaworkshop serve"`, `!keeps trying`)
+		`replica on n3 is lost; to restart that node, run "ramaworkshop serve"`, `!keeps trying`,
+		`"ramaworkshop cluster start n3" in its workshop folder`)
 }
 
 func TestPrintWithoutLeader(t *testing.T) {

@@ -19,6 +19,6 @@ func Golden(t testing.TB, file, got string) {
 		t.Fatal(err)
 	}
 	if d := diff.Diff(file, want, "got", []byte(got)); d != nil {
-		t.Errorf("%s\nTo accept the change, run go generate ./..., or this test with -rewrite.", d)
+		t.Errorf("%s\nTo accept the change, run go generate ./..., or this test with -tags medium -rewrite.", d)
 	}
 }

@@ -99,7 +99,7 @@ func TestOutcomes(t *testing.T) {
 		t.Run(c.job, func(t *testing.T) {
 			t.Parallel()
 			if sandbox.RaceDetector && (c.job == "huge" || c.job == "maps") {
-				t.Skip("the race detector comes first, in its own words")
+				t.Skip("the race detector comes first, in its own words: omit -race")
 			}
 			try := func(limit time.Duration) error {
 				box := &sandbox.Sandbox{MemoryMB: 256, Grace: max(time.Second, limit)}
