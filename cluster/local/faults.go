@@ -101,6 +101,9 @@ func (c *Cluster) Start(ctx context.Context, name string) error {
 		switch {
 		case n.Paused:
 			return fmt.Errorf(`%s is paused: resume it with "ramaworkshop cluster resume %s"`, name, name)
+		case n.PID != 0 && n.Cut:
+			return fmt.Errorf(`%s is already running, but it is partitioned: reconnect it with `+
+				`"ramaworkshop cluster heal %s"`, name, name)
 		case n.PID != 0:
 			return fmt.Errorf("%s is already running", name)
 		}

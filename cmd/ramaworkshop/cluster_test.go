@@ -395,6 +395,7 @@ func TestClusterPartition(t *testing.T) {
 	l.expect("!is not partitioned", "cluster", "heal", "node3")
 	l.expect("Partitioned node3", "cluster", "partition", "node3")
 	l.expect("!already partitioned", "cluster", "partition", "node3")
+	l.expect("!cluster heal node3", "cluster", "start", "node3")
 	awaitStates("the others go on without it", "alive alive failed with a leader")
 	awaitStates("it is alone", "failed failed alive without a leader", "--cluster", address)
 	l.expect("is already running", "cluster", "up")
