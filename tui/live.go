@@ -80,7 +80,7 @@ func (d *promptDock) start() tea.Cmd {
 		o.Cluster = l.commands
 		o.BrowseHint = "To browse it, press esc and go to the PStates pane, where / finds a key and enter opens it."
 		if p.Sample != nil { // a sample also runs without the prompt, and then esc would close it
-			o.BrowseHint = "To browse it, press 4 for the PStates pane. If you are at the prompt, press esc first."
+			o.BrowseHint = "To browse it, press 4 for the PStates pane. At the prompt or in a search, press esc first."
 		}
 		return console.Open(ctx, p.File, p.Sample, o)
 	}
