@@ -108,7 +108,7 @@ func Jump(to Edge) Action {
 func (b *Browser) push(ctx context.Context, r *Reader, p Place, s selection) {
 	parent := *b
 	parent.clearLookup()
-	*b = Browser{Place: p, Height: b.Height, Parent: &parent, selection: s, expanded: s.at}
+	*b = Browser{Place: p, Height: b.placeHeight(), Parent: &parent, selection: s, expanded: s.at}
 	if parent.Place.Object == "" {
 		b.Parent = nil
 	}
@@ -144,7 +144,7 @@ func Enter(ctx context.Context, r *Reader, b *Browser) {
 
 // returnTo replaces b with one of its ancestors, at the current height.
 func (b *Browser) returnTo(ancestor Browser) {
-	ancestor.Height = b.Height
+	ancestor.Height = b.placeHeight()
 	*b = ancestor
 }
 
@@ -234,7 +234,7 @@ func Open(object string, task int, keys ...Query) Action {
 				note = prefixNote(keys[i])
 			}
 		}
-		*b = Browser{Height: b.Height}
+		*b = Browser{Height: b.placeHeight()}
 		b.push(ctx, r, p, s)
 		b.Note = note
 		if err != nil && b.Err == nil {

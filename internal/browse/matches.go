@@ -97,3 +97,12 @@ func (b *Browser) leaveMatches(r *Reader) {
 		}
 	}
 }
+
+// placeHeight returns the height for a place that replaces b. A list of matches has fewer rows than a place, because a
+// match takes several lines.
+func (b *Browser) placeHeight() int {
+	if b.Scan != nil && b.Parent != nil {
+		return max(b.Height, b.Parent.Height)
+	}
+	return b.Height
+}

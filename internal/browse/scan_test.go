@@ -141,3 +141,26 @@ func TestScannedKey(t *testing.T) {
 		}
 	}
 }
+
+func TestLeavingMatchesFillsThePane(t *testing.T) {
+	for name, leave := range map[string]Action{
+		"back": Back, "enter": Enter, "find": find("u01"), "next": Next, "open": Open("$$q", NoTask),
+	} {
+		u := newUser(t, 25)
+		stored := u.m.Depots["*d"].Records
+		for offset := range int64(25) {
+			stored[0] = append(stored[0], journal.Record{Offset: offset, Value: "u00"})
+		}
+		u.Height = 10
+		r, _ := scanReader(u.m)
+		FindRecords(t.Context(), r, &u.Browser)
+		Continue(t.Context(), r, &u.Browser)
+		if u.Scan == nil || len(u.Rows) == 0 {
+			t.Fatal("there are no matches:", u.Note)
+		}
+		u.Height = 3
+		if u.do(leave); u.Scan != nil || len(u.Rows) < 10 {
+			t.Errorf("%s: got %d rows for 10 lines, and scan state %d", name, len(u.Rows), u.ScanState())
+		}
+	}
+}
