@@ -142,7 +142,7 @@ func Enter(ctx context.Context, r *Reader, b *Browser) {
 	}
 }
 
-// returnTo replaces b with one of its ancestors, at the current height.
+// returnTo replaces b with one of its ancestors, at the height that a place has in the pane.
 func (b *Browser) returnTo(ancestor Browser) {
 	ancestor.Height = b.placeHeight()
 	*b = ancestor
@@ -167,6 +167,7 @@ func Find(q Query) Action {
 	return func(ctx context.Context, r *Reader, b *Browser) {
 		if b.Scan != nil {
 			b.leaveMatches(r)
+			b.read(ctx, r)
 		}
 		p, note := b.Place, ""
 		m, err := r.Find(ctx, p, q)

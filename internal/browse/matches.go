@@ -72,7 +72,12 @@ func (b *Browser) OpenScan(scan Scan, err error) {
 }
 
 // Continue takes the next step of a scan.
-func Continue(ctx context.Context, r *Reader, b *Browser) { b.advanceScan(ctx, r, (*Scan).Step) }
+func Continue(ctx context.Context, r *Reader, b *Browser) {
+	b.advanceScan(ctx, r, (*Scan).Step)
+	if b.Scan == nil { // a deployment has ended the scan
+		b.read(ctx, r)
+	}
+}
 
 // advanceScan adds the matches of a step at the end, so no row moves.
 func (b *Browser) advanceScan(ctx context.Context, r *Reader, step func(*Scan, context.Context, *Reader, int) []Row) {

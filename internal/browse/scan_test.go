@@ -164,3 +164,26 @@ func TestLeavingMatchesFillsThePane(t *testing.T) {
 		}
 	}
 }
+
+func TestLeavingMatchesShowsCurrentRows(t *testing.T) {
+	for name, leave := range map[string]func(*user){
+		"back":        func(u *user) { u.do(Back) },
+		"missing key": func(u *user) { u.do(find("z")) },
+		"deployment": func(u *user) {
+			u.version = "updated"
+			u.do(Continue)
+		},
+	} {
+		u := newUser(t, 2)
+		r, _ := scanReader(u.m)
+		if FindRecords(t.Context(), r, &u.Browser); u.Scan == nil {
+			t.Fatal("the search did not start:", u.Note)
+		}
+		u.isStopped = true
+		u.put("$$p", "u02", "new")
+		leave(u)
+		if !slices.ContainsFunc(u.Rows, func(row Row) bool { return row.Value == "new" }) {
+			t.Errorf("%s: the entry that was added during the search is missing", name)
+		}
+	}
+}
