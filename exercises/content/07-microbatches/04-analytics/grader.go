@@ -234,7 +234,7 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	if key, ok := ws[0].Path[0].(int64); ok && (key < from || key > to) {
 		a.t.DiagnoseAt(ws[0].At, ws[0].Event, a.wrongMinute(key, from, to), "Your code writes to $$telemetry[%d], but the "+
 			"commands arrived in minute %d. The minute is ops.NowMillis() divided by 60,000, rounded down. That operation "+
-			"reads the grader's simulated clock, which differs from the system's.", key, from)
+			"reads the grader's simulated clock each time the statement runs.", key, from)
 		return
 	}
 	for m := from; m <= to; m++ {
