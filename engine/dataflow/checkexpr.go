@@ -80,6 +80,17 @@ func (c *checker) single(at Pos, as ...any) []expr {
 	return xs
 }
 
+// brokenRule returns the rule that the arguments of single have broken, given the nodes that they have added.
+func brokenRule(added []node) string {
+	for _, n := range added {
+		switch n.(type) {
+		case *nHop, *nQuery, *nMirror, *nAsync:
+			return "cannot contain a Select or another asynchronous call in ramaworkshop"
+		}
+	}
+	return "must emit exactly once"
+}
+
 // once returns an expression that can be read several times: what has to be worked out is
 // worked out here.
 func (c *checker) once(at Pos, x expr) expr {
@@ -198,7 +209,8 @@ func (c *checker) lazy(a *Call, make func(xs []expr) expr) (expr, bool) {
 	before := len(c.out.nodes)
 	xs := c.single(a.At, a.Args...)
 	if len(c.out.nodes) > before {
-		c.failf(a.At, "the arguments of And, Or and IfExpr must emit exactly once: use If, or bind the value with Out first")
+		c.failf(a.At, "the arguments of And, Or and IfExpr %s: use If, or bind the value with Out first",
+			brokenRule(c.out.nodes[before:]))
 	}
 	return make(xs), true
 }

@@ -66,8 +66,8 @@ func (c *checker) condStmt(s *Cond) {
 		before := len(c.out.nodes)
 		n.conds = append(n.conds, c.single(at, k.Cond)[0])
 		if len(c.out.nodes) > before {
-			c.failf(at, "a Case condition must emit exactly once: compute it in an earlier statement, bind the result with "+
-				"Out, and use that variable as the condition")
+			c.failf(at, "a Case condition %s: compute it in an earlier statement, bind the result with Out, and use that "+
+				"variable as the condition", brokenRule(c.out.nodes[before:]))
 		}
 		b, end := c.branch(k.Body, nil)
 		n.bodies, ends = append(n.bodies, b), append(ends, end)
@@ -208,8 +208,8 @@ func (c *checker) shadowIf(s *ShadowIf) {
 	before := len(c.out.nodes)
 	val := c.single(s.At, s.Val)[0]
 	if len(c.out.nodes) > before {
-		c.failf(s.At, "the value of ShadowIf must emit exactly once: compute it in an earlier statement, bind the result "+
-			"with Out, and pass that variable to ShadowIf")
+		c.failf(s.At, "the value of ShadowIf %s: compute it in an earlier statement, bind the result with Out, and pass "+
+			"that variable to ShadowIf", brokenRule(c.out.nodes[before:]))
 	}
 	slot := c.declare(s.Var)
 	c.add(&nEval{s.At, xIf{cond, val, xSlot{old}}, binder{slot: slot}})
