@@ -26,6 +26,8 @@ func TestRefusedConditionNamesItsCause(t *testing.T) {
 		{"nested Select", ops.IsNil(Select("$$p", Key("*v"))), async},
 		{"InvokeQuery", InvokeQuery("q"), async},
 		{"Async", Async(func(context.Context) bool { return true }), async},
+		{"DepotAppend", DepotAppend("*out", "*v"), async},
+		{"AllowYield", LocalSelect("$$p", Key("*v")).AllowYield(), async},
 		{"Explode", ops.Explode(L{1, 2}), emits},
 		{"LocalSelect of all values", LocalSelect("$$p", MapVals), emits},
 		{"LocalSelect of one key", LocalSelect("$$p", Key("*v")), ""},
@@ -37,6 +39,7 @@ func TestRefusedConditionNamesItsCause(t *testing.T) {
 				defer cluster.Close()
 				err := cluster.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
 					setup.DeclareDepot("*in", Random)
+					setup.DeclareDepot("*out", Random)
 					topologies.Query("q", In(), "*r", Let(1).Out("*r"), OriginPartition())
 					s := topologies.Stream("t")
 					s.DeclarePState("$$p", MapSchema(String, Long))

@@ -82,10 +82,15 @@ func (c *checker) single(at Pos, as ...any) []expr {
 
 // brokenRule returns the rule that the arguments of single have broken, given the nodes that they have added.
 func brokenRule(added []node) string {
+	const async = "cannot contain a Select or another asynchronous call in ramaworkshop"
 	for _, n := range added {
-		switch n.(type) {
-		case *nHop, *nQuery, *nMirror, *nAsync:
-			return "cannot contain a Select or another asynchronous call in ramaworkshop"
+		switch n := n.(type) {
+		case *nHop, *nQuery, *nMirror, *nAsync, *nAppend:
+			return async
+		case *nPaged:
+			if n.path.One() { // any other path would also be refused without AllowYield
+				return async
+			}
 		}
 	}
 	return "must emit exactly once"
