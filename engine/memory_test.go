@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -55,6 +56,7 @@ func TestMappedMemoryIsReleased(t *testing.T) {
 }
 
 func TestDefaultRowCacheDoesNotGrowWithTasks(t *testing.T) {
+	suite.OnlyMedium(t)
 	const tasks, size = 128, 128 << 10
 	var written []weak.Pointer[byte]
 	text := func() string {

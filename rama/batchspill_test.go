@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -14,6 +15,7 @@ import (
 // TestBatchLargerThanMemory checks that a Batch that exceeds its memory budget spills to disk, and still computes the
 // correct result. It must then delete the spilled rows.
 func TestBatchLargerThanMemory(t *testing.T) {
+	suite.OnlyMedium(t)
 	hooks, written := runenv.Hooks{Room: 100_000}, 0
 	spilled := map[string]bool{}
 	hooks.Tap = func(b *storage.Batch) {

@@ -13,6 +13,7 @@ import (
 // Check that the disk space of deleted ranges is freed without further writes, even if every table also holds live
 // data.
 func TestReclaim(t *testing.T) {
+	suite.OnlyMedium(t)
 	const partitions, rows, kept, size = 32, 64, 2, 4000
 	key := func(partition, row int) []byte { return fmt.Appendf(nil, "%03d/%03d", partition, row) }
 	ok := func(t *testing.T, err error) {

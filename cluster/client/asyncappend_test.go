@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // asyncShop is a shop whose workers store and deduplicate appends, except during an outage.
@@ -164,6 +165,7 @@ func TestReportedAppendsAreNotSent(t *testing.T) {
 
 // TestFullBacklog fills the queue while a worker is down, and while one is connected but does not answer.
 func TestFullBacklog(t *testing.T) {
+	suite.OnlyMedium(t)
 	for _, state := range []string{"down", "paused"} {
 		withAsyncShop(t, func(t *testing.T, s *asyncShop) {
 			const records = 32

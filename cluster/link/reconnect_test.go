@@ -11,6 +11,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 var (
@@ -238,6 +240,7 @@ func (h *randomRun) restart(side int) error {
 }
 
 func TestWhateverBreaks(t *testing.T) {
+	suite.OnlyMedium(t)
 	play := func(seed uint64) {
 		var err error
 		synctest.Test(t, func(t *testing.T) {

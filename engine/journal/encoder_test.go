@@ -102,6 +102,7 @@ func TestEncoderOnAnyValues(t *testing.T) {
 // TestLargeValuesAreCut checks that large values are truncated and marked once the memory budget is used up. Small
 // values must stay complete.
 func TestLargeValuesAreCut(t *testing.T) {
+	suite.OnlyMedium(t)
 	var es []*journal.Entry
 	for i := range 100 {
 		text := fmt.Sprint(i, strings.Repeat("x", 1<<20))

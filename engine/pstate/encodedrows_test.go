@@ -9,6 +9,7 @@ import (
 	"testing"
 	"weak"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -141,6 +142,7 @@ func TestLargeRowsInManyPartitions(t *testing.T) {
 }
 
 func TestEvictionReleasesTheMap(t *testing.T) {
+	suite.OnlyMedium(t)
 	const count = 100_000
 	liveHeap := func() int {
 		var m runtime.MemStats

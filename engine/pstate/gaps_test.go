@@ -5,6 +5,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // deadEntries returns the number of deleted or overwritten entries that scans have skipped.
@@ -13,6 +14,7 @@ func (s *state) deadEntries() int { return s.p.Reads().Dead }
 // TestQueue checks that a map stays fast when it is used as a queue. Each removal leaves a deleted entry in storage.
 // Scans for the queue's head must not step over the same deleted entries again and again.
 func TestQueue(t *testing.T) {
+	suite.OnlyMedium(t)
 	for name, batchSize := range map[string]int{"a batch each": 1, "one batch": 20000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))
 		next := 0

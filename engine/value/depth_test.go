@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // wraps lists the ways to nest a value one level deeper.
@@ -33,6 +34,7 @@ var wraps = map[string]func(v any) any{
 }
 
 func TestNested(t *testing.T) {
+	suite.OnlyMedium(t)
 	for name, wrap := range wraps {
 		var v any = "innermost"
 		for i := range value.MaxDepth + 18 {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 func sign(c int) int {
@@ -419,6 +420,7 @@ func TestSets(t *testing.T) {
 
 // Changing one element of a large collection must not copy it.
 func TestChangeSharesStructure(t *testing.T) {
+	suite.OnlyMedium(t)
 	m, l := value.EmptyMap, value.EmptyList
 	for i := range 100_000 {
 		m, l = m.Set(int64(i), nil), l.Append(int64(i))
