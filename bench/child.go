@@ -3,11 +3,12 @@ package bench
 import (
 	"context"
 	"fmt"
-	"net"
 	"os/exec"
 	"runtime"
 	"syscall"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // child is a server that runs for a benchmark, and ends with this process at the latest.
@@ -72,12 +73,23 @@ func (c *child) ready(ctx context.Context, ask func() error) error {
 	}
 }
 
-// freePort returns a port of the loopback interface that nobody has.
-func freePort() (int, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+// startServer starts a server on a loopback port, which stays reserved until the server has exited.
+func startServer(command func(port int) (*exec.Cmd, error)) (server *child, err error) {
+	port, release, err := suite.HoldPorts(1)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	defer l.Close()
-	return l.Addr().(*net.TCPAddr).Port, nil
+	cmd, err := command(port)
+	if err == nil {
+		server, err = startChild(cmd)
+	}
+	if err != nil {
+		release()
+		return nil, err
+	}
+	go func() {
+		<-server.done
+		release()
+	}()
+	return server, nil
 }

@@ -116,20 +116,18 @@ func (p *postgres) run(ctx context.Context, dir, program string, args ...string)
 
 // serve starts the server on a data directory and a free port. It does not wait until the server is ready.
 func (p *postgres) serve(dir, data string) (err error) {
-	if p.port, err = freePort(); err != nil {
-		return err
-	}
-	cmd, err := p.command(dir, "postgres", "-D", data, "-p", strconv.Itoa(p.port), "-k", dir)
-	if err != nil {
-		return err
-	}
-	for _, set := range append([]string{
+	settings := append([]string{
 		"listen_addresses=127.0.0.1", "fsync=on", "synchronous_commit=on", "max_connections=600",
 		"shared_buffers=512MB", "max_wal_size=8GB", "checkpoint_timeout=30min", "log_min_messages=fatal",
-	}, p.settings...) {
-		cmd.Args = append(cmd.Args, "-c", set)
-	}
-	p.server, err = startChild(cmd)
+	}, p.settings...)
+	p.server, err = startServer(func(port int) (*exec.Cmd, error) {
+		p.port = port
+		args := []string{"-D", data, "-p", strconv.Itoa(port), "-k", dir}
+		for _, set := range settings {
+			args = append(args, "-c", set)
+		}
+		return p.command(dir, "postgres", args...)
+	})
 	return err
 }
 

@@ -44,13 +44,9 @@ func findRedis() *redisServer {
 	return nil
 }
 
-func (r *redisServer) start(ctx context.Context, dir string) error {
-	port, err := freePort()
-	if err != nil {
-		return err
-	}
-	r.addr = "127.0.0.1:" + strconv.Itoa(port)
-	cmd := exec.Command(r.bin, "--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--save", "", "--daemonize", "no",
+// command prepares the server to listen on a port.
+func (r *redisServer) command(dir string, port int) (cmd *exec.Cmd, err error) {
+	cmd = exec.Command(r.bin, "--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--save", "", "--daemonize", "no",
 		"--loglevel", "warning")
 	if dir != "" {
 		cmd.Args = append(cmd.Args, "--dir", dir, "--appendonly", "yes", "--appendfsync", "always",
@@ -59,10 +55,16 @@ func (r *redisServer) start(ctx context.Context, dir string) error {
 		// Redis would load a dump.rdb that it finds in the working directory.
 		cmd.Args = append(cmd.Args, "--dbfilename", "ramaworkshop-bench-none.rdb")
 	}
-	if cmd.SysProcAttr, err = childAttr(dir, "", syscall.SIGTERM); err != nil {
-		return err
-	}
-	if r.server, err = startChild(cmd); err != nil {
+	cmd.SysProcAttr, err = childAttr(dir, "", syscall.SIGTERM)
+	return cmd, err
+}
+
+func (r *redisServer) start(ctx context.Context, dir string) (err error) {
+	r.server, err = startServer(func(port int) (*exec.Cmd, error) {
+		r.addr = "127.0.0.1:" + strconv.Itoa(port)
+		return r.command(dir, port)
+	})
+	if err != nil {
 		return err
 	}
 	return r.server.ready(ctx, func() error {

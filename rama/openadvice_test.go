@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -34,20 +35,19 @@ func TestAdviceForPrograms(t *testing.T) {
 		{grpc.NewServer(), dir, "does not use TLS: unset RAMAWORKSHOP_TLS_DIR"},
 		{nil, "", "the argument of OpenCluster"},
 	} {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if c.server == nil {
-			l.Close()
-		} else {
+		address := suite.ReserveAddress(t)
+		if c.server != nil {
+			l, err := net.Listen("tcp", address)
+			if err != nil {
+				t.Fatal(err)
+			}
 			go c.server.Serve(l)
 			t.Cleanup(c.server.Stop)
 		}
 		t.Setenv("RAMAWORKSHOP_TLS_DIR", c.tlsDir)
-		_, err = rama.OpenCluster(t.Context(), l.Addr().String())
+		_, err = rama.OpenCluster(t.Context(), address)
 		if !errors.Is(err, api.ErrUnreachable) || !strings.Contains(err.Error(), c.want) ||
-			!strings.Contains(err.Error(), l.Addr().String()) || strings.Contains(err.Error(), "--") {
+			!strings.Contains(err.Error(), address) || strings.Contains(err.Error(), "--") {
 			t.Errorf("the error is %v, want %s", err, c.want)
 		}
 		if printed := dataflow.Mistakes(err); len(printed) != 1 || printed[0].Text != err.Error() {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httptrace"
@@ -20,6 +19,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 	"github.com/ramaworkshop/ramaworkshop/workshop/class"
 )
@@ -42,8 +42,7 @@ func TestClassResumesBehindHTTPSProxy(t *testing.T) {
 		s := sharer{bareFolder(t), t, t.TempDir()}
 		var backend atomic.Pointer[url.URL]
 		start := func() (code string, stop func()) {
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			must(t, err)
+			l := suite.Listen(t)
 			backend.Store(&url.URL{Scheme: "http", Host: l.Addr().String()})
 			server := newServer(t, s.shared)
 			return server.Code, server.Serve(l)
@@ -387,14 +386,14 @@ func TestErrorsNameTheProxy(t *testing.T) {
 		}))
 		defer proxy.Close()
 		address := &url.URL{Scheme: "http", Host: proxy.Listener.Addr().String()}
+		if status == 0 { // the proxy is not running
+			address.Host = suite.ReserveAddress(t)
+		}
 		address.User = url.UserPassword("me", "hunter2")
 		workshop.SetClassTransport(t, &http.Transport{Proxy: http.ProxyURL(address)})
-		if status == 0 {
-			proxy.Close()
-		}
 		for _, scheme := range []string{"http", "https"} {
 			err := bareFolder(t).Share(scheme + "://teacher.test:7070/k7mp-x3qa")
-			wantError(t, err, "the proxy "+proxy.URL+",")
+			wantError(t, err, "the proxy http://"+address.Host+",")
 			wantError(t, err, "add teacher.test to the environment variable NO_PROXY")
 			if text := fmt.Sprint(err); strings.Contains(text, "hunter2") || strings.Contains(text, "check the URL") {
 				t.Error(err)

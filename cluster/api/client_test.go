@@ -124,11 +124,6 @@ func TestUnreachable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.Close() // nothing listens on the address now
 	plain, secured := serve(t), serve(t, grpc.Creds(credentials.NewTLS(server)))
 	web, secureWeb := httptest.NewServer(http.NotFoundHandler()), httptest.NewUnstartedServer(http.NotFoundHandler())
 	defer web.Close()
@@ -141,7 +136,7 @@ func TestUnreachable(t *testing.T) {
 		tlsConfig     *tls.Config
 		want          string
 	}{
-		{"nobody", l.Addr().String(), nil, `Start a node with "ramaworkshop serve"`},
+		{"nobody", suite.ReserveAddress(t), nil, `Start a node with "ramaworkshop serve"`},
 		{"a certificate too many", plain, known, "omit --tls-dir"},
 		{"no certificate", secured, nil, "with --tls-dir"},
 		{"of another cluster", secured, stranger, "certificates belong to another cluster"},
@@ -180,13 +175,9 @@ func TestStalled(t *testing.T) {
 }
 
 func TestIfRefused(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.Close()
+	nobody := suite.ReserveAddress(t)
 	for advice, want := range map[string]string{"": "connection refused", "Start n1": "connection refused. Start n1"} {
-		c, err := Dial(l.Addr().String(), nil, IfRefused(advice))
+		c, err := Dial(nobody, nil, IfRefused(advice))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"errors"
-	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -44,10 +43,7 @@ type fakeNode struct {
 
 // start runs a node on a new port.
 func (c *fakeCluster) start(name string) *fakeNode {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	l := suite.Listen(c.t)
 	n := &fakeNode{
 		Server: grpc.NewServer(), cluster: c, name: name, address: l.Addr().String(), commands: make(chan string, 99),
 	}

@@ -50,7 +50,7 @@ type testNode struct {
 }
 
 func newNode(t *testing.T, id string) *testNode {
-	n := &testNode{t: t, dir: t.TempDir(), Member: meta.Member{ID: id}}
+	n := &testNode{t: t, dir: t.TempDir(), Member: meta.Member{ID: id, Address: suite.ReserveAddress(t)}}
 	n.open()
 	t.Cleanup(n.close)
 	return n
@@ -71,15 +71,10 @@ func (n *testNode) open() {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	address := n.Address
-	if address == "" {
-		address = "127.0.0.1:0"
-	}
-	l, err := net.Listen("tcp", address)
+	l, err := net.Listen("tcp", n.Address)
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	n.Address = l.Addr().String()
 	n.Conductor, err = Open(Config{
 		ID: n.ID, DB: n.db, Streams: tcp{l}, Log: slog.New(slog.DiscardHandler), Election: 100 * time.Millisecond,
 	})

@@ -23,6 +23,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/health"
 	"google.golang.org/grpc/health/grpc_health_v1"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // listen runs a gRPC server on a free port until the test ends. If h is not nil, the server accepts links for h.
@@ -127,11 +129,8 @@ func TestGRPCBreaks(t *testing.T) {
 }
 
 func TestNobodyThere(t *testing.T) {
-	at, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	at.Close()
 	var k recorder
-	l := newHost(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain)}).Dial(at.Addr().String(), "worker", nil, &k)
+	l := newHost(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain)}).Dial(suite.ReserveAddress(t), "worker", nil, &k)
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
 	if err := l.Ready(ctx); err == nil || !strings.Contains(err.Error(), "connection refused") {

@@ -92,7 +92,7 @@ func (h *faultRun) runRound() {
 			h.start(m)
 		case "move":
 			m.crash()
-			m.cfg.Bind, m.cfg.RPC = freeAddress(h.T), freeAddress(h.T)
+			m.cfg.Bind, m.cfg.RPC = suite.ReserveAddress(h.T), suite.ReserveAddress(h.T)
 			h.start(m)
 		case "swap":
 			o := h.rack[(i+1)%len(h.rack)]

@@ -20,7 +20,7 @@ import (
 )
 
 func startWebServer(t *testing.T, handler func(s *webServer) http.Handler) (*webServer, string) {
-	l := must[net.Listener](t)(net.Listen("tcp", "127.0.0.1:0"))
+	l := suite.Listen(t)
 	s := newWebServer(l)
 	s.Handler, s.limit = s.admit(handler(s)), time.Minute
 	go s.Serve(l)

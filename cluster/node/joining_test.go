@@ -30,7 +30,7 @@ func TestJoinErrors(t *testing.T) {
 		for address, want := range map[string]string{
 			other.Address(): "--join expects another node's --bind address",
 			strings.TrimPrefix(other.HTTP(), "http://"): "--join expects another node's --bind address",
-			freeAddress(t): "connection refused",
+			suite.ReserveAddress(t):                     "connection refused",
 		} {
 			if err := n.members.join(address); err == nil || !strings.Contains(err.Error(), want) ||
 				strings.Contains(err.Error(), "key") {

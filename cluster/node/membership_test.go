@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -47,28 +45,6 @@ func (m *machine) logged(text string) bool {
 	return strings.Contains(m.log.String(), text)
 }
 
-// Test nodes use ports below the ephemeral range, so that the kernel does not give away the port of a stopped node. They
-// are also below the ports of package torture.
-const firstPort, ports = 10000, 1900
-
-// freeAddress returns an address that no other test uses, in this process or another, even while nothing listens on
-// it. A UDP socket on a second port holds the reservation.
-func freeAddress(t *testing.T) (address string) {
-	suite.Eventually(t, "a port is free", func() bool {
-		port := firstPort + rand.IntN(ports)
-		reservation, err := net.ListenPacket("udp", fmt.Sprint("127.0.0.1:", port-ports))
-		if err != nil {
-			return false
-		}
-		// Release it later, because the test's other nodes may dial the address until their own cleanups have run.
-		t.Cleanup(func() { time.AfterFunc(10*time.Second, func() { reservation.Close() }) })
-		address = fmt.Sprint("127.0.0.1:", port)
-		l, err := net.Listen("tcp", address)
-		return err == nil && l.Close() == nil
-	})
-	return address
-}
-
 // rack is a test cluster whose machines all use the same --join addresses.
 type rack []*machine
 
@@ -88,7 +64,7 @@ func newRack(t *testing.T, count int) rack {
 func (r *rack) add(t *testing.T, expect int) *machine {
 	m := &machine{t: t, cfg: config(t, fmt.Sprint("n", len(*r)+1))}
 	m.cfg.Expect, m.cfg.isolated = expect, m.partitioned.Load
-	m.cfg.Bind, m.cfg.RPC = freeAddress(t), freeAddress(t)
+	m.cfg.Bind, m.cfg.RPC = suite.ReserveAddress(t), suite.ReserveAddress(t)
 	m.cfg.Log = slog.New(slog.NewTextHandler(m, nil)).With("node", m.cfg.Name)
 	*r = append(*r, m)
 	t.Cleanup(m.crash)
@@ -104,16 +80,7 @@ func (r rack) start(machines ...*machine) {
 				m.cfg.Join = append(m.cfg.Join, o.cfg.Bind)
 			}
 		}
-		// A worker that another test is starting holds copies of this process's sockets between its fork and its exec.
-		// A port can therefore be busy just after it was closed.
-		var err error
-		suite.Eventually(m.t, "the ports of "+m.cfg.Name+" are free", func() bool {
-			m.Node, err = Open(m.cfg)
-			return err == nil || !strings.Contains(err.Error(), "is already in use, possibly by another node")
-		})
-		if err != nil {
-			m.t.Fatal(err)
-		}
+		m.Node = openWhenFree(m.t, m.cfg)
 	}
 }
 

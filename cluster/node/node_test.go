@@ -94,11 +94,23 @@ func config(t *testing.T, name string) Config {
 
 func open(t *testing.T, c Config) *Node {
 	t.Helper()
-	n, err := Open(c)
+	n := openWhenFree(t, c)
+	t.Cleanup(n.stop)
+	return n
+}
+
+// openWhenFree opens a node, which the caller must stop. A port can be busy just after it was closed, because a worker
+// that another test is starting holds copies of this process's sockets between its fork and its exec.
+func openWhenFree(t *testing.T, c Config) (n *Node) {
+	t.Helper()
+	var err error
+	suite.Eventually(t, "the ports of "+c.Name+" are free", func() bool {
+		n, err = Open(c)
+		return err == nil || !strings.Contains(err.Error(), "is already in use, possibly by another node")
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(n.stop)
 	return n
 }
 
@@ -194,6 +206,7 @@ func openThree(t *testing.T, change func(*Config)) []*Node {
 	for i := range 3 {
 		c := config(t, fmt.Sprint("node", i+1))
 		c.Expect = 3
+		c.Bind, c.RPC = suite.ReserveAddress(t), suite.ReserveAddress(t) // a restarted node needs its ports again
 		if i > 0 {
 			c.Join = []string{nodes[0].Gossip()}
 		}

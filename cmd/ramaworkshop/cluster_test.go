@@ -5,7 +5,6 @@ package main
 import (
 	"encoding/json"
 	"errors"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,9 +23,9 @@ import (
 // learner is a test user who runs commands in a separate workshop folder.
 type learner struct {
 	*testing.T
-	dir   string
-	ports net.Listener // reserves a block of ports while it is open (see reservePorts)
-	env   []string     // additional environment variables for the learner's commands
+	dir       string
+	firstPort int      // of those that are reserved for startCluster
+	env       []string // additional environment variables for the learner's commands
 }
 
 // newLearner returns a learner with a new workshop folder.
@@ -34,7 +33,7 @@ type learner struct {
 // The folder's cluster is deleted when the test ends. A separate guard process does this cleanup, so that it happens
 // even if the test is killed.
 func newLearner(t *testing.T) *learner {
-	l := &learner{T: t, dir: filepath.Join(t.TempDir(), "workshop")}
+	l := &learner{T: t, dir: filepath.Join(t.TempDir(), "workshop"), firstPort: suite.ReservePorts(t, 3*5)}
 	guard := exec.Command("sh", "-c", `read line; exec ramaworkshop --dir "$0" cluster down`, l.dir)
 	guard.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	in, err := guard.StdinPipe()
@@ -48,9 +47,6 @@ func newLearner(t *testing.T) *learner {
 		in.Close()
 		if err := guard.Wait(); err != nil {
 			t.Error("the cluster is not removed:", err)
-		}
-		if l.ports != nil {
-			l.ports.Close()
 		}
 	})
 	return l

@@ -5,7 +5,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -29,11 +28,10 @@ func (l *learner) startCluster(nodes int) {
 	if err != nil {
 		l.Fatal(err)
 	}
-	l.ports = reservePorts(l.T)
 	var planned []local.Node
 	for i := range nodes {
-		at := func(n int) string { return fmt.Sprint("127.0.0.1:", l.ports.Addr().(*net.TCPAddr).Port+3*i+n) }
-		planned = append(planned, local.Node{Name: fmt.Sprint("node", i+1), Bind: at(1), RPC: at(2), HTTP: at(3), Expect: nodes})
+		at := func(n int) string { return fmt.Sprint("127.0.0.1:", l.firstPort+3*i+n) }
+		planned = append(planned, local.Node{Name: fmt.Sprint("node", i+1), Bind: at(0), RPC: at(1), HTTP: at(2), Expect: nodes})
 	}
 	dir := filepath.Join(c.Folder(), ".cluster")
 	b, err := json.Marshal(map[string]any{"dir": dir, "nodes": planned})
@@ -47,22 +45,6 @@ func (l *learner) startCluster(nodes int) {
 		l.Fatal(err)
 	}
 	l.expect(fmt.Sprintf("node%d ", nodes), "cluster", "up", "--nodes", strconv.Itoa(nodes))
-}
-
-// reservePorts reserves a block of ports for this test. It listens on the block's first port as a lock, which makes
-// other test processes skip the block. All blocks are below the kernel's ephemeral port range.
-func reservePorts(t *testing.T) net.Listener {
-	t.Helper()
-	const first, last, size = 22000, 22499, 16
-	var err error
-	for port := first; port+size-1 <= last; port += size {
-		var l net.Listener
-		if l, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
-			return l
-		}
-	}
-	t.Fatalf("no block of ports from %d to %d is free: %v", first, last, err)
-	return nil
 }
 
 // expectEventually repeats a command until its output contains want.

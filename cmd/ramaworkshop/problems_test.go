@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"html"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -116,7 +115,7 @@ func (m meters) problems() []status.Problem {
 // gauges returns the lines of all nodes' metrics that count a problem.
 func (m meters) gauges() (text string) {
 	for i := range 3 {
-		port := m.ports.Addr().(*net.TCPAddr).Port + 3*i + 3
+		port := m.firstPort + 3*i + 2
 		if r, err := http.Get(fmt.Sprintf("http://127.0.0.1:%d/metrics", port)); err == nil {
 			body, _ := io.ReadAll(r.Body) // fails if the node has been killed
 			r.Body.Close()

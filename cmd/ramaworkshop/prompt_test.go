@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -139,11 +138,7 @@ func TestFailedSelectionInEveryFrontEnd(t *testing.T) {
 	file := writeLogModule(t, t.TempDir(), "Log")
 	d.expect("", "deploy", "--action", "launch", "--source", file)
 	address := d.nodes()[0].Address
-	closed, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	closed.Close()
+	closed := suite.ReserveAddress(t)
 	// Each script appends one "+", and no "x".
 	log := ""
 	script := func(failure string) []string {
@@ -155,9 +150,9 @@ func TestFailedSelectionInEveryFrontEnd(t *testing.T) {
 		}
 	}
 	repl, inspect := []string{"repl", "--cluster", address}, []string{"inspect", "--cluster", address}
-	unreachable := fmt.Sprint("connect ", closed.Addr())
+	unreachable := "connect " + closed
 	for _, failure := range []string{
-		"use Typo", unreachable + "\nuse Log", fmt.Sprintf("c, _ = OpenCluster(ctx, %q)", closed.Addr()),
+		"use Typo", unreachable + "\nuse Log", fmt.Sprintf("c, _ = OpenCluster(ctx, %q)", closed),
 		"connect a b\n" + `c, _ = OpenCluster(ctx, "")`,
 		"connect a b\n" + `go func() { panic(1) }(); time.Sleep(time.Hour)` + "\n" + `d := c.Depot("Log", "*in")`,
 	} {

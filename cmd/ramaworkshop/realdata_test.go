@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,11 +24,7 @@ type writer struct {
 }
 
 func newWriter(t *testing.T) *writer {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { listener.Close() })
+	listener := suite.Listen(t) // no client of another test dials a reserved port
 	w := &writer{t: t, data: t.TempDir()}
 	go func() {
 		for c, err := listener.Accept(); err == nil; c, err = listener.Accept() {

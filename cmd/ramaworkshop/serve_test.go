@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -33,8 +34,17 @@ func (s *nodeProcess) output() string {
 
 func startNode(t *testing.T, name string, flags ...string) *nodeProcess {
 	t.Helper()
-	args := append([]string{"serve", "--name", name, "--data", filepath.Join(t.TempDir(), name), "--bind", "127.0.0.1:0",
-		"--rpc", "127.0.0.1:0", "--http", "127.0.0.1:0"}, flags...)
+	data := filepath.Join(t.TempDir(), name)
+	if at := slices.Index(flags, "--data"); at >= 0 {
+		data = flags[at+1]
+	}
+	// With port 0, a restarted node takes its previous ports. Those of a new node are therefore reserved.
+	bind, rpc := "127.0.0.1:0", "127.0.0.1:0"
+	if _, err := os.Stat(data); err != nil {
+		bind, rpc = suite.ReserveAddress(t), suite.ReserveAddress(t)
+	}
+	args := append([]string{"serve", "--name", name, "--data", data, "--bind", bind, "--rpc", rpc, "--http", "127.0.0.1:0"},
+		flags...)
 	s := &nodeProcess{cmd: exec.CommandContext(t.Context(), "ramaworkshop", args...),
 		file: filepath.Join(t.TempDir(), "said")}
 	f, err := os.Create(s.file)

@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"math"
 	"math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -233,11 +232,7 @@ func TestGoWins(t *testing.T) {
 // runs by itself.
 func TestNothingAutomaticOpensRealData(t *testing.T) {
 	t.Parallel()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
+	listener := suite.Listen(t) // no client of another test dials a reserved port
 	var connections atomic.Int64
 	go func() {
 		for c, err := listener.Accept(); err == nil; c, err = listener.Accept() {

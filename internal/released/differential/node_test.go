@@ -4,7 +4,6 @@ package differential
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"strconv"
@@ -27,34 +26,13 @@ type node struct {
 // nodePorts is the number of ports of a node: gossip, RPC, HTTP and workers.
 const nodePorts = 12
 
-// freePorts returns the first of nodePorts unused ports below the ephemeral range. The port before them stays open as
-// a lock against other tests.
-func freePorts(t *testing.T) int {
-next:
-	for first := 27000; first < 30000; first += nodePorts + 1 {
-		for i := range nodePorts + 1 {
-			l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", first+i))
-			if err != nil {
-				continue next
-			}
-			if i == 0 {
-				t.Cleanup(func() { l.Close() })
-			} else {
-				l.Close()
-			}
-		}
-		return first + 1
-	}
-	t.Fatal("no ports are free")
-	return 0
-}
-
 func startNode(t *testing.T, v *version) *node {
 	source, err := os.ReadFile("testdata/log/log.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := &node{t: t, v: v, dir: writeFiles(t, map[string]string{"log/log.go": string(source)}), port: freePorts(t)}
+	n := &node{t: t, v: v, dir: writeFiles(t, map[string]string{"log/log.go": string(source)})}
+	n.port = suite.ReservePorts(t, nodePorts)
 	t.Cleanup(n.stop)
 	n.start()
 	return n

@@ -37,10 +37,7 @@ func (n *fakeNode) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 // TestWatchNode checks that a watch reports each new state. The watch must end with an error when the node stops.
 func TestWatchNode(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := suite.Listen(t)
 	node := &fakeNode{states: make(chan *meta.State), nodes: healthy().Nodes}
 	server := grpc.NewServer()
 	api.Register(server, node, func(context.Context, string) error { return nil })
