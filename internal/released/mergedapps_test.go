@@ -1,0 +1,91 @@
+package released
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/apptest/learner"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// These tests continue the to-do app in the folders of earlier releases, which the scripts in testdata/*/write describe.
+
+const (
+	removeList = learner.RemoveList
+	analytics  = learner.Analytics
+	places     = learner.Places
+)
+
+func openLearner(t *testing.T, archive string) *learner.Learner {
+	return learner.Open(t, unpackArchive(t, archive)+"/workshop")
+}
+
+func TestDeletionAfterAnUpgradeIsCarried(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l := openLearner(t, "ninth/workshop")
+	l.Carry()
+	l.Pass(0, l.Solution(0))
+	l.Pass(2, l.Main(2))
+	l.Has(places, false, "Call(isFree")
+	l.Has(places, true, "*founder")
+}
+
+func TestMergedAnswersOpen(t *testing.T) {
+	t.Parallel()
+	l := openLearner(t, "tenth/workshop")
+	own := []string{l.All(0), l.All(2), l.All(5)}
+	l.Carry()
+	if !slices.Equal(own, []string{l.All(0), l.All(2), l.All(5)}) {
+		t.Error("a passed or edited file has changed")
+	}
+	for _, text := range []string{"Call(isFree", "func isFree", "*founder"} {
+		l.Has(places, true, text)
+	}
+	l.Says("places", "^$")
+	l.Says("edit-todo", "`CreateUser`, `isFree`.* in `06-todo-app/create-user/`")
+}
+
+func TestUpgradeRepairsABrokenMerge(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l := openLearner(t, "tenth/broken")
+	l.Has(5, false, `"touched": Long`)
+	l.Carry()
+	l.MustPass(5, l.Chain[4])
+}
+
+// The given Main of v0.10.0 did not name the fields of its commands.
+func TestUpgradeKeepsAnEditedMain(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l := openLearner(t, "tenth/workshop")
+	l.Pass(0, strings.Replace(l.Main(0), `"Oslo"`, `"Bergen"`, 1))
+	l.Has(places, true, "Bergen")
+	l.Pass(3, l.Answer(3, `"milk"`, `"tea"`))
+	l.Says("places", "^$")
+}
+
+// v0.10.0's Main has struct literals without field names, which do not compile once the learner adds a field.
+func TestRegradingKeepsTheUpgradedMain(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l := openLearner(t, "tenth/workshop")
+	l.Carry()
+	for _, addition := range []string{"", "\n// Revised.\n", "\nfunc revised() {}\n"} {
+		l.Pass(0, l.Main(0)+addition)
+		l.Has(removeList, false, "AddTodo{home")
+	}
+	l.Has(removeList, true, "func revised()")
+}
+
+func TestOlderGivenMainIsNotTheLearners(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l := openLearner(t, "tenth/workshop")
+	own, _, _ := strings.Cut(l.Answer(5), "func Main(")
+	_, given, _ := strings.Cut(l.Solution(5), "func Main(")
+	l.Pass(5, own+"func Main("+given)
+	l.Says("move-todo", "^$")
+}
