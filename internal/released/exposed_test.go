@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/tools/go/packages"
-
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -17,16 +15,9 @@ import (
 func TestNoFurtherInternalTypes(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	config := &packages.Config{Mode: packages.LoadTypes | packages.NeedDeps, Dir: "../.."}
-	loaded, err := packages.Load(config, "./rama/...", "./exercises/grade")
-	if err != nil || packages.PrintErrors(loaded) > 0 {
-		t.Fatal("cannot load the public packages:", err)
-	}
 	x := exposure{map[*types.Package]bool{}, map[types.Type]bool{}, map[string]bool{}}
-	for _, p := range loaded {
-		if !strings.Contains(p.PkgPath, "/internal") {
-			x.public[p.Types] = true
-		}
+	for _, p := range publicPackages(t) {
+		x.public[p.Types] = true
 	}
 	for p := range x.public {
 		for _, name := range p.Scope().Names() {

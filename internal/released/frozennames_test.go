@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/tools/go/packages"
-
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
@@ -40,11 +38,7 @@ func TestNamesAreFrozen(t *testing.T) {
 	t.Parallel()
 	first := topLevelNames(readText(t, "testdata/first/names.txt"))
 	frozen := topLevelNames(readText(t, "testdata/fourth/names.txt"))
-	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadTypes | packages.NeedDeps}, interp.DSL)
-	if err != nil || packages.PrintErrors(loaded) > 0 {
-		t.Fatal("cannot load the DSL:", err)
-	}
-	for _, name := range loaded[0].Types.Scope().Names() {
+	for _, name := range sources(t)["rama"].Types.Scope().Names() {
 		if token.IsExported(name) && !frozen[name] {
 			t.Errorf("rama.%s is new, and breaks programs that declare this name: use a method, a field or a subpackage", name)
 		}

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/tools/go/packages"
-
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -20,12 +18,9 @@ import (
 func TestJSONFields(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadAllSyntax}, "../../cmd/ramaworkshop")
-	if err != nil || packages.PrintErrors(loaded) > 0 {
-		t.Fatal("cannot load the command:", err)
-	}
-	s := commandSource{loaded[0].TypesInfo, map[types.Object]*ast.FuncDecl{}, map[string]bool{}}
-	for _, file := range loaded[0].Syntax {
+	command := sources(t)["cmd/ramaworkshop"]
+	s := commandSource{command.TypesInfo, map[types.Object]*ast.FuncDecl{}, map[string]bool{}}
+	for _, file := range command.Syntax {
 		for _, d := range file.Decls {
 			if f, ok := d.(*ast.FuncDecl); ok {
 				s.funcs[s.Defs[f.Name]] = f
