@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/internal/apptest/learner"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // These tests continue the to-do app in the folders of earlier releases, which the scripts in testdata/*/write describe.
@@ -88,4 +89,32 @@ func TestOlderGivenMainIsNotTheLearners(t *testing.T) {
 	_, given, _ := strings.Cut(l.Solution(5), "func Main(")
 	l.Pass(5, own+"func Main("+given)
 	l.Says("move-todo", "^$")
+}
+
+func TestAddedFieldAndRemovalOpen(t *testing.T) {
+	t.Parallel()
+	l := openLearner(t, "eleventh/workshop")
+	own := func() []string { return []string{l.All(0), l.All(1), l.All(2), l.All(3)} }
+	before := own()
+	l.Carry()
+	if !slices.Equal(own(), before) {
+		t.Error("a passed or edited file has changed")
+	}
+	p, err := l.Folder.Progress()
+	l.Must(err)
+	for _, e := range l.Chain[:3] {
+		if got := l.Folder.Status(p, e); got != workshop.Passed {
+			t.Errorf("%s is %s, want a pass", e.ID, got)
+		}
+	}
+	if notice := l.Folder.AppNotices()["places"]; !l.NamesFileWith(notice, "type SetDue") {
+		t.Errorf("the notice names no file with the removed type: %q", notice)
+	}
+
+	// The next pass merges the stored answers again.
+	l.Pass(3, l.Answer(3))
+	for _, text := range []string{"Priority", "*mine", "// my draft"} {
+		l.Has(places, true, text)
+	}
+	l.Has(places, false, "SetDue")
 }

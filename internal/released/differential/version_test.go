@@ -28,7 +28,7 @@ type version struct {
 const timeLimit = 8 * time.Minute
 
 // comparedReleases is the number of the latest releases with which the current code is compared.
-const comparedReleases = 5
+const comparedReleases = 6
 
 // buildReleases returns the compared releases, oldest first. Their commands are kept with their source.
 func buildReleases(t *testing.T) (versions []*version) {
