@@ -1,0 +1,5 @@
+package social
+
+import "github.com/ramaworkshop/ramaworkshop/internal/suite"
+
+func init() { suite.Configure(2) }

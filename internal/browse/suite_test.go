@@ -1,0 +1,5 @@
+package browse
+
+import "github.com/ramaworkshop/ramaworkshop/internal/suite"
+
+func init() { suite.Configure(2) }

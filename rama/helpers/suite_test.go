@@ -1,0 +1,5 @@
+package helpers_test
+
+import "github.com/ramaworkshop/ramaworkshop/internal/suite"
+
+func init() { suite.Configure(2) }
