@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/internal/ports"
 )
 
 // child is a server that runs for a benchmark, and ends with this process at the latest.
@@ -75,7 +75,7 @@ func (c *child) ready(ctx context.Context, ask func() error) error {
 
 // startServer starts a server on a loopback port, which stays reserved until the server has exited.
 func startServer(command func(port int) (*exec.Cmd, error)) (server *child, err error) {
-	port, release, err := suite.HoldPorts(1)
+	port, release, err := ports.Reserve(1)
 	if err != nil {
 		return nil, err
 	}

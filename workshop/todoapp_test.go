@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The tests of carrying are in internal/merge, whose test binary has a grader.
+// The tests of carrying are in workshop/internal/merge, whose test binary has a grader.
 
 // BenchmarkPassFirstHandler measures the work between a pass and its verdict.
 func BenchmarkPassFirstHandler(b *testing.B) {

@@ -24,7 +24,7 @@ import (
 type learner struct {
 	*testing.T
 	dir       string
-	firstPort int      // of those that are reserved for startCluster
+	firstPort int      // the first of the ports that are reserved for startCluster
 	env       []string // additional environment variables for the learner's commands
 }
 

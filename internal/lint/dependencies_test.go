@@ -24,6 +24,9 @@ func TestNoSlowDependencies(t *testing.T) {
 	if err != nil || !slices.Contains(linked, module+"bench") {
 		t.Fatalf("cannot list the command's dependencies: %v\n%s", err, out)
 	}
+	if slices.Contains(linked, module+"internal/suite") {
+		t.Error("the command depends on internal/suite, which is only for tests")
+	}
 	for _, slow := range slowPackages {
 		if i := slices.IndexFunc(linked, func(pkg string) bool { return below(pkg, slow.path) }); i >= 0 {
 			t.Errorf("the command depends on %s, which is slow to compile: use %s", linked[i], slow.instead)

@@ -99,6 +99,7 @@ var floors = map[string]int{
 	"internal/durable":             1,
 	"internal/errcode":             1,
 	"internal/oserr":               1,
+	"internal/ports":               1,
 	"internal/plural":              1,
 	"engine/sched":                 2,
 	"engine/replica":               2,

@@ -31,7 +31,7 @@ func Grade(t *grade.T) {
 // verdicts has the results of all tests in this process, by a digest of the grader and the files.
 var verdicts sync.Map
 
-// A sharingGrader grades the same files only once in a process. Most tests begin with the same apps.
+// A sharingGrader reuses the verdicts of earlier tests in this process, because most tests begin with the same apps.
 type sharingGrader struct{ *program.BulkGrader }
 
 func newSharingGrader(t *testing.T) sharingGrader {

@@ -1,5 +1,5 @@
-// Package learner plays a learner who works through the to-do app, for tests of the merge. The test binary's TestMain
-// must call program.ServeIfChild.
+// Package learner simulates a learner who works through the to-do app, for tests of the merge. The test binary's
+// TestMain must call program.ServeIfChild.
 package learner
 
 import (

@@ -46,7 +46,7 @@ func TestOtherAppsReachFirstUpdate(t *testing.T) {
 func lacksOnlyACluster(l *learner.Learner, i int) {
 	o := exercises.Options{Folder: l.Folder.Dir, Timeout: suite.Patience}
 	g := program.NewGrader()
-	defer g.Close()
+	defer func() { l.Must(g.Close()) }()
 	v, err := g.Grade(l.Context(), l.Chain[i], []byte(l.Main(i)), o)
 	l.Must(err)
 	first := slices.IndexFunc(v.Checks, func(c grade.Check) bool { return c.Status != workshop.Passed })

@@ -1,0 +1,71 @@
+// Package ports reserves loopback ports for the servers of tests and benchmarks.
+package ports
+
+import (
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net"
+	"time"
+)
+
+// Reserved ports lie below the ephemeral range, so the kernel never assigns one to a socket that asks for port 0. They
+// also lie between the default ports of a local cluster and the ports of package torture.
+const firstPort, portCount = 10000, 1900
+
+// Reserve reserves consecutive loopback ports until release is called, and returns the first one. Nothing listens on
+// them, and no other call returns them, in this process or another.
+func Reserve(count int) (first int, release func(), err error) {
+	starts := portCount - count + 1
+	offset := rand.IntN(starts)
+	for i := range starts {
+		first = firstPort + (offset+i)%starts
+		if release, err = reserveRange(first, count); err == nil {
+			return first, release, nil
+		}
+	}
+	return 0, nil, fmt.Errorf("cannot reserve %d of the %d ports from %d: %w", count, portCount, firstPort, err)
+}
+
+// reserveRange locks each port with a UDP socket on a second port, which leaves the port itself free for TCP and UDP.
+func reserveRange(first, count int) (release func(), err error) {
+	var locks []io.Closer
+	release = func() {
+		for _, lock := range locks {
+			lock.Close()
+		}
+	}
+	for port := first; port < first+count; port++ {
+		lock, err := net.ListenPacket("udp", Address(port-portCount))
+		if err == nil {
+			locks = append(locks, lock)
+			err = checkUnused(Address(port))
+		}
+		if err != nil {
+			release()
+			return nil, err
+		}
+	}
+	return release, nil
+}
+
+// checkUnused fails if a program that takes no reservations listens on an address.
+func checkUnused(address string) error {
+	probe, err := net.Listen("tcp", address)
+	if err != nil {
+		return err
+	}
+	probe.Close()
+	// A process that another test is starting holds a copy of the probe between its fork and its exec.
+	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
+		conn, err := net.DialTimeout("tcp", address, 100*time.Millisecond) // Windows takes seconds to refuse
+		if err != nil {
+			return nil
+		}
+		conn.Close()
+	}
+	return fmt.Errorf("another process listens on %s", address)
+}
+
+// Address returns the loopback address of a port.
+func Address(port int) string { return fmt.Sprint("127.0.0.1:", port) }
