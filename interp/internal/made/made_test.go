@@ -127,6 +127,8 @@ func TestPartsFollow(t *testing.T) {
 // TestStubs replaces a method over and over, and checks that each call reaches the newest implementation. Every
 // replacement uses up one of a fixed number of assembly stubs, so SetMethods must eventually return errOutOfStubs.
 func TestStubs(t *testing.T) {
+	used := stubTargets.list
+	t.Cleanup(func() { stubTargets.list = used }) // later tests need stubs too
 	m := New(Layout{Name: "main.T", Named: true, Like: reflect.TypeFor[int](), Methods: 1})
 	for i := 0; ; i++ {
 		err := m.SetMethods([]Method{{"Size", reflect.TypeFor[func() int](), func(unsafe.Pointer) int { return i }}}, nil)
