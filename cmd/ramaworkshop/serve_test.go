@@ -38,7 +38,8 @@ func startNode(t *testing.T, name string, flags ...string) *nodeProcess {
 	if at := slices.Index(flags, "--data"); at >= 0 {
 		data = flags[at+1]
 	}
-	// With port 0, a restarted node takes its previous ports. A node without a data directory gets reserved ones.
+	// With port 0, a restarted node takes its previous ports. The first start in a new directory
+	// therefore gets reserved ports.
 	bind, rpc := "127.0.0.1:0", "127.0.0.1:0"
 	if _, err := os.Stat(data); err != nil {
 		bind, rpc = suite.ReserveAddress(t), suite.ReserveAddress(t)

@@ -2,10 +2,12 @@
 package ports
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
+	"syscall"
 	"time"
 )
 
@@ -16,6 +18,9 @@ const firstPort, portCount = 10000, 1900
 // Reserve reserves consecutive loopback ports until release is called, and returns the first one. Nothing listens on
 // them, and no other call returns them, in this process or another.
 func Reserve(count int) (first int, release func(), err error) {
+	if count < 1 || count > portCount {
+		return 0, nil, fmt.Errorf("cannot reserve %d ports: expected 1 to %d", count, portCount)
+	}
 	starts := portCount - count + 1
 	offset := rand.IntN(starts)
 	for i := range starts {
@@ -24,7 +29,8 @@ func Reserve(count int) (first int, release func(), err error) {
 			return first, release, nil
 		}
 	}
-	return 0, nil, fmt.Errorf("cannot reserve %d of the %d ports from %d: %w", count, portCount, firstPort, err)
+	return 0, nil, fmt.Errorf("cannot find %d consecutive free ports from %d to %d; the last attempt failed with: %w",
+		count, firstPort, firstPort+portCount-1, err)
 }
 
 // reserveRange locks each port with a UDP socket on a second port, which leaves the port itself free for TCP and UDP.
@@ -56,13 +62,19 @@ func checkUnused(address string) error {
 		return err
 	}
 	probe.Close()
-	// A process that another test is starting holds a copy of the probe between its fork and its exec.
+	return AwaitClosed(address)
+}
+
+// AwaitClosed waits until the address of a closed listener refuses connections. A child process that is being started
+// holds a copy of the listener between its fork and its exec.
+func AwaitClosed(address string) error {
 	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		conn, err := net.DialTimeout("tcp", address, 100*time.Millisecond) // Windows takes seconds to refuse
-		if err != nil {
+		if err == nil {
+			conn.Close()
+		} else if !errors.Is(err, syscall.ECONNRESET) { // a reset can come from the copy as it closes
 			return nil
 		}
-		conn.Close()
 	}
 	return fmt.Errorf("another process listens on %s", address)
 }

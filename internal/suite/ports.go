@@ -28,7 +28,8 @@ func ReserveAddress(t testing.TB) string {
 	return ports.Address(ReservePorts(t, 1))
 }
 
-// Listen listens on an address from [ReserveAddress], until the test ends or closes the listener.
+// Listen listens on an address from [ReserveAddress], until the test ends or closes the listener. Once Close has
+// returned, the address refuses connections.
 func Listen(t testing.TB) net.Listener {
 	t.Helper()
 	l, err := net.Listen("tcp", ReserveAddress(t))
@@ -36,5 +37,14 @@ func Listen(t testing.TB) net.Listener {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
-	return l
+	return awaitedListener{l}
+}
+
+type awaitedListener struct{ net.Listener }
+
+func (l awaitedListener) Close() error {
+	if err := l.Listener.Close(); err != nil {
+		return err
+	}
+	return ports.AwaitClosed(l.Addr().String())
 }
