@@ -2,13 +2,14 @@
 package ports
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
 	"syscall"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 )
 
 // Reserved ports lie below the ephemeral range, so the kernel never assigns one to a socket that asks for port 0. They
@@ -72,7 +73,7 @@ func AwaitClosed(address string) error {
 		conn, err := net.DialTimeout("tcp", address, 100*time.Millisecond) // Windows takes seconds to refuse
 		if err == nil {
 			conn.Close()
-		} else if !errors.Is(err, syscall.ECONNRESET) { // a reset can come from the copy as it closes
+		} else if !oserr.Is(err, syscall.ECONNRESET) { // a reset can come from the copy as it closes
 			return nil
 		}
 	}
