@@ -70,7 +70,8 @@ func (e *Exercise) readText(text string) error {
 	if strings.Contains(text, "<!--") {
 		rawHeadings = headings(text)
 	}
-	e.Task = strings.TrimSpace(section(d.Text, parsedHeadings, -1, 0))
+	links := lessons.FindLinkDefinitions(d.Text)
+	e.Task = links.AppendTo(strings.TrimSpace(section(d.Text, parsedHeadings, -1, 0)))
 	for i, at := range parsedHeadings {
 		hint := strings.TrimSpace(section(d.Text, parsedHeadings, i, at[1]))
 		if hint == "" {
@@ -82,7 +83,7 @@ func (e *Exercise) readText(text string) error {
 			part, _ := lessons.ParseDocument(section(text, rawHeadings, i, rawHeadings[i][0]))
 			targets = part.Directive("for")
 		}
-		e.Hints, e.hintTargets = append(e.Hints, hint), append(e.hintTargets, targets)
+		e.Hints, e.hintTargets = append(e.Hints, links.AppendTo(hint)), append(e.hintTargets, targets)
 	}
 	return err
 }

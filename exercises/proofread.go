@@ -90,7 +90,7 @@ func (p *proofreader) addProblem(t courseText, at int, format string, args ...an
 }
 
 var (
-	fence        = regexp.MustCompile("(?m)^```")
+	fence        = regexp.MustCompile("(?m)^(```+|~~~+)")
 	nonProse     = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`|<!--.*?-->|\\]\\([^)\n]*\\)|https?://\\S+|&\\w+;")
 	markdownLink = regexp.MustCompile(`\[[^\]\n]*\]\(\s*([^)\s]+)[^)\n]*\)`)
 	commandRef   = regexp.MustCompile(
@@ -145,16 +145,16 @@ func (p *proofreader) checkLinks(t courseText) {
 
 // checkFences reports an unclosed code fence, which would turn the rest of the text into code.
 func (p *proofreader) checkFences(t courseText) {
-	open := -1
+	open, marks := -1, ""
 	for _, at := range fence.FindAllStringIndex(t.text, -1) {
-		if open < 0 {
-			open = at[0]
-		} else {
+		if found := t.text[at[0]:at[1]]; open < 0 {
+			open, marks = at[0], found
+		} else if strings.HasPrefix(found, marks) { // a shorter or different fence is part of the code
 			open = -1
 		}
 	}
 	if open >= 0 {
-		p.addProblem(t, open, "unclosed code block: add ``` after its last line")
+		p.addProblem(t, open, "unclosed code block: add %s after its last line", marks)
 	}
 }
 

@@ -1,14 +1,13 @@
 package lessons
 
 import (
+	"bytes"
 	"errors"
 	"html"
 	"regexp"
 	"strings"
-	"sync"
 	"unicode"
 
-	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
 	gmtext "github.com/yuin/goldmark/text"
 )
@@ -19,15 +18,23 @@ type Document struct {
 	// Text is the document's Markdown without HTML comments. It starts with the title as a heading.
 	Text     string
 	comments []string
-	// samples are the sample markers, in order.
-	samples []sampleMarker
-	source  string
+	markers  []marker
+	source   string
 }
 
+// marker is a comment that gives a role to the block after it, such as <!-- sample: hop -->.
+type marker struct {
+	kind, name string
+	// line counts from 1 in the file. offset is the position in Document.Text at which the comment was removed.
+	line, offset int
+}
+
+// sampleMarker is the kind of a marker that precedes a sample.
+const sampleMarker = "sample"
+
 var (
-	markdownParser = sync.OnceValue(goldmark.DefaultParser)
-	htmlComment    = regexp.MustCompile(`(?s)<!--.*?-->`)
-	titleLine      = regexp.MustCompile(`^#[\t\p{Zs}]+(.+?)(?:[\t\p{Zs}]+#+)?$`)
+	htmlComment = regexp.MustCompile(`(?s)<!--.*?-->`)
+	titleLine   = regexp.MustCompile(`^#[\t\p{Zs}]+(.+?)(?:[\t\p{Zs}]+#+)?$`)
 )
 
 // ParseDocument separates a Markdown file's title, text and comments. If the file has no title, it still returns the
@@ -35,40 +42,55 @@ var (
 func ParseDocument(text string) (Document, error) {
 	text = strings.ReplaceAll(text, "\r\n", "\n")
 	d := Document{source: text}
-	kept, from := "", 0
+	var kept []byte
+	from, line, counted := 0, 1, 0
 	for _, span := range Comments(text) {
-		d.comments = append(d.comments, text[span[0]+len("<!--"):span[1]-len("-->")])
-		kept += text[from:span[0]]
-		before, after := strings.TrimRight(kept, " \t"), strings.TrimLeft(text[span[1]:], " \t")
-		startsLine, endsLine := before == "" || strings.HasSuffix(before, "\n"), after == "" || after[0] == '\n'
+		comment := text[span[0]+len("<!--") : span[1]-len("-->")]
+		d.comments = append(d.comments, comment)
+		kind, name, hasName := strings.Cut(strings.TrimSpace(comment), ":")
+		isMarker := hasName && kind == sampleMarker
+		kept = append(kept, text[from:span[0]]...)
+		before, after := bytes.TrimRight(kept, " \t"), strings.TrimLeft(text[span[1]:], " \t")
+		startsLine, endsLine := len(before) == 0 || before[len(before)-1] == '\n', after == "" || after[0] == '\n'
 		switch {
 		case startsLine && endsLine:
 			kept, after = before, strings.TrimPrefix(after, "\n")
-			if strings.HasSuffix(kept, "\n\n") {
+			if bytes.HasSuffix(kept, []byte("\n\n")) {
 				after = strings.TrimPrefix(after, "\n")
+			} else if isMarker { // the marked block must not become part of the previous one
+				kept = append(kept, '\n')
 			}
 		case endsLine:
 			kept = before
 		// In "one<!-- x --> two", keep the space after the comment. Otherwise the result would be "onetwo".
-		case !startsLine && before == kept:
+		case !startsLine && len(before) == len(kept):
 			after = text[span[1]:]
 		}
 		from = len(text) - len(after)
-		if name, ok := strings.CutPrefix(strings.TrimSpace(d.comments[len(d.comments)-1]), "sample:"); ok {
-			d.samples = append(d.samples, sampleMarker{
-				name: strings.TrimSpace(name), line: 1 + strings.Count(text[:span[0]], "\n"),
-				textLine: strings.Count(strings.TrimLeftFunc(kept, unicode.IsSpace), "\n"),
-			})
+		if isMarker {
+			line, counted = line+strings.Count(text[counted:span[0]], "\n"), span[0]
+			d.markers = append(d.markers, marker{kind, strings.TrimSpace(name), line, len(kept)})
 		}
 	}
-	d.Text = strings.TrimSpace(kept + text[from:])
+	d.Text = strings.TrimRightFunc(string(kept)+text[from:], unicode.IsSpace)
+	size := len(d.Text)
+	err := d.findTitle()
+	for i, m := range d.markers { // findTitle may have shortened the start of the text
+		d.markers[i].offset = max(0, min(m.offset, size)-size+len(d.Text))
+	}
+	return d, err
+}
+
+// findTitle sets the title, and removes any white space and closing marks around its heading.
+func (d *Document) findTitle() error {
+	d.Text = strings.TrimSpace(d.Text)
 	first, _, _ := strings.Cut(d.Text, "\n")
 	m := titleLine.FindStringSubmatch(strings.TrimSpace(first))
 	if m == nil {
-		return d, errors.New(`the first line must be the title, as in "# Title"`)
+		return errors.New(`the first line must be the title, as in "# Title"`)
 	}
 	d.Title, d.Text = html.UnescapeString(m[1]), "# "+m[1]+d.Text[len(first):]
-	return d, nil
+	return nil
 }
 
 // Directive returns the values listed in all comments with the given name. For example, the comment <!-- name: a, b -->
@@ -101,13 +123,15 @@ func Comments(text string) [][]int {
 // OutsideCode reports whether all spans of a Markdown text are certainly outside code, so that the slow MaskCode is not
 // needed. A heading or comment at the start of a line ends every kind of code except a fenced block.
 func OutsideCode(text string, spans [][]int) bool {
+	checked := 0 // no fenced block is open at this offset
 	for _, s := range spans {
-		before, span := text[:s[0]], text[s[0]:s[1]]
+		before, span := text[checked:s[0]], text[s[0]:s[1]]
 		startsBlock := strings.HasPrefix(span, "## ") || strings.HasPrefix(span, "<!--")
 		if !startsBlock || before != "" && !strings.HasSuffix(before, "\n") || strings.Contains(span, "\n") ||
 			!fencesAreClosed(before) {
 			return false
 		}
+		checked = s[0]
 	}
 	return true
 }

@@ -7,8 +7,9 @@ import (
 
 // Experiment is a paragraph that starts in bold and follows a sample, such as "**Try it.** Change `a` to `b`."
 type Experiment struct {
-	// Text is the paragraph in Markdown.
+	// Text is the paragraph in Markdown, and Fragment its parsed form.
 	Text string
+	Fragment
 	// Quote is the first code in Text that occurs in the sample, or "". It is the text to change.
 	Quote string
 	// Offset is the position in the sample's code at which the change starts. Unless the sample has a cursor
@@ -16,17 +17,11 @@ type Experiment struct {
 	Offset int
 }
 
-// Experiment returns the experiment of the ith sample. Its Text is "" if there is none.
-func (l *Lesson) Experiment(i int) Experiment {
-	rest := strings.Split(l.Text, "\n")[l.Samples[i].To:]
-	paragraph, _, _ := strings.Cut(strings.TrimSpace(strings.Join(rest, "\n")), "\n\n")
-	if !strings.HasPrefix(paragraph, "**") {
-		return Experiment{}
-	}
-	e := Experiment{Text: paragraph}
-	e.Quote, e.Offset = findQuote(paragraph, l.Samples[i].Code)
-	if stated := l.Samples[i].cursor; stated != nil {
-		e.Offset = *stated
+func newExperiment(paragraph *Part, s *Sample) Experiment {
+	e := Experiment{Text: paragraph.Markdown, Fragment: paragraph.Fragment}
+	e.Quote, e.Offset = findQuote(e.Text, s.Code)
+	if s.cursor != nil {
+		e.Offset = *s.cursor
 	}
 	return e
 }

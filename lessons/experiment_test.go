@@ -27,8 +27,8 @@ func TestExperimentsQuoteTheirSamples(t *testing.T) {
 	for _, ch := range All() {
 		for _, l := range ch.Lessons {
 			found := 0
-			for i, s := range l.Samples {
-				e := l.Experiment(i)
+			for _, s := range l.Page().Samples {
+				e := s.Experiment
 				if !strings.HasPrefix(e.Text, "**Try it.**") {
 					continue
 				}

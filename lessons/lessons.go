@@ -47,12 +47,14 @@ type Lesson struct {
 	Title     string
 	Text      string // Markdown, with the title as its first heading
 	Exercises []string
-	// Samples are the runnable code blocks. SampleErrors explains why others that are marked cannot run.
-	Samples      []*Sample
-	SampleErrors []error
 
 	source string // Text with its comments
+	page   func() *Page
 }
+
+// Page returns the structure of the lesson, which the caller must not modify. It is parsed on first use, because every
+// command loads all lessons.
+func (l *Lesson) Page() *Page { return l.page() }
 
 // All returns the chapters of the workshop.
 var All = sync.OnceValue(func() []*Chapter {
@@ -131,7 +133,11 @@ func loadChapter(fsys fs.FS, dir string) (c *Chapter, flaws []error) {
 		if err != nil {
 			flaws = append(flaws, err)
 		}
-		l.Samples, l.SampleErrors = loadSamples(fsys, path.Join(dir, f.Name()), d)
+		file := path.Join(dir, f.Name())
+		hidden := readSamplesFile(fsys, strings.TrimSuffix(file, ".md")+".samples")
+		l.page = sync.OnceValue(func() *Page {
+			return newPage(d, func(marked []markedPart) ([]*Sample, []error) { return loadSamples(file, hidden, marked) })
+		})
 		c.Lessons = append(c.Lessons, l)
 	}
 	return c, flaws

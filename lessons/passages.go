@@ -3,6 +3,7 @@ package lessons
 import (
 	"regexp"
 	"slices"
+	"sync"
 )
 
 // conditionalPassage matches lesson text between a marker such as <!-- if lesson: ID --> and <!-- end -->. The text is
@@ -17,12 +18,25 @@ func (l *Lesson) On(r *Route) *Lesson {
 		return l
 	}
 	out := *l
-	d := r.filter(l.source)
-	out.Text, out.Samples = d.Text, d.locate(l.Samples)
+	if d := r.filter(l.source); d.Text != l.Text {
+		out.Text, out.page = d.Text, sync.OnceValue(func() *Page { return l.Page().shortenedTo(d) })
+	}
 	out.Exercises = slices.DeleteFunc(slices.Clone(l.Exercises), func(id string) bool {
 		return !r.HasExercise(l.Chapter, id)
 	})
 	return &out
+}
+
+// shortenedTo returns the page of d, which is p's lesson without some passages. The samples come from p, because their
+// hidden parts may include an omitted one.
+func (p *Page) shortenedTo(d Document) *Page {
+	byName := map[string]*Sample{}
+	for _, s := range p.Samples {
+		byName[s.Name] = s
+	}
+	return newPage(d, func(marked []markedPart) ([]*Sample, []error) {
+		return attachSamples(byName, marked), p.SampleErrors
+	})
 }
 
 // IntroOn returns the chapter's introduction for a learner on route r. If r skips some material, the passages about

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"regexp"
-	"slices"
 	"strings"
 	"unicode"
 
@@ -19,23 +18,32 @@ type Sample struct {
 	Name string
 	// At is the file and line of the sample's marker.
 	At string
-	// Code is the visible text. Its block, including the fences, covers the lines [From, To) of Lesson.Text.
-	Code     string
-	From, To int
+	// Code is the visible text.
+	Code string
 	// Before and After are the hidden code around Code.
 	Before, After string
 	// Inputs are entered at the prompt after the code has run, one per line unless a bracket is open.
 	Inputs string
 	// Want is the output of the last input, or of the code if there are no inputs. It is nil if it is not specified.
 	Want *string
+	// Experiment follows the sample. Its Text is "" if there is none.
+	Experiment Experiment
 	// cursor is the offset in Code at which the experiment starts, or nil if it is not specified.
 	cursor *int
 }
 
-type sampleMarker struct {
-	name string
-	// line counts from 1 in the file. textLine is the index of the following line in Document.Text.
-	line, textLine int
+// samplesFile is a .samples file. Its text is "" if it does not exist.
+type samplesFile struct {
+	name, text string
+	err        error
+}
+
+func readSamplesFile(fsys fs.FS, name string) samplesFile {
+	b, err := fs.ReadFile(fsys, name)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return samplesFile{name, string(textfile.Text(b)), err}
 }
 
 // samplePart is a section of a .samples file.
@@ -49,79 +57,69 @@ var (
 	sampleInclude = regexp.MustCompile(`^\s*SAMPLE(?: +(\S+))?\s*$`)
 )
 
-// loadSamples returns the samples of the lesson in a file. If their hidden parts have errors, no sample can run.
-func loadSamples(fsys fs.FS, file string, d Document) (samples []*Sample, errs []error) {
+// loadSamples makes samples of the marked parts of the lesson in a file. If their hidden parts have errors, no sample
+// can run.
+func loadSamples(file string, hidden samplesFile, marked []markedPart) (samples []*Sample, errs []error) {
 	byName := map[string]*Sample{}
-	for _, m := range d.samples {
-		s := &Sample{Name: m.name, At: fmt.Sprintf("%s:%d", file, m.line)}
+	for _, m := range marked {
+		s, language := &Sample{Name: m.name, At: fmt.Sprintf("%s:%d", file, m.line)}, ""
+		if m.part != nil {
+			s.Code, language, _ = m.part.Code(m.part.Blocks[0])
+		}
 		switch {
 		case m.name == "" || strings.ContainsFunc(m.name, unicode.IsSpace):
 			errs = append(errs, fmt.Errorf("%s: a sample needs a name without spaces, as in <!-- sample: hop -->", s.At))
 		case byName[m.name] != nil:
 			errs = append(errs, fmt.Errorf("%s: the lesson already has a sample named %s; rename one", s.At, m.name))
-		case !d.findBlock(m, s):
+		case language != "go":
 			errs = append(errs, fmt.Errorf("%s: sample %s must be followed by a ```go block that is not indented", s.At, m.name))
 		default:
-			byName[m.name], samples = s, append(samples, s)
+			byName[m.name] = s
 		}
 	}
-	if partErrs := addParts(fsys, strings.TrimSuffix(file, ".md")+".samples", byName); len(partErrs) > 0 {
+	if partErrs := hidden.addParts(byName); len(partErrs) > 0 {
 		return nil, append(errs, partErrs...)
 	}
-	return samples, errs
+	return attachSamples(byName, marked), errs
+}
+
+// attachSamples gives each marked part a copy of its sample, and returns the copies in order.
+func attachSamples(byName map[string]*Sample, marked []markedPart) (attached []*Sample) {
+	seen := map[string]bool{}
+	for _, m := range marked {
+		s := byName[m.name]
+		if s == nil || seen[m.name] || m.part == nil || m.part.Kind != ProsePart {
+			continue
+		}
+		if code, _, _ := m.part.Code(m.part.Blocks[0]); code == s.Code {
+			own := *s
+			own.Experiment = Experiment{} // it belongs to the page
+			m.part.Kind, m.part.Sample, seen[m.name] = SamplePart, &own, true
+			attached = append(attached, &own)
+		}
+	}
+	return attached
 }
 
 // LoadPrompt reads an exercise's .samples file, whose only sample is named "prompt". It returns nil if there is none.
 func LoadPrompt(fsys fs.FS, file string) (*Sample, []error) {
 	s := &Sample{Name: "prompt", At: file}
-	if errs := addParts(fsys, file, map[string]*Sample{s.Name: s}); len(errs) > 0 || s.Before+s.Inputs == "" {
+	if errs := readSamplesFile(fsys, file).addParts(map[string]*Sample{s.Name: s}); len(errs) > 0 || s.Before+s.Inputs == "" {
 		return nil, errs
 	}
 	return s, nil
 }
 
-// findBlock sets the code and the lines of s from the block that follows a marker, and reports whether there is one.
-func (d Document) findBlock(m sampleMarker, s *Sample) bool {
-	lines := strings.Split(d.Text, "\n")
-	from := m.textLine
-	for from < len(lines) && strings.TrimSpace(lines[from]) == "" {
-		from++
-	}
-	if from >= len(lines) || strings.TrimRight(lines[from], " \t") != "```go" {
-		return false
-	}
-	n := slices.IndexFunc(lines[from:], func(l string) bool { return strings.TrimSpace(l) == "```" })
-	if n < 0 {
-		return false
-	}
-	s.Code, s.From, s.To = strings.Join(lines[from+1:from+n], "\n"), from, from+n+1
-	return true
-}
-
-// locate returns copies of those samples that d contains, with their lines in d.
-func (d Document) locate(samples []*Sample) (found []*Sample) {
-	for _, s := range samples {
-		moved := *s
-		if slices.ContainsFunc(d.samples, func(m sampleMarker) bool { return m.name == s.Name && d.findBlock(m, &moved) }) {
-			found = append(found, &moved)
-		}
-	}
-	return found
-}
-
-// addParts adds the hidden parts in a .samples file, if it exists, to the samples.
-func addParts(fsys fs.FS, file string, samples map[string]*Sample) (errs []error) {
-	b, err := fs.ReadFile(fsys, file)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	} else if err != nil {
-		return []error{err}
+// addParts adds the hidden parts in the file to the samples.
+func (f samplesFile) addParts(samples map[string]*Sample) (errs []error) {
+	if f.err != nil {
+		return []error{f.err}
 	}
 	fail := func(line int, format string, args ...any) {
-		errs = append(errs, fmt.Errorf("%s:%d: %s", file, line, fmt.Sprintf(format, args...)))
+		errs = append(errs, fmt.Errorf("%s:%d: %s", f.name, line, fmt.Sprintf(format, args...)))
 	}
 	seen := map[string]bool{}
-	for _, p := range splitParts(string(textfile.Text(b)), fail) {
+	for _, p := range splitParts(f.text, fail) {
 		s, header, text := samples[p.sample], p.sample+"/"+p.kind, strings.TrimSpace(p.text)
 		switch {
 		case s == nil:

@@ -25,12 +25,12 @@ func TestSampleParts(t *testing.T) {
 	const hidden = "# a comment\n-- b/setup --\nSAMPLE a\n\tSAMPLE\nend\n-- b/inputs --\nin\n-- b/want --  \nout"
 	for _, newline := range []string{"\n", "\r\n"} {
 		l := lessonWith(t, strings.ReplaceAll(twoSamples, "\n", newline), "\ufeff"+strings.ReplaceAll(hidden, "\n", newline))
-		if len(l.Samples) != 2 {
-			t.Fatalf("%d samples: %v", len(l.Samples), l.SampleErrors)
+		if len(l.Page().Samples) != 2 {
+			t.Fatalf("%d samples: %v", len(l.Page().Samples), l.Page().SampleErrors)
 		}
-		b := l.Samples[1]
-		got := []string{b.Before, b.Code, b.After, b.Inputs, *b.Want, strings.Join(strings.Split(l.Text, "\n")[b.From:b.To], " ")}
-		if want := []string{"A\n", "B", "end\n", "in", "out", "```go B ```"}; !slices.Equal(got, want) {
+		b := l.Page().Samples[1]
+		got := []string{b.Before, b.Code, b.After, b.Inputs, *b.Want, l.Page().Parts[2].Markdown}
+		if want := []string{"A\n", "B", "end\n", "in", "out", "```go\nB\n```"}; !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -51,8 +51,8 @@ func TestMalformedSamples(t *testing.T) {
 		{"<!-- sample: a -->\n```go\n```\n", "", "1-l.md:17: the lesson already has"},
 	} {
 		l := lessonWith(t, twoSamples+c.more, c.hidden)
-		if !strings.Contains(fmt.Sprint(l.SampleErrors), c.want) || !strings.Contains(l.Text, "static") {
-			t.Errorf("got %v, want %s and a readable lesson", l.SampleErrors, c.want)
+		if !strings.Contains(fmt.Sprint(l.Page().SampleErrors), c.want) || !strings.Contains(l.Text, "static") {
+			t.Errorf("got %v, want %s and a readable lesson", l.Page().SampleErrors, c.want)
 		}
 	}
 }
@@ -61,10 +61,10 @@ func TestCourseHasSamples(t *testing.T) {
 	total := 0
 	for i, c := range All() {
 		for _, l := range c.Lessons {
-			total += len(l.Samples)
+			total += len(l.Page().Samples)
 			for _, r := range Routes() {
 				on := l.On(r)
-				if i < 7 && (len(on.Samples) == 0 || !strings.Contains(on.Text, "**Try it.**")) {
+				if i < 7 && (len(on.Page().Samples) == 0 || !strings.Contains(on.Text, "**Try it.**")) {
 					t.Errorf("lesson %s has no sample or no experiment on route %s", l.ID, r.ID)
 				}
 			}

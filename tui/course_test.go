@@ -37,11 +37,10 @@ func TestCourseTexts(t *testing.T) {
 		m := markdown.Renderer{}
 		lines := m.Render(text, 78)
 		shown := tuitest.PlainLines(lines)
-		for _, p := range markdown.Split(text) {
-			if !p.Fenced {
-				continue
-			}
-			for _, l := range strings.Split(draw.Sanitize(p.Text), "\n") {
+		doc := lessons.Parse(text)
+		for _, block := range doc.Blocks {
+			code, _, _ := doc.Code(block)
+			for _, l := range strings.Split(draw.Sanitize(code), "\n") {
 				if !strings.Contains(shown, strings.TrimRight("  "+l, " ")) {
 					t.Errorf("%s: %q is not shown", name, l)
 				}

@@ -38,8 +38,8 @@ func TestExperimentsFitOnOneScreen(t *testing.T) {
 			if !suite.Long() && l.ID != "first-module" && l.ID != "running-a-module" && l.ID != "routing" {
 				continue
 			}
-			for i, s := range l.Samples {
-				if !strings.HasPrefix(l.Experiment(i).Text, "**Try it.**") {
+			for i, s := range l.Page().Samples {
+				if !strings.HasPrefix(s.Experiment.Text, "**Try it.**") {
 					continue
 				}
 				for _, size := range [][2]int{{80, 24}, {120, 36}} {
@@ -64,7 +64,7 @@ func TestSampleLeadsToItsSubindexedSet(t *testing.T) {
 }
 
 func tryExperiment(d *driver, l *lessons.Lesson, i int) {
-	s, e := l.Samples[i], l.Experiment(i)
+	s, e := l.Page().Samples[i], l.Page().Samples[i].Experiment
 	instruction := compact(strings.Join(new(markdown.Renderer).Render(e.Text, 76), " "))
 	start := strings.LastIndexByte(s.Code[:e.Offset], '\n') + 1
 	line, _, _ := strings.Cut(s.Code[start:], "\n")
@@ -86,7 +86,7 @@ func tryExperiment(d *driver, l *lessons.Lesson, i int) {
 		}
 	}
 	// Of two experiments on one screen, the first stays selected.
-	if earlier := l.Experiment(max(0, i-1)).Text; i > 0 && earlier != "" && strings.Contains(d.screen(), fmt.Sprint("▸ sample ", i, " of")) {
+	if earlier := l.Page().Samples[max(0, i-1)].Experiment.Text; i > 0 && earlier != "" && strings.Contains(d.screen(), fmt.Sprint("▸ sample ", i, " of")) {
 		shows("as the earlier sample is selected", strings.Join(new(markdown.Renderer).Render(earlier, 76), " "))
 		d.press("]")
 	}

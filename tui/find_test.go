@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 )
@@ -99,13 +100,13 @@ func TestSearchResultsHaveNoMarkup(t *testing.T) {
 		"| a | `*b` |\n|---|---|\n| 1 | 2 |":                      "a *b 1 2",
 		"```text\n┌──┐\n│ a │─▶ b\n└──┘\n```\n> quoted":           "a ▶ b quoted",
 	} {
-		if got := markdown.PlainText(text); got != want {
+		if got := markdown.PlainText(lessons.Parse(text)); got != want {
 			t.Errorf("%q is read as %q, want %q", text, got, want)
 		}
 	}
 	for i, it := range newHarness(t, 80, 24).workshop.Course.Items {
 		for _, mark := range []string{"```", "## ", "──"} {
-			if read := markdown.PlainText(it.Text(nil)); strings.Contains(read, mark) {
+			if read := markdown.PlainText(lessons.Parse(it.Text(nil))); strings.Contains(read, mark) {
 				t.Errorf("%s (%d): %q is left of the marks", it.ID(), i, mark)
 			}
 		}

@@ -41,7 +41,7 @@ func (b termBranch) Label() string { return draw.Title.Render(b.Word) }
 func (b termBranch) Summary() string {
 	// Drop code blocks and diagrams, which do not fit on one line.
 	prose, _, _ := strings.Cut(b.sentence(), "\n```")
-	return draw.Muted.Render(" · " + markdown.PlainText(prose))
+	return draw.Muted.Render(" · " + markdown.PlainText(lessons.Parse(prose)))
 }
 
 // sentence returns the term's definition, starting at the sentence that has the term in bold.

@@ -1,8 +1,6 @@
 package tui
 
 import (
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -28,7 +26,6 @@ type homeView struct {
 	hits   map[int]draw.Match // where the filter is in the texts of items
 	begun  *lessonScreen      // where the search was begun, nil for the chapters
 	md     markdown.Renderer  // of the preview
-	fitted fitted             // the last preview
 }
 
 // homeRow is a chapter, or an item of one.
@@ -37,7 +34,9 @@ type homeRow struct {
 	item    int // -1 for the chapter itself
 }
 
-func newHomeView() homeView { return homeView{open: map[int]bool{}} }
+func newHomeView() homeView {
+	return homeView{open: map[int]bool{}, md: markdown.Renderer{OmitWide: true}}
+}
 
 // rows are the rows that are shown. A filter also searches folded chapters, and what is not on the route.
 func (v *homeView) rows(c *course.Course) []homeRow {
@@ -257,28 +256,6 @@ func chapterTally(c *course.Course, p *grading.Progress, chapter int) string {
 	return draw.Muted.Render(tally)
 }
 
-// fitted caches a result of withoutWide.
-type fitted struct {
-	text, result string
-	w            int
-}
-
-// withoutWide replaces each diagram or code block that would be cut at w cells with a note.
-func (v *homeView) withoutWide(text string, w int) string {
-	if v.fitted.text == text && v.fitted.w == w {
-		return v.fitted.result
-	}
-	v.fitted = fitted{text, text, w}
-	for _, block := range fencedBlock.FindAllString(text, -1) {
-		if slices.ContainsFunc(v.md.Render(block, w), func(l string) bool { return draw.Width(l) > w }) {
-			v.fitted.result = strings.Replace(v.fitted.result, block, "*(A wide diagram. Open this page to see it.)*", 1)
-		}
-	}
-	return v.fitted.result
-}
-
-var fencedBlock = regexp.MustCompile("(?ms)^```.*?^```$")
-
 // preview shows the beginning of what the cursor is on. task returns the text of an exercise.
 func (v *homeView) preview(w, h int, c *course.Course, task func(e *exercises.Exercise) string) []string {
 	r, ok := v.selected(c)
@@ -292,7 +269,7 @@ func (v *homeView) preview(w, h int, c *course.Course, task func(e *exercises.Ex
 			text = task(e)
 		}
 	}
-	lines := v.md.Render(v.withoutWide(text, w), w)
+	lines := v.md.Render(text, w)
 	if at := lineWith(lines, v.filter); at >= h {
 		lines = lines[at-2:]
 	}

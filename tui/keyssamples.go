@@ -10,7 +10,7 @@ import (
 )
 
 func (s *lessonScreen) sampleReason() string {
-	if len(s.lesson.Samples) == 0 {
+	if len(s.samples.All) == 0 {
 		return "This lesson has no sample to run."
 	}
 	return s.ui.promptReason()
@@ -23,12 +23,12 @@ func (s *lessonScreen) sampleKeys() []*action {
 		return &action{
 			id: "sample." + id, keys: []string{key}, in: scope.Lesson | scope.Marked, short: short, rank: 3,
 			long: "select the " + id + " sample", why: s.sampleReason,
-			offer: func() bool { return d > 0 && s.samples.Selected+d < len(s.lesson.Samples) && s.sampleReason() == "" },
+			offer: func() bool { return d > 0 && s.samples.Selected+d < len(s.samples.All) && s.sampleReason() == "" },
 			do: func() tea.Cmd {
 				if s.alone {
 					s.closeSample()
 				}
-				s.samples.Selected = max(0, min(s.samples.Selected+d, len(s.lesson.Samples)-1))
+				s.samples.Selected = max(0, min(s.samples.Selected+d, len(s.samples.All)-1))
 				s.revealSample()
 				return nil
 			},

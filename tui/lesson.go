@@ -37,14 +37,14 @@ type lessonView struct {
 }
 
 // lines are the text, for w cells. The title is at the head of the screen.
-func (v *lessonView) lines(w int) []string {
-	lines, _ := v.compose(w, !v.notesOpen)
-	return lines
-}
+func (v *lessonView) lines(w int) []string { return v.compose(w, !v.notesOpen).lines }
 
-func (v *lessonView) unfolded(w int) []string {
-	lines, _ := v.compose(w, false)
-	return lines
+// composition is a lesson as it is drawn at one width.
+type composition struct {
+	lines []string
+	// starts has the first line of each part of the page, and samples the place of each sample.
+	starts  []int
+	samples []span
 }
 
 // span is the range of rendered lines of a sample. focus is the cursor, or the start of the current line or of the line
@@ -54,65 +54,69 @@ type span struct {
 	focus    *tea.Cursor
 }
 
-// compose returns the lines of the prose and the samples, and the place of each sample.
-func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
-	places = make([]span, len(v.lesson.Samples))
+// compose draws the parts of the page, or only the selected sample if it is alone.
+func (v *lessonView) compose(w int, fold bool) composition {
+	c := composition{samples: make([]span, 0, len(v.samples.All))}
 	if v.alone {
 		lines, focus := v.samples.block(v.samples.Selected, w)
-		places[v.samples.Selected] = span{0, len(lines), focus}
-		return append(lines, v.afterSample(v.samples.Selected, w)...), places
+		c.samples = c.samples[:len(v.samples.All)]
+		c.samples[v.samples.Selected] = span{0, len(lines), focus}
+		c.lines = append(lines, v.afterSample(v.samples.Selected, w)...)
+		return c
 	}
-	source, next := strings.Split(v.lesson.Text, "\n"), 0
-	addProse := func(to int) {
-		text := strings.Join(source[next:to], "\n")
-		if next == 0 {
-			text = markdown.StripTitle(text)
+	for i, part := range v.lesson.Page().Parts {
+		if i > 0 {
+			c.lines = append(c.lines, "")
 		}
-		prose := v.md.Render(text, w)
-		if fold {
-			prose, _ = foldNotes(prose, w, v.samples.hasKeys)
-		}
-		if len(prose) > 0 {
-			lines = append(append(lines, prose...), "")
+		start := len(c.lines)
+		c.starts = append(c.starts, start)
+		switch {
+		case part.Kind == lessons.SamplePart:
+			block, focus := v.samples.block(len(c.samples), w)
+			c.lines, c.samples = append(c.lines, block...), append(c.samples, span{start, start + len(block), focus})
+		case part.Kind == lessons.NotePart && fold:
+			c.lines = append(c.lines, v.foldedNote(part, w)...)
+		default:
+			c.lines = append(c.lines, v.md.Fragment(part.Fragment, w)...)
 		}
 	}
-	for i, s := range v.lesson.Samples {
-		addProse(s.From)
-		block, focus := v.samples.block(i, w)
-		places[i], next = span{len(lines), len(lines) + len(block), focus}, s.To
-		lines = append(append(lines, block...), "")
-	}
-	addProse(len(source))
-	return lines[:max(0, len(lines)-1)], places
+	return c
 }
 
 // afterSample returns an empty line and the experiment of the ith sample, or nil if it has none.
 func (v *lessonView) afterSample(i, w int) []string {
-	if text := cmp.Or(v.recipe, v.lesson.Experiment(i).Text); text != "" {
-		return append([]string{""}, v.md.Render(text, w)...)
+	lines := v.md.Fragment(v.samples.All[i].Experiment.Fragment, w)
+	if v.recipe != "" {
+		lines = v.md.Render(v.recipe, w)
 	}
-	return nil
+	if len(lines) == 0 {
+		return nil
+	}
+	return append([]string{""}, lines...)
 }
 
-// recipePattern matches a paragraph that sends the reader to the prompt, and any block of inputs after it.
-var recipePattern = regexp.MustCompile(
-	"\n\n((?:.+\n)*.*`8`\\sfor\\sthe\\sprompt.*(?:\n.+)*)(?:\n\n```text\n([^`]+)```)?")
+// recipePattern matches the words that send the reader to the prompt.
+var recipePattern = regexp.MustCompile("`8`\\sfor\\sthe\\sprompt")
 
-// findRecipe returns the instructions for the prompt that follow the ith sample, with the inputs joined, or "".
-func findRecipe(l *lessons.Lesson, i int) string {
-	lines := strings.Split(l.Text, "\n")
-	if i+1 < len(l.Samples) {
-		lines = lines[:l.Samples[i+1].From]
+// findRecipe returns the instructions for the prompt that follow a sample, with any block of inputs joined, or "".
+func findRecipe(parts []*lessons.Part, s *lessons.Sample) string {
+	var latest *lessons.Sample
+	for i, part := range parts {
+		latest = cmp.Or(part.Sample, latest)
+		if latest != s || !recipePattern.MatchString(part.Markdown) {
+			continue
+		}
+		var inputs []string
+		if i+1 < len(parts) {
+			if code, language, _ := part.Code(parts[i+1].Blocks[0]); language == "text" {
+				for line := range strings.Lines(code) {
+					inputs = append(inputs, "`"+strings.TrimSpace(line)+"`")
+				}
+			}
+		}
+		return part.Markdown + "\n\n" + strings.Join(inputs, " · ")
 	}
-	m := recipePattern.FindStringSubmatch(strings.Join(lines[l.Samples[i].To-1:], "\n"))
-	if m == nil {
-		return ""
-	}
-	var inputs []string
-	for line := range strings.Lines(m[2]) {
-		inputs = append(inputs, "`"+strings.TrimSpace(line)+"`")
-	}
-	return m[1] + "\n\n" + strings.Join(inputs, " · ")
+	return ""
 }
 
 // sampleRows returns the number of lines of the selected sample with its label, and that of its experiment.
@@ -126,7 +130,8 @@ func (v *lessonView) fit(w, h, current int) {
 	s := &v.samples
 	moved := current != s.current
 	s.current = current
-	lines, places := v.compose(w, !v.notesOpen)
+	c := v.compose(w, !v.notesOpen)
+	lines, places := c.lines, c.samples
 	v.total, v.h, v.cursor = len(lines), h, nil
 	if v.alone {
 		v.fitCode(places[s.Selected], moved)

@@ -85,7 +85,7 @@ func (h *harness) visitStates(it course.Item, check func(state string)) {
 	for check("text"); h.lesson().more(); check("text") {
 		h.press("space")
 	}
-	if len(it.Lesson.Samples) > 0 {
+	if len(it.Lesson.Page().Samples) > 0 {
 		startPrompt("x")
 		visitPanes("sample")
 		h.press("8")

@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/costview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
@@ -35,21 +36,26 @@ func EnableEscapeSequences() {
 // PrintMarkdown writes a text of the workshop as a command prints it: with colours where w is a
 // terminal that has them and NO_COLOR does not forbid them. plain writes it as for a screen reader.
 func PrintMarkdown(w io.Writer, text string, plainly bool) error {
+	return PrintLesson(w, []lessons.Fragment{lessons.Parse(text)}, plainly)
+}
+
+// PrintLesson is like PrintMarkdown, for text that has been parsed.
+func PrintLesson(w io.Writer, text []lessons.Fragment, plainly bool) error {
 	return printMarkdown(w, text, plainly, markdown.Renderer{})
 }
 
-// PrintHandout is like PrintMarkdown, but marks italic text, such as titles, with asterisks if w is not a terminal.
-func PrintHandout(w io.Writer, text string, plainly bool) error {
+// PrintHandout is like PrintLesson, but marks italic text, such as titles, with asterisks if w is not a terminal.
+func PrintHandout(w io.Writer, text []lessons.Fragment, plainly bool) error {
 	return printMarkdown(w, text, plainly, markdown.Renderer{Asterisks: printer(w).Profile <= colorprofile.NoTTY})
 }
 
-func printMarkdown(w io.Writer, text string, plainly bool, md markdown.Renderer) error {
+func printMarkdown(w io.Writer, text []lessons.Fragment, plainly bool, md markdown.Renderer) error {
 	if plainly {
-		return plain.PrintMarkdown(w, text)
+		return plain.PrintMarkdown(w, text...)
 	}
 	out := printer(w)
 	md.Backticks = out.Profile <= colorprofile.ASCII
-	for _, l := range md.Render(text, draw.PrintWidth(w)) {
+	for _, l := range md.Fragments(text, draw.PrintWidth(w)) {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err
 		}

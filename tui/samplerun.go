@@ -19,7 +19,7 @@ func (s *lessonScreen) runsSelected() bool {
 		return false
 	}
 	running := s.bench.prompt.live.Sample
-	return running != nil && running.Name == s.lesson.Samples[s.samples.Selected].Name
+	return running != nil && running.Name == s.samples.All[s.samples.Selected].Name
 }
 
 // runSample starts the selected sample from scratch. In a lesson without samples, it starts an empty run.
@@ -90,12 +90,12 @@ func (s *lessonScreen) arrangeSample() {
 		b.prompt.arrange()
 	}
 	s.recipe = ""
-	if len(s.lesson.Samples) == 0 || !editing && !s.runsSelected() {
+	if len(s.samples.All) == 0 || !editing && !s.runsSelected() {
 		s.setAlone(false)
 		return
 	}
 	if b != nil && b.prompt.isFocused() {
-		s.recipe = findRecipe(s.lesson, s.samples.Selected)
+		s.recipe = findRecipe(s.lesson.Page().Parts, s.samples.All[s.samples.Selected])
 	}
 	sample, experiment := s.sampleRows(s.body().w)
 	s.setAlone(narrow && b != nil || s.recipe != "" || sample+experiment > s.body().h)
@@ -125,7 +125,7 @@ func (s *lessonScreen) arrangeSample() {
 func (s *lessonScreen) revealSample() {
 	r, v := s.body(), &s.lessonView
 	v.samples.chosen = true
-	if _, places := v.compose(r.w, !v.notesOpen); len(places) > 0 && !v.alone {
+	if places := v.compose(r.w, !v.notesOpen).samples; len(places) > 0 && !v.alone {
 		_, experiment := v.sampleRows(r.w)
 		if at := places[v.samples.Selected]; at.from < v.Top || at.to+experiment > v.Top+r.h {
 			v.Top, v.paged = at.from, true

@@ -41,7 +41,7 @@ func (s *sampleView) startEditing(w int) {
 // target returns the offset of the text that the selected sample's experiment asks to change. If the learner has edited
 // the sample, it is the same line and column of their code.
 func (s *sampleView) target(code string) int {
-	before := s.Lesson.Samples[s.Selected].Code[:s.Lesson.Experiment(s.Selected).Offset]
+	before := s.All[s.Selected].Code[:s.All[s.Selected].Experiment.Offset]
 	lines, n := strings.SplitAfter(code, "\n"), strings.Count(before, "\n")
 	if n >= len(lines) {
 		return len(code)

@@ -6,9 +6,9 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
@@ -50,16 +50,18 @@ func TestTasksFitTheirPane(t *testing.T) {
 	for _, e := range h.workshop.Folder.Catalog.Exercises {
 		h.open(e.ID)
 		w := h.bench().focused().w - 2
-		for _, p := range markdown.Split(e.Task) {
-			if !p.Fenced {
+		task := lessons.Parse(e.Task)
+		for _, block := range task.Blocks {
+			code, language, isCode := task.Code(block)
+			if !isCode {
 				continue
 			}
-			folded := draw.WrapCode(p.Text, w-2, p.Lang == "go")
-			if words(folded) != words(p.Text) {
-				t.Errorf("%s: %s\nbecame\n%s", e.ID, p.Text, folded)
+			folded := draw.WrapCode(code, w-2, language == "go")
+			if words(folded) != words(code) {
+				t.Errorf("%s: %s\nbecame\n%s", e.ID, code, folded)
 			}
 			for _, l := range strings.Split(folded, "\n") {
-				if draw.Width(l) > w-2 && !draw.BoxDrawing.MatchString(p.Text) {
+				if draw.Width(l) > w-2 && !draw.BoxDrawing.MatchString(code) {
 					t.Errorf("%s: %q is cut in %d cells", e.ID, l, w-2)
 				}
 			}

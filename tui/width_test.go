@@ -21,9 +21,11 @@ func TestOneMeasureOfWidth(t *testing.T) {
 				t.Errorf("a title with %d free cells is %q", fill, got)
 			}
 		}
-		sentence := noteLabel + " " + title + "."
-		if got := foldNote([]string{sentence + " And", "│ more."}, 200, "")[0]; got != sentence {
-			t.Errorf("the first sentence is %q, want %q", got, sentence)
+		sentence := "**Difference from Rama.** " + title + "."
+		note := lessonOf(t, "# T\n> "+sentence+" And\n>\n> more.", "").Page().Parts[0]
+		got := ansi.Strip(new(lessonView).foldedNote(note, 200)[0])
+		if want := "│ " + strings.ReplaceAll(sentence, "*", "") + " …"; got != want {
+			t.Errorf("the first sentence is %q, want %q", got, want)
 		}
 		text := strings.Repeat(word+" ", 20) + "end"
 		styled := draw.WrapStyled(draw.Title.Render(text), 20)

@@ -62,7 +62,7 @@ func TestEveryRouteShowsClojure(t *testing.T) {
 // translateSample translates the variables and types that a sample and its setup declare.
 func translateSample(t *testing.T, lesson, name string) string {
 	t.Helper()
-	samples := lessons.Find(lessons.All(), lesson).Samples
+	samples := lessons.Find(lessons.All(), lesson).Page().Samples
 	i := slices.IndexFunc(samples, func(s *lessons.Sample) bool { return s.Name == name })
 	if i < 0 {
 		t.Fatalf("the lesson %s has no sample %s", lesson, name)

@@ -64,10 +64,10 @@ func printHandout(w io.Writer, h *handout.Handout, plain bool) error {
 		fmt.Fprintf(w, "Route %s: %s\n\n", r.ID, r.Title)
 	}
 	for i, s := range h.Sections() {
-		text := s.Markdown
+		text := s.Text()
 		if i > 0 && !plain {
 			fmt.Fprintln(w)
-			text = "---\n" + text
+			text = slices.Insert(text, 0, lessons.Parse("---"))
 		}
 		if err := tui.PrintHandout(w, text, plain); err != nil {
 			return err

@@ -58,7 +58,6 @@ func visibleText(markup string) string {
 // TestHandoutFollowsRoutes compares each route's handout with what a learner on that route reads, while another route
 // is chosen.
 func TestHandoutFollowsRoutes(t *testing.T) {
-	transcript := regexp.MustCompile("\n\n.*:\n\n```transcript\n(?s:.*?)\n```\n")
 	for i, route := range lessons.Routes() {
 		c := wholeCourse()
 		c.Route = lessons.Routes()[(i+1)%len(lessons.Routes())]
@@ -69,7 +68,9 @@ func TestHandoutFollowsRoutes(t *testing.T) {
 		got, want, text := map[string][]string{}, map[string][]string{}, ""
 		for _, s := range h.Sections() {
 			got[s.Kind] = append(got[s.Kind], s.ID)
-			text += transcript.ReplaceAllString(s.Markdown, "")
+			for _, part := range s.Parts {
+				text += part.Words()
+			}
 		}
 		for _, b := range route.Blocks {
 			want["chapter"] = append(want["chapter"], b.Chapter)
@@ -77,7 +78,11 @@ func TestHandoutFollowsRoutes(t *testing.T) {
 		for _, l := range route.Order(c.Chapters) {
 			if route.HasLesson(l.Chapter, l.ID) {
 				want["lesson"] = append(want["lesson"], l.ID)
-				if !strings.Contains(text, l.On(route).Text) {
+				words := ""
+				for _, part := range l.On(route).Page().Parts {
+					words += part.Words()
+				}
+				if !strings.Contains(text, words) {
 					t.Errorf("%s: the text of %s differs", route.ID, l.ID)
 				}
 			}
@@ -91,7 +96,8 @@ func TestHandoutFollowsRoutes(t *testing.T) {
 			if has := slices.Contains(got["exercise"], e.ID); has != route.HasExercise(e.Chapter, e.ID) {
 				t.Errorf("%s: exercise %s included: %v", route.ID, e.ID, has)
 			}
-			if slices.ContainsFunc(e.Hints, func(hint string) bool { return strings.Contains(text, hint) }) {
+			isShown := func(hint string) bool { return strings.Contains(text, lessons.Parse(hint).Words()) }
+			if slices.ContainsFunc(e.Hints, isShown) {
 				t.Errorf("%s: the handout has a hint of %s", route.ID, e.ID)
 			}
 		}
@@ -124,7 +130,7 @@ func TestHandoutKeepsMarkupAsText(t *testing.T) {
 		"&lt;iframe&gt;":                  "<iframe>",
 		"[a](javascript:f())":             "a (javascript:f())",
 		"[a](JaVaScRiPt:f())":             "a (JaVaScRiPt:f())",
-		"[a](&#106;avascript&colon;f())":  "a (&#106;avascript&colon;f())",
+		"[a](&#106;avascript&colon;f())":  "a (javascript:f())",
 		"[a](< java&Tab;script:f()>)":     "script:f()",
 		`[a](javascript\://x/%0Af())`:     "//x/%0Af()",
 		"[a]\n\n[a]: vbscript:f":          "a (vbscript:f)",

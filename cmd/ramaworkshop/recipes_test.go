@@ -314,7 +314,7 @@ func (p *recipePrompt) prepare(verb, name string) {
 		p.files = []exercises.File{{Name: "main.go", Text: e.Start}}
 		o.Files, o.Sample, o.Read = p.files, e.Prompt, func() ([]exercises.File, error) { return p.files, nil }
 	case "@sample":
-		samples := lessons.Find(lessons.All(), strings.TrimPrefix(p.page, "lesson:")).Samples
+		samples := lessons.Find(lessons.All(), strings.TrimPrefix(p.page, "lesson:")).Page().Samples
 		o.Sample = samples[slices.IndexFunc(samples, func(s *lessons.Sample) bool { return s.Name == name })]
 	}
 	var err error

@@ -122,7 +122,7 @@ func TestLessonExperiments(t *testing.T) {
 	for _, c := range experiments {
 		t.Run(c.lesson+"/"+c.sample, func(t *testing.T) {
 			t.Parallel()
-			for _, s := range lessons.Find(lessons.All(), c.lesson).Samples {
+			for _, s := range lessons.Find(lessons.All(), c.lesson).Page().Samples {
 				if s.Name == c.sample {
 					edited := *s
 					edited.Code, edited.Want = strings.Replace(s.Code, c.old, c.new, 1), &c.want
@@ -151,8 +151,8 @@ func TestExperimentCursors(t *testing.T) {
 	edits["once-and-for-each/words"] = [2]string{"Invoke(", ""}
 	for _, ch := range lessons.All() {
 		for _, l := range ch.Lessons {
-			for i, s := range l.Samples {
-				e := l.Experiment(i)
+			for _, s := range l.Page().Samples {
+				e := s.Experiment
 				if e.Text == "" {
 					continue
 				}

@@ -31,10 +31,10 @@ func TestLessonSamples(t *testing.T) {
 		for _, l := range c.Lessons[:suite.Few(t, 1, len(c.Lessons))] {
 			t.Run(c.ID+"/"+l.ID, func(t *testing.T) {
 				t.Parallel()
-				for _, err := range l.SampleErrors {
+				for _, err := range l.Page().SampleErrors {
 					t.Error(err)
 				}
-				for _, s := range l.Samples {
+				for _, s := range l.Page().Samples {
 					if s.Want == nil {
 						t.Errorf("%s: sample %s specifies no result", s.At, s.Name)
 					}

@@ -175,7 +175,7 @@ func TestEditedSamples(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, s := range l.Samples {
+			for _, s := range l.Page().Samples {
 				if e := edits[s.Name]; e.Original != "" && e.Code == e.Original+"\n// edited" {
 					restored = append(restored, e.Restored)
 				}
@@ -202,7 +202,7 @@ func TestSampleNames(t *testing.T) {
 		}
 		for _, r := range lessons.Routes() {
 			for _, name := range names[1:] {
-				if !slices.ContainsFunc(l.On(r).Samples, func(s *lessons.Sample) bool { return s.Name == name }) {
+				if !slices.ContainsFunc(l.On(r).Page().Samples, func(s *lessons.Sample) bool { return s.Name == name }) {
 					t.Errorf("the route %s lacks the sample %s/%s", r.ID, l.ID, name)
 				}
 			}

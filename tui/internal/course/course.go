@@ -52,7 +52,7 @@ func (c *Course) TextOf(n int) string {
 	if c.texts == nil {
 		c.texts = make([]string, len(c.Items))
 		for i, it := range c.Items {
-			c.texts[i] = markdown.PlainText(markdown.StripTitle(it.Text(c.Route)))
+			c.texts[i] = markdown.PlainText(lessons.Parse(markdown.StripTitle(it.Text(c.Route))))
 		}
 	}
 	return c.texts[n]

@@ -1,9 +1,8 @@
 // Package markdown renders the Markdown of lessons, tasks and hints as styled terminal lines.
 //
-// Rendering has two stages. [Split] first separates fenced blocks and list items from the rest of the text. A
-// [Renderer] then draws fenced blocks itself, and parses the remaining prose with goldmark. Prose and code are wrapped
-// to the requested width. Diagrams are never wrapped, so a rendered line can be wider than requested; [OverwideLines]
-// finds such lines for course authors.
+// Package lessons parses a whole document, and a [Renderer] draws its blocks. Prose and code are wrapped to the
+// requested width. Diagrams are never wrapped, so a rendered line can be wider than requested; [OverwideLines] finds
+// such lines for course authors.
 //
 // [Search] finds a phrase in rendered lines, and [PlainText] strips the markup for searches across lessons.
 package markdown

@@ -3,6 +3,9 @@ package markdown
 import (
 	"strings"
 
+	"github.com/yuin/goldmark/ast"
+
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -16,26 +19,57 @@ type Renderer struct {
 	Asterisks bool
 	// Wide allows lines longer than draw.ProseWidth, for tables.
 	Wide bool
+	// OmitWide replaces a diagram that does not fit with a note, for a view that cannot scroll sideways.
+	OmitWide bool
 	// asWritten leaves lines of code as they are, also where they are wider than the text.
 	asWritten bool
 
 	cache map[rendered][]string
 }
 
+// rendered identifies a text, or else a fragment, at a width.
 type rendered struct {
-	text  string
-	width int
+	text               string
+	first              ast.Node
+	blocks, end, width int
 }
 
-// Render returns the lines of a text for a width of w cells. The caller must not modify the result.
+// minWidth is the width below which text is not narrowed further, however deeply it is nested.
+const minWidth = 10
+
+// Render returns the lines of a document for a width of w cells. The caller must not modify the result.
 func (m *Renderer) Render(text string, w int) []string {
-	key := rendered{text, max(10, w)}
-	if !m.Wide {
-		key.width = max(10, min(w, draw.ProseWidth))
+	return m.cached(rendered{text: text}, w, func() lessons.Fragment { return lessons.Parse(text) })
+}
+
+// Fragment is like Render, for blocks that have been parsed.
+func (m *Renderer) Fragment(f lessons.Fragment, w int) []string {
+	if len(f.Blocks) == 0 {
+		return nil
 	}
+	key := rendered{first: f.Blocks[0], blocks: len(f.Blocks), end: f.End}
+	return m.cached(key, w, func() lessons.Fragment { return f })
+}
+
+// Fragments renders several fragments, with an empty line between them.
+func (m *Renderer) Fragments(fragments []lessons.Fragment, w int) (lines []string) {
+	for _, f := range fragments {
+		if len(f.Blocks) > 0 {
+			lines = append(append(lines, m.Fragment(f, w)...), "")
+		}
+	}
+	return trimBlank(lines)
+}
+
+func (m *Renderer) cached(key rendered, w int, parse func() lessons.Fragment) []string {
+	if !m.Wide {
+		w = min(w, draw.ProseWidth)
+	}
+	key.width = w
 	lines, ok := m.cache[key]
 	if !ok {
-		lines = trimBlank(m.lines(text, key.width))
+		f := parse()
+		lines = trimBlank((&prose{Renderer: m, doc: f}).blocks(f, w, false))
 		if m.cache == nil {
 			m.cache = map[rendered][]string{}
 		}
@@ -57,52 +91,6 @@ func StripTitle(text string) string {
 		return strings.TrimSpace(rest)
 	}
 	return text
-}
-
-func (m *Renderer) lines(text string, w int) []string {
-	var out []string
-	for _, p := range Split(text) {
-		switch {
-		case p.Fenced:
-			if !m.asWritten {
-				p.Text = draw.WrapCode(p.Text, w-2, p.Lang == "go")
-			}
-			out = append(out, fenced(p)...)
-		case p.Marker != "":
-			item := trimBlank(m.lines(p.Text, max(10, w-len(p.Marker)-1)))
-			out = append(out, draw.Indent(item, p.Marker+" ")...)
-			if p.Tight {
-				continue
-			}
-		default:
-			out = append(out, m.paragraphs(p.Text, w)...)
-		}
-		out = append(out, "")
-	}
-	return out
-}
-
-func (m *Renderer) paragraphs(text string, w int) []string {
-	lines := trimBlank((&prose{src: []byte(text), marks: m.Backticks, asterisks: m.Asterisks}).Render(w))
-	for i, l := range lines {
-		lines[i] = draw.TrimRight(l)
-	}
-	return lines
-}
-
-func fenced(p Block) []string {
-	var lines []string
-	if p.Lang == "go" {
-		lines = draw.HighlightGo(sanitize(p.Text))
-	} else {
-		lines = strings.Split(draw.BoxDrawing.ReplaceAllStringFunc(sanitize(p.Text), func(s string) string {
-			return draw.Muted.Render(s)
-		}), "\n")
-	}
-	for i, l := range lines {
-		lines[i] = "  " + l
-	}
-	return lines
 }
 
 func trimBlank(lines []string) []string {

@@ -66,7 +66,7 @@ https://x.org/a
  ` + "`a | b`" + ` │ long enough to be
          │ wrapped
 
-<i> code`
+  <i> code`
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}

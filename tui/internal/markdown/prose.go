@@ -1,6 +1,7 @@
 package markdown
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -9,84 +10,123 @@ import (
 	"charm.land/lipgloss/v2"
 	"charm.land/lipgloss/v2/table"
 	"github.com/charmbracelet/x/ansi"
-	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
 	extast "github.com/yuin/goldmark/extension/ast"
-	"github.com/yuin/goldmark/text"
-	"github.com/yuin/goldmark/util"
 
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-var markdownParser = goldmark.New(goldmark.WithExtensions(extension.Table)).Parser()
-
-// prose renders paragraphs, headings, tables and block quotes that goldmark has parsed.
+// prose renders the nodes of a parsed document.
 //
 // The Glamour library could do this job, but starts too slowly. It initializes highlighters for 250 languages, and
 // would do so in every child process too.
 type prose struct {
-	src       []byte
-	marks     bool // if set, code spans keep their backticks
-	asterisks bool // if set, italic text keeps its asterisks
+	*Renderer
+	doc lessons.Fragment
 }
 
-func (p *prose) Render(w int) []string {
-	return p.blocks(markdownParser.Parse(text.NewReader(p.src)), w)
-}
+// isCut reports whether a node lies beyond the end of the fragment.
+func (p *prose) isCut(n ast.Node) bool { return p.doc.End > 0 && n.Pos() >= p.doc.End }
 
-// blocks renders the children of n, separated by blank lines.
-func (p *prose) blocks(n ast.Node, w int) []string {
+// blocks renders a sequence of blocks. Empty lines separate them, unless they are in a tight list.
+func (p *prose) blocks(f lessons.Fragment, w int, tight bool) []string {
 	var out []string
-	for c := n.FirstChild(); c != nil; c = c.NextSibling() {
-		if len(out) > 0 {
+	for _, n := range f.Blocks {
+		if p.isCut(n) {
+			break
+		}
+		if len(out) > 0 && !tight {
 			out = append(out, "")
 		}
-		out = append(out, p.block(c, w)...)
+		out = append(out, p.block(n, max(minWidth, w))...)
 	}
 	return out
 }
 
 func (p *prose) block(n ast.Node, w int) []string {
+	if text, language, ok := p.doc.Code(n); ok {
+		return p.verbatim(text, language == "go", w)
+	}
+	var lines []string
 	switch n := n.(type) {
 	case *ast.Heading:
 		style := ansi.Style{}.Bold()
 		if n.Level == 1 {
 			style = ansi.Style{}.ForegroundColor(draw.AccentInk).Bold()
 		}
-		return draw.WrapStyled(p.inline(n, style), w)
+		lines = draw.WrapStyled(p.inline(n, style), w)
 	case *ast.Blockquote:
-		return prefixed(p.blocks(n, w-2), draw.Border.Render("│")+" ")
+		lines = prefixed(p.blocks(p.doc.Children(n), w-2, false), draw.Border.Render("│")+" ")
 	case *ast.List:
-		var out []string
-		marker, at := "• ", n.Start
-		for c := n.FirstChild(); c != nil; c = c.NextSibling() {
-			if n.IsOrdered() {
-				marker = strconv.Itoa(at) + ". "
-			}
-			out = append(out, draw.Indent(p.blocks(c, w-len(marker)), marker)...)
-			at++
-		}
-		return out
+		return p.list(n, w)
 	case *ast.ThematicBreak:
-		return []string{draw.Border.Render(draw.Rule(w))}
+		lines = []string{draw.Border.Render(draw.Rule(w))}
 	case *extast.Table:
-		return p.table(n, w)
+		lines = p.table(n, w)
+	default:
+		lines = draw.WrapStyled(p.inline(n, ansi.Style{}), w)
 	}
-	if n.FirstChild() == nil { // indented code and HTML are shown verbatim
-		lines := n.Lines()
-		return strings.Split(strings.TrimRight(sanitize(string(lines.Value(p.src))), "\n"), "\n")
+	for i, l := range lines {
+		lines[i] = draw.TrimRight(l)
 	}
-	return draw.WrapStyled(p.inline(n, ansi.Style{}), w)
+	return lines
+}
+
+func (p *prose) list(n *ast.List, w int) (out []string) {
+	for i, item := range p.doc.Children(n).Blocks {
+		if i > 0 && !n.IsTight {
+			out = append(out, "")
+		}
+		marker := ItemMarker(n, i)
+		// A bullet has three bytes, so its item gets a right margin as wide as its indentation.
+		lines := trimBlank(p.blocks(p.doc.Children(item), w-len(marker), n.IsTight))
+		if len(lines) == 0 {
+			lines = []string{""}
+		}
+		out = append(out, draw.Indent(lines, marker)...)
+	}
+	return out
+}
+
+// ItemMarker returns the bullet or the number of the ith item of a list, followed by a space.
+func ItemMarker(list *ast.List, i int) string {
+	if list.IsOrdered() {
+		return strconv.Itoa(list.Start+i) + ". "
+	}
+	return "• "
+}
+
+// verbatim renders code or a diagram.
+func (p *prose) verbatim(text string, isGo bool, w int) []string {
+	if !p.asWritten {
+		text = draw.WrapCode(text, w-2, isGo)
+	}
+	var lines []string
+	if isGo {
+		lines = draw.HighlightGo(sanitize(text))
+	} else {
+		lines = strings.Split(draw.BoxDrawing.ReplaceAllStringFunc(sanitize(text), func(s string) string {
+			return draw.Muted.Render(s)
+		}), "\n")
+	}
+	if p.OmitWide && slices.ContainsFunc(lines, func(l string) bool { return draw.Width(l) > w-2 }) {
+		return draw.WrapStyled(styled(ansi.Style{}.Italic(true), "(A wide diagram. Open this page to see it.)"), w)
+	}
+	return prefixed(lines, "  ")
 }
 
 // inline renders the inline Markdown in n, such as emphasis, code and links. s is the style of the surrounding text.
 func (p *prose) inline(n ast.Node, s ansi.Style) string {
 	var b strings.Builder
-	for c := n.FirstChild(); c != nil; c = c.NextSibling() {
+	source := p.doc.Source
+	for c := n.FirstChild(); c != nil && !p.isCut(c); c = c.NextSibling() {
 		switch c := c.(type) {
 		case *ast.Text:
-			b.WriteString(styled(s, unescape(c.Value(p.src))))
+			if end := p.doc.End; end > 0 && c.Segment.Stop >= end {
+				return b.String() + styled(s, lessons.Unescape(source[c.Segment.Start:end]))
+			}
+			b.WriteString(styled(s, lessons.Unescape(c.Value(source))))
 			switch {
 			case c.HardLineBreak():
 				b.WriteByte('\n')
@@ -95,7 +135,7 @@ func (p *prose) inline(n ast.Node, s ansi.Style) string {
 			}
 		case *ast.CodeSpan:
 			code := p.code(c)
-			if p.marks {
+			if p.Backticks {
 				b.WriteString(styled(s, "`"+code+"`"))
 			} else {
 				b.WriteString(styled(s.ForegroundColor(draw.CodeInk), code))
@@ -103,17 +143,21 @@ func (p *prose) inline(n ast.Node, s ansi.Style) string {
 		case *ast.Emphasis:
 			if c.Level > 1 {
 				b.WriteString(p.inline(c, s.Bold()))
-			} else if p.asterisks {
+			} else if p.Asterisks {
 				b.WriteString("*" + p.inline(c, s) + "*")
 			} else {
 				b.WriteString(p.inline(c, s.Italic(true)))
 			}
 		case *ast.Link:
-			b.WriteString(p.inline(c, s.Bold()) + " " + styled(s.Underline(true), string(c.Destination)))
+			b.WriteString(p.inline(c, s.Bold()) + " " + styled(s.Underline(true), lessons.Unescape(c.Destination)))
+			b.WriteString(parenthesized(s, c.Title))
+		case *ast.Image:
+			b.WriteString(styled(s, "[Image: ") + p.inline(c, s))
+			b.WriteString(parenthesized(s, c.Destination) + parenthesized(s, c.Title) + styled(s, "]"))
 		case *ast.AutoLink:
-			b.WriteString(styled(s.Underline(true), string(c.URL(p.src))))
+			b.WriteString(styled(s.Underline(true), string(c.Label(source))))
 		case *ast.RawHTML: // show tags literally, such as <name> in a pattern
-			b.WriteString(styled(s, string(c.Segments.Value(p.src))))
+			b.WriteString(styled(s, strings.ReplaceAll(string(c.Segments.Value(source)), "\n", " ")))
 		default:
 			b.WriteString(p.inline(c, s))
 		}
@@ -126,15 +170,18 @@ func (p *prose) code(n *ast.CodeSpan) string {
 	var b strings.Builder
 	for c := n.FirstChild(); c != nil; c = c.NextSibling() {
 		if t, ok := c.(*ast.Text); ok {
-			b.Write(t.Value(p.src))
+			b.Write(t.Value(p.doc.Source))
 		}
 	}
 	return strings.ReplaceAll(b.String(), "\n", " ")
 }
 
-// unescape resolves backslash escapes and entities, such as \* and &lt;.
-func unescape(b []byte) string {
-	return string(util.UnescapePunctuations(util.ResolveEntityNames(util.ResolveNumericReferences(b))))
+// parenthesized renders the title or the address of a link, if it has one.
+func parenthesized(s ansi.Style, text []byte) string {
+	if len(text) == 0 {
+		return ""
+	}
+	return styled(s, " ("+lessons.Unescape(text)+")")
 }
 
 func styled(s ansi.Style, text string) string {

@@ -9,7 +9,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
@@ -24,14 +23,17 @@ func (p *workshopMode) samplesOf(l *lessons.Lesson) *subject.Samples {
 // sayLesson writes a lesson with the learner's versions of its samples.
 func (p *workshopMode) sayLesson(l *lessons.Lesson) {
 	s := p.samplesOf(l)
-	lines, next := strings.Split(s.Lesson.Text, "\n"), 0
-	for i, sample := range s.Lesson.Samples {
-		p.text(strings.Join(lines[next:sample.From], "\n"))
+	p.fragment(s.Lesson.Page().Title)
+	i := 0
+	for _, part := range s.Lesson.Page().Parts {
+		if part.Kind != lessons.SamplePart {
+			p.fragment(part.Fragment)
+			continue
+		}
 		p.say(`%s. Type "sample %d" to run it, or "sample %[2]d edit".`, draw.Capitalize(s.Label(i, brief.Words)), i+1)
-		p.block(markdown.Block{Lang: "go", Text: s.Sample(i).Code})
-		next = sample.To
+		p.block(s.Sample(i).Code, "go")
+		i++
 	}
-	p.text(strings.Join(lines[next:], "\n"))
 }
 
 // sample runs a sample of the open lesson, after changing it if the second argument says so.
@@ -43,11 +45,11 @@ func (p *workshopMode) sample(args []string) (err error) {
 	s := p.samplesOf(p.Course.Items[p.item].Lesson)
 	s.Selected = number(args, 0) - 1
 	change := strings.Join(args[min(1, len(args)):], " ")
-	exists := s.Selected >= 0 && s.Selected < len(s.Lesson.Samples)
+	exists := s.Selected >= 0 && s.Selected < len(s.All)
 	switch {
 	case !exists || !slices.Contains([]string{"", "edit", "restore", "undo"}, change):
 		p.say(`This lesson has %s. Type "sample" and a number, optionally followed by edit, restore or undo.`,
-			plural.Count(len(s.Lesson.Samples), "sample"))
+			plural.Count(len(s.All), "sample"))
 		return nil
 	case change == "":
 	case change == "edit":

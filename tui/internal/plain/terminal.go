@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
+	"github.com/yuin/goldmark/ast"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
@@ -30,35 +32,67 @@ func (p *terminal) say(format string, args ...any) {
 }
 
 // text writes a Markdown text. Code and pictures are announced, so that they can be passed over.
-func (p *terminal) text(s string) {
-	for _, part := range markdown.Split(s) {
-		switch {
-		case part.Fenced:
-			p.block(part)
-		default:
-			if part.Marker != "" {
-				part.Text = strings.TrimSuffix(part.Marker, "•") + " " + part.Text
-			}
-			for _, l := range p.md.Render(part.Text, draw.ProseWidth) {
-				p.say("%s", strings.TrimLeft(strings.TrimSpace(ansi.Strip(l)), "# "))
-			}
-			if numbered := part.Marker != "" && part.Marker != "•"; !numbered || !part.Tight {
-				p.say("")
-			}
+func (p *terminal) text(s string) { p.fragment(lessons.Parse(s)) }
+
+// fragment is like text, for blocks that have been parsed.
+func (p *terminal) fragment(f lessons.Fragment) {
+	for _, n := range f.Blocks {
+		if text, language, ok := f.Code(n); ok {
+			p.block(text, language)
+		} else if list, ok := n.(*ast.List); ok {
+			p.list(f, list)
+		} else {
+			p.prose(f.Of(n), "")
+			p.say("")
 		}
 	}
 }
 
-// block writes what was between fences.
-func (p *terminal) block(b markdown.Block) {
+// list writes the items of a list. An empty line takes the place of a bullet, which a screen reader would pronounce.
+func (p *terminal) list(f lessons.Fragment, list *ast.List) {
+	items := f.Children(list).Blocks
+	for i, item := range items {
+		rest := f.Children(item)
+		if list.IsOrdered() {
+			first := f.Of()
+			if len(rest.Blocks) > 0 && isParagraph(rest.Blocks[0]) {
+				first.Blocks, rest.Blocks = rest.Blocks[:1], rest.Blocks[1:]
+			}
+			p.prose(first, markdown.ItemMarker(list, i))
+			if !list.IsTight || len(rest.Blocks) > 0 || i == len(items)-1 {
+				p.say("")
+			}
+		}
+		p.fragment(rest)
+	}
+}
+
+func isParagraph(n ast.Node) bool {
+	return n.Kind() == ast.KindParagraph || n.Kind() == ast.KindTextBlock
+}
+
+// prose writes a label and a text without styles or indentation.
+func (p *terminal) prose(f lessons.Fragment, label string) {
+	lines := p.md.Fragment(f, draw.ProseWidth-len(label))
+	if len(lines) == 0 && label != "" {
+		p.say("%s", strings.TrimSpace(label))
+	}
+	for _, l := range lines {
+		p.say("%s%s", label, strings.TrimSpace(ansi.Strip(l)))
+		label = ""
+	}
+}
+
+// block writes code or a diagram.
+func (p *terminal) block(text, language string) {
 	kind := "Text"
 	switch {
-	case b.Lang == "go":
+	case language == "go":
 		kind = "Code"
-	case strings.ContainsAny(b.Text, "┌│▶"):
+	case strings.ContainsAny(text, "┌│▶"):
 		kind = "Diagram"
 	}
-	lines := draw.SplitLines(draw.Sanitize(b.Text))
+	lines := draw.SplitLines(draw.Sanitize(text))
 	p.say("%s, %s:", kind, plural.Count(len(lines), "line"))
 	for _, l := range lines {
 		fmt.Fprintln(p.out, "    "+l)
@@ -76,9 +110,11 @@ func (p *terminal) sayLines(text string) {
 	}
 }
 
-// PrintMarkdown writes a Markdown text as for a screen reader.
-func PrintMarkdown(w io.Writer, text string) error {
+// PrintMarkdown writes Markdown as for a screen reader.
+func PrintMarkdown(w io.Writer, fragments ...lessons.Fragment) error {
 	t := &terminal{out: w}
-	t.text(text)
+	for _, f := range fragments {
+		t.fragment(f)
+	}
 	return t.err
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
@@ -57,7 +56,7 @@ func (p *plain) sayTourStep(s tour.Step) {
 		for n, note := range s.Notes {
 			lines[n-1] += " // " + note[0]
 		}
-		p.block(markdown.Block{Lang: "go", Text: strings.Join(lines[tour.FirstLine-1:tour.LastLine], "\n")})
+		p.block(strings.Join(lines[tour.FirstLine-1:tour.LastLine], "\n"), "go")
 	}
 	if s.From == nil || s.AsksName {
 		return

@@ -22,7 +22,7 @@ type Sample struct {
 // that shows the lesson.
 func NewSample(s *Samples, text pane.Pane) *Sample {
 	prompt := Prompt{Dir: s.folder.Dir}
-	if len(s.Lesson.Samples) > 0 {
+	if len(s.All) > 0 {
 		prompt.Sample = s.Sample(s.Selected)
 	}
 	text.ID, text.Key, text.Name = pane.Task, "1", "Lesson"
@@ -40,7 +40,9 @@ func (s *Sample) NoPane(pane.ID) string { return "A lesson has no verdict. Press
 
 // Samples holds the samples of a lesson with the learner's edits.
 type Samples struct {
-	Lesson   *lessons.Lesson
+	Lesson *lessons.Lesson
+	// All has the course's versions of the samples, and Selected is an index into it.
+	All      []*lessons.Sample
 	Selected int
 
 	folder *workshop.Folder
@@ -49,19 +51,19 @@ type Samples struct {
 
 // LoadSamples reads the learner's edits. The samples can be used even if there is an error.
 func LoadSamples(f *workshop.Folder, l *lessons.Lesson) (*Samples, error) {
-	s := &Samples{folder: f, Lesson: l, edits: map[string]workshop.SampleEdit{}}
+	s := &Samples{folder: f, Lesson: l, All: l.Page().Samples, edits: map[string]workshop.SampleEdit{}}
 	edits, err := f.SampleEdits(l.ID)
 	maps.Copy(s.edits, edits)
-	if len(l.SampleErrors) > 0 {
-		err = fmt.Errorf("a sample of this lesson cannot run: %w", l.SampleErrors[0])
+	if errs := l.Page().SampleErrors; len(errs) > 0 {
+		err = fmt.Errorf("a sample of this lesson cannot run: %w", errs[0])
 	}
 	return s, err
 }
 
 // Edit returns the learner's edit of the ith sample, and whether it is in effect.
 func (s *Samples) Edit(i int) (e workshop.SampleEdit, active bool) {
-	e, ok := s.edits[s.Lesson.Samples[i].Name]
-	return e, ok && !e.Restored && !SameCode(e.Code, s.Lesson.Samples[i].Code)
+	e, ok := s.edits[s.All[i].Name]
+	return e, ok && !e.Restored && !SameCode(e.Code, s.All[i].Code)
 }
 
 // SameCode ignores that the editor replaces tabs with spaces.
@@ -69,7 +71,7 @@ func SameCode(a, b string) bool { return draw.Sanitize(a) == draw.Sanitize(b) }
 
 // Sample returns the learner's version of the ith sample.
 func (s *Samples) Sample(i int) *lessons.Sample {
-	sample := *s.Lesson.Samples[i]
+	sample := *s.All[i]
 	if e, active := s.Edit(i); active {
 		sample.Code = e.Code
 	}
@@ -81,7 +83,7 @@ func (s *Samples) SetCode(code string) error {
 	if SameCode(code, s.Sample(s.Selected).Code) {
 		return nil
 	}
-	return s.save(workshop.SampleEdit{Code: code, Original: s.Lesson.Samples[s.Selected].Code})
+	return s.save(workshop.SampleEdit{Code: code, Original: s.All[s.Selected].Code})
 }
 
 // SetRestored switches the selected sample to the course's version, or back to the learner's.
@@ -103,15 +105,15 @@ func (s *Samples) RestoreReason(restored bool) string {
 }
 
 func (s *Samples) save(e workshop.SampleEdit) error {
-	name := s.Lesson.Samples[s.Selected].Name
+	name := s.All[s.Selected].Name
 	s.edits[name] = e
 	return s.folder.SaveSampleEdit(s.Lesson.ID, name, e)
 }
 
 // Label names a sample, such as "sample 1 of 2 · edited".
 func (s *Samples) Label(i int, n brief.Notation) string {
-	label := fmt.Sprintf("sample %d of %d", i+1, len(s.Lesson.Samples))
-	if e, active := s.Edit(i); active && e.Original != s.Lesson.Samples[i].Code {
+	label := fmt.Sprintf("sample %d of %d", i+1, len(s.All))
+	if e, active := s.Edit(i); active && e.Original != s.All[i].Code {
 		label += n.And() + "edited from an older version"
 	} else if active {
 		label += n.And() + "edited"

@@ -31,16 +31,23 @@ type sectionKey struct{ kind, id string }
 // Chapter is a chapter's introduction, and the selected lessons, each followed by its exercises.
 type Chapter struct {
 	Section
-	Parts []Section
+	Contents []Section
 
 	source *lessons.Chapter
 }
 
-// Section is a text that starts with its title.
+// Section is a lesson, or the text of a chapter or an exercise.
 type Section struct {
-	Kind     string // "chapter", "lesson" or "exercise"
-	ID       string
-	Markdown string
+	Kind  string // "chapter", "lesson" or "exercise"
+	ID    string
+	Title lessons.Fragment
+	Parts []*lessons.Part
+}
+
+// textSection returns the section for a document that starts with its title, and has only prose.
+func textSection(kind, id, text string) Section {
+	doc := lessons.Parse(text)
+	return Section{kind, id, doc.Of(doc.Blocks[0]), []*lessons.Part{{Fragment: doc.Of(doc.Blocks[1:]...)}}}
 }
 
 // New returns the handout of the named lessons and chapters, or of one route. It groups the lessons by chapter, and
@@ -75,7 +82,7 @@ func New(course *workshop.Course, ids []string) (*Handout, error) {
 // Sections returns all texts in reading order.
 func (h *Handout) Sections() (all []Section) {
 	for _, c := range h.Chapters {
-		all = append(append(all, c.Section), c.Parts...)
+		all = append(append(all, c.Section), c.Contents...)
 	}
 	return all
 }
@@ -126,7 +133,7 @@ func (h *Handout) chapter(c *lessons.Chapter) *Chapter {
 
 func (h *Handout) introduction(c *lessons.Chapter, text string) Section {
 	number := slices.Index(h.course.Chapters, c) + 1
-	return Section{"chapter", c.ID, fmt.Sprintf("# %d. %s", number, strings.TrimPrefix(text, "# "))}
+	return textSection("chapter", c.ID, fmt.Sprintf("# %d. %s", number, strings.TrimPrefix(text, "# ")))
 }
 
 func (h *Handout) addChapter(c *lessons.Chapter, route *lessons.Route) {
@@ -148,11 +155,11 @@ func (h *Handout) addLesson(c *Chapter, l *lessons.Lesson, route *lessons.Route)
 		h.Route = route
 	}
 	l = l.On(route)
-	c.Parts = append(c.Parts, Section{"lesson", l.ID, withResults(l)})
+	c.Contents = append(c.Contents, Section{"lesson", l.ID, l.Page().Title, l.Page().Parts})
 	h.added[sectionKey{"lesson", l.ID}] = true
 	for _, id := range l.Exercises {
 		if e := h.course.Catalog.Find(id); e != nil && !h.has("exercise", id) {
-			c.Parts = append(c.Parts, Section{"exercise", id, "# Exercise: " + strings.TrimPrefix(e.Task, "# ")})
+			c.Contents = append(c.Contents, textSection("exercise", id, "# Exercise: "+strings.TrimPrefix(e.Task, "# ")))
 			h.added[sectionKey{"exercise", id}] = true
 		}
 	}

@@ -1,6 +1,7 @@
 package handout
 
 import (
+	"bufio"
 	"fmt"
 	"html"
 	"html/template"
@@ -21,7 +22,6 @@ import (
 )
 
 var (
-	htmlTag    = regexp.MustCompile(`<[^>]*>`)
 	boxDrawing = regexp.MustCompile(`[─-╿]`)
 	// headingShift is the number of levels that a section's headings lie below the page's title.
 	headingShift = map[string]int{"chapter": 1, "lesson": 2, "exercise": 3}
@@ -41,18 +41,21 @@ func newConverter(h *Handout) *converter {
 	return c
 }
 
-func (c *converter) body(s Section) (template.HTML, error) {
-	var b strings.Builder
-	c.shift = headingShift[s.Kind]
-	err := c.markdown.Convert([]byte(value.EscapeLines(s.Markdown)), &b)
-	return template.HTML(b.String()), err
+// write appends the HTML of some fragments to b.
+func (c *converter) write(b *strings.Builder, fragments ...lessons.Fragment) {
+	w := bufio.NewWriter(b)
+	for _, f := range fragments {
+		for _, block := range f.Blocks {
+			_ = c.markdown.Renderer().Render(w, f.Source, block) // a strings.Builder cannot fail
+		}
+	}
 }
 
-// title returns a section's title as plain text.
-func (c *converter) title(s Section) (string, error) {
-	s.Markdown, _, _ = strings.Cut(s.Markdown, "\n")
-	heading, err := c.body(s)
-	return html.UnescapeString(htmlTag.ReplaceAllString(string(heading), "")), err
+func (c *converter) body(s Section) template.HTML {
+	var b strings.Builder
+	c.shift = headingShift[s.Kind]
+	c.write(&b, s.Text()...)
+	return template.HTML(b.String())
 }
 
 // RegisterFuncs implements renderer.NodeRenderer.
@@ -93,16 +96,9 @@ func (c *converter) around(n ast.Node, source []byte) (before, after string) {
 		return "[Image: ", parenthesized(n.Destination) + parenthesized(n.Title) + "]"
 	case *ast.RawHTML:
 		return html.EscapeString(string(n.Segments.Value(source))), ""
-	case *ast.HTMLBlock:
-		text := string(n.Lines().Value(source))
-		if n.HasClosure() {
-			text += string(n.ClosureLine.Value(source))
-		}
-		return preformatted(text, "html"), ""
-	case *ast.FencedCodeBlock:
-		return preformatted(string(n.Lines().Value(source)), string(n.Language(source))), ""
 	default:
-		return preformatted(string(n.Lines().Value(source)), ""), ""
+		text, language, _ := lessons.Fragment{Source: source}.Code(n)
+		return preformatted(text+"\n", language), ""
 	}
 }
 
@@ -110,7 +106,7 @@ func parenthesized(text []byte) string {
 	if len(text) == 0 {
 		return ""
 	}
-	return " (" + html.EscapeString(string(text)) + ")"
+	return " (" + html.EscapeString(lessons.Unescape(text)) + ")"
 }
 
 // resolve returns the address for a link to the web or to a section of the handout, and "" for any other link. A course
@@ -144,7 +140,7 @@ func (c *converter) resolve(destination []byte) string {
 // preformatted returns the HTML of a block of code or a diagram. The style sheet chooses a font size from the number of
 // columns. It may wrap code, but never a diagram.
 func preformatted(text, language string) string {
-	text = strings.ReplaceAll(text, "\t", "    ")
+	text = strings.ReplaceAll(value.EscapeLines(text), "\t", "    ")
 	columns := 1
 	for line := range strings.Lines(text) {
 		columns = max(columns, ansi.StringWidth(line))

@@ -18,7 +18,7 @@ var pageTemplate string
 // survives a shell that re-encodes redirected output, as Windows PowerShell does.
 func (h *Handout) WriteHTML(w io.Writer) error {
 	c := newConverter(h)
-	t := template.Must(template.New("page").Funcs(template.FuncMap{"body": c.body, "title": c.title}).Parse(pageTemplate))
+	t := template.Must(template.New("page").Funcs(template.FuncMap{"body": c.body}).Parse(pageTemplate))
 	var page, ascii strings.Builder
 	if err := t.Execute(&page, h); err != nil {
 		return err

@@ -2,7 +2,6 @@ package handout
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -11,31 +10,40 @@ import (
 // transcriptLanguage marks the fenced blocks with a sample's inputs or result.
 const transcriptLanguage = "transcript"
 
-// withResults returns a lesson's Markdown with the inputs and the result below each sample.
-func withResults(l *lessons.Lesson) string {
-	lines := strings.Split(l.Text, "\n")
-	for _, s := range slices.Backward(l.Samples) {
-		var blocks []string
-		label := "Result:"
-		if s.Inputs != "" {
-			blocks = append(blocks, transcript("Entered at the prompt:", s.Inputs))
+// Text returns a section for a terminal, with the inputs and the result below each sample.
+func (s Section) Text() []lessons.Fragment {
+	text := []lessons.Fragment{s.Title}
+	for _, part := range s.Parts {
+		text = append(text, part.Fragment)
+		if part.Kind == lessons.SamplePart {
+			text = append(text, inputs(part.Sample), result(part.Sample))
 		}
-		if strings.Contains(s.Inputs, "\n") {
-			label = "Result of the last input:"
-		}
-		if s.Want != nil {
-			blocks = append(blocks, transcript(label, cmp.Or(*s.Want, "(no output)")))
-		}
-		lines = slices.Insert(lines, s.To, blocks...)
 	}
-	return strings.Join(lines, "\n")
+	return text
 }
 
-// transcript returns the Markdown of a label and a literal text. A text that could end a fenced block is indented
-// instead, because the terminal's renderer does not support longer fences.
-func transcript(label, text string) string {
-	if strings.Contains(text, "```") {
-		return "\n" + label + "\n\n    " + strings.ReplaceAll(text, "\n", "\n    ") + "\n"
+// inputs returns the labelled inputs of a sample. The fragment is empty if there are none.
+func inputs(s *lessons.Sample) lessons.Fragment {
+	if s.Inputs == "" {
+		return lessons.Fragment{}
 	}
-	return "\n" + label + "\n\n```" + transcriptLanguage + "\n" + text + "\n```\n"
+	return transcript("Entered at the prompt:", s.Inputs)
+}
+
+// result returns the labelled result of a sample. The fragment is empty if the course specifies none.
+func result(s *lessons.Sample) lessons.Fragment {
+	if s.Want == nil {
+		return lessons.Fragment{}
+	}
+	label := "Result:"
+	if strings.Contains(s.Inputs, "\n") {
+		label = "Result of the last input:"
+	}
+	return transcript(label, cmp.Or(*s.Want, "(no output)"))
+}
+
+// transcript returns a label and a literal text. The fence is longer than any row of backticks in the text.
+func transcript(label, text string) lessons.Fragment {
+	fence := strings.Repeat("`", max(3, strings.Count(text, "`")+1))
+	return lessons.Parse(label + "\n\n" + fence + transcriptLanguage + "\n" + text + "\n" + fence)
 }

@@ -1,0 +1,124 @@
+package lessons
+
+import (
+	"bytes"
+	"strings"
+	"unicode"
+
+	"github.com/yuin/goldmark/ast"
+)
+
+// Page is the structure of a lesson. The screen, plain mode and the handout present it.
+type Page struct {
+	Title Fragment
+	Parts []*Part
+	// Samples are the runnable code blocks. SampleErrors explains why others that are marked cannot run.
+	Samples      []*Sample
+	SampleErrors []error
+}
+
+// PartKind is the role of a block in a lesson.
+type PartKind int
+
+// The kinds of part.
+const (
+	ProsePart      PartKind = iota // any block without a special role
+	NotePart                       // a quotation that starts with noteLabel in bold
+	SamplePart                     // a runnable code block
+	ExperimentPart                 // a paragraph that starts in bold and follows a sample
+)
+
+// noteLabel starts a note about a difference from Rama.
+const noteLabel = "Difference from Rama."
+
+// Part is a top-level block of a lesson.
+type Part struct {
+	Kind PartKind
+	Fragment
+	// Markdown is the source of the block.
+	Markdown string
+	// Sample is set for a sample and for its experiment.
+	Sample *Sample
+	// Summary is the first sentence of a note. It is the whole note if no sentence ends in its first paragraph.
+	Summary Fragment
+}
+
+// newPage finds the structure of a document. The function samples turns marked parts into samples.
+func newPage(d Document, samples func(marked []markedPart) ([]*Sample, []error)) *Page {
+	doc := Parse(d.Text)
+	p := &Page{Title: doc.Of()}
+	byOffset := map[int]*Part{}
+	for i, block := range doc.Blocks {
+		if heading, ok := block.(*ast.Heading); ok && i == 0 && heading.Level == 1 {
+			p.Title = doc.Of(block)
+			continue
+		}
+		end := len(d.Text)
+		if next := block.NextSibling(); next != nil {
+			end = max(block.Pos(), next.Pos())
+		}
+		part := &Part{Fragment: doc.Of(block), Markdown: strings.TrimSpace(d.Text[block.Pos():end])}
+		part.findNote()
+		p.Parts, byOffset[block.Pos()] = append(p.Parts, part), part
+	}
+	marked := map[string][]markedPart{}
+	for _, m := range d.markers {
+		start := len(d.Text) - len(strings.TrimLeftFunc(d.Text[m.offset:], unicode.IsSpace))
+		marked[m.kind] = append(marked[m.kind], markedPart{m, byOffset[start]})
+	}
+	p.Samples, p.SampleErrors = samples(marked[sampleMarker])
+	p.findExperiments()
+	return p
+}
+
+// markedPart is a marker, and the part that directly follows it. The part is nil if the marker is inside another block.
+type markedPart struct {
+	marker
+	part *Part
+}
+
+// boldStart returns the bold text with which a paragraph starts, or nil if n is no such paragraph.
+func boldStart(n ast.Node) ast.Node {
+	if paragraph, ok := n.(*ast.Paragraph); ok {
+		if bold, ok := paragraph.FirstChild().(*ast.Emphasis); ok && bold.Level == 2 {
+			return bold
+		}
+	}
+	return nil
+}
+
+// findNote sets the kind and the summary of a part that is a note.
+func (p *Part) findNote() {
+	quote := p.Blocks[0]
+	label := boldStart(quote.FirstChild())
+	if quote.Kind() != ast.KindBlockquote || label == nil || p.Of(label).Words() != noteLabel {
+		return
+	}
+	p.Kind, p.Summary = NotePart, p.Fragment
+	for n := label.NextSibling(); n != nil; n = n.NextSibling() {
+		text, ok := n.(*ast.Text)
+		if !ok {
+			continue
+		}
+		words := text.Value(p.Source)
+		period := bytes.Index(words, []byte(". "))
+		if period < 0 && bytes.HasSuffix(words, []byte(".")) && (text.SoftLineBreak() || n.NextSibling() == nil) {
+			period = len(words) - 1
+		}
+		if period >= 0 {
+			p.Summary.End = text.Segment.Start + period + 1
+			return
+		}
+	}
+}
+
+// findExperiments sets the kind of each experiment, and attaches it to its sample.
+func (p *Page) findExperiments() {
+	for i := 1; i < len(p.Parts); i++ {
+		part, before := p.Parts[i], p.Parts[i-1]
+		if before.Kind == SamplePart && boldStart(part.Blocks[0]) != nil {
+			part.Kind, part.Sample = ExperimentPart, before.Sample
+			part.Sample.Experiment = newExperiment(part, part.Sample)
+		}
+	}
+}
