@@ -29,8 +29,11 @@ type marker struct {
 	line, offset int
 }
 
-// sampleMarker is the kind of a marker that precedes a sample.
-const sampleMarker = "sample"
+// The kinds of marker.
+const (
+	sampleMarker   = "sample"
+	questionMarker = "question"
+)
 
 var (
 	htmlComment = regexp.MustCompile(`(?s)<!--.*?-->`)
@@ -48,7 +51,7 @@ func ParseDocument(text string) (Document, error) {
 		comment := text[span[0]+len("<!--") : span[1]-len("-->")]
 		d.comments = append(d.comments, comment)
 		kind, name, hasName := strings.Cut(strings.TrimSpace(comment), ":")
-		isMarker := hasName && kind == sampleMarker
+		isMarker := hasName && (kind == sampleMarker || kind == questionMarker)
 		kept = append(kept, text[from:span[0]]...)
 		before, after := bytes.TrimRight(kept, " \t"), strings.TrimLeft(text[span[1]:], " \t")
 		startsLine, endsLine := len(before) == 0 || before[len(before)-1] == '\n', after == "" || after[0] == '\n'

@@ -50,6 +50,8 @@ type Lesson struct {
 
 	source string // Text with its comments
 	page   func() *Page
+	// onRoute caches the results of On by *Route, so that each version is parsed once.
+	onRoute *sync.Map
 }
 
 // Page returns the structure of the lesson, which the caller must not modify. It is parsed on first use, because every
@@ -125,7 +127,7 @@ func loadChapter(fsys fs.FS, dir string) (c *Chapter, flaws []error) {
 		d, err := readDocument(fsys, path.Join(dir, f.Name()))
 		l := &Lesson{
 			ID: Name(strings.TrimSuffix(f.Name(), ".md")), Chapter: c.ID,
-			Title: d.Title, Text: d.Text, Exercises: d.Directive("exercises"), source: d.source,
+			Title: d.Title, Text: d.Text, Exercises: d.Directive("exercises"), source: d.source, onRoute: &sync.Map{},
 		}
 		if strings.EqualFold(f.Name(), "README.md") && len(l.Exercises) == 0 {
 			continue
@@ -136,7 +138,9 @@ func loadChapter(fsys fs.FS, dir string) (c *Chapter, flaws []error) {
 		file := path.Join(dir, f.Name())
 		hidden := readSamplesFile(fsys, strings.TrimSuffix(file, ".md")+".samples")
 		l.page = sync.OnceValue(func() *Page {
-			return newPage(d, func(marked []markedPart) ([]*Sample, []error) { return loadSamples(file, hidden, marked) })
+			return newPage(file, d, func(marked []markedPart) ([]*Sample, []error) {
+				return loadSamples(file, hidden, marked)
+			})
 		})
 		c.Lessons = append(c.Lessons, l)
 	}

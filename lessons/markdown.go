@@ -27,6 +27,9 @@ type Fragment struct {
 	Blocks []ast.Node
 	// End is the offset in Source after which text is omitted, or 0 if the blocks are whole.
 	End int
+	// Label precedes the first line, as "a. " precedes a choice. Tight omits the empty line after the fragment.
+	Label string
+	Tight bool
 }
 
 // Parse parses a whole Markdown document.
@@ -37,20 +40,24 @@ func Parse(text string) Fragment {
 
 // Of returns the fragment that consists of some blocks of the same document.
 func (f Fragment) Of(blocks ...ast.Node) Fragment {
-	f.Blocks = blocks
-	return f
+	return Fragment{Source: f.Source, Blocks: blocks, End: f.End}
 }
 
 // Children returns the blocks in a container, such as a list or a quotation. It omits link definitions, which are not
 // displayed.
 func (f Fragment) Children(container ast.Node) Fragment {
-	f.Blocks = nil
+	f = f.Of()
 	for n := container.FirstChild(); n != nil; n = n.NextSibling() {
 		if n.Kind() != ast.KindLinkReferenceDefinition {
 			f.Blocks = append(f.Blocks, n)
 		}
 	}
 	return f
+}
+
+// IsParagraph reports whether a block is a paragraph. goldmark has a separate kind for one in a tight list.
+func IsParagraph(n ast.Node) bool {
+	return n.Kind() == ast.KindParagraph || n.Kind() == ast.KindTextBlock
 }
 
 // Code returns the text and the language of a block that is displayed verbatim. That includes a block of HTML, because

@@ -2,6 +2,7 @@ package lessons
 
 import (
 	"bytes"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -15,6 +16,11 @@ type Page struct {
 	// Samples are the runnable code blocks. SampleErrors explains why others that are marked cannot run.
 	Samples      []*Sample
 	SampleErrors []error
+	// Questions are the valid questions. QuestionErrors explains why others are shown as ordinary text.
+	Questions      []*Question
+	QuestionErrors []error
+
+	file string
 }
 
 // PartKind is the role of a block in a lesson.
@@ -26,6 +32,7 @@ const (
 	NotePart                       // a quotation that starts with noteLabel in bold
 	SamplePart                     // a runnable code block
 	ExperimentPart                 // a paragraph that starts in bold and follows a sample
+	ChoicesPart                    // the list that ends a question
 )
 
 // noteLabel starts a note about a difference from Rama.
@@ -39,14 +46,16 @@ type Part struct {
 	Markdown string
 	// Sample is set for a sample and for its experiment.
 	Sample *Sample
+	// Question is set for all parts of a question.
+	Question *Question
 	// Summary is the first sentence of a note. It is the whole note if no sentence ends in its first paragraph.
 	Summary Fragment
 }
 
 // newPage finds the structure of a document. The function samples turns marked parts into samples.
-func newPage(d Document, samples func(marked []markedPart) ([]*Sample, []error)) *Page {
+func newPage(file string, d Document, samples func(marked []markedPart) ([]*Sample, []error)) *Page {
 	doc := Parse(d.Text)
-	p := &Page{Title: doc.Of()}
+	p := &Page{Title: doc.Of(), file: file}
 	byOffset := map[int]*Part{}
 	for i, block := range doc.Blocks {
 		if heading, ok := block.(*ast.Heading); ok && i == 0 && heading.Level == 1 {
@@ -67,6 +76,7 @@ func newPage(d Document, samples func(marked []markedPart) ([]*Sample, []error))
 		marked[m.kind] = append(marked[m.kind], markedPart{m, byOffset[start]})
 	}
 	p.Samples, p.SampleErrors = samples(marked[sampleMarker])
+	p.findQuestions(file, marked[questionMarker])
 	p.findExperiments()
 	return p
 }
@@ -116,9 +126,54 @@ func (p *Part) findNote() {
 func (p *Page) findExperiments() {
 	for i := 1; i < len(p.Parts); i++ {
 		part, before := p.Parts[i], p.Parts[i-1]
-		if before.Kind == SamplePart && boldStart(part.Blocks[0]) != nil {
+		if before.Kind == SamplePart && part.Question == nil && boldStart(part.Blocks[0]) != nil {
 			part.Kind, part.Sample = ExperimentPart, before.Sample
 			part.Sample.Experiment = newExperiment(part, part.Sample)
 		}
 	}
 }
+
+// NextPause returns the number of parts up to and including the first experiment or choices at index from or later. If
+// there is none, it returns the number of all parts.
+func NextPause(parts []*Part, from int) int {
+	for i := from; i < len(parts); i++ {
+		if parts[i].Kind == ExperimentPart || parts[i].Kind == ChoicesPart {
+			return i + 1
+		}
+	}
+	return len(parts)
+}
+
+// Heading returns a label such as "Question 2" for the first part of a question. It is empty for any other part.
+func (p *Part) Heading() Fragment {
+	if p.Question == nil || p != p.Question.Parts[0] {
+		return Fragment{}
+	}
+	return Fragment{Label: "Question " + strconv.Itoa(p.Question.Number)}
+}
+
+// WithoutAnswers returns the text of some parts, with only the choices of each question.
+func WithoutAnswers(parts ...*Part) (text []Fragment) {
+	for _, p := range parts {
+		if p.Kind == ChoicesPart {
+			text = append(text, p.Question.Options()...)
+		} else {
+			text = append(text, p.Heading(), p.Fragment)
+		}
+	}
+	return text
+}
+
+// WithAnswers returns the text of some parts, with each answer after its choices.
+func WithAnswers(parts ...*Part) (text []Fragment) {
+	for _, p := range parts {
+		text = append(text, WithoutAnswers(p)...)
+		if p.Kind == ChoicesPart {
+			text = append(text, p.Question.Answer()...)
+		}
+	}
+	return text
+}
+
+// Whole returns the title and all text of the page, as it is printed.
+func (p *Page) Whole() []Fragment { return append([]Fragment{p.Title}, WithAnswers(p.Parts...)...) }

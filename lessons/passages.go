@@ -17,14 +17,19 @@ func (l *Lesson) On(r *Route) *Lesson {
 	if r == nil || !r.HasLesson(l.Chapter, l.ID) {
 		return l
 	}
+	if cached, ok := l.onRoute.Load(r); ok {
+		return cached.(*Lesson)
+	}
 	out := *l
+	out.onRoute = &sync.Map{}
 	if d := r.filter(l.source); d.Text != l.Text {
 		out.Text, out.page = d.Text, sync.OnceValue(func() *Page { return l.Page().shortenedTo(d) })
 	}
 	out.Exercises = slices.DeleteFunc(slices.Clone(l.Exercises), func(id string) bool {
 		return !r.HasExercise(l.Chapter, id)
 	})
-	return &out
+	cached, _ := l.onRoute.LoadOrStore(r, &out)
+	return cached.(*Lesson)
 }
 
 // shortenedTo returns the page of d, which is p's lesson without some passages. The samples come from p, because their
@@ -34,7 +39,7 @@ func (p *Page) shortenedTo(d Document) *Page {
 	for _, s := range p.Samples {
 		byName[s.Name] = s
 	}
-	return newPage(d, func(marked []markedPart) ([]*Sample, []error) {
+	return newPage(p.file, d, func(marked []markedPart) ([]*Sample, []error) {
 		return attachSamples(byName, marked), p.SampleErrors
 	})
 }

@@ -39,7 +39,7 @@ var routes = []*Route{
 	{ID: FullRoute, Title: "The whole course", Blocks: []Block{
 		{Chapter: "overview", Minutes: 45},
 		{Chapter: "depots", Minutes: 35},
-		{Chapter: "streams", Minutes: 80},
+		{Chapter: "streams", Minutes: 85},
 		{Chapter: "pstates", Minutes: 110},
 		{Chapter: "dataflow", Minutes: 160},
 		{Chapter: "todo-app", Minutes: 160},
@@ -59,13 +59,13 @@ var routes = []*Route{
 			Exercises: []string{"first-module"},
 		},
 		{
-			Chapter: "depots", Minutes: 15,
+			Chapter: "depots", Minutes: 10,
 			Lessons:   []string{"logs", "partitioners"},
 			Exercises: []string{"hash-and-global"},
 		},
 		{
-			Chapter: "streams", Minutes: 30,
-			Lessons:   []string{"stream-topologies", "hops", "routing", "depot-partitioning"},
+			Chapter: "streams", Minutes: 35,
+			Lessons:   []string{"stream-topologies", "hops", "routing", "depot-partitioning", "streams-review"},
 			Exercises: []string{"find-the-counts", "mend-the-counts"},
 		},
 		{
@@ -101,7 +101,7 @@ var routes = []*Route{
 	{ID: "two-day", Title: "From the first module to replication", Blocks: []Block{
 		{Chapter: "overview", Day: 1, Minutes: 45},
 		{Chapter: "depots", Day: 1, Minutes: 35},
-		{Chapter: "streams", Day: 1, Minutes: 80},
+		{Chapter: "streams", Day: 1, Minutes: 85},
 		{
 			Chapter: "pstates", Day: 1, Minutes: 85,
 			Lessons:   []string{"shapes", "refusals", "selects", "transforms", "subindexing", "range-queries"},
@@ -161,9 +161,10 @@ var routes = []*Route{
 			Exercises: []string{"find-the-partition", "hash-and-global"},
 		},
 		{
-			Chapter: "streams", Minutes: 55,
+			Chapter: "streams", Minutes: 60,
 			Lessons: []string{
 				"running-a-module", "stream-topologies", "hops", "routing", "depot-partitioning", "the-goal",
+				"streams-review",
 			},
 			Exercises: []string{"find-the-counts", "mend-the-counts", "route-selects", "partition-in-depot"},
 		},

@@ -64,8 +64,9 @@ func TestCourseHasSamples(t *testing.T) {
 			total += len(l.Page().Samples)
 			for _, r := range Routes() {
 				on := l.On(r)
-				if i < 7 && (len(on.Page().Samples) == 0 || !strings.Contains(on.Text, "**Try it.**")) {
-					t.Errorf("lesson %s has no sample or no experiment on route %s", l.ID, r.ID)
+				asks := strings.Contains(on.Text, "**Try it.**") || len(on.Page().Questions) > 0
+				if i < 7 && (len(on.Page().Samples) == 0 || !asks) {
+					t.Errorf("lesson %s has no sample or asks nothing on route %s", l.ID, r.ID)
 				}
 			}
 		}

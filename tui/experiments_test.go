@@ -80,7 +80,11 @@ func tryExperiment(d *driver, l *lessons.Lesson, i int) {
 	d.sees("lesson · ")
 	for !strings.Contains(lessonColumn(d.screen()), instruction) {
 		before := d.screen()
-		d.press("j", "j", "j")
+		if strings.Contains(before, "enter show the explanation") {
+			d.press("enter")
+		} else {
+			d.press("j", "j", "j")
+		}
 		if !d.poll(func() bool { return d.screen() != before }) {
 			d.t.Fatalf("the instruction is not in the lesson:\n%s", before)
 		}

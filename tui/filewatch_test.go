@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
@@ -115,10 +116,11 @@ func TestFilterAgain(t *testing.T) {
 	h.press("/").typed("appended").press("enter", "/", "backspace").has("find: ▏").press("esc").has("entries · o for output")
 }
 
-// TestSuspendEverywhere checks that ctrl+z suspends the program on every screen, even during text input.
+// TestSuspendEverywhere checks that ctrl+z suspends the program on every screen, even during text input. The
+// exception is the editor of a sample, in which it undoes.
 func TestSuspendEverywhere(t *testing.T) {
 	for name, p := range places(t) {
-		if a := p.find("ctrl+z", p.scope); a == nil || a.id != "suspend" {
+		if a := p.find("ctrl+z", p.scope); a == nil || (a.id == "suspend") == (p.scope == scope.Sample) {
 			t.Errorf("on %s ctrl+z is %v", name, a)
 		}
 	}

@@ -104,9 +104,10 @@ func TestSearchResultsHaveNoMarkup(t *testing.T) {
 			t.Errorf("%q is read as %q, want %q", text, got, want)
 		}
 	}
-	for i, it := range newHarness(t, 80, 24).workshop.Course.Items {
+	c := newHarness(t, 80, 24).workshop.Course
+	for i, it := range c.Items {
 		for _, mark := range []string{"```", "## ", "──"} {
-			if read := markdown.PlainText(lessons.Parse(it.Text(nil))); strings.Contains(read, mark) {
+			if read := c.TextOf(i); strings.Contains(read, mark) {
 				t.Errorf("%s (%d): %q is left of the marks", it.ID(), i, mark)
 			}
 		}

@@ -59,11 +59,14 @@ func (u *window) footer() string {
 }
 
 func footerKey(a *action, likely string) string {
-	key := keyLabel(a.keys[0])
-	if a.id == likely {
-		return draw.Suggested.Render(key + " " + a.short)
+	key, word := keyLabel(a.keys[0]), a.short
+	if a.footer != nil {
+		key, word = a.footer()
 	}
-	return draw.Key.Render(key) + " " + draw.Muted.Render(a.short)
+	if a.id == likely {
+		return draw.Suggested.Render(key + " " + word)
+	}
+	return draw.Key.Render(key) + " " + draw.Muted.Render(word)
 }
 
 func (a *action) isOffered() bool {

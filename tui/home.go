@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
@@ -262,14 +263,20 @@ func (v *homeView) preview(w, h int, c *course.Course, task func(e *exercises.Ex
 	if !ok {
 		return nil
 	}
-	text := c.Chapters[r.chapter].IntroOn(c.Route)
-	if r.item >= 0 {
-		text = c.Items[r.item].Text(c.Route)
-		if e := c.Items[r.item].Exercise; e != nil {
-			text = task(e)
+	var lines []string
+	switch {
+	case r.item < 0:
+		lines = v.md.Render(c.Chapters[r.chapter].IntroOn(c.Route), w)
+	case c.Items[r.item].Exercise != nil:
+		lines = v.md.Render(task(c.Items[r.item].Exercise), w)
+	default:
+		page := c.Items[r.item].Lesson.On(c.Route).Page()
+		parts := page.Parts
+		if _, found := v.hits[r.item]; !found { // only a search looks beyond the first pause
+			parts = parts[:lessons.NextPause(parts, 0)]
 		}
+		lines = v.md.Fragments(append([]lessons.Fragment{page.Title}, lessons.WithoutAnswers(parts...)...), w)
 	}
-	lines := v.md.Render(text, w)
 	if at := lineWith(lines, v.filter); at >= h {
 		lines = lines[at-2:]
 	}

@@ -27,6 +27,10 @@ type action struct {
 	do  func() tea.Cmd
 	// offer reports whether it belongs in the footer now; nil means whenever it can be done.
 	offer func() bool
+	// footer, if not nil, replaces the first key and short in the footer.
+	footer func() (key, word string)
+	// press, if not nil, handles a key instead of do, which then serves only the palette.
+	press func(key string) tea.Cmd
 }
 
 // keymap is the table. Each screen supplies its part, whose functions are bound to that screen.

@@ -49,7 +49,7 @@ func places(t *testing.T) map[string]place {
 	h.workshop.openItem(h.workshop.Course.Find("lesson:hops"))
 	add(map[string]scope.Set{
 		"lesson": scope.Lesson | scope.Screen, "marked": scope.Marked | scope.Screen, "marking": scope.Filter | scope.Marking,
-		"editing": scope.Sample,
+		"editing": scope.Sample, "lesson with a question": scope.Question | scope.Lesson | scope.Screen,
 	})
 	h.lesson().runSample() // the command is dropped, so no process starts
 	addPanes("sample")

@@ -10,9 +10,16 @@ import (
 // lessonKeys are the actions of a lesson.
 func (s *lessonScreen) lessonKeys() []*action {
 	return []*action{
+		s.chooseAction(),
 		{
 			id: "lesson.more", keys: []string{"enter"}, in: scope.Lesson | scope.Marked, short: "continue", rank: 1,
-			long: "page down; at the end, go to the next lesson or exercise",
+			long: "page down, continue after a pause, or go to the next lesson or exercise",
+			footer: func() (key, word string) {
+				if s.atPause() && s.question == nil {
+					return "enter", "show " + s.afterPause()
+				}
+				return "enter", "continue"
+			},
 			do: func() tea.Cmd {
 				if s.alone {
 					s.closeSample()
@@ -20,6 +27,10 @@ func (s *lessonScreen) lessonKeys() []*action {
 				}
 				if s.more() {
 					s.pageDown()
+					return nil
+				}
+				if s.atPause() {
+					s.resume()
 					return nil
 				}
 				return s.ui.do(s.ui.keys.find("n", scope.Lesson))
@@ -43,7 +54,8 @@ func (s *lessonScreen) lessonKeys() []*action {
 		},
 		{
 			id: "lesson.notes", keys: []string{"d"}, in: scope.Lesson | scope.Marked | scope.SampleRun,
-			long: "expand or fold the notes on differences from Rama",
+			except: scope.Question,
+			long:   "expand or fold the notes on differences from Rama",
 			why: func() string {
 				if s.hasNotes(s.body().w) {
 					return ""
@@ -76,17 +88,24 @@ func (s *lessonScreen) lessonKeys() []*action {
 			},
 		},
 		{
-			id: "lesson.home", keys: []string{"b"}, in: scope.Lesson | scope.Marked, long: "return to the chapters",
-			do: func() tea.Cmd { s.goHome(); return nil },
+			id: "lesson.home", keys: []string{"b"}, in: scope.Lesson | scope.Marked, except: scope.Question,
+			long: "return to the chapters",
+			do:   func() tea.Cmd { s.goHome(); return nil },
 		},
 		{
 			id: "lesson.find", keys: []string{"/"}, in: scope.Lesson | scope.Marked, short: "find", rank: 5,
 			long: "search this lesson",
 			do: func() tea.Cmd {
 				s.closeSample()
+				shown := s.reading.Shown
 				s.ui.filter = &filter{
 					Field: prompt.Suggest(s.words.Word), scope: scope.Marking, drop: s.dropFilter,
-					find: func(word string) { s.look(word, s.body()) },
+					find: func(word string) {
+						if searchPhrase(word) != s.words.Word { // the first letters of a word must not leave the rest shown
+							s.reading.Shown = shown
+						}
+						s.look(word, s.body())
+					},
 				}
 				return nil
 			},

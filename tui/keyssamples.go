@@ -5,15 +5,33 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
 func (s *lessonScreen) sampleReason() string {
 	if len(s.samples.All) == 0 {
 		return "This lesson has no sample to run."
 	}
+	if s.shownSamples() == 0 {
+		return "The first sample comes after this question."
+	}
+	if s.samples.IsLocked(s.samples.Selected) {
+		return subject.LockedReason
+	}
 	return s.ui.promptReason()
+}
+
+// shownSamples returns the number of samples before the pause.
+func (s *lessonScreen) shownSamples() (n int) {
+	for _, part := range s.reading.Parts[:s.reading.Shown] {
+		if part.Kind == lessons.SamplePart {
+			n++
+		}
+	}
+	return n
 }
 
 // sampleKeys returns the actions on the samples of a lesson.
@@ -22,13 +40,19 @@ func (s *lessonScreen) sampleKeys() []*action {
 	choose := func(id, short, key string, d int) *action {
 		return &action{
 			id: "sample." + id, keys: []string{key}, in: scope.Lesson | scope.Marked, short: short, rank: 3,
-			long: "select the " + id + " sample", why: s.sampleReason,
-			offer: func() bool { return d > 0 && s.samples.Selected+d < len(s.samples.All) && s.sampleReason() == "" },
+			long: "select the " + id + " sample",
+			why: func() string {
+				if why := s.sampleReason(); why != subject.LockedReason {
+					return why
+				}
+				return ""
+			},
+			offer: func() bool { return d > 0 && s.samples.Selected+d < s.shownSamples() && s.sampleReason() == "" },
 			do: func() tea.Cmd {
 				if s.alone {
 					s.closeSample()
 				}
-				s.samples.Selected = max(0, min(s.samples.Selected+d, len(s.samples.All)-1))
+				s.samples.Selected = max(0, min(s.samples.Selected+d, s.shownSamples()-1))
 				s.revealSample()
 				return nil
 			},
@@ -56,9 +80,16 @@ func (s *lessonScreen) sampleKeys() []*action {
 		{
 			id: "sample.run", keys: []string{"x"}, in: in, short: "run", rank: 2,
 			long: "run the selected sample from the start", why: s.sampleReason, do: s.runSample,
+			footer: func() (key, word string) {
+				q := s.samples.All[s.samples.Selected].Question
+				if s.bench == nil && q != nil && s.atPause() && s.reading.Pause().Question == q {
+					return "x", "watch it happen"
+				}
+				return "x", "run"
+			},
 		},
 		{
-			id: "sample.edit", keys: []string{"e"}, in: in, short: "edit", rank: 2,
+			id: "sample.edit", keys: []string{"e"}, in: in, except: scope.Question, short: "edit", rank: 2,
 			long: "edit the selected sample in place", why: s.sampleReason,
 			do: func() tea.Cmd {
 				if s.bench != nil {
@@ -79,6 +110,7 @@ func (s *lessonScreen) sampleKeys() []*action {
 
 func (s *lessonScreen) sampleEditorKeys() []*action {
 	finish := func() {
+		s.samples.noteChange(s.samples.editor.Value())
 		s.samples.editing, s.ui.notice = false, draw.ErrorNotice(s.samples.SetCode(s.samples.editor.Value()))
 	}
 	return []*action{
@@ -90,12 +122,17 @@ func (s *lessonScreen) sampleEditorKeys() []*action {
 		{
 			id: "sample.line", keys: []string{"ctrl+j", "alt+enter"}, in: scope.Sample, short: "new line", rank: 2,
 			long: "while editing: start a new line",
-			do:   func() tea.Cmd { s.samples.editor.NewLine(); return nil },
+			do:   func() tea.Cmd { s.samples.change(s.samples.editor.NewLine); return nil },
 		},
 		{
 			id: "sample.cut", keys: []string{"ctrl+k"}, in: scope.Sample, short: "delete rest of line", rank: 3,
 			long: "while editing: delete the rest of the line",
 			do:   func() tea.Cmd { return s.samples.update(tea.KeyPressMsg{Code: 'k', Mod: tea.ModCtrl}) },
+		},
+		{
+			id: "sample.revert", keys: []string{"ctrl+z"}, in: scope.Sample, short: "undo", rank: 5,
+			long: "while editing: undo the last change",
+			do:   func() tea.Cmd { s.samples.undo(); return nil },
 		},
 		{
 			id: "sample.close", keys: []string{"esc", "ctrl+c"}, in: scope.Sample, short: "stop editing", rank: 4,

@@ -66,7 +66,7 @@ func (u *window) screenKeys() []*action {
 			do:   func() tea.Cmd { return tea.ClearScreen },
 		},
 		{
-			id: "suspend", keys: []string{"ctrl+z"}, in: scope.Anywhere,
+			id: "suspend", keys: []string{"ctrl+z"}, in: scope.Anywhere, except: scope.Sample,
 			long: "suspend ramaworkshop and return to the shell (run fg to resume)",
 			do:   func() tea.Cmd { return u.pause() },
 		},

@@ -11,14 +11,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
 // lessonView shows the text of a lesson.
 type lessonView struct {
 	draw.Scroll
-	md     markdown.Renderer
-	lesson *lessons.Lesson
-	words  markdown.Search
+	md      markdown.Renderer
+	lesson  *lessons.Lesson
+	reading *subject.Reading
+	// question is the unanswered question on the screen, or nil.
+	question *subject.Asked
+	words    markdown.Search
 	// notesOpen is set if the notes about differences from Rama are shown whole.
 	notesOpen bool
 	samples   sampleView
@@ -31,13 +35,17 @@ type lessonView struct {
 
 	// paged says that the last page may have empty lines at its end, so that what is new on it
 	// begins at the top.
-	paged    bool
-	cursor   *tea.Cursor // of the sample editor, within the view; may be nil
-	total, h int         // lines of the text and of the screen, as of the last call of fit
+	paged      bool
+	cursor     *tea.Cursor // of the sample editor, within the view; may be nil
+	total, h   int         // lines of the text and of the screen, as of the last call of fit
+	wholeTotal int         // total, with the lines beyond the pause
 }
 
 // lines are the text, for w cells. The title is at the head of the screen.
-func (v *lessonView) lines(w int) []string { return v.compose(w, !v.notesOpen).lines }
+func (v *lessonView) lines(w int) []string { return v.visible(w).lines }
+
+// visible draws the lesson up to its pause.
+func (v *lessonView) visible(w int) composition { return v.untilPause(v.compose(w, !v.notesOpen), w) }
 
 // composition is a lesson as it is drawn at one width.
 type composition struct {
@@ -47,6 +55,14 @@ type composition struct {
 	samples []span
 }
 
+// end returns the index after the last line of the ith part.
+func (c composition) end(i int) int {
+	if i+1 < len(c.starts) {
+		return c.starts[i+1] - 1
+	}
+	return len(c.lines)
+}
+
 // span is the range of rendered lines of a sample. focus is the cursor, or the start of the current line or of the line
 // to change, within that range. It may be nil.
 type span struct {
@@ -54,7 +70,7 @@ type span struct {
 	focus    *tea.Cursor
 }
 
-// compose draws the parts of the page, or only the selected sample if it is alone.
+// compose draws all parts of the page, also beyond the pause, or only the selected sample if it is alone.
 func (v *lessonView) compose(w int, fold bool) composition {
 	c := composition{samples: make([]span, 0, len(v.samples.All))}
 	if v.alone {
@@ -64,13 +80,18 @@ func (v *lessonView) compose(w int, fold bool) composition {
 		c.lines = append(lines, v.afterSample(v.samples.Selected, w)...)
 		return c
 	}
-	for i, part := range v.lesson.Page().Parts {
+	for i, part := range v.reading.Parts {
 		if i > 0 {
 			c.lines = append(c.lines, "")
 		}
-		start := len(c.lines)
-		c.starts = append(c.starts, start)
-		switch {
+		c.starts = append(c.starts, len(c.lines))
+		q := v.reading.Asked(part.Question)
+		if q != nil && part == q.Parts[0] {
+			c.lines = append(c.lines, v.questionLabel(q, w)...)
+		}
+		switch start := len(c.lines); {
+		case part.Kind == lessons.ChoicesPart:
+			c.lines = append(c.lines, v.choices(q, w)...)
 		case part.Kind == lessons.SamplePart:
 			block, focus := v.samples.block(len(c.samples), w)
 			c.lines, c.samples = append(c.lines, block...), append(c.samples, span{start, start + len(block), focus})
@@ -83,11 +104,13 @@ func (v *lessonView) compose(w int, fold bool) composition {
 	return c
 }
 
-// afterSample returns an empty line and the experiment of the ith sample, or nil if it has none.
+// afterSample returns an empty line and the experiment or the question of the ith sample, or nil if it has none.
 func (v *lessonView) afterSample(i, w int) []string {
 	lines := v.md.Fragment(v.samples.All[i].Experiment.Fragment, w)
 	if v.recipe != "" {
 		lines = v.md.Render(v.recipe, w)
+	} else if q := v.reading.Asked(v.samples.All[i].Question); q != nil {
+		lines = v.questionBelowSample(q, w)
 	}
 	if len(lines) == 0 {
 		return nil
@@ -103,7 +126,7 @@ func findRecipe(parts []*lessons.Part, s *lessons.Sample) string {
 	var latest *lessons.Sample
 	for i, part := range parts {
 		latest = cmp.Or(part.Sample, latest)
-		if latest != s || !recipePattern.MatchString(part.Markdown) {
+		if latest == nil || latest.At != s.At || !recipePattern.MatchString(part.Markdown) {
 			continue
 		}
 		var inputs []string
@@ -130,9 +153,10 @@ func (v *lessonView) fit(w, h, current int) {
 	s := &v.samples
 	moved := current != s.current
 	s.current = current
-	c := v.compose(w, !v.notesOpen)
+	whole := v.compose(w, !v.notesOpen)
+	c := v.untilPause(whole, w)
 	lines, places := c.lines, c.samples
-	v.total, v.h, v.cursor = len(lines), h, nil
+	v.total, v.wholeTotal, v.h, v.cursor, v.question = len(lines), len(whole.lines), h, nil, nil
 	if v.alone {
 		v.fitCode(places[s.Selected], moved)
 		return
@@ -147,8 +171,14 @@ func (v *lessonView) fit(w, h, current int) {
 		row := at.from + at.focus.Y
 		v.Top = max(0, row-h+1, min(v.Top, row-1))
 		v.cursor = tea.NewCursor(at.focus.X, row-v.Top)
-	} else if len(places) > 0 {
+		return
+	}
+	if len(places) > 0 {
+		s.Selected = min(s.Selected, len(places)-1)
 		v.selectVisible(places, w)
+	}
+	if v.words.Word == "" {
+		v.question = v.visibleQuestion(whole)
 	}
 }
 
@@ -265,9 +295,20 @@ func (v *lessonView) more() bool { return v.Top+v.h < v.total }
 
 // turn turns the page: what was not seen as a whole comes to the top.
 func (v *lessonView) turn(w int) {
-	if v.more() {
-		v.Top, v.paged = nextPage(v.lines(w), v.Top, v.h), true
+	if !v.more() {
+		return
 	}
+	c := v.visible(w)
+	next := nextPage(c.lines, v.Top, v.h)
+	// A question that the page would cut starts the next one.
+	after, _ := slices.BinarySearch(c.starts, next+1)
+	if after > 0 && v.reading.Parts[after-1].Question != nil {
+		first := slices.Index(v.reading.Parts, v.reading.Parts[after-1].Question.Parts[0])
+		if c.starts[first] > v.Top {
+			next = c.starts[first]
+		}
+	}
+	v.Top, v.paged = next, true
 }
 
 // nextPage is where the page after the one at top begins: at the first line that was not seen, or

@@ -40,15 +40,5 @@ func (v *lessonView) toggleNotes(w int) {
 
 // hasNotes reports whether the lesson has a note that can be folded.
 func (v *lessonView) hasNotes(w int) bool {
-	return len(v.compose(w, true).lines) < len(v.compose(w, false).lines)
-}
-
-// revealWord expands the notes if they hide a match of a word.
-func (v *lessonView) revealWord(word string, w int) {
-	visible, all := markdown.Search{Word: word}, markdown.Search{Word: word}
-	visible.Find(v.lines(w), w)
-	all.Find(v.compose(w, false).lines, w)
-	if len(all.Matches) > len(visible.Matches) {
-		v.toggleNotes(w)
-	}
+	return len(v.untilPause(v.compose(w, true), w).lines) < len(v.untilPause(v.compose(w, false), w).lines)
 }

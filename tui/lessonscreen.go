@@ -10,7 +10,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
 // lessonScreen shows a lesson. While a sample runs, it has a workbench whose first pane is the lesson. The lesson's
@@ -26,11 +25,11 @@ type lessonScreen struct {
 }
 
 func newLessonScreen(w *workshopUI, item int) *lessonScreen {
-	l := w.Course.Items[item].Lesson.On(w.Course.Route)
-	samples, err := subject.LoadSamples(w.Folder, l)
+	reading, err := w.Read(w.Course.Items[item].Lesson)
 	w.ui.notice = draw.ErrorNotice(err)
 	s := &lessonScreen{basicScreen: basicScreen{w.ui}, workshop: w, item: item}
-	s.lesson, s.samples = l, sampleView{Samples: samples, highlighted: map[string][]string{}}
+	s.lesson, s.reading = reading.Lesson, reading
+	s.samples = sampleView{Samples: reading.Samples, highlighted: map[string][]string{}, changed: map[string]int{}}
 	s.md.SetBackticks(w.ui.display.Backticks)
 	return s
 }
@@ -46,8 +45,8 @@ func (s *lessonScreen) showFound(word string) {
 
 func (s *lessonScreen) title() string { return s.lesson.Title }
 
-// reading reports whether the text has the focus.
-func (s *lessonScreen) reading() bool { return s.bench == nil || s.bench.focus == pane.Task }
+// hasFocus reports whether the text has the focus.
+func (s *lessonScreen) hasFocus() bool { return s.bench == nil || s.bench.focus == pane.Task }
 
 func (s *lessonScreen) keys() keymap {
 	k := slices.Concat(under("Lesson", s.lessonKeys()...), under("Samples", s.sampleKeys()...),
@@ -61,12 +60,14 @@ func (s *lessonScreen) keys() keymap {
 
 func (s *lessonScreen) scope() scope.Set {
 	switch {
-	case !s.reading() || s.bench != nil && s.bench.prompt.isFocused():
+	case !s.hasFocus() || s.bench != nil && s.bench.prompt.isFocused():
 		return s.bench.scope()
 	case s.samples.editing:
 		return scope.Sample
 	case s.words.Word != "":
 		return scope.Marked | scope.Screen
+	case s.question != nil:
+		return scope.Question | scope.Lesson | scope.Screen
 	}
 	return scope.Lesson | scope.Screen
 }
@@ -99,13 +100,19 @@ func (s *lessonScreen) arrange(msg tea.Msg) (cmd tea.Cmd) {
 		return nil
 	}
 	s.md.SetBackticks(s.ui.display.Backticks)
-	s.samples.hasKeys = s.ui.keys.find("e", s.scope()) != nil
 	s.arrangeSample()
 	if s.bench != nil {
 		cmd = s.bench.arrangePanes(msg)
 	}
 	r := s.body()
 	s.fit(r.w, r.h, s.runningLine())
+	if edit := s.ui.keys.find("e", s.scope()); s.samples.hasKeys != (edit != nil && edit.id == "sample.edit") {
+		s.samples.hasKeys = !s.samples.hasKeys
+		s.fit(r.w, r.h, s.runningLine()) // a folded note names its key, which can change its height
+	}
+	if s.reading.Pause() == nil && !s.alone && !s.more() && s.words.Word == "" {
+		s.reading.Finish()
+	}
 	return cmd
 }
 
@@ -120,7 +127,7 @@ func (s *lessonScreen) body() rect {
 
 func (s *lessonScreen) render() (p picture) {
 	r := s.body()
-	where := s.Progress(s.total, r.h)
+	where := s.progress()
 	if s.alone {
 		where = "esc for the text"
 	}
@@ -153,8 +160,14 @@ func (s *lessonScreen) strip() string {
 	if s.samples.editing {
 		return enter + " to run the sample."
 	}
+	if s.question != nil {
+		return s.questionStrip()
+	}
 	if s.more() {
 		return enter + " to continue reading."
+	}
+	if s.atPause() {
+		return enter + " for " + s.afterPause() + "."
 	}
 	n := s.workshop.Course.After(s.item, s.workshop.Progress)
 	if n < 0 {
@@ -169,14 +182,17 @@ func (s *lessonScreen) strip() string {
 }
 
 func (s *lessonScreen) likely() string {
-	if s.reading() {
+	if s.scope()&scope.Question != 0 {
+		return "question.choose"
+	}
+	if s.hasFocus() {
 		return "lesson.more"
 	}
 	return s.bench.likely()
 }
 
 func (s *lessonScreen) rank(a *action) int {
-	if s.reading() {
+	if s.hasFocus() {
 		return a.rank
 	}
 	return s.bench.rank(a)
@@ -184,7 +200,7 @@ func (s *lessonScreen) rank(a *action) int {
 
 func (s *lessonScreen) move(d int) {
 	switch {
-	case !s.reading():
+	case !s.hasFocus():
 		s.bench.move(d)
 	case s.ui.filter != nil:
 		s.nextWord(d, s.body())
@@ -194,14 +210,14 @@ func (s *lessonScreen) move(d int) {
 }
 
 func (s *lessonScreen) page() int {
-	if s.reading() {
+	if s.hasFocus() {
 		return s.ui.textPage()
 	}
 	return s.bench.page()
 }
 
 func (s *lessonScreen) pageDown() {
-	if s.reading() {
+	if s.hasFocus() {
 		s.turn(s.body().w)
 	} else {
 		s.bench.pageDown()
@@ -209,7 +225,7 @@ func (s *lessonScreen) pageDown() {
 }
 
 func (s *lessonScreen) copied() (what, text string) {
-	if s.reading() {
+	if s.hasFocus() {
 		return "the title", s.title()
 	}
 	return s.bench.copied()

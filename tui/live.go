@@ -50,6 +50,8 @@ type liveRun struct {
 	playing  int
 	stops    []int
 	interval time.Duration
+	// restAt, if not nil, returns a position that the panes show instead of playing a new run, or 0.
+	restAt func(t *stepper.Travel) int
 }
 
 const (
@@ -237,6 +239,12 @@ func (d *promptDock) showInput(old live.State, oldPane pane.ID) tea.Cmd {
 	continues := old.Steps != nil && old.Version == l.state.Version
 	if continues {
 		b.inspectors.followInput(l.state.Entries[min(l.state.From, len(l.state.Entries)):])
+	}
+	if l.restAt != nil {
+		if at := l.restAt(b.Travel); at > 0 {
+			b.GoTo(at)
+			return nil
+		}
 	}
 	if !continues && l.File != "" || b.ui.set.noMotion {
 		return nil

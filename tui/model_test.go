@@ -29,7 +29,7 @@ import (
 
 // harness runs a model without a terminal and without time: commands are done where they arise.
 type harness struct {
-	t *testing.T
+	t testing.TB
 	*model
 	workshop *workshopUI
 	grader   *fakeGrader
@@ -37,7 +37,7 @@ type harness struct {
 	copied   string
 }
 
-func newHarness(t *testing.T, w, h int) *harness {
+func newHarness(t testing.TB, w, h int) *harness {
 	t.Helper()
 	f, env := newFolder(t)
 	set := newSettings(env, "vim", false, false)

@@ -82,8 +82,12 @@ func (h *harness) visitStates(it course.Item, check func(state string)) {
 		visitPanes("passed")
 		return
 	}
-	for check("text"); h.lesson().more(); check("text") {
-		h.press("space")
+	for check("text"); h.lesson().more() || h.lesson().atPause() || h.lesson().question != nil; check("text") {
+		if h.lesson().question != nil {
+			h.press("a")
+		} else {
+			h.press("enter")
+		}
 	}
 	if len(it.Lesson.Page().Samples) > 0 {
 		startPrompt("x")
@@ -91,6 +95,13 @@ func (h *harness) visitStates(it course.Item, check func(state string)) {
 		h.press("8")
 		check("prompt")
 	}
+}
+
+func itemText(it course.Item) string {
+	if it.Exercise != nil {
+		return it.Exercise.Task
+	}
+	return it.Lesson.Text
 }
 
 // brokenOffers describes the offered keys that do not do what the screen says. It adds their total number to checked.
@@ -108,12 +119,13 @@ func (h *harness) brokenOffers(it course.Item, checked *int) (problems []string)
 	}
 	for offer := range strings.SplitSeq(strings.TrimSpace(lines[len(lines)-1]), "  ") {
 		label, short, _ := strings.Cut(offer, " ")
-		if a := try(label, offer); a != nil && a.short != short {
+		label, _, _ = strings.Cut(label, "-") // of a range such as a-d
+		if a := try(label, offer); a != nil && a.short != short && a.footer == nil {
 			problems = append(problems, fmt.Sprintf("%q does %s", offer, a.id))
 		}
 	}
 	// TestLessonKeys covers the keys in the text of the item, which may refer to other screens.
-	prose := it.Text(nil)
+	prose := itemText(it)
 	// The keys that follow esc in a notice apply afterward.
 	text := afterEsc.ReplaceAllString(strings.Join(lines[:len(lines)-1], "\n"), "$1")
 	for _, m := range keyHint.FindAllStringSubmatch(text, -1) {
@@ -137,7 +149,7 @@ func TestFirstChaptersNeedTwelveKeys(t *testing.T) {
 	}
 	h := newHarness(t, 80, 24)
 	for _, it := range h.workshop.Course.Items {
-		for _, sentence := range sentenceEnd.Split(it.Text(nil), -1) {
+		for _, sentence := range sentenceEnd.Split(itemText(it), -1) {
 			at := aboutKeys.FindStringIndex(sentence)
 			if at == nil || it.Chapter >= 7 {
 				continue

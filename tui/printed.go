@@ -3,6 +3,7 @@ package tui
 import (
 	"fmt"
 	"io"
+	"iter"
 	"os"
 	"strings"
 
@@ -109,6 +110,9 @@ func (w *inkWriter) Write(b []byte) (int, error) {
 	}
 	return len(b), nil
 }
+
+// GoWords splits Go source into pieces, each with the kind of word by which the screen highlights it, or "".
+func GoWords(src string) iter.Seq2[string, string] { return draw.GoWords(src) }
 
 // TooWide returns the lines of a Markdown text that do not fit on an 80-column screen.
 func TooWide(text string) []string { return markdown.OverwideLines(text) }

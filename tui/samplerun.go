@@ -5,6 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -29,6 +30,7 @@ func (s *lessonScreen) runSample() tea.Cmd {
 	b := newWorkbench(s.ui, subject.NewSample(s.samples.Samples, text), sampleTiling)
 	cmd := b.prompt.start()
 	b.pinned, b.Run, b.back = true, b.prompt.live.run, func() { b.turnTo(pane.Task) }
+	b.prompt.live.restAt = s.changedSelect
 	s.bench = b
 	s.ui.bindKeys()
 	s.arrangeSample()
@@ -60,6 +62,10 @@ func (s *lessonScreen) closeSample() bool {
 // openPrompt focuses the prompt of the running sample, and starts the selected one if necessary.
 func (s *lessonScreen) openPrompt() (cmd tea.Cmd) {
 	if s.bench == nil || s.bench.prompt.live.pane.Exited() {
+		if len(s.samples.All) > 0 && s.samples.IsLocked(s.samples.Selected) {
+			s.ui.notice = subject.LockedReason
+			return nil
+		}
 		cmd = s.runSample()
 	}
 	s.bench.prompt.focus()
@@ -95,7 +101,7 @@ func (s *lessonScreen) arrangeSample() {
 		return
 	}
 	if b != nil && b.prompt.isFocused() {
-		s.recipe = findRecipe(s.lesson.Page().Parts, s.samples.All[s.samples.Selected])
+		s.recipe = findRecipe(s.reading.Parts[:s.reading.Shown], s.samples.All[s.samples.Selected])
 	}
 	sample, experiment := s.sampleRows(s.body().w)
 	s.setAlone(narrow && b != nil || s.recipe != "" || sample+experiment > s.body().h)
@@ -125,7 +131,7 @@ func (s *lessonScreen) arrangeSample() {
 func (s *lessonScreen) revealSample() {
 	r, v := s.body(), &s.lessonView
 	v.samples.chosen = true
-	if places := v.compose(r.w, !v.notesOpen).samples; len(places) > 0 && !v.alone {
+	if places := v.visible(r.w).samples; len(places) > 0 && !v.alone {
 		_, experiment := v.sampleRows(r.w)
 		if at := places[v.samples.Selected]; at.from < v.Top || at.to+experiment > v.Top+r.h {
 			v.Top, v.paged = at.from, true
@@ -139,12 +145,33 @@ func (s *lessonScreen) runningLine() int {
 	if !s.runsSelected() || s.bench.prompt.live.state.Stale || s.bench.Playing != 0 || s.bench.Travel.AtEnd() {
 		return 0
 	}
-	e := s.bench.Travel.Current()
+	return s.sampleLine(s.bench.Travel.Current())
+}
+
+// sampleLine returns the line of the running sample at which an entry was recorded, counting from 1. The result is
+// outside the sample's lines if the entry is nil or comes from other code.
+func (s *lessonScreen) sampleLine(e *journal.Entry) int {
 	if e == nil || !strings.HasPrefix(e.At, live.SampleFile+":") {
 		return 0
 	}
 	at, _ := stepper.ParseLocation(e.At)
 	return at.Line - strings.Count(s.bench.prompt.live.Sample.Before, "\n")
+}
+
+// changedSelect returns the position after the select that the learner has changed, if the run ends with several. The
+// panes would otherwise show the path of the last one. It returns 0 if there is no such select.
+func (s *lessonScreen) changedSelect(t *stepper.Travel) (position int) {
+	if !s.runsSelected() || s.bench.prompt.isFocused() {
+		return 0
+	}
+	changed, nearest := s.samples.changedLine(), 0
+	for i := t.Limit - 1; i >= 0 && (t.All[i].Kind == journal.Select || t.All[i].Kind == journal.Print); i-- {
+		// A select that covers several lines is recorded at its first.
+		if line := s.sampleLine(t.All[i]); t.All[i].Kind == journal.Select && line > nearest && line <= changed {
+			position, nearest = i+1, line
+		}
+	}
+	return position
 }
 
 // sideways handles an arrow key: it steps through a running sample, or else scrolls by d cells.

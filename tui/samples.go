@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -24,9 +25,21 @@ type sampleView struct {
 	// editor keeps its cursor between edits of the same text. editing is set while it has the keys.
 	editor  *prompt.Editor
 	editing bool
+	// undoable has the editor's earlier states, oldest first.
+	undoable []editorState
+	// changed is the line at which the learner's last edit of a sample starts, by name. Lines count from 1.
+	changed map[string]int
 
 	highlighted map[string][]string // by code
 }
+
+type editorState struct {
+	text   string
+	cursor int
+}
+
+// maxUndoable limits the memory for undoing, because each state is a copy of the text.
+const maxUndoable = 200
 
 func sampleGutter(int) string { return draw.Key.Render("┃ ") }
 
@@ -34,6 +47,7 @@ func (s *sampleView) startEditing(w int) {
 	if code := s.Sample(s.Selected).Code; s.editor == nil || !subject.SameCode(s.editor.Value(), code) {
 		s.editor = prompt.NewEditor(prompt.EditorOptions{Gutter: sampleGutter, Width: w, Height: far})
 		s.editor.Load(code, s.target(code))
+		s.undoable = nil
 	}
 	s.editing, s.chosen = true, true
 }
@@ -54,9 +68,52 @@ func (s *sampleView) target(code string) int {
 }
 
 // update passes a key or pasted text to the editor.
-func (s *sampleView) update(msg tea.Msg) tea.Cmd {
-	_, cmd := s.editor.Update(msg)
+func (s *sampleView) update(msg tea.Msg) (cmd tea.Cmd) {
+	s.change(func() { _, cmd = s.editor.Update(msg) })
 	return cmd
+}
+
+// change calls edit, and makes its effect on the text undoable.
+func (s *sampleView) change(edit func()) {
+	before := editorState{s.editor.Value(), s.editor.Offset()}
+	edit()
+	if s.editor.Value() != before.text {
+		s.undoable = append(s.undoable[max(0, len(s.undoable)-maxUndoable+1):], before)
+	}
+}
+
+func (s *sampleView) undo() {
+	if last := len(s.undoable) - 1; last >= 0 {
+		s.editor.Load(s.undoable[last].text, s.undoable[last].cursor)
+		s.undoable = s.undoable[:last]
+	}
+}
+
+// noteChange remembers where new code for the selected sample starts to differ from its present code.
+func (s *sampleView) noteChange(code string) {
+	if line := firstChangedLine(s.Sample(s.Selected).Code, code); line > 0 {
+		s.changed[s.All[s.Selected].Name] = line
+	}
+}
+
+// changedLine returns the line of the selected sample that the learner has changed last, or 0 if it is the course's.
+func (s *sampleView) changedLine() int {
+	original := s.All[s.Selected]
+	if line := firstChangedLine(original.Code, s.Sample(s.Selected).Code); line > 0 {
+		return cmp.Or(s.changed[original.Name], line)
+	}
+	return 0
+}
+
+// firstChangedLine returns the number of the first line of code that differs from old, or 0 if there is none.
+func firstChangedLine(old, code string) int {
+	before := strings.Split(old, "\n")
+	for i, line := range strings.Split(code, "\n") {
+		if i >= len(before) || !subject.SameCode(line, before[i]) {
+			return i + 1
+		}
+	}
+	return 0
 }
 
 // block draws the ith sample below its label, in w cells. See span for focus.
@@ -66,7 +123,7 @@ func (s *sampleView) block(i, w int) (lines []string, focus *tea.Cursor) {
 		keys := " · x run · e edit"
 		if _, active := s.Edit(i); s.editing {
 			keys = " · editing"
-		} else if !s.hasKeys {
+		} else if !s.hasKeys || s.IsLocked(i) {
 			keys = ""
 		} else if active {
 			keys += " · R restore"

@@ -19,7 +19,7 @@ func TestScreens(t *testing.T) {
 			d := start(t, w, h, nil)
 			d.sees("Overview").golden(name("home"))
 			d.press("?").sees("Keys").golden(name("help")).press("q").misses("Keys ·")
-			d.press("enter").sees("enter continue").golden(name("lesson"))
+			d.press("enter").sees("lesson · ").golden(name("lesson"))
 		})
 		t.Run(name("exercise"), func(t *testing.T) {
 			t.Parallel()

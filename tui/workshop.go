@@ -47,7 +47,11 @@ func newWorkshopUI(u *window, ws *subject.Workshop, cluster clusterview.Cluster)
 	w.tour.workshop = w
 	u.linkTo = func(l *lessons.Lesson) func() tea.Cmd {
 		if i := w.Course.Find(course.Item{Lesson: l}.ID()); i >= 0 {
-			return func() tea.Cmd { return w.openItem(i) }
+			return func() tea.Cmd {
+				s := newLessonScreen(w, i)
+				s.reading.Shown = len(s.reading.Parts) // the term may be defined after a pause
+				return w.openLesson(s)
+			}
 		}
 		return nil
 	}

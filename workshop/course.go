@@ -3,6 +3,7 @@ package workshop
 import (
 	"archive/zip"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -29,6 +30,8 @@ const (
 
 // Course is a set of lessons and exercises.
 type Course struct {
+	// Name is the title of the README.md beside the chapters, or "". A Folder falls back on the name of the source.
+	Name     string
 	Catalog  *exercises.Catalog
 	Chapters []*lessons.Chapter
 	// Route is the selection of lessons and exercises that the learner's folder uses, such as "half-day". It is nil if
@@ -138,6 +141,10 @@ func readCourse(source string, files fs.FS) (*Course, error) {
 	}
 	files = courseFS{files}
 	c := &Course{Files: files}
+	if readme, readErr := fs.ReadFile(files, "README.md"); readErr == nil {
+		d, _ := lessons.ParseDocument(string(readme)) // a README needs no title
+		c.Name = d.Title
+	}
 	if err == nil {
 		c.Chapters, c.Flaws, err = lessons.Draft(files)
 	}
@@ -265,6 +272,10 @@ func (f *Folder) course() error {
 	if err != nil {
 		return err
 	}
+	if origin, err := f.Kept(archiveOrigin); err == nil && source == f.state(courseArchive) {
+		source = string(origin)
+	}
 	f.Catalog, f.Chapters = c.Catalog, c.Chapters
+	f.CourseName = cmp.Or(c.Name, strings.TrimSuffix(filepath.Base(source), ".zip"))
 	return nil
 }

@@ -25,6 +25,9 @@ import (
 
 // Folder is a learner's folder.
 type Folder struct {
+	// CourseName names a custom course. It is "" for the built-in one.
+	CourseName string
+
 	Dir      string
 	Catalog  *exercises.Catalog
 	Chapters []*lessons.Chapter

@@ -72,7 +72,9 @@ func (f *flags) course() (*workshop.Course, error) {
 	}
 	// Print the folder's notices now, because most of them do not reappear the next time that the folder is opened.
 	folder.Tell(func(note string) { fmt.Fprintln(os.Stderr, note) })
-	return &workshop.Course{Catalog: folder.Catalog, Chapters: folder.Chapters, Route: folder.Route()}, nil
+	return &workshop.Course{
+		Name: folder.CourseName, Catalog: folder.Catalog, Chapters: folder.Chapters, Route: folder.Route(),
+	}, nil
 }
 
 // sayWhere prints the location of the workshop folder, unless the user already knows it. The paths in a command's

@@ -39,7 +39,7 @@ others.`,
 				c.Route = nil
 			}
 			if l := lessons.Find(c.Chapters, args[0]); l != nil && len(args) == 1 && !asHTML {
-				return tui.PrintMarkdown(cmd.OutOrStdout(), l.On(c.Route).Text, f.plain)
+				return tui.PrintLesson(cmd.OutOrStdout(), l.On(c.Route).Page().Whole(), f.plain)
 			}
 			h, err := handout.New(c, args)
 			if err != nil {

@@ -164,7 +164,7 @@ func TestHandoutLinks(t *testing.T) {
 		if !strings.Contains(handoutPage(t, c, "full"), `<a href="`+href+`"><em>label</em></a>`) {
 			t.Errorf("%s does not link to %s", destination, href)
 		}
-		if href[0] == '#' && !strings.Contains(handoutPage(t, c, "one"), "<p><em>label</em> ("+destination+")") {
+		if href[0] == '#' && !strings.Contains(handoutPage(t, c, "one"), `<p dir="auto"><em>label</em> (`+destination+")") {
 			t.Errorf("%s is not text in a handout without its target", destination)
 		}
 	}

@@ -49,7 +49,8 @@ func (r *Run) SetSample(ctx context.Context, s *lessons.Sample) error {
 }
 
 // CheckSample runs a sample with the given files, and compares its last output with the one that it specifies. Without
-// one, the last input must succeed. The other inputs must at least be valid.
+// one, the last input must succeed. The other inputs must at least be valid. The sample of a question must
+// also agree with its answer key.
 func CheckSample(ctx context.Context, s *lessons.Sample, files []exercises.File) error {
 	var transcript strings.Builder
 	fail := func(format string, args ...any) error {
@@ -68,16 +69,21 @@ func CheckSample(ctx context.Context, s *lessons.Sample, files []exercises.File)
 	defer r.Close()
 	all := append([]*input{&r.p.setup}, r.p.inputs...)
 	last := all[len(all)-1]
+	q := s.Question
+	testsKey := q != nil && q.Sample.Name == s.Name
+	mayFail := s.Want != nil || testsKey && q.Choices[q.Right].Text.Words() == lessons.ErrorChoice
 	setupFailed := r.p.setup.failed || r.p.problem != ""
 	switch {
 	case ctx.Err() != nil || r.p.exited:
 		return fail("it did not finish")
 	case slices.ContainsFunc(all, func(in *input) bool { return in.rejected }):
 		return fail("an input is not valid")
-	case setupFailed && (len(all) > 1 || s.Want == nil), last.failed && s.Want == nil:
+	case setupFailed && (len(all) > 1 || !mayFail), last.failed && !mayFail:
 		return fail("it fails")
 	case s.Want != nil && !slices.Equal(strings.Fields(last.result), strings.Fields(*s.Want)):
 		return fail("the output is %q, but %s/want has %q", strings.TrimSpace(last.result), s.Name, *s.Want)
+	case testsKey:
+		return q.CheckKey(strings.TrimSpace(last.result), last.failed || setupFailed)
 	}
 	return nil
 }

@@ -52,7 +52,11 @@ func (c *Course) TextOf(n int) string {
 	if c.texts == nil {
 		c.texts = make([]string, len(c.Items))
 		for i, it := range c.Items {
-			c.texts[i] = markdown.PlainText(lessons.Parse(markdown.StripTitle(it.Text(c.Route))))
+			if it.Exercise != nil {
+				c.texts[i] = markdown.PlainText(lessons.Parse(markdown.StripTitle(it.Exercise.Task)))
+			} else {
+				c.texts[i] = markdown.PlainText(lessons.WithoutAnswers(it.Lesson.On(c.Route).Page().Parts...)...)
+			}
 		}
 	}
 	return c.texts[n]
@@ -245,15 +249,6 @@ func (c *Course) Tally(p *grading.Progress, chapter int) (passed, all int) {
 		}
 	}
 	return passed, all
-}
-
-// Text returns an exercise's instructions or a lesson's text. A lesson's text depends on the learner's route through
-// the course.
-func (i Item) Text(route *lessons.Route) string {
-	if i.Exercise != nil {
-		return i.Exercise.Task
-	}
-	return i.Lesson.On(route).Text
 }
 
 // IsNewcomer reports whether the learner has opened nothing in the built-in course yet.

@@ -3,6 +3,7 @@ package draw
 import (
 	"go/scanner"
 	"go/token"
+	"iter"
 	"regexp"
 	"strings"
 
@@ -12,37 +13,51 @@ import (
 // depotInCode is where a program names a depot, which has the sign of variables.
 var depotInCode = regexp.MustCompile(`(?:Depot|Source|DepotAppend)\("(\*[^"\s]+)"`)
 
+// wordStyles has the style of each kind of word that GoWords reports.
+var wordStyles = map[string]lipgloss.Style{
+	"operation": operationStyle, "partitioner": partitionerStyle, "depot": depotStyle, "variable": variableStyle,
+	"pstate": pstateStyle, "comment": commentStyle, "keyword": keywordStyle, "literal": literalStyle,
+}
+
 // HighlightGo returns the lines of Go source with syntax highlighting, which includes the names of the DSL. The source
 // may be a fragment.
 func HighlightGo(src string) []string {
-	src = Sanitize(src)
-	w := words{depots: map[string]bool{}}
-	for _, m := range depotInCode.FindAllStringSubmatch(src, -1) {
-		w.depots[m[1]] = true
-	}
-	var s scanner.Scanner
-	fset := token.NewFileSet()
-	file := fset.AddFile("", fset.Base(), len(src))
-	s.Init(file, []byte(src), func(token.Position, string) {}, scanner.ScanComments)
 	var out strings.Builder
-	done := 0
-	for {
-		pos, tok, lit := s.Scan()
-		if tok == token.EOF {
-			break
+	for kind, text := range GoWords(Sanitize(src)) {
+		if kind != "" {
+			text = styleLines(wordStyles[kind], text)
 		}
-		style, ok := w.style(tok, lit)
-		from := file.Offset(pos)
-		to := from + len(lit)
-		if !ok || from < done || to > len(src) || src[from:to] != lit {
-			continue
-		}
-		out.WriteString(src[done:from])
-		out.WriteString(styleLines(style, lit))
-		done = to
+		out.WriteString(text)
 	}
-	out.WriteString(src[done:])
 	return strings.Split(out.String(), "\n")
+}
+
+// GoWords splits Go source into the words that are highlighted and the text between them. It yields each piece with its
+// kind, which is a key of wordStyles or "".
+func GoWords(src string) iter.Seq2[string, string] {
+	return func(yield func(kind, text string) bool) {
+		w := words{depots: map[string]bool{}}
+		for _, m := range depotInCode.FindAllStringSubmatch(src, -1) {
+			w.depots[m[1]] = true
+		}
+		var s scanner.Scanner
+		fset := token.NewFileSet()
+		file := fset.AddFile("", fset.Base(), len(src))
+		s.Init(file, []byte(src), func(token.Position, string) {}, scanner.ScanComments)
+		done := 0
+		for pos, tok, lit := s.Scan(); tok != token.EOF; pos, tok, lit = s.Scan() {
+			kind, from := w.kind(tok, lit), file.Offset(pos)
+			to := from + len(lit)
+			if kind == "" || from < done || to > len(src) || src[from:to] != lit {
+				continue
+			}
+			if !yield("", src[done:from]) || !yield(kind, lit) {
+				return
+			}
+			done = to
+		}
+		yield("", src[done:])
+	}
 }
 
 // words tells the words of Go apart.
@@ -52,9 +67,9 @@ type words struct {
 	sooner string
 }
 
-// style is how a word of Go looks. Names of the DSL are texts, told apart by their signs; its partitioners are told by
+// kind classifies a word of Go. Names of the DSL are texts, told apart by their signs; its partitioners are told by
 // their names, its operations by their packages.
-func (w *words) style(tok token.Token, lit string) (lipgloss.Style, bool) {
+func (w *words) kind(tok token.Token, lit string) string {
 	operation := w.before == "." && (w.sooner == "ops" || w.sooner == "aggs")
 	w.sooner, w.before = w.before, lit
 	if tok == token.PERIOD {
@@ -63,25 +78,25 @@ func (w *words) style(tok token.Token, lit string) (lipgloss.Style, bool) {
 	name := tok == token.STRING && len(lit) > 3 && !strings.ContainsAny(lit, " \n")
 	switch {
 	case tok == token.IDENT && operation:
-		return operationStyle, true
+		return "operation"
 	case tok == token.IDENT && partitions(lit):
-		return partitionerStyle, true
+		return "partitioner"
 	case name && w.depots[lit[1:len(lit)-1]]:
-		return depotStyle, true
+		return "depot"
 	case name && lit[1] == '*':
-		return variableStyle, true
+		return "variable"
 	case name && strings.HasPrefix(lit[1:], "$$"):
-		return pstateStyle, true
+		return "pstate"
 	case name && lit[1] == '%':
-		return operationStyle, true
+		return "operation"
 	case tok == token.COMMENT:
-		return commentStyle, true
+		return "comment"
 	case tok.IsKeyword():
-		return keywordStyle, true
+		return "keyword"
 	case tok == token.STRING || tok == token.CHAR || tok == token.INT || tok == token.FLOAT:
-		return literalStyle, true
+		return "literal"
 	}
-	return lipgloss.Style{}, false
+	return ""
 }
 
 // partitions reports whether a function says which task something goes to.

@@ -51,11 +51,19 @@ func (m *Renderer) Fragment(f lessons.Fragment, w int) []string {
 	return m.cached(key, w, func() lessons.Fragment { return f })
 }
 
-// Fragments renders several fragments, with an empty line between them.
+// Fragments renders several fragments with their labels.
 func (m *Renderer) Fragments(fragments []lessons.Fragment, w int) (lines []string) {
 	for _, f := range fragments {
-		if len(f.Blocks) > 0 {
-			lines = append(append(lines, m.Fragment(f, w)...), "")
+		own := m.Fragment(f, w-len(f.Label))
+		if len(own) == 0 && f.Label == "" {
+			continue
+		}
+		if len(own) == 0 {
+			own = []string{""}
+		}
+		lines = append(lines, draw.Indent(own, f.Label)...)
+		if !f.Tight {
+			lines = append(lines, "")
 		}
 	}
 	return trimBlank(lines)

@@ -21,6 +21,7 @@ type workshopMode struct {
 	*subject.Workshop
 	item      int                 // where the learner is, -1 before the first
 	opened    *subject.Exercise   // nil unless the item is an exercise
+	reading   *subject.Reading    // the lesson that was written since the item was opened, or nil
 	hinted    bool                // the solution was asked for while hints were left
 	announced *exercises.Exercise // the exercise that was named last
 	offered   string              // the command of the ending that "next" runs, or ""
@@ -70,6 +71,8 @@ func (p *workshopMode) courseWords() []word {
 		{name: "next", does: "go to the next lesson or exercise", do: p.next},
 		{name: "open", args: "ID", does: "open a lesson or an exercise", do: p.open},
 		{name: "lesson", args: "[ID]", does: "read a lesson", do: p.lesson},
+		{name: "continue", does: "read on after an experiment or a question", do: p.resume},
+		{name: "answer", args: "[N] LETTER", does: "answer a question; the letter alone also works", do: p.answer},
 		{name: "sample", args: "N [edit|restore|undo]", does: "run or change a sample of the lesson",
 			do: p.sample},
 		{name: "task", does: "show the exercise's instructions and file path", do: p.task},
@@ -177,7 +180,7 @@ func (p *workshopMode) lesson(args []string) error {
 
 // turnTo opens an item without printing it.
 func (p *workshopMode) turnTo(i int) {
-	p.offered = ""
+	p.offered, p.reading = "", nil
 	it := p.Course.Items[i]
 	p.item, p.opened, p.subject, p.hinted = i, nil, noProgram(p.Workshop), false
 	if it.Exercise != nil {
@@ -201,11 +204,7 @@ func (p *workshopMode) show(i int) {
 		return
 	}
 	p.sayLesson(it.Lesson)
-	if n := p.Course.After(i, p.Progress); n >= 0 {
-		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), draw.FullStop(p.named(n)))
-	} else {
-		p.say("End of the last lesson.")
-	}
+	p.sayLessonEnd()
 }
 
 // useRecorded goes to the end of the subject's run. The screen starts at the failed check, which plain mode names.

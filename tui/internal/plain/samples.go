@@ -5,44 +5,18 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
-	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
-func (p *workshopMode) samplesOf(l *lessons.Lesson) *subject.Samples {
-	s, err := subject.LoadSamples(p.Folder, l.On(p.Course.Route))
-	if err != nil {
-		p.say("%s", draw.ErrorNotice(err))
-	}
-	return s
-}
-
-// sayLesson writes a lesson with the learner's versions of its samples.
-func (p *workshopMode) sayLesson(l *lessons.Lesson) {
-	s := p.samplesOf(l)
-	p.fragment(s.Lesson.Page().Title)
-	i := 0
-	for _, part := range s.Lesson.Page().Parts {
-		if part.Kind != lessons.SamplePart {
-			p.fragment(part.Fragment)
-			continue
-		}
-		p.say(`%s. Type "sample %d" to run it, or "sample %[2]d edit".`, draw.Capitalize(s.Label(i, brief.Words)), i+1)
-		p.block(s.Sample(i).Code, "go")
-		i++
-	}
-}
-
 // sample runs a sample of the open lesson, after changing it if the second argument says so.
 func (p *workshopMode) sample(args []string) (err error) {
-	if p.item < 0 || p.Course.Items[p.item].Exercise != nil {
+	if p.reading == nil || p.opened != nil {
 		p.say(`No lesson is open. Type "lesson" followed by an ID.`)
 		return nil
 	}
-	s := p.samplesOf(p.Course.Items[p.item].Lesson)
+	s := p.reading.Samples
 	s.Selected = number(args, 0) - 1
 	change := strings.Join(args[min(1, len(args)):], " ")
 	exists := s.Selected >= 0 && s.Selected < len(s.All)
@@ -50,6 +24,9 @@ func (p *workshopMode) sample(args []string) (err error) {
 	case !exists || !slices.Contains([]string{"", "edit", "restore", "undo"}, change):
 		p.say(`This lesson has %s. Type "sample" and a number, optionally followed by edit, restore or undo.`,
 			plural.Count(len(s.All), "sample"))
+		return nil
+	case s.IsLocked(s.Selected):
+		p.say("%s", subject.LockedReason)
 		return nil
 	case change == "":
 	case change == "edit":

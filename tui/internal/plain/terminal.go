@@ -32,10 +32,23 @@ func (p *terminal) say(format string, args ...any) {
 }
 
 // text writes a Markdown text. Code and pictures are announced, so that they can be passed over.
-func (p *terminal) text(s string) { p.fragment(lessons.Parse(s)) }
+func (p *terminal) text(s string) { p.fragments(lessons.Parse(s)) }
 
-// fragment is like text, for blocks that have been parsed.
-func (p *terminal) fragment(f lessons.Fragment) {
+// fragments is like text, for blocks that have been parsed.
+func (p *terminal) fragments(fragments ...lessons.Fragment) {
+	for _, f := range fragments {
+		if f.Label == "" {
+			p.blocks(f)
+			continue
+		}
+		p.prose(f, f.Label)
+		if !f.Tight {
+			p.say("")
+		}
+	}
+}
+
+func (p *terminal) blocks(f lessons.Fragment) {
 	for _, n := range f.Blocks {
 		if text, language, ok := f.Code(n); ok {
 			p.block(text, language)
@@ -55,7 +68,7 @@ func (p *terminal) list(f lessons.Fragment, list *ast.List) {
 		rest := f.Children(item)
 		if list.IsOrdered() {
 			first := f.Of()
-			if len(rest.Blocks) > 0 && isParagraph(rest.Blocks[0]) {
+			if len(rest.Blocks) > 0 && lessons.IsParagraph(rest.Blocks[0]) {
 				first.Blocks, rest.Blocks = rest.Blocks[:1], rest.Blocks[1:]
 			}
 			p.prose(first, markdown.ItemMarker(list, i))
@@ -63,12 +76,8 @@ func (p *terminal) list(f lessons.Fragment, list *ast.List) {
 				p.say("")
 			}
 		}
-		p.fragment(rest)
+		p.blocks(rest)
 	}
-}
-
-func isParagraph(n ast.Node) bool {
-	return n.Kind() == ast.KindParagraph || n.Kind() == ast.KindTextBlock
 }
 
 // prose writes a label and a text without styles or indentation.
@@ -113,8 +122,6 @@ func (p *terminal) sayLines(text string) {
 // PrintMarkdown writes Markdown as for a screen reader.
 func PrintMarkdown(w io.Writer, fragments ...lessons.Fragment) error {
 	t := &terminal{out: w}
-	for _, f := range fragments {
-		t.fragment(f)
-	}
+	t.fragments(fragments...)
 	return t.err
 }

@@ -42,11 +42,18 @@ func (p *plain) redefine(name string, do func(args []string) error) {
 	p.words[slices.IndexFunc(p.words, func(w word) bool { return w.name == name })].do = do
 }
 
+func (p *plain) hasWord(name string) bool {
+	return slices.ContainsFunc(p.words, func(w word) bool { return w.name == name })
+}
+
 // command does what a line says.
 func (p *plain) command(line string) error {
 	fields := strings.Fields(strings.TrimPrefix(line, "\ufeff"))
 	if len(fields) == 0 {
 		return nil
+	}
+	if len(fields) == 1 && choiceIndex(fields[0]) >= 0 && p.hasWord("answer") {
+		fields = []string{"answer", fields[0]}
 	}
 	name := strings.ToLower(fields[0])
 	for _, w := range p.words {

@@ -395,6 +395,9 @@ func (m *Editor) EOF() bool { return m.eof }
 // Load replaces the text, and moves the cursor to an offset.
 func (m *Editor) Load(text string, at int) { m.buf.set(text, at) }
 
+// Offset returns the position of the cursor in the text.
+func (m *Editor) Offset() int { return m.buf.at }
+
 // Rows draws the editor in w cells and at most h rows. The cursor is relative to the first row.
 func (m *Editor) Rows(w, h int) ([]string, *tea.Cursor) {
 	m.w, m.h = w, h

@@ -49,6 +49,7 @@ const (
 	AppMenu     // an action of the App pane is chosen
 	AppText     // its text is typed
 	PredictText // a prediction has some text
+	Question    // an unanswered question of a lesson is on the screen
 )
 
 // Anywhere has every scope.

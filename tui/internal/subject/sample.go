@@ -47,11 +47,15 @@ type Samples struct {
 
 	folder *workshop.Folder
 	edits  map[string]workshop.SampleEdit
+	asked  map[*lessons.Question]*Asked
 }
 
 // LoadSamples reads the learner's edits. The samples can be used even if there is an error.
 func LoadSamples(f *workshop.Folder, l *lessons.Lesson) (*Samples, error) {
-	s := &Samples{folder: f, Lesson: l, All: l.Page().Samples, edits: map[string]workshop.SampleEdit{}}
+	s := &Samples{
+		folder: f, Lesson: l, All: l.Page().Samples,
+		edits: map[string]workshop.SampleEdit{}, asked: map[*lessons.Question]*Asked{},
+	}
 	edits, err := f.SampleEdits(l.ID)
 	maps.Copy(s.edits, edits)
 	if errs := l.Page().SampleErrors; len(errs) > 0 {
@@ -60,10 +64,23 @@ func LoadSamples(f *workshop.Folder, l *lessons.Lesson) (*Samples, error) {
 	return s, err
 }
 
+// Asked returns the state of a question. It is nil if q is nil, or is not put to the learner.
+func (s *Samples) Asked(q *lessons.Question) *Asked { return s.asked[q] }
+
+// LockedReason says why a locked sample cannot be used.
+const LockedReason = "This sample would give the answer away. Answer its question first."
+
+// IsLocked reports whether the ith sample belongs to an unanswered question. It then has the course's code, and cannot
+// be run or edited.
+func (s *Samples) IsLocked(i int) bool {
+	q := s.asked[s.All[i].Question]
+	return q != nil && q.Chosen == Unanswered
+}
+
 // Edit returns the learner's edit of the ith sample, and whether it is in effect.
 func (s *Samples) Edit(i int) (e workshop.SampleEdit, active bool) {
 	e, ok := s.edits[s.All[i].Name]
-	return e, ok && !e.Restored && !SameCode(e.Code, s.All[i].Code)
+	return e, ok && !e.Restored && !s.IsLocked(i) && !SameCode(e.Code, s.All[i].Code)
 }
 
 // SameCode ignores that the editor replaces tabs with spaces.

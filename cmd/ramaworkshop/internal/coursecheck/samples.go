@@ -32,7 +32,8 @@ func (d *Checker) CheckSamples(ctx context.Context, ids []string) (passed int) {
 	for _, c := range d.Chapters {
 		for _, l := range c.Lessons {
 			if len(ids) == 0 {
-				check(l.Page().SampleErrors, nil, l.Page().Samples...)
+				page := l.Page()
+				check(slices.Concat(page.SampleErrors, page.QuestionErrors), nil, page.Samples...)
 			}
 		}
 	}

@@ -4,6 +4,7 @@
 package handout
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -77,6 +78,17 @@ func New(course *workshop.Course, ids []string) (*Handout, error) {
 		}
 	}
 	return h, nil
+}
+
+// CourseName returns the name of the course.
+func (h *Handout) CourseName() string { return cmp.Or(h.course.Name, "Rama workshop") }
+
+// Language returns the language of the text, which is known only for the built-in course.
+func (h *Handout) Language() string {
+	if h.course.Catalog == exercises.All() {
+		return "en"
+	}
+	return ""
 }
 
 // Sections returns all texts in reading order.

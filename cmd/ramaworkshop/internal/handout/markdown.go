@@ -2,9 +2,9 @@ package handout
 
 import (
 	"bufio"
+	"bytes"
 	"fmt"
 	"html"
-	"html/template"
 	"net/url"
 	"path"
 	"regexp"
@@ -19,6 +19,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui"
 )
 
 var (
@@ -33,29 +34,35 @@ type converter struct {
 	handout  *Handout
 	markdown goldmark.Markdown
 	shift    int // the headingShift of the current section
+	// answers has the answers to the questions of the current chapter.
+	answers strings.Builder
+	// writer writes to block. Both are reused, because goldmark would otherwise allocate a buffer for each block.
+	writer *bufio.Writer
+	block  bytes.Buffer
 }
 
 func newConverter(h *Handout) *converter {
 	c := &converter{handout: h, markdown: goldmark.New(goldmark.WithExtensions(extension.Table))}
 	c.markdown.Renderer().AddOptions(renderer.WithNodeRenderers(util.Prioritized(c, 0)))
+	c.writer = bufio.NewWriter(&c.block)
 	return c
 }
 
-// write appends the HTML of some fragments to b.
-func (c *converter) write(b *strings.Builder, fragments ...lessons.Fragment) {
-	w := bufio.NewWriter(b)
+// html converts some fragments. Each block takes its direction from its text, which a code span does not influence.
+func (c *converter) html(fragments ...lessons.Fragment) string {
+	var b strings.Builder
 	for _, f := range fragments {
 		for _, block := range f.Blocks {
-			_ = c.markdown.Renderer().Render(w, f.Source, block) // a strings.Builder cannot fail
+			c.block.Reset()
+			_ = c.markdown.Renderer().Render(c.writer, f.Source, block) // a bytes.Buffer cannot fail
+			markup := strings.ReplaceAll(c.block.String(), "<code>", `<code dir="ltr">`)
+			if end := strings.IndexByte(markup, '>'); strings.HasPrefix(markup, "<") && !strings.HasPrefix(markup, "<figure") {
+				markup = markup[:end] + ` dir="auto"` + markup[end:]
+			}
+			b.WriteString(markup)
 		}
 	}
-}
-
-func (c *converter) body(s Section) template.HTML {
-	var b strings.Builder
-	c.shift = headingShift[s.Kind]
-	c.write(&b, s.Text()...)
-	return template.HTML(b.String())
+	return b.String()
 }
 
 // RegisterFuncs implements renderer.NodeRenderer.
@@ -148,11 +155,26 @@ func preformatted(text, language string) string {
 	class, content := "code", html.EscapeString(text)
 	if language == "" || language == "text" || boxDrawing.MatchString(text) {
 		class, content = "diagram", inCells(content)
+	} else if language == "go" {
+		content = highlighted(text)
 	}
 	if language == transcriptLanguage {
 		class += " transcript"
 	}
 	return fmt.Sprintf("<figure class=%q style=\"--columns:%d\"><pre>\n%s</pre></figure>\n", class, columns, content)
+}
+
+// highlighted returns the HTML of Go code, with a class for each kind of word.
+func highlighted(code string) string {
+	var b strings.Builder
+	for kind, text := range tui.GoWords(code) {
+		if kind == "" {
+			b.WriteString(html.EscapeString(text))
+		} else {
+			b.WriteString(`<span class="` + kind + `">` + html.EscapeString(text) + "</span>")
+		}
+	}
+	return b.String()
 }
 
 // symbol matches a character that a monospace font may lack, with its modifiers. It excludes alphabets, whose letters

@@ -10,13 +10,16 @@ import (
 // transcriptLanguage marks the fenced blocks with a sample's inputs or result.
 const transcriptLanguage = "transcript"
 
-// Text returns a section for a terminal, with the inputs and the result below each sample.
+// Text returns a section for a terminal, with the inputs and the result below each sample. Those of a
+// question follow its answer.
 func (s Section) Text() []lessons.Fragment {
 	text := []lessons.Fragment{s.Title}
 	for _, part := range s.Parts {
-		text = append(text, part.Fragment)
-		if part.Kind == lessons.SamplePart {
+		text = append(text, lessons.WithAnswers(part)...)
+		if part.Kind == lessons.SamplePart && part.Question == nil {
 			text = append(text, inputs(part.Sample), result(part.Sample))
+		} else if part.Kind == lessons.ChoicesPart && part.Question.Sample != nil {
+			text = append(text, inputs(part.Question.Sample), result(part.Question.Sample))
 		}
 	}
 	return text

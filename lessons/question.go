@@ -1,0 +1,205 @@
+package lessons
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/yuin/goldmark/ast"
+)
+
+// Question is a multiple-choice question of a lesson. It starts at a marker such as <!-- question: gift -->, and ends
+// with a list whose items start with [ ] or [x].
+type Question struct {
+	ID string
+	// At is the file and line of the marker.
+	At string
+	// Number is the position among the questions of the page, counting from 1.
+	Number int
+	// Parts are the text of the question, followed by its choices.
+	Parts   []*Part
+	Choices []Choice
+	// Right is the index of the marked choice.
+	Right int
+	// Sample is the last sample among the parts, or nil.
+	Sample *Sample
+	// Digest changes when the text, the choices or the reasons change.
+	Digest string
+}
+
+// Choice is a possible answer, with the reason why it is right or wrong.
+type Choice struct{ Text, Reason Fragment }
+
+// ChoiceLetters names the choices of a question, and so limits their number. Digits would be mistaken for the values
+// that many choices consist of.
+const ChoiceLetters = "abcdef"
+
+// Letter returns the name of the ith choice.
+func Letter(i int) string { return ChoiceLetters[i : i+1] }
+
+var (
+	questionID = regexp.MustCompile(`^[\pL\pM\pN_.-]+$`)
+	checkBox   = regexp.MustCompile(`^\[[ xX]\](?:[ \t]+|\n|$)`)
+)
+
+// findQuestions attaches each valid question to its parts. The parts of an invalid one remain ordinary text.
+func (p *Page) findQuestions(file string, marked []markedPart) {
+	index, starts, seen := map[*Part]int{}, map[*Part]bool{}, map[string]bool{}
+	for i, part := range p.Parts {
+		index[part] = i
+	}
+	for _, m := range marked {
+		starts[m.part] = true
+	}
+	for _, m := range marked {
+		q := &Question{ID: m.name, At: fmt.Sprintf("%s:%d", file, m.line), Number: len(p.Questions) + 1}
+		if m.part != nil {
+			q.Parts = throughChoices(p.Parts[index[m.part]:], starts)
+		}
+		var err error
+		switch hasID := questionID.MatchString(q.ID); {
+		case !hasID && q.Parts == nil:
+			continue // an author's remark, such as <!-- question: is this too long? -->
+		case !hasID:
+			err = errors.New("needs an ID of letters, digits and hyphens, as in <!-- question: gift -->")
+		case seen[q.ID]:
+			err = errors.New("has the same ID as an earlier question of the lesson; rename one")
+		case q.Parts == nil:
+			err = errors.New("has no choices; before the next heading, add an unindented list whose items start with [ ] or [x]")
+		case len(q.Parts) == 1:
+			err = errors.New("has no text; write it between the marker and the choices")
+		default:
+			err = q.readChoices()
+		}
+		seen[q.ID] = true
+		if err != nil {
+			p.QuestionErrors = append(p.QuestionErrors, fmt.Errorf("%s: question %q %w", q.At, q.ID, err))
+			continue
+		}
+		q.attach()
+		p.Questions = append(p.Questions, q)
+	}
+}
+
+// throughChoices returns the parts up to and including the first list of choices. It returns nil if a heading or the
+// start of another question comes first.
+func throughChoices(parts []*Part, starts map[*Part]bool) []*Part {
+	for i, part := range parts {
+		block := part.Blocks[0]
+		if i > 0 && (starts[part] || block.Kind() == ast.KindHeading) || part.Question != nil {
+			return nil
+		}
+		if block.Kind() == ast.KindList && boxOf(part.Children(block.FirstChild())) != "" {
+			return parts[: i+1 : i+1]
+		}
+	}
+	return nil
+}
+
+// boxOf returns the check box with which a list item starts, including the space after it, or "".
+func boxOf(item Fragment) string {
+	if len(item.Blocks) == 0 || !IsParagraph(item.Blocks[0]) {
+		return ""
+	}
+	return string(checkBox.Find(firstLine(item)))
+}
+
+// firstLine returns the source of the first line of a fragment that starts with a paragraph.
+func firstLine(f Fragment) []byte {
+	line := f.Blocks[0].Lines().At(0)
+	return f.Source[line.Start:line.Stop]
+}
+
+// readChoices sets the choices from the last part. If they are valid, it removes their check boxes from the document.
+func (q *Question) readChoices() error {
+	list := q.Parts[len(q.Parts)-1]
+	items := list.Children(list.Blocks[0]).Blocks
+	if len(items) < 2 || len(items) > len(ChoiceLetters) {
+		return fmt.Errorf("needs 2 to %d choices, but has %d", len(ChoiceLetters), len(items))
+	}
+	var right []string
+	for i, n := range items {
+		item := list.Children(n)
+		box := boxOf(item)
+		switch {
+		case box == "":
+			return fmt.Errorf("has no [ ] or [x] at the start of choice %s; add one", Letter(i))
+		case len(bytes.TrimSpace(firstLine(item))) == len("[x]"):
+			return fmt.Errorf("has no text in choice %s; write it on the line of the check box", Letter(i))
+		case len(item.Blocks) == 1:
+			return fmt.Errorf("has no reason for choice %s; add an indented paragraph below it, after an empty line", Letter(i))
+		case box[1] != ' ':
+			q.Right, right = i, append(right, Letter(i))
+		}
+		q.Choices = append(q.Choices, Choice{item.Of(item.Blocks[0]), item.Of(item.Blocks[1:]...)})
+	}
+	if len(right) == 0 {
+		return errors.New("has no right choice; mark one with [x]")
+	}
+	if len(right) > 1 {
+		return fmt.Errorf("has more than one right choice (%s); mark only one with [x]", strings.Join(right, ", "))
+	}
+	for _, c := range q.Choices {
+		removeStart(c.Text.Blocks[0], len(boxOf(c.Text)))
+	}
+	return nil
+}
+
+// removeStart removes the first n bytes of a paragraph.
+func removeStart(paragraph ast.Node, n int) {
+	end := paragraph.Pos() + n
+	for first := paragraph.FirstChild(); first != nil && first.Pos() < end; first = paragraph.FirstChild() {
+		if text, ok := first.(*ast.Text); ok && text.Segment.Stop > end {
+			text.Segment.Start = end
+			return
+		}
+		paragraph.RemoveChild(paragraph, first)
+	}
+}
+
+// attach makes the parts and the samples refer to the question, and computes its digest.
+func (q *Question) attach() {
+	digest := sha256.New()
+	for _, part := range q.Parts {
+		part.Question = q
+		if part.Kind == SamplePart {
+			q.Sample, part.Sample.Question = part.Sample, q
+		}
+		fmt.Fprintln(digest, strings.Fields(part.Markdown)) // wrapping a line is not a change
+	}
+	q.Parts[len(q.Parts)-1].Kind = ChoicesPart
+	q.Digest = fmt.Sprintf("%.8x", digest.Sum(nil))
+}
+
+// Options returns the choices with their letters, without anything that gives the answer away.
+func (q *Question) Options() (text []Fragment) {
+	for i, c := range q.Choices {
+		c.Text.Label, c.Text.Tight = Letter(i)+". ", i < len(q.Choices)-1
+		text = append(text, c.Text)
+	}
+	return text
+}
+
+// Verdict returns the ith choice, labelled as right or wrong, and its reason.
+func (q *Question) Verdict(i int) []Fragment {
+	c := q.Choices[i]
+	c.Text.Label = "Wrong choice " + Letter(i) + ": "
+	if i == q.Right {
+		c.Text.Label = "Right choice " + Letter(i) + ": "
+	}
+	return []Fragment{c.Text, c.Reason}
+}
+
+// Answer returns the verdict of the right choice, followed by those of the others.
+func (q *Question) Answer() []Fragment {
+	text := q.Verdict(q.Right)
+	for i := range q.Choices {
+		if i != q.Right {
+			text = append(text, q.Verdict(i)...)
+		}
+	}
+	return text
+}

@@ -1,0 +1,187 @@
+package plain
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
+)
+
+// sayLesson writes a lesson with the learner's versions of its samples. Unless the input is scripted, it stops at the
+// first pause. Repeating the open lesson keeps the position in it.
+func (p *workshopMode) sayLesson(l *lessons.Lesson) {
+	if p.reading == nil || p.reading.Lesson != l.On(p.Course.Route) {
+		read := p.Read
+		if p.Scripted {
+			read = p.WholeLesson
+		}
+		var err error
+		if p.reading, err = read(l); err != nil {
+			p.say("%s", draw.ErrorNotice(err))
+		}
+	}
+	p.fragments(p.reading.Lesson.Page().Title)
+	p.sayParts(0)
+}
+
+// sayParts writes the shown parts that start at an index, and then says how to continue from a pause.
+func (p *workshopMode) sayParts(from int) {
+	r, sample := p.reading, -1
+	for i, part := range r.Parts[:r.Shown] {
+		if part.Kind == lessons.SamplePart {
+			sample++
+		}
+		if i < from {
+			continue
+		}
+		q := r.Asked(part.Question)
+		if q != nil && part == q.Parts[0] {
+			p.say("%s.\n", draw.Capitalize(r.QuestionLabel(q)))
+		} else if q == nil {
+			p.fragments(part.Heading())
+		}
+		switch {
+		case part.Kind == lessons.SamplePart:
+			p.saySample(sample)
+		case part.Kind != lessons.ChoicesPart:
+			p.fragments(part.Fragment)
+		case q == nil:
+			p.fragments(slices.Concat(part.Question.Options(), part.Question.Answer())...)
+		default:
+			p.sayChoices(q)
+		}
+	}
+	switch pause := r.Pause(); {
+	case pause == nil:
+		r.Finish()
+	case pause.Kind == lessons.ExperimentPart:
+		p.say(`Predict first. Type "sample %d edit" to try it, or "continue" for the explanation.`, sample+1)
+	case r.Asked(pause.Question).Chosen != subject.Unanswered:
+		p.say(`Type "continue" to read on.`)
+	}
+}
+
+func (p *workshopMode) saySample(i int) {
+	label := draw.Capitalize(p.reading.Label(i, brief.Words))
+	if p.reading.IsLocked(i) {
+		p.say("%s. You can run it after you have answered.", label)
+	} else {
+		p.say(`%s. Type "sample %d" to run it, or "sample %[2]d edit".`, label, i+1)
+	}
+	p.block(p.reading.Sample(i).Code, "go")
+}
+
+func (p *workshopMode) sayChoices(q *subject.Asked) {
+	p.fragments(q.Options()...)
+	switch {
+	case q.Chosen != subject.Unanswered:
+		p.sayVerdict(q)
+	case q == p.pausedQuestion():
+		p.say(`Type a letter from %s to answer, or "continue" to skip the question.`, q.Letters())
+	default:
+		p.say("To answer, type \"answer %d\" and a letter from %s.\n", q.Position, q.Letters())
+	}
+}
+
+// sayVerdict writes the reasons for the learner's choice and for the right one.
+func (p *workshopMode) sayVerdict(q *subject.Asked) {
+	if q.Chosen == q.Right {
+		p.say("You chose %s, which is right.\n", lessons.Letter(q.Chosen))
+	} else {
+		p.say("You chose %s, which is wrong.\n", lessons.Letter(q.Chosen))
+		p.fragments(q.Verdict(q.Chosen)...)
+	}
+	p.fragments(q.Verdict(q.Right)...)
+}
+
+// pausedQuestion returns the question at which the lesson pauses, or nil.
+func (p *workshopMode) pausedQuestion() *subject.Asked {
+	if p.reading == nil || p.reading.Pause() == nil {
+		return nil
+	}
+	return p.reading.Asked(p.reading.Pause().Question)
+}
+
+// resume writes the lesson up to its next pause.
+func (p *workshopMode) resume([]string) error {
+	if p.reading == nil || p.reading.Pause() == nil {
+		p.say(`No lesson is paused. Type "next" for the next lesson or exercise.`)
+		return nil
+	}
+	from := p.reading.Shown
+	p.reading.ShowThrough(from)
+	p.sayParts(from)
+	p.sayLessonEnd()
+	return nil
+}
+
+// sayLessonEnd says what follows the open lesson, if it has been written to its end.
+func (p *workshopMode) sayLessonEnd() {
+	if p.reading.Pause() != nil || p.opened != nil {
+		return
+	}
+	if n := p.Course.After(p.item, p.Progress); n >= 0 {
+		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), draw.FullStop(p.named(n)))
+	} else {
+		p.say("End of the last lesson.")
+	}
+}
+
+// questionFor returns the written question with a number. For 0, it returns the question at the pause, or else the
+// first unanswered one. The result is nil if there is no such question.
+func (p *workshopMode) questionFor(n int) *subject.Asked {
+	if q := p.pausedQuestion(); p.reading == nil || n == 0 && q != nil {
+		return q
+	}
+	for _, part := range p.reading.Parts[:p.reading.Shown] {
+		q := p.reading.Asked(part.Question)
+		if q != nil && (q.Position == n || n == 0 && q.Chosen == subject.Unanswered) {
+			return q
+		}
+	}
+	return nil
+}
+
+// answer takes a letter, which may follow the number of a question.
+func (p *workshopMode) answer(args []string) error {
+	q, choice := p.questionFor(number(args, 0)), -1
+	if len(args) > 0 {
+		choice = choiceIndex(args[len(args)-1])
+	}
+	switch {
+	case len(args) > 0 && choice < 0:
+		p.say(`Name your choice by its letter, as in "answer b" or "answer 2 b".`)
+	case q == nil:
+		p.say("There is no such question to answer here.")
+	case q.Chosen != subject.Unanswered:
+		p.say("You have already answered question %d.", q.Position)
+	case choice < 0 || choice >= len(q.Choices):
+		p.say("Question %d has the choices %s.", q.Position, q.Letters())
+	default:
+		if err := p.reading.Choose(q, choice); err != nil {
+			p.say("%s", draw.ErrorNotice(err))
+		}
+		p.sayVerdict(q)
+		p.sayAfterAnswer(q)
+	}
+	return nil
+}
+
+func (p *workshopMode) sayAfterAnswer(q *subject.Asked) {
+	for i, s := range p.reading.All {
+		if s.Question == q.Question {
+			p.say(`Type "sample %d" to watch it happen.`, i+1)
+		}
+	}
+	if p.reading.Pause() != nil {
+		p.say(`Type "continue" to read on.`)
+	}
+}
+
+// choiceIndex returns the index of the choice that a letter names, or -1.
+func choiceIndex(word string) int {
+	return slices.Index(strings.Split(lessons.ChoiceLetters, ""), strings.ToLower(strings.TrimSuffix(word, ".")))
+}

@@ -1,0 +1,161 @@
+package tui
+
+import (
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/plain"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
+)
+
+// questionText returns a question whose right choice is b. Its reasons are "why-ID-a", "why-ID-b" and "why-ID-c".
+func questionText(id string) string {
+	return strings.ReplaceAll("\n<!-- question: @ -->\nAsking @.\n\n<!-- sample: @ -->\n```go\n1 + 1 // @\n```\n\n"+
+		"- [ ] `1`\n\n  why-@-a\n- [x] `2`\n\n  why-@-b\n- [ ] <b>\x1b[2Jthree\n\n  why-@-c\n", "@", id)
+}
+
+// useCourse replaces the course with lessons whose IDs are one, two and so on.
+func (h *harness) useCourse(texts ...string) *harness {
+	files := fstest.MapFS{"01-c/chapter.md": {Data: []byte("# C")}}
+	for i, text := range texts {
+		id := []string{"one", "two", "three"}[i]
+		files[fmt.Sprintf("01-c/%d-%s.md", i, id)] = &fstest.MapFile{Data: []byte("# Title " + id + "\n" + text)}
+	}
+	chapters, err := lessons.Load(files)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.workshop.Course, h.set.console = course.New(chapters, &exercises.Catalog{}), realConsoles()
+	return h
+}
+
+func TestQuestionShowsReasonsAfterTheChoice(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 24).useCourse(questionText("p")+questionText("q")+"\nThe end.", "Next.").openLesson("one")
+	h.has("question 1 of 2", "c. <b>[2Jthree", "a-c choose").lacks("why-", "✓", "Asking q")
+	for _, key := range []string{"x", "e", "8"} {
+		h.press(key).has(subject.LockedReason)
+	}
+	h.press("f", "a").has("✗ a. 1", "why-p-a", "✓ b. 2", "why-p-b", "x watch it happen").lacks("why-p-c", "Asking q")
+	h.press("c").lacks("why-p-c").press("enter").has("question 2 of 2").lacks("why-", "The end")
+	h.press("enter").has("The end").press("up", "up", "up", "up", "b").has("why-q-b").lacks("✗")
+	h.press("end", "enter").has("Next.")
+}
+
+func TestMissedQuestionIsAskedOnceMore(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 60).useCourse(questionText("p")+questionText("q"), "No review.", questionText("p")+"\nEnd.")
+	h.openLesson("one").press("a", "enter", "b")
+	h.openLesson("two").lacks("question")
+	h.openLesson("three").press("enter").has("question 2 of 2, which you missed in “Title one”").lacks("why-", "End.")
+	h.openLesson("three").press("b", "enter").has("which you missed") // skipping it has not used it up
+	h.press("c").has("why-p-c", "▸ sample 2 of 2")
+	h.openLesson("three").has("question 1 of 1", "why-p-b")
+	h.openLesson("one").has("why-p-c", "why-q-b").lacks("missed")
+
+	h = newHarness(t, 80, 60).useCourse(questionText("p")).openLesson("one").press("a")
+	h.openLesson("one").has("which you missed before").lacks("why-").press("a")
+	h.openLesson("one").has("why-p-a").lacks("missed")
+}
+
+func TestQuestionIsAskedAgainWithoutAValidChoice(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 24).useCourse(questionText("p")).openLesson("one").press("b")
+	h.openLesson("one").has("why-p-b")
+	file := filepath.Join(h.workshop.Folder.Dir, ".ramaworkshop", "choices.json")
+	good, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, damaged := range []string{
+		"", "null", "[]", `{"one": null}`, string(good[:len(good)/2]),
+		strings.Replace(string(good), `"index": 1`, `"index": 3`, 1),
+		strings.Replace(string(good), `"index": 1`, `"index": -2`, 1),
+	} {
+		if err := os.WriteFile(file, []byte(damaged), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		h.openLesson("one").lacks("why-").press("b").openLesson("one").has("why-p-b")
+	}
+	h.useCourse(strings.Replace(questionText("p"), "Asking", "Now asking", 1)).openLesson("one").lacks("why-")
+}
+
+// TestNoKeyGivesAnAnswerAway presses random keys in windows of random sizes. A reason may be on the screen only if a
+// letter has been pressed for its question.
+func TestNoKeyGivesAnAnswerAway(t *testing.T) {
+	t.Parallel()
+	keys := strings.Fields("enter enter enter space up down pgup end home ] [ n p c a / w h y - esc esc tab t R u right")
+	text := questionText("p") + "\n> **Difference from Rama.** One.\n>\n> Two.\n" + questionText("q") + "\nEnd."
+	for seed := range suite.Few(t, 2, 20) {
+		h, rng := newHarness(t, 80, 24).useCourse(text, questionText("r")), rand.New(rand.NewPCG(uint64(seed), 0))
+		answered := map[string]bool{}
+		h.openLesson("one")
+		for range 150 {
+			key := keys[rng.IntN(len(keys))]
+			if is[*lessonScreen](h) && h.lesson().question != nil && (key == "a" || key == "c") {
+				answered[h.lesson().question.ID] = true
+			}
+			if h.press(key); rng.IntN(10) == 0 {
+				h.send(tea.WindowSizeMsg{Width: minWidth + rng.IntN(90), Height: minHeight + rng.IntN(40)})
+			}
+			h.fits()
+			for _, id := range []string{"p", "q", "r"} {
+				if !answered[id] {
+					h.lacks("why-" + id)
+				}
+			}
+		}
+	}
+}
+
+func TestPlainModeAsksUnlessItIsScripted(t *testing.T) {
+	t.Parallel()
+	text := "\n<!-- sample: s -->\n```go\n1\n```\n\n**Try it.** Change `1`.\n\nThe explanation.\n" +
+		questionText("p") + questionText("q") + "\nThe end."
+	h := newHarness(t, 80, 24).useCourse(text)
+	session := func(scripted bool, words ...string) string {
+		return typing(t, func(in io.Reader, out io.Writer) error {
+			return plain.Workshop(t.Context(), plain.Options{In: in, Out: out, Scripted: scripted}, h.workshop.Workshop)
+		}, words...)
+	}
+	compareGolden(t, "plain-questions-scripted", strings.SplitN(session(true, "lesson one", "a", "continue"), "> ", 2)[1])
+	got := session(false, "lesson one", "a", "continue", "sample 2", "d", "answer 2", "answer 2 a", "A", "b", "continue",
+		"continue", "continue", "lesson one", "answer 2 c", "b")
+	compareGolden(t, "plain-questions", strings.SplitN(got, "> ", 2)[1])
+}
+
+// BenchmarkLongLesson opens lessons of several lengths, and scrolls them by a line.
+func BenchmarkLongLesson(b *testing.B) {
+	for _, sections := range []int{10, 100, 1000} {
+		var text strings.Builder
+		for i := range sections {
+			fmt.Fprintf(&text, "\n## Part\n\n<!-- sample: s%d -->\n```go\nf(1)\n```\n\n**Try it.** Change `1`.\n\nWhy.\n%s",
+				i, questionText(fmt.Sprint(i)))
+		}
+		b.Run(fmt.Sprint("open/", sections), func(b *testing.B) {
+			h := newHarness(b, 80, 24)
+			for b.Loop() {
+				h.useCourse(text.String()).openLesson("one")
+			}
+		})
+		b.Run(fmt.Sprint("scroll/", sections), func(b *testing.B) {
+			h := newHarness(b, 80, 24).useCourse(text.String()).openLesson("one")
+			h.lesson().reading.Shown = len(h.lesson().reading.Parts)
+			for b.Loop() {
+				h.press("down")
+			}
+		})
+	}
+}
