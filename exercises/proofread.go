@@ -90,7 +90,7 @@ func (p *proofreader) addProblem(t courseText, at int, format string, args ...an
 }
 
 var (
-	fence        = regexp.MustCompile("(?m)^(```+|~~~+)")
+	fence        = regexp.MustCompile("(?m)^ {0,3}(```+|~~~+)")
 	nonProse     = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`|<!--.*?-->|\\]\\([^)\n]*\\)|https?://\\S+|&\\w+;")
 	markdownLink = regexp.MustCompile(`\[[^\]\n]*\]\(\s*([^)\s]+)[^)\n]*\)`)
 	commandRef   = regexp.MustCompile(
@@ -147,9 +147,10 @@ func (p *proofreader) checkLinks(t courseText) {
 func (p *proofreader) checkFences(t courseText) {
 	open, marks := -1, ""
 	for _, at := range fence.FindAllStringIndex(t.text, -1) {
-		if found := t.text[at[0]:at[1]]; open < 0 {
+		switch found := t.text[at[0]:at[1]]; {
+		case open < 0 && found[0] != ' ': // an indented fence may end a block in a list item
 			open, marks = at[0], found
-		} else if strings.HasPrefix(found, marks) { // a shorter or different fence is part of the code
+		case strings.HasPrefix(strings.TrimSpace(found), marks): // a shorter or different fence is part of the code
 			open = -1
 		}
 	}

@@ -1,15 +1,14 @@
 package lessons
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/yuin/goldmark/ast"
 )
-
-// ErrorChoice is the text of a choice that stands for any failure of the sample's last input.
-const ErrorChoice = "an error"
 
 var (
 	// literalValue matches a value as the prompt prints it, such as nil, -2.5, "a", [1 2] or #{"a"}.
@@ -21,19 +20,27 @@ var (
 	valueToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[\pL\pN_.-]+|[^\s,]`)
 )
 
+// words returns the text of a choice, without a final period.
+func (c Choice) words() string { return strings.TrimSuffix(c.Text.Words(), ".") }
+
+// IsError reports whether a choice is "an error", which stands for any failure of the sample's last input.
+func (c Choice) IsError() bool { return strings.EqualFold(c.words(), "an error") }
+
 // isValue reports whether a choice states an output, as opposed to describing something or quoting a program.
 func (c Choice) isValue() bool {
-	paragraph, words := c.Text.Blocks[0], c.Text.Words()
-	isCode := paragraph.ChildCount() == 1 && paragraph.FirstChild().Kind() == ast.KindCodeSpan
-	return words == ErrorChoice || literalValue.MatchString(words) || isCode && !programText.MatchString(words)
+	first, words := c.Text.Blocks[0].FirstChild(), c.words()
+	isCode := first != nil && first.Kind() == ast.KindCodeSpan &&
+		strings.TrimSuffix(c.Text.Of(first).Words(), ".") == words
+	return c.IsError() || literalValue.MatchString(words) || isCode && !programText.MatchString(words)
 }
 
 // CheckKey compares the choices with the output of the question's sample. failed is set if that output is an error.
 func (q *Question) CheckKey(output string, failed bool) error {
-	tokens := valueToken.FindAllString(output, -1)
+	tokens := valueToken.FindAllString(strings.TrimSuffix(output, "."), -1)
+	output = cmp.Or(output, "no output")
 	for i, c := range q.Choices {
-		words := c.Text.Words()
-		matches := slices.Equal(valueToken.FindAllString(words, -1), tokens) || failed && words == ErrorChoice
+		words := c.words()
+		matches := slices.Equal(valueToken.FindAllString(words, -1), tokens) || failed && c.IsError()
 		switch {
 		case matches && i != q.Right:
 			return fmt.Errorf("%s: question %q: its sample gives %s, which is choice %s, but choice %s is marked as right",

@@ -51,7 +51,9 @@ func ParseDocument(text string) (Document, error) {
 		comment := text[span[0]+len("<!--") : span[1]-len("-->")]
 		d.comments = append(d.comments, comment)
 		kind, name, hasName := strings.Cut(strings.TrimSpace(comment), ":")
-		isMarker := hasName && (kind == sampleMarker || kind == questionMarker)
+		name = strings.TrimSpace(name)
+		// A comment such as <!-- question: is this too long? --> is an author's remark.
+		isMarker := hasName && (kind == sampleMarker || kind == questionMarker && !strings.Contains(name, "?"))
 		kept = append(kept, text[from:span[0]]...)
 		before, after := bytes.TrimRight(kept, " \t"), strings.TrimLeft(text[span[1]:], " \t")
 		startsLine, endsLine := len(before) == 0 || before[len(before)-1] == '\n', after == "" || after[0] == '\n'
@@ -60,7 +62,7 @@ func ParseDocument(text string) (Document, error) {
 			kept, after = before, strings.TrimPrefix(after, "\n")
 			if bytes.HasSuffix(kept, []byte("\n\n")) {
 				after = strings.TrimPrefix(after, "\n")
-			} else if isMarker { // the marked block must not become part of the previous one
+			} else if isMarker && !strings.Contains(name, " ") { // the marked block must not become part of the previous one
 				kept = append(kept, '\n')
 			}
 		case endsLine:
@@ -72,7 +74,7 @@ func ParseDocument(text string) (Document, error) {
 		from = len(text) - len(after)
 		if isMarker {
 			line, counted = line+strings.Count(text[counted:span[0]], "\n"), span[0]
-			d.markers = append(d.markers, marker{kind, strings.TrimSpace(name), line, len(kept)})
+			d.markers = append(d.markers, marker{kind, name, line, len(kept)})
 		}
 	}
 	d.Text = strings.TrimRightFunc(string(kept)+text[from:], unicode.IsSpace)

@@ -60,3 +60,19 @@ func TestLaterLessonsHaveSomethingToTry(t *testing.T) {
 		}
 	}
 }
+
+func TestExperimentExtent(t *testing.T) {
+	for text, want := range map[string]string{
+		"**Try it.** Ask.\n\n- tell":             "Try it. Ask.",
+		"***Try it.*** Ask.\n\nTell.":            "Try it. Ask.",
+		"__Try it.__ Enter:\n```\nx\n```\nTell.": "Try it. Enter: x",
+		"**Try it. Do this:**\n\n1. x\n\nTell.":  "Try it. Do this: x",
+		"**Try it.** Guess:\n\nTell.":            "Try it. Guess:",
+		"**Try it.** Guess:\n\n## Tell":          "Try it. Guess:",
+	} {
+		parts := lessonWith(t, "# T\n<!-- sample: a -->\n```go\nA\n```\n"+text, "").Page().Parts
+		if got := printed(WithoutAnswers(parts[1:NextPause(parts, 0)]...)); got != want || len(parts) != 3 {
+			t.Errorf("%q pauses after %q, and has %d parts", text, got, len(parts))
+		}
+	}
+}

@@ -122,15 +122,33 @@ func (p *Part) findNote() {
 	}
 }
 
-// findExperiments sets the kind of each experiment, and attaches it to its sample.
+// findExperiments sets the kind of each experiment, and attaches it to its sample. An experiment that ends with a colon
+// includes the next block, such as the inputs to enter.
 func (p *Page) findExperiments() {
-	for i := 1; i < len(p.Parts); i++ {
-		part, before := p.Parts[i], p.Parts[i-1]
-		if before.Kind == SamplePart && part.Question == nil && boldStart(part.Blocks[0]) != nil {
-			part.Kind, part.Sample = ExperimentPart, before.Sample
-			part.Sample.Experiment = newExperiment(part, part.Sample)
+	var parts []*Part
+	for i := 0; i < len(p.Parts); i++ {
+		part := p.Parts[i]
+		parts = append(parts, part)
+		block := part.Blocks[0]
+		startsBold := boldStart(block) != nil || IsParagraph(block) && strings.HasPrefix(part.Markdown, "**")
+		if i == 0 || p.Parts[i-1].Kind != SamplePart || part.Question != nil || !startsBold {
+			continue
 		}
+		part.Kind, part.Sample = ExperimentPart, p.Parts[i-1].Sample
+		if i+1 < len(p.Parts) && strings.HasSuffix(part.Words(), ":") && p.Parts[i+1].canBeIntroduced() {
+			i++
+			part.Blocks = append(part.Blocks, p.Parts[i].Blocks...)
+			part.Markdown += "\n\n" + p.Parts[i].Markdown
+		}
+		part.Sample.Experiment = newExperiment(part, part.Sample)
 	}
+	p.Parts = parts
+}
+
+// canBeIntroduced reports whether a part is code, a list or a similar block that a colon can lead to.
+func (p *Part) canBeIntroduced() bool {
+	block := p.Blocks[0]
+	return p.Kind == ProsePart && p.Question == nil && !IsParagraph(block) && block.Kind() != ast.KindHeading
 }
 
 // NextPause returns the number of parts up to and including the first experiment or choices at index from or later. If

@@ -52,7 +52,7 @@ func (p *Page) findQuestions(file string, marked []markedPart) {
 		index[part] = i
 	}
 	for _, m := range marked {
-		starts[m.part] = true
+		starts[m.part] = starts[m.part] || questionID.MatchString(m.name)
 	}
 	for _, m := range marked {
 		q := &Question{ID: m.name, At: fmt.Sprintf("%s:%d", file, m.line), Number: len(p.Questions) + 1}
@@ -62,7 +62,7 @@ func (p *Page) findQuestions(file string, marked []markedPart) {
 		var err error
 		switch hasID := questionID.MatchString(q.ID); {
 		case !hasID && q.Parts == nil:
-			continue // an author's remark, such as <!-- question: is this too long? -->
+			continue // an author's remark, such as <!-- question: ask about retries here -->
 		case !hasID:
 			err = errors.New("needs an ID of letters, digits and hyphens, as in <!-- question: gift -->")
 		case seen[q.ID]:

@@ -37,6 +37,7 @@ func TestQuestionsInAnyStyle(t *testing.T) {
 		"text beside marker":   {"-->\n", "--> "},
 		"line after marker":    {"-->\n", "-->\n\n"},
 		"x is a link label":    {"After.", "After.\n\n[x]: https://example.org"},
+		"remarks":              {"What?", "What?\n<!-- question: too short? -->\n\n<!-- question: add more here -->"},
 		"heading as the text":  {"What?", "## What?"},
 		"title with more text": {"# T", "\n\n#   T  ##"},
 	} {
@@ -82,7 +83,8 @@ func TestMalformedQuestions(t *testing.T) {
 func TestTextThatIsNoQuestion(t *testing.T) {
 	for _, text := range []string{
 		"What?\n\n" + rightChoice + wrongChoice,
-		"<!-- question: is this too long? -->\nText.",
+		"<!-- question: keep this list? -->\n" + rightChoice + wrongChoice,
+		"<!-- question: ask about retries -->\nText.",
 		"````markdown\n" + question + "````",
 	} {
 		if p := lessonWith(t, "# T\n\n"+text, "").Page(); len(p.Questions)+len(p.QuestionErrors) > 0 {
@@ -119,6 +121,9 @@ func TestCheckKey(t *testing.T) {
 		{"`1`", "1", "1", "which is choice a"},
 		{"It depends.", "`1`", "1", "which is choice a"},
 		{"`nil`", "an error", "failed: no such key", "which is choice a"},
+		{"`3`.", "`2`.", "2", "which is choice a"},
+		{"`sent 2`.", "`3`", "", "gives no output, but"},
+		{"An error.", "`3`", "1", "the marked choice is An error"},
 		{"`2`", "`3`", "1", "gives 1, but the marked choice is 2"},
 		{"2", "3", "1", "the marked choice is 2"},
 		{"`\"1\"`", "`3`", "1", "the marked choice is"},

@@ -74,7 +74,8 @@ func loadSamples(file string, hidden samplesFile, marked []markedPart) (samples 
 		case byName[m.name] != nil:
 			errs = append(errs, fmt.Errorf("%s: the lesson already has a sample named %s; rename one", s.At, m.name))
 		case language != "go":
-			errs = append(errs, fmt.Errorf("%s: sample %s must be followed by a ```go block that is not indented", s.At, m.name))
+			errs = append(errs,
+				fmt.Errorf("%s: sample %s must be followed by a ```go block that is not indented", s.At, m.name))
 		default:
 			byName[m.name] = s
 		}

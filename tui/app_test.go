@@ -66,6 +66,7 @@ func TestRecipeStaysVisible(t *testing.T) {
 	for id, input := range map[string]string{"hops": `"k2": "b"}`, "two-places": `CreateList{"party", "bob"}`} {
 		d := startLive(t, 80, 24).sees("ramaworkshop").press("/").sees("find:").press("lesson:" + id)
 		d.sees("find: lesson:"+id).press("enter", "enter").sees("lesson ·")
+		d.press("G").sees(pauseNote).press("enter").misses(pauseNote)
 		d.press("8", "reset", "enter").sees("Removed", "for the prompt", input)
 		d.misses("pgup for more").press("help", "enter").sees("pgup for more").press("esc").sees("Try it")
 	}

@@ -97,7 +97,7 @@ func TestLessonFollowsTheRoute(t *testing.T) {
 	h := newHarness(t, 100, 200)
 	for _, want := range []bool{true, false, true} { // for the full, half-day and two-day routes, in that order
 		h.run(h.workshop.openItem(h.workshop.Course.Find("lesson:tasks")))
-		if h.draw(); strings.Contains(h.text(), "From tasks to machines") != want {
+		if h.continueToEnd(); strings.Contains(h.text(), "From tasks to machines") != want {
 			t.Errorf("on the route %v:\n%s", h.workshop.Course.Route, h.text())
 		}
 		h.press("esc", "r")

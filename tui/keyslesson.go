@@ -97,15 +97,9 @@ func (s *lessonScreen) lessonKeys() []*action {
 			long: "search this lesson",
 			do: func() tea.Cmd {
 				s.closeSample()
-				shown := s.reading.Shown
 				s.ui.filter = &filter{
 					Field: prompt.Suggest(s.words.Word), scope: scope.Marking, drop: s.dropFilter,
-					find: func(word string) {
-						if searchPhrase(word) != s.words.Word { // the first letters of a word must not leave the rest shown
-							s.reading.Shown = shown
-						}
-						s.look(word, s.body())
-					},
+					find: func(word string) { s.look(word, s.body()) },
 				}
 				return nil
 			},

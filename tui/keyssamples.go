@@ -5,7 +5,6 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
@@ -15,23 +14,7 @@ func (s *lessonScreen) sampleReason() string {
 	if len(s.samples.All) == 0 {
 		return "This lesson has no sample to run."
 	}
-	if s.shownSamples() == 0 {
-		return "The first sample comes after this question."
-	}
-	if s.samples.IsLocked(s.samples.Selected) {
-		return subject.LockedReason
-	}
-	return s.ui.promptReason()
-}
-
-// shownSamples returns the number of samples before the pause.
-func (s *lessonScreen) shownSamples() (n int) {
-	for _, part := range s.reading.Parts[:s.reading.Shown] {
-		if part.Kind == lessons.SamplePart {
-			n++
-		}
-	}
-	return n
+	return cmp.Or(s.reading.SampleReason(s.samples.Selected), s.ui.promptReason())
 }
 
 // sampleKeys returns the actions on the samples of a lesson.
@@ -47,12 +30,14 @@ func (s *lessonScreen) sampleKeys() []*action {
 				}
 				return ""
 			},
-			offer: func() bool { return d > 0 && s.samples.Selected+d < s.shownSamples() && s.sampleReason() == "" },
+			offer: func() bool {
+				return d > 0 && s.samples.Selected+d < s.reading.ShownSamples() && s.sampleReason() == ""
+			},
 			do: func() tea.Cmd {
 				if s.alone {
 					s.closeSample()
 				}
-				s.samples.Selected = max(0, min(s.samples.Selected+d, s.shownSamples()-1))
+				s.samples.Selected = max(0, min(s.samples.Selected+d, s.reading.ShownSamples()-1))
 				s.revealSample()
 				return nil
 			},

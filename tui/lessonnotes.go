@@ -42,3 +42,13 @@ func (v *lessonView) toggleNotes(w int) {
 func (v *lessonView) hasNotes(w int) bool {
 	return len(v.untilPause(v.compose(w, true), w).lines) < len(v.untilPause(v.compose(w, false), w).lines)
 }
+
+// revealWord expands the notes if they hide a match of a word.
+func (v *lessonView) revealWord(word string, w int) {
+	visible, all := markdown.Search{Word: word}, markdown.Search{Word: word}
+	visible.Find(v.lines(w), w)
+	all.Find(v.untilPause(v.compose(w, false), w).lines, w)
+	if !v.notesOpen && len(all.Matches) > len(visible.Matches) {
+		v.toggleNotes(w)
+	}
+}

@@ -61,19 +61,29 @@ func (s *lessonScreen) resume() {
 	}
 }
 
-// revealWord shows the text beyond the pause and expands the notes, if they hide a match of a word.
-func (v *lessonView) revealWord(word string, w int) {
-	whole, all := v.compose(w, false), markdown.Search{Word: word}
-	all.Find(whole.lines, w)
-	if all.Move(-1); all.Line() >= 0 {
-		after, _ := slices.BinarySearch(whole.starts, all.Line()+1)
-		v.reading.ShowThrough(max(0, after-1))
+// finishSearch shows the text beyond the pause, as far as it has matches of the search phrase. It is not called while
+// the phrase is being typed, because its first letters would match everywhere.
+func (v *lessonView) finishSearch(r rect) {
+	if v.reading.Pause() == nil || v.words.Word == "" {
+		return
 	}
-	visible := markdown.Search{Word: word}
-	visible.Find(v.lines(w), w)
-	if !v.notesOpen && len(all.Matches) > len(visible.Matches) {
-		v.toggleNotes(w)
+	whole, all := v.compose(r.w, false), markdown.Search{Word: v.words.Word}
+	all.Find(whole.lines, r.w)
+	all.Move(-1)
+	if all.Line() < whole.starts[v.reading.Shown] {
+		return
 	}
+	after, _ := slices.BinarySearch(whole.starts, all.Line()+1)
+	v.reading.ShowThrough(after - 1)
+	v.words = markdown.Search{}
+	v.look(all.Word, r)
+}
+
+// countMatches returns the number of matches of the search phrase, including those beyond the pause.
+func (v *lessonView) countMatches(w int) int {
+	all := markdown.Search{Word: v.words.Word}
+	all.Find(v.compose(w, false).lines, w)
+	return len(all.Matches)
 }
 
 // progress describes the position in the lesson. Text beyond a pause counts as unread.

@@ -17,6 +17,13 @@ func (h *harness) openLesson(id string) *harness {
 	return h
 }
 
+// continueToEnd presses enter until the open lesson has no pause left.
+func (h *harness) continueToEnd() {
+	for h.send(nil); h.lesson().reading.Pause() != nil; {
+		h.press("enter")
+	}
+}
+
 func (h *harness) lacks(texts ...string) *harness {
 	h.t.Helper()
 	for _, text := range texts {
@@ -68,7 +75,8 @@ func TestPauseEndsWhenReadOrSearched(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 120, 60).has("Try it.").lacks(firstAnswer) // the preview
 	h.openLesson("first-module").press("/").typed("reaches 13").press("enter", "esc").lacks(firstAnswer)
-	h.press("/").typed("reaches").press("enter").has(firstAnswer).press("b")
+	h.press("/", "e").lacks(firstAnswer).press("esc").lacks(firstAnswer)
+	h.press("/").typed("reaches").has("1 found").lacks(firstAnswer).press("enter").has(firstAnswer).press("b")
 	h.openLesson("first-module").lacks(firstAnswer).press("n")
 	if !is[*exerciseScreen](h) {
 		t.Errorf("n does not move on:\n%s", h.text())

@@ -54,6 +54,15 @@ func TestQuestionShowsReasonsAfterTheChoice(t *testing.T) {
 	h.press("end", "enter").has("Next.")
 }
 
+func TestSampleBeyondAQuestionCannotRun(t *testing.T) {
+	t.Parallel()
+	text := "<!-- question: q -->\nWhat?\n- [x] a\n\n  Yes.\n- [ ] b\n\n  No.\n\n<!-- sample: s -->\n```go\n6 * 7\n```"
+	h := newHarness(t, 80, 24).useCourse(text).openLesson("one").has("Press a or b")
+	for _, key := range []string{"x", "e", "8", "]"} {
+		h.press(key).has("comes later in the lesson").lacks("6 * 7")
+	}
+}
+
 func TestMissedQuestionIsAskedOnceMore(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 60).useCourse(questionText("p")+questionText("q"), "No review.", questionText("p")+"\nEnd.")
@@ -131,7 +140,7 @@ func TestPlainModeAsksUnlessItIsScripted(t *testing.T) {
 		}, words...)
 	}
 	compareGolden(t, "plain-questions-scripted", strings.SplitN(session(true, "lesson one", "a", "continue"), "> ", 2)[1])
-	got := session(false, "lesson one", "a", "continue", "sample 2", "d", "answer 2", "answer 2 a", "A", "b", "continue",
+	got := session(false, "lesson one", "a", "sample 2", "continue", "sample 2", "d", "answer 2", "answer 2 a", "A", "b", "continue",
 		"continue", "continue", "lesson one", "answer 2 c", "b")
 	compareGolden(t, "plain-questions", strings.SplitN(got, "> ", 2)[1])
 }

@@ -38,6 +38,7 @@ func newLessonScreen(w *workshopUI, item int) *lessonScreen {
 func (s *lessonScreen) showFound(word string) {
 	s.list = word
 	s.look(word, s.body())
+	s.finishSearch(s.body())
 	if len(s.words.Matches) == 0 {
 		s.words = markdown.Search{} // it is in the title
 	}
@@ -105,6 +106,9 @@ func (s *lessonScreen) arrange(msg tea.Msg) (cmd tea.Cmd) {
 		cmd = s.bench.arrangePanes(msg)
 	}
 	r := s.body()
+	if s.ui.filter == nil && !s.alone {
+		s.finishSearch(r)
+	}
 	s.fit(r.w, r.h, s.runningLine())
 	if edit := s.ui.keys.find("e", s.scope()); s.samples.hasKeys != (edit != nil && edit.id == "sample.edit") {
 		s.samples.hasKeys = !s.samples.hasKeys
@@ -149,7 +153,7 @@ func (s *lessonScreen) strip() string {
 	if s.ui.filter != nil && s.ui.over == nil {
 		say := ""
 		if s.words.Word != "" {
-			say = draw.Muted.Render(" · " + strconv.Itoa(len(s.words.Matches)) + " found")
+			say = draw.Muted.Render(" · " + strconv.Itoa(s.countMatches(s.body().w)) + " found")
 		}
 		return s.ui.filter.Render("find: ", s.ui.w-20) + say
 	}

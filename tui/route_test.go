@@ -96,7 +96,7 @@ func TestHeldSolution(t *testing.T) {
 
 func TestPreviewCutsNoDiagram(t *testing.T) {
 	h := newHarness(t, 120, 36)
-	h.press("down", "down").has("append ─▶ depot")
+	h.press("/").typed("suppose that ada moves").has("append ─▶ depot").press("esc")
 	for n := range h.workshop.Course.Items {
 		h.workshop.home.turnTo(h.workshop.Course, n)
 		for _, l := range h.workshop.home.preview(62, 200, h.workshop.Course, h.workshop.TaskText) {

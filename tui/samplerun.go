@@ -62,8 +62,8 @@ func (s *lessonScreen) closeSample() bool {
 // openPrompt focuses the prompt of the running sample, and starts the selected one if necessary.
 func (s *lessonScreen) openPrompt() (cmd tea.Cmd) {
 	if s.bench == nil || s.bench.prompt.live.pane.Exited() {
-		if len(s.samples.All) > 0 && s.samples.IsLocked(s.samples.Selected) {
-			s.ui.notice = subject.LockedReason
+		if len(s.samples.All) > 0 && s.sampleReason() != "" {
+			s.ui.notice = s.sampleReason()
 			return nil
 		}
 		cmd = s.runSample()

@@ -45,7 +45,7 @@ func TestNewcomer(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, nil)
 	d.sees("Welcome! Your files are in ~/ramaworkshop", "One platform for a whole backend").press("enter")
-	d.sees("A Rama backend is a module").press("G", "enter")
+	d.sees("A Rama backend is a module").press("G", "enter", "G", "enter")
 	d.sees("Launch your first module", "~/ramaworkshop/01-overview/first-module/main.go", "○ not started")
 	d.press("esc").sees("0 of 3 passed", "Predict partitions and threads").open(countsID)
 	d.save(countsID, "package main\n").sees("▸2 Verdict", "want 2", "got nil", "▸ 19 ").misses("grading")

@@ -143,7 +143,8 @@ func readCourse(source string, files fs.FS) (*Course, error) {
 	c := &Course{Files: files}
 	if readme, readErr := fs.ReadFile(files, "README.md"); readErr == nil {
 		d, _ := lessons.ParseDocument(string(readme)) // a README needs no title
-		c.Name = d.Title
+		title, _, _ := strings.Cut(d.Title, "[![")    // badges follow
+		c.Name = lessons.Parse("# " + title).Words()
 	}
 	if err == nil {
 		c.Chapters, c.Flaws, err = lessons.Draft(files)

@@ -20,8 +20,8 @@ var (
 // handoutViews returns the words of a handout on a screen with everything folded, and on paper.
 func handoutViews(page string) (screen, paper string) {
 	_, body, _ := strings.Cut(page, "<main>")
-	body = foldedText.ReplaceAllString(strings.ReplaceAll(body, "><", "> <"), " ")
-	return visibleText(printOnly.ReplaceAllString(strings.ReplaceAll(body, "> <", "><"), " ")), visibleText(body)
+	body = foldedText.ReplaceAllString(body, " ")
+	return visibleText(printOnly.ReplaceAllString(body, " ")), visibleText(body)
 }
 
 func TestHandoutFoldsAnswers(t *testing.T) {
@@ -32,7 +32,7 @@ func TestHandoutFoldsAnswers(t *testing.T) {
 	if want := "1. One T f() Try it. Ask. Question 1 Which? g() no <i>yes End. 2. Two"; !strings.HasPrefix(screen, want) {
 		t.Errorf("a screen shows %q, want %q", screen, want)
 	}
-	want := "1. One T f() Try it. Ask. Result: seven Tell. More. Introduce. Question 1 Which? g() no <i>yes End. " +
+	want := "1. One T f() Try it. Ask. Result, before any change: seven Tell. More. Introduce. Question 1 Which? g() no <i>yes End. " +
 		"Answers T, question 1 Right choice b: <i>yes Well. Wrong choice a: no Sorry. Result: eight 2. Two"
 	if !strings.HasPrefix(paper, want) {
 		t.Errorf("paper shows %q, want %q", paper, want)

@@ -71,7 +71,7 @@ func CheckSample(ctx context.Context, s *lessons.Sample, files []exercises.File)
 	last := all[len(all)-1]
 	q := s.Question
 	testsKey := q != nil && q.Sample.Name == s.Name
-	mayFail := s.Want != nil || testsKey && q.Choices[q.Right].Text.Words() == lessons.ErrorChoice
+	mayFail := s.Want != nil || testsKey && q.Choices[q.Right].IsError()
 	setupFailed := r.p.setup.failed || r.p.problem != ""
 	switch {
 	case ctx.Err() != nil || r.p.exited:

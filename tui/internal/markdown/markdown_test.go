@@ -103,3 +103,16 @@ func TestUnicodeSpacesAreShown(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// A diagram that is as wide as the text fits in every kind of block.
+func TestWidestDiagramsFit(t *testing.T) {
+	rule := func(n int) string { return strings.Repeat("─", draw.ProseWidth-n) }
+	for _, text := range []string{"    " + rule(0), "<p>" + rule(3), "> ```\n> " + rule(2) + "\n> ```", "~~~\n" + rule(0)} {
+		if wide := OverwideLines(text); len(wide) > 0 {
+			t.Errorf("%q is too wide", wide)
+		}
+		if len(OverwideLines(strings.Replace(text, "─", "──", 1))) != 1 {
+			t.Errorf("%q still fits with one more column", text)
+		}
+	}
+}

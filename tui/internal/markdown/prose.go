@@ -1,7 +1,6 @@
 package markdown
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -110,8 +109,15 @@ func (p *prose) verbatim(text string, isGo bool, w int) []string {
 			return draw.Muted.Render(s)
 		}), "\n")
 	}
-	if p.OmitWide && slices.ContainsFunc(lines, func(l string) bool { return draw.Width(l) > w-2 }) {
+	widest := 0
+	for _, l := range lines {
+		widest = max(widest, draw.Width(l))
+	}
+	switch {
+	case widest > w && p.OmitWide:
 		return draw.WrapStyled(styled(ansi.Style{}.Italic(true), "(A wide diagram. Open this page to see it.)"), w)
+	case widest > w-2 && widest <= w: // it fits only without the indentation
+		return lines
 	}
 	return prefixed(lines, "  ")
 }

@@ -80,9 +80,9 @@ func (p *workshopMode) sayChoices(q *subject.Asked) {
 	case q.Chosen != subject.Unanswered:
 		p.sayVerdict(q)
 	case q == p.pausedQuestion():
-		p.say(`Type a letter from %s to answer, or "continue" to skip the question.`, q.Letters())
+		p.say(`Type a letter, %s, to answer, or "continue" to skip the question.`, q.Letters())
 	default:
-		p.say("To answer, type \"answer %d\" and a letter from %s.\n", q.Position, q.Letters())
+		p.say("To answer, type \"answer %d\" and a letter, %s.\n", q.Position, q.Letters())
 	}
 }
 

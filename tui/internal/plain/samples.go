@@ -25,8 +25,8 @@ func (p *workshopMode) sample(args []string) (err error) {
 		p.say(`This lesson has %s. Type "sample" and a number, optionally followed by edit, restore or undo.`,
 			plural.Count(len(s.All), "sample"))
 		return nil
-	case s.IsLocked(s.Selected):
-		p.say("%s", subject.LockedReason)
+	case p.reading.SampleReason(s.Selected) != "":
+		p.say("%s", p.reading.SampleReason(s.Selected))
 		return nil
 	case change == "":
 	case change == "edit":

@@ -166,4 +166,30 @@ func (r *Reading) QuestionLabel(q *Asked) string {
 }
 
 // Letters returns the range of a question's choices, such as "a to d".
-func (q *Asked) Letters() string { return "a to " + lessons.Letter(len(q.Choices)-1) }
+func (q *Asked) Letters() string {
+	if len(q.Choices) == 2 {
+		return "a or b"
+	}
+	return "a to " + lessons.Letter(len(q.Choices)-1)
+}
+
+// SampleReason says why the ith sample cannot be run or edited yet, or returns "".
+func (r *Reading) SampleReason(i int) string {
+	switch {
+	case i >= r.ShownSamples():
+		return "That sample comes later in the lesson. Continue to it first."
+	case r.IsLocked(i):
+		return LockedReason
+	}
+	return ""
+}
+
+// ShownSamples returns the number of samples before the pause.
+func (r *Reading) ShownSamples() (n int) {
+	for _, part := range r.Parts[:r.Shown] {
+		if part.Kind == lessons.SamplePart {
+			n++
+		}
+	}
+	return n
+}

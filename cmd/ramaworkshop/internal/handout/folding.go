@@ -24,7 +24,7 @@ func (c *converter) body(s Section) template.HTML {
 		case part.Kind == lessons.ExperimentPart:
 			explanation := explanationIn(s.Parts[i+1:])
 			b.WriteString(`<div class="experiment">` + c.html(part.Fragment) + "</div>\n")
-			b.WriteString(foldedOnScreen(c.html(result(part.Sample)) + c.html(explanation...)))
+			b.WriteString(foldedOnScreen(c.html(unchangedResult(part.Sample)) + c.html(explanation...)))
 			i += len(explanation)
 		case part.Kind == lessons.SamplePart:
 			b.WriteString(c.html(part.Fragment, inputs(part.Sample)))
@@ -65,7 +65,7 @@ func foldedOnScreen(markup string) string {
 // question returns the HTML of a question with its folded answer. It also keeps the answer for the end of the chapter.
 func (c *converter) question(s Section, q *lessons.Question) string {
 	var b, answer strings.Builder
-	fmt.Fprintf(&b, `<div class="question"><p class="label">Question %d</p>`, q.Number)
+	fmt.Fprintf(&b, "<div class=\"question\"><p class=\"label\">Question %d</p>\n", q.Number)
 	for _, part := range q.Parts[:len(q.Parts)-1] {
 		b.WriteString(c.html(part.Fragment))
 	}

@@ -34,15 +34,22 @@ func inputs(s *lessons.Sample) lessons.Fragment {
 }
 
 // result returns the labelled result of a sample. The fragment is empty if the course specifies none.
-func result(s *lessons.Sample) lessons.Fragment {
+func result(s *lessons.Sample) lessons.Fragment { return qualifiedResult(s, "") }
+
+// unchangedResult is like result, for a place after the experiment, where a reader would expect the changed result.
+func unchangedResult(s *lessons.Sample) lessons.Fragment {
+	return qualifiedResult(s, ", before any change")
+}
+
+func qualifiedResult(s *lessons.Sample, qualifier string) lessons.Fragment {
 	if s.Want == nil {
 		return lessons.Fragment{}
 	}
-	label := "Result:"
+	label := "Result"
 	if strings.Contains(s.Inputs, "\n") {
-		label = "Result of the last input:"
+		label = "Result of the last input"
 	}
-	return transcript(label, cmp.Or(*s.Want, "(no output)"))
+	return transcript(label+qualifier+":", cmp.Or(*s.Want, "(no output)"))
 }
 
 // transcript returns a label and a literal text. The fence is longer than any row of backticks in the text.
