@@ -1,7 +1,6 @@
 package lessons
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -67,10 +66,10 @@ func (p *Page) findQuestions(file string, marked []markedPart) {
 			err = errors.New("needs an ID of letters, digits and hyphens, as in <!-- question: gift -->")
 		case seen[q.ID]:
 			err = errors.New("has the same ID as an earlier question of the lesson; rename one")
+		case m.part == nil || len(q.Parts) == 1:
+			err = errors.New("has no text; write an unindented paragraph between the marker and the choices")
 		case q.Parts == nil:
 			err = errors.New("has no choices; before the next heading, add an unindented list whose items start with [ ] or [x]")
-		case len(q.Parts) == 1:
-			err = errors.New("has no text; write it between the marker and the choices")
 		default:
 			err = q.readChoices()
 		}
@@ -104,13 +103,7 @@ func boxOf(item Fragment) string {
 	if len(item.Blocks) == 0 || !IsParagraph(item.Blocks[0]) {
 		return ""
 	}
-	return string(checkBox.Find(firstLine(item)))
-}
-
-// firstLine returns the source of the first line of a fragment that starts with a paragraph.
-func firstLine(f Fragment) []byte {
-	line := f.Blocks[0].Lines().At(0)
-	return f.Source[line.Start:line.Stop]
+	return string(checkBox.Find(item.Blocks[0].Lines().Value(item.Source)))
 }
 
 // readChoices sets the choices from the last part. If they are valid, it removes their check boxes from the document.
@@ -121,19 +114,26 @@ func (q *Question) readChoices() error {
 		return fmt.Errorf("needs 2 to %d choices, but has %d", len(ChoiceLetters), len(items))
 	}
 	var right []string
+	seen := map[string]bool{}
 	for i, n := range items {
 		item := list.Children(n)
-		box := boxOf(item)
+		box, text := boxOf(item), ""
+		if box != "" {
+			text = strings.TrimSpace(string(item.Blocks[0].Lines().Value(item.Source))[len(box):])
+		}
 		switch {
 		case box == "":
 			return fmt.Errorf("has no [ ] or [x] at the start of choice %s; add one", Letter(i))
-		case len(bytes.TrimSpace(firstLine(item))) == len("[x]"):
-			return fmt.Errorf("has no text in choice %s; write it on the line of the check box", Letter(i))
+		case text == "":
+			return fmt.Errorf("has no text in choice %s; write it after the check box", Letter(i))
 		case len(item.Blocks) == 1:
 			return fmt.Errorf("has no reason for choice %s; add an indented paragraph below it, after an empty line", Letter(i))
+		case seen[text]:
+			return fmt.Errorf("repeats an earlier choice as choice %s; change one", Letter(i))
 		case box[1] != ' ':
 			q.Right, right = i, append(right, Letter(i))
 		}
+		seen[text] = true
 		q.Choices = append(q.Choices, Choice{item.Of(item.Blocks[0]), item.Of(item.Blocks[1:]...)})
 	}
 	if len(right) == 0 {

@@ -31,6 +31,7 @@ func TestQuestionsInAnyStyle(t *testing.T) {
 		"numbers":              {"- [", "1. [", "\n  ", "\n   "},
 		"capital":              {"[x]", "[X]"},
 		"tabs":                 {"] `", "]\t`", "\n  ", "\n\t"},
+		"text below the box":   {"] `", "]\n  `"},
 		"no code":              {"`", ""},
 		"emphasis":             {"`", "*"},
 		"no empty lines":       {"Before.\n\n", "Before.\n", "What?\n\n", "What?\n"},
@@ -55,8 +56,8 @@ func TestQuestionsInAnyStyle(t *testing.T) {
 func TestMalformedQuestions(t *testing.T) {
 	const marker = "<!-- question: r -->\nWhy?\n\n"
 	for text, want := range map[string]string{
-		marker + wrongChoice + wrongChoice:                             "has no right choice",
-		marker + rightChoice + wrongChoice + rightChoice:               "more than one right choice (a, c)",
+		marker + wrongChoice + "- [ ] 3\n\n  No.\n":                    "has no right choice",
+		marker + rightChoice + wrongChoice + "- [x] 3\n\n  No.\n":      "more than one right choice (a, c)",
 		marker + rightChoice + "- [ ] `3`\n":                           "no reason for choice b",
 		marker + rightChoice + "- [ ] `3`\n  The same paragraph.\n":    "no reason for choice b",
 		marker + rightChoice + "- `3`\n\n  No.\n":                      "no [ ] or [x] at the start of choice b",
@@ -65,7 +66,10 @@ func TestMalformedQuestions(t *testing.T) {
 		marker + rightChoice:                                           "needs 2 to 6 choices, but has 1",
 		marker + rightChoice + strings.Repeat(wrongChoice, 6):          "needs 2 to 6 choices, but has 7",
 		marker + "## Heading\n\n" + rightChoice + wrongChoice:          "has no choices",
-		"<!-- question: r -->\n":                                       "has no choices",
+		marker + rightChoice + "- [ ] `1`\n\n  No.\n":                  "repeats an earlier choice as choice b",
+		"<!-- question -->\nWhy?\n\n" + rightChoice + wrongChoice:      "needs an ID",
+		"<!-- question: r -->\n" + rightChoice + wrongChoice:           "has no text",
+		"<!-- question: r -->\nWhy?\n":                                 "has no choices",
 		"<!-- question: r s -->\nWhy?\n\n" + rightChoice + wrongChoice: "needs an ID",
 		question: "has the same ID",
 	} {
@@ -74,7 +78,7 @@ func TestMalformedQuestions(t *testing.T) {
 		if len(p.Questions) != 1 || len(p.QuestionErrors) != 1 || !strings.Contains(got, "1-l.md:15: ") || !strings.Contains(got, want) {
 			t.Errorf("%q: got %d questions and %s, want %q", text, len(p.Questions), got, want)
 		}
-		if shown := printed(WithoutAnswers(p.Parts...)); strings.Count(shown, "[x] 1") != strings.Count(text, "[x]") {
+		if shown := printed(WithoutAnswers(p.Parts...)); strings.Count(shown, "[x]") != strings.Count(text, "[x]") {
 			t.Errorf("%q is not shown as it is written: %s", text, shown)
 		}
 	}

@@ -20,6 +20,10 @@ func (s *lessonScreen) sampleReason() string {
 // sampleKeys returns the actions on the samples of a lesson.
 func (s *lessonScreen) sampleKeys() []*action {
 	const in = scope.Lesson | scope.Marked | scope.SampleRun
+	// Beside one question, the sample of another would be taken for its own.
+	offer := func() bool {
+		return s.sampleReason() == "" && !(s.samples.offScreen && s.samples.All[s.samples.Selected].Question != nil)
+	}
 	choose := func(id, short, key string, d int) *action {
 		return &action{
 			id: "sample." + id, keys: []string{key}, in: scope.Lesson | scope.Marked, short: short, rank: 3,
@@ -64,7 +68,7 @@ func (s *lessonScreen) sampleKeys() []*action {
 	return append([]*action{
 		{
 			id: "sample.run", keys: []string{"x"}, in: in, short: "run", rank: 2,
-			long: "run the selected sample from the start", why: s.sampleReason, do: s.runSample,
+			long: "run the selected sample from the start", why: s.sampleReason, do: s.runSample, offer: offer,
 			footer: func() (key, word string) {
 				q := s.samples.All[s.samples.Selected].Question
 				if s.bench == nil && q != nil && s.atPause() && s.reading.Pause().Question == q {
@@ -75,7 +79,7 @@ func (s *lessonScreen) sampleKeys() []*action {
 		},
 		{
 			id: "sample.edit", keys: []string{"e"}, in: in, except: scope.Question, short: "edit", rank: 2,
-			long: "edit the selected sample in place", why: s.sampleReason,
+			long: "edit the selected sample in place", why: s.sampleReason, offer: offer,
 			do: func() tea.Cmd {
 				if s.bench != nil {
 					s.bench.prompt.close()

@@ -224,6 +224,7 @@ func (v *lessonView) selectVisible(places []span, w int) {
 			s.Selected, s.current = i, 0
 		}
 	}
+	s.offScreen = rank(s.Selected) > 0
 }
 
 func (v *lessonView) setAlone(alone bool) {
@@ -237,7 +238,8 @@ func (v *lessonView) setAlone(alone bool) {
 
 // Render draws the text.
 func (v *lessonView) Render(w, h int) []string {
-	lines := v.lines(w)
+	whole := v.compose(w, !v.notesOpen)
+	lines := v.untilPause(whole, w).lines
 	if v.alone {
 		sample, _ := v.sampleRows(w)
 		scroll := v.Scroll // the indicators belong to the code, and not to the pane
@@ -245,9 +247,9 @@ func (v *lessonView) Render(w, h int) []string {
 		v.Above, v.Below = false, false
 		return slices.Concat(lines[:1], code, lines[sample:])
 	}
-	if v.words.Find(lines, w); len(v.words.Matches) > 0 {
+	if v.words.Find(whole.lines, w); len(v.words.Matches) > 0 {
 		v.Clamp(max(v.total, v.Top+h), h)
-		lines = v.words.Highlight(lines, v.Top, v.Top+h)
+		lines = v.words.Highlight(lines, v.Top, min(v.Top+h, whole.end(v.reading.Shown-1)))
 	}
 	if v.paged && v.Top < len(lines) {
 		lines = append(lines[:len(lines):len(lines)], make([]string, max(0, v.Top+h-len(lines)))...)
@@ -263,7 +265,7 @@ func (v *lessonView) look(word string, r rect) {
 	}
 	v.revealWord(word, r.w)
 	v.words = markdown.Search{Word: word}
-	v.words.Find(v.lines(r.w), r.w)
+	v.words.Find(v.compose(r.w, !v.notesOpen).lines, r.w)
 	v.words.SelectFrom(v.Top)
 	v.showWord(r)
 }
@@ -276,7 +278,8 @@ func (v *lessonView) nextWord(d int, r rect) {
 
 // showWord scrolls to the place that one is at, when the page does not show it.
 func (v *lessonView) showWord(r rect) {
-	if at := v.words.Line(); at >= 0 && (at < v.Top || at >= v.Top+r.h) {
+	shown := v.compose(r.w, !v.notesOpen).end(v.reading.Shown - 1)
+	if at := v.words.Line(); at >= 0 && at < shown && (at < v.Top || at >= v.Top+r.h) {
 		v.Top, v.paged = max(0, at-2), true
 	}
 }
@@ -295,20 +298,10 @@ func (v *lessonView) more() bool { return v.Top+v.h < v.total }
 
 // turn turns the page: what was not seen as a whole comes to the top.
 func (v *lessonView) turn(w int) {
-	if !v.more() {
-		return
+	if v.more() {
+		c := v.visible(w)
+		v.Top, v.paged = v.pageStart(c, nextPage(c.lines, v.Top, v.h)), true
 	}
-	c := v.visible(w)
-	next := nextPage(c.lines, v.Top, v.h)
-	// A question that the page would cut starts the next one.
-	after, _ := slices.BinarySearch(c.starts, next+1)
-	if after > 0 && v.reading.Parts[after-1].Question != nil {
-		first := slices.Index(v.reading.Parts, v.reading.Parts[after-1].Question.Parts[0])
-		if c.starts[first] > v.Top {
-			next = c.starts[first]
-		}
-	}
-	v.Top, v.paged = next, true
 }
 
 // nextPage is where the page after the one at top begins: at the first line that was not seen, or

@@ -46,9 +46,9 @@ func (v *lessonView) hasNotes(w int) bool {
 // revealWord expands the notes if they hide a match of a word.
 func (v *lessonView) revealWord(word string, w int) {
 	visible, all := markdown.Search{Word: word}, markdown.Search{Word: word}
-	visible.Find(v.lines(w), w)
-	all.Find(v.untilPause(v.compose(w, false), w).lines, w)
-	if !v.notesOpen && len(all.Matches) > len(visible.Matches) {
+	visible.Find(v.compose(w, !v.notesOpen).lines, w)
+	all.Find(v.compose(w, false).lines, w)
+	if len(all.Matches) > len(visible.Matches) {
 		v.toggleNotes(w)
 	}
 }

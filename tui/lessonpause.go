@@ -6,7 +6,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
 // pauseNote ends the text while it pauses after an experiment.
@@ -48,7 +47,6 @@ func (s *lessonScreen) resume() {
 		s.closeSample()
 	}
 	s.reading.ShowThrough(next)
-	s.words = markdown.Search{Word: s.words.Word}
 	c := s.compose(s.body().w, !s.notesOpen)
 	switch {
 	case pause.Kind == lessons.ChoicesPart:
@@ -61,29 +59,31 @@ func (s *lessonScreen) resume() {
 	}
 }
 
-// finishSearch shows the text beyond the pause, as far as it has matches of the search phrase. It is not called while
-// the phrase is being typed, because its first letters would match everywhere.
-func (v *lessonView) finishSearch(r rect) {
-	if v.reading.Pause() == nil || v.words.Word == "" {
-		return
+// continueToMatch shows the text through the current match of the search. It is not called while the phrase is being
+// typed, because the first letters would match everywhere.
+func (v *lessonView) continueToMatch(r rect) {
+	if at := v.words.Line(); v.reading.Pause() != nil && at >= 0 {
+		after, _ := slices.BinarySearch(v.compose(r.w, !v.notesOpen).starts, at+1)
+		if after > v.reading.Shown {
+			v.reading.ShowThrough(after - 1)
+			v.showWord(r)
+		}
 	}
-	whole, all := v.compose(r.w, false), markdown.Search{Word: v.words.Word}
-	all.Find(whole.lines, r.w)
-	all.Move(-1)
-	if all.Line() < whole.starts[v.reading.Shown] {
-		return
-	}
-	after, _ := slices.BinarySearch(whole.starts, all.Line()+1)
-	v.reading.ShowThrough(after - 1)
-	v.words = markdown.Search{}
-	v.look(all.Word, r)
 }
 
-// countMatches returns the number of matches of the search phrase, including those beyond the pause.
-func (v *lessonView) countMatches(w int) int {
-	all := markdown.Search{Word: v.words.Word}
-	all.Find(v.compose(w, false).lines, w)
-	return len(all.Matches)
+// pageStart moves the start of the next page up, so that a question or the experiment at the pause is not cut.
+func (v *lessonView) pageStart(c composition, next int) int {
+	if pause := v.reading.Pause(); pause != nil && pause.Kind == lessons.ExperimentPart {
+		next = min(next, max(c.starts[v.reading.Shown-2], len(c.lines)-v.h))
+	}
+	after, _ := slices.BinarySearch(c.starts, next+1)
+	if after > 0 && v.reading.Parts[after-1].Question != nil {
+		first := slices.Index(v.reading.Parts, v.reading.Parts[after-1].Question.Parts[0])
+		if c.starts[first] > v.Top {
+			return c.starts[first]
+		}
+	}
+	return next
 }
 
 // progress describes the position in the lesson. Text beyond a pause counts as unread.

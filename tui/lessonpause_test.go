@@ -60,6 +60,20 @@ func TestEveryExperimentPauses(t *testing.T) {
 	}
 }
 
+// TestPauseIsOnThePageOfItsExperiment turns the pages of each lesson in a small window.
+func TestPauseIsOnThePageOfItsExperiment(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	h := newHarness(t, 80, 24)
+	for _, l := range (*lessons.Route)(nil).Order(lessons.All()) {
+		for h.openLesson(l.ID); h.lesson().reading.Pause() != nil; h.press("enter") {
+			if pause := h.lesson().reading.Pause(); h.lesson().atPause() && pause.Kind == lessons.ExperimentPart {
+				h.has("Try it.", pauseNote)
+			}
+		}
+	}
+}
+
 const firstAnswer = "reaches 12"
 
 func TestEditingDoesNotContinue(t *testing.T) {
@@ -76,6 +90,9 @@ func TestPauseEndsWhenReadOrSearched(t *testing.T) {
 	h := newHarness(t, 120, 60).has("Try it.").lacks(firstAnswer) // the preview
 	h.openLesson("first-module").press("/").typed("reaches 13").press("enter", "esc").lacks(firstAnswer)
 	h.press("/", "e").lacks(firstAnswer).press("esc").lacks(firstAnswer)
+	h.press("/").typed("backend").press("enter").has("1 of 1").lacks(firstAnswer).press("esc")
+	h.press("/").typed("her count").press("enter").has("1 of 2").lacks(firstAnswer).press("n").has(firstAnswer).press("b")
+	h.openLesson("first-module")
 	h.press("/").typed("reaches").has("1 found").lacks(firstAnswer).press("enter").has(firstAnswer).press("b")
 	h.openLesson("first-module").lacks(firstAnswer).press("n")
 	if !is[*exerciseScreen](h) {

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,7 +10,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
@@ -74,30 +74,49 @@ func (v *lessonView) questionBelowSample(q *subject.Asked, w int) (lines []strin
 }
 
 // visibleQuestion returns the unanswered question that the keys apply to, or nil. It is the first whose choices start
-// on the screen, or else the one whose choices continue there.
+// on the screen, or else one that is partly visible.
 func (v *lessonView) visibleQuestion(c composition) (found *subject.Asked) {
 	for i, part := range v.reading.Parts[:v.reading.Shown] {
 		q := v.reading.Asked(part.Question)
 		if part.Kind != lessons.ChoicesPart || q.Chosen != subject.Unanswered {
 			continue
 		}
-		if c.starts[i] >= v.Top+v.h || c.end(i) <= v.Top {
+		if c.starts[i-len(q.Parts)+1] >= v.Top+v.h || c.end(i) <= v.Top {
 			continue
 		}
-		if c.starts[i] >= v.Top {
+		if c.starts[i] >= v.Top && c.starts[i] < v.Top+v.h {
 			return q
 		}
-		found = q
+		found = cmp.Or(found, q)
 	}
 	return found
+}
+
+// choiceLines returns the range of lines that the choices of a question take.
+func (s *lessonScreen) choiceLines(q *subject.Asked) (from, to int) {
+	c, at := s.compose(s.body().w, !s.notesOpen), slices.Index(s.reading.Parts, q.Parts[len(q.Parts)-1])
+	return c.starts[at], c.end(at)
+}
+
+// showsChoices reports whether the choices of the question on the screen have come into view.
+func (s *lessonScreen) showsChoices() bool {
+	if s.question == nil {
+		return false
+	}
+	from, _ := s.choiceLines(s.question)
+	return from < s.Top+s.h
 }
 
 // choose answers the question on the screen, and scrolls to its reasons.
 func (s *lessonScreen) choose(choice int) {
 	q := s.question
+	if !s.showsChoices() {
+		s.ui.notice = "The choices are below. Press enter to see them."
+		return
+	}
 	s.ui.notice, s.question = draw.ErrorNotice(s.reading.Choose(q, choice)), nil
-	c, at := s.compose(s.body().w, !s.notesOpen), slices.Index(s.reading.Parts, q.Parts[len(q.Parts)-1])
-	s.Top, s.words = max(s.Top, min(c.end(at)-s.h, c.starts[at])), markdown.Search{}
+	from, to := s.choiceLines(q)
+	s.Top = max(s.Top, min(to-s.h, from))
 	for i, sample := range s.samples.All {
 		if sample.Question == q.Question {
 			s.samples.Selected, s.samples.chosen = i, true
@@ -110,6 +129,7 @@ func (s *lessonScreen) chooseAction() *action {
 	return &action{
 		id: "question.choose", keys: strings.Split(lessons.ChoiceLetters, ""), in: scope.Question, short: "choose", rank: 1,
 		long:   "answer the question on the screen",
+		offer:  s.showsChoices,
 		footer: func() (key, word string) { return "a-" + lessons.Letter(len(s.question.Choices)-1), "choose" },
 		do: func() tea.Cmd {
 			s.ui.notice = "Press the letter of your choice."
@@ -128,9 +148,9 @@ func (s *lessonScreen) chooseAction() *action {
 
 // questionStrip says how to answer the question on the screen.
 func (s *lessonScreen) questionStrip() string {
-	at, enter := slices.Index(s.reading.Parts, s.question.Parts[len(s.question.Parts)-1]), draw.Key.Render("enter")
-	if s.compose(s.body().w, !s.notesOpen).end(at) > s.Top+s.h {
-		return "More choices follow. Press " + enter + " to see them."
+	enter := draw.Key.Render("enter")
+	if _, to := s.choiceLines(s.question); to > s.Top+s.h {
+		return "The question continues. Press " + enter + " to see its choices."
 	}
 	letters, number := draw.Key.Render(s.question.Letters()), strconv.Itoa(s.question.Position)
 	return "Press " + letters + " to answer question " + number + ", or " + enter + " to skip it."

@@ -63,6 +63,13 @@ func TestSampleBeyondAQuestionCannotRun(t *testing.T) {
 	}
 }
 
+func TestLongQuestionTakesNoChoiceThatIsOutOfSight(t *testing.T) {
+	t.Parallel()
+	text := strings.Replace(questionText("p"), "Asking", strings.Repeat("More.\n\n", 10), 1)
+	h := newHarness(t, 80, 24).useCourse(text).openLesson("one").has("The question continues.").lacks("a-c choose")
+	h.press("b").has("The choices are below.").press("enter", "b").has("your choice is right")
+}
+
 func TestMissedQuestionIsAskedOnceMore(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 60).useCourse(questionText("p")+questionText("q"), "No review.", questionText("p")+"\nEnd.")
@@ -141,7 +148,7 @@ func TestPlainModeAsksUnlessItIsScripted(t *testing.T) {
 	}
 	compareGolden(t, "plain-questions-scripted", strings.SplitN(session(true, "lesson one", "a", "continue"), "> ", 2)[1])
 	got := session(false, "lesson one", "a", "sample 2", "continue", "sample 2", "d", "answer 2", "answer 2 a", "A", "b", "continue",
-		"continue", "continue", "lesson one", "answer 2 c", "b")
+		"continue", "continue", "lesson one", "a", "answer 2 c", "b")
 	compareGolden(t, "plain-questions", strings.SplitN(got, "> ", 2)[1])
 }
 

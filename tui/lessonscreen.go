@@ -38,7 +38,6 @@ func newLessonScreen(w *workshopUI, item int) *lessonScreen {
 func (s *lessonScreen) showFound(word string) {
 	s.list = word
 	s.look(word, s.body())
-	s.finishSearch(s.body())
 	if len(s.words.Matches) == 0 {
 		s.words = markdown.Search{} // it is in the title
 	}
@@ -107,7 +106,7 @@ func (s *lessonScreen) arrange(msg tea.Msg) (cmd tea.Cmd) {
 	}
 	r := s.body()
 	if s.ui.filter == nil && !s.alone {
-		s.finishSearch(r)
+		s.continueToMatch(r)
 	}
 	s.fit(r.w, r.h, s.runningLine())
 	if edit := s.ui.keys.find("e", s.scope()); s.samples.hasKeys != (edit != nil && edit.id == "sample.edit") {
@@ -153,7 +152,7 @@ func (s *lessonScreen) strip() string {
 	if s.ui.filter != nil && s.ui.over == nil {
 		say := ""
 		if s.words.Word != "" {
-			say = draw.Muted.Render(" · " + strconv.Itoa(s.countMatches(s.body().w)) + " found")
+			say = draw.Muted.Render(" · " + strconv.Itoa(len(s.words.Matches)) + " found")
 		}
 		return s.ui.filter.Render("find: ", s.ui.w-20) + say
 	}
@@ -186,7 +185,7 @@ func (s *lessonScreen) strip() string {
 }
 
 func (s *lessonScreen) likely() string {
-	if s.scope()&scope.Question != 0 {
+	if s.scope()&scope.Question != 0 && s.showsChoices() {
 		return "question.choose"
 	}
 	if s.hasFocus() {

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -75,6 +76,9 @@ func (s *lessonScreen) openPrompt() (cmd tea.Cmd) {
 func (s *lessonScreen) focusDigit(key string, id pane.ID) tea.Cmd {
 	if s.bench == nil {
 		s.ui.notice = "The panes show a running sample. Press x to run one, or 8 for the prompt."
+		if len(s.samples.All) > 0 {
+			s.ui.notice = cmp.Or(s.reading.SampleReason(s.samples.Selected), s.ui.notice)
+		}
 		return nil
 	}
 	return s.bench.focusDigit(key, id)

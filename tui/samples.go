@@ -19,6 +19,8 @@ type sampleView struct {
 	current int
 	// chosen is set if the learner has selected, run or edited the selected sample, as opposed to scrolling to it.
 	chosen bool
+	// offScreen is set if no part of the selected sample is visible.
+	offScreen bool
 	// hasKeys is set while the keys for a sample apply.
 	hasKeys bool
 

@@ -130,19 +130,23 @@ func (p *workshopMode) sayLessonEnd() {
 	}
 }
 
-// questionFor returns the written question with a number. For 0, it returns the question at the pause, or else the
-// first unanswered one. The result is nil if there is no such question.
+// questionFor returns the written question with a number. For 0, it returns the question at the pause, or else the only
+// unanswered one. The result is nil if there is no such question.
 func (p *workshopMode) questionFor(n int) *subject.Asked {
 	if q := p.pausedQuestion(); p.reading == nil || n == 0 && q != nil {
 		return q
 	}
+	var found []*subject.Asked
 	for _, part := range p.reading.Parts[:p.reading.Shown] {
 		q := p.reading.Asked(part.Question)
-		if q != nil && (q.Position == n || n == 0 && q.Chosen == subject.Unanswered) {
-			return q
+		if q != nil && part == q.Parts[0] && (q.Position == n || n == 0 && q.Chosen == subject.Unanswered) {
+			found = append(found, q)
 		}
 	}
-	return nil
+	if len(found) != 1 {
+		return nil
+	}
+	return found[0]
 }
 
 // answer takes a letter, which may follow the number of a question.
@@ -154,8 +158,10 @@ func (p *workshopMode) answer(args []string) error {
 	switch {
 	case len(args) > 0 && choice < 0:
 		p.say(`Name your choice by its letter, as in "answer b" or "answer 2 b".`)
+	case q == nil && (p.reading == nil || len(p.reading.Questions) == 0):
+		p.say("There is no question to answer here.")
 	case q == nil:
-		p.say("There is no such question to answer here.")
+		p.say(`Give the number of a question that you have reached, as in "answer 1 b".`)
 	case q.Chosen != subject.Unanswered:
 		p.say("You have already answered question %d.", q.Position)
 	case choice < 0 || choice >= len(q.Choices):
