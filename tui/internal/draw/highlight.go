@@ -37,8 +37,10 @@ func HighlightGo(src string) []string {
 func GoWords(src string) iter.Seq2[string, string] {
 	return func(yield func(kind, text string) bool) {
 		w := words{depots: map[string]bool{}}
-		for _, m := range depotInCode.FindAllStringSubmatch(src, -1) {
-			w.depots[m[1]] = true
+		if strings.Contains(src, "Depot") || strings.Contains(src, "Source") { // the search is slow
+			for _, m := range depotInCode.FindAllStringSubmatch(src, -1) {
+				w.depots[m[1]] = true
+			}
 		}
 		var s scanner.Scanner
 		fset := token.NewFileSet()

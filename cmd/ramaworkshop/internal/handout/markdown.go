@@ -22,11 +22,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
 
-var (
-	boxDrawing = regexp.MustCompile(`[─-╿]`)
-	// headingShift is the number of levels that a section's headings lie below the page's title.
-	headingShift = map[string]int{"chapter": 1, "lesson": 2, "exercise": 3}
-)
+// headingShift is the number of levels that a section's headings lie below the page's title.
+var headingShift = map[string]int{"chapter": 1, "lesson": 2, "exercise": 3}
+
+func isBoxDrawing(r rune) bool { return r >= '─' && r <= '╿' }
 
 // converter turns the Markdown of a handout into HTML. A course is not trusted, so its HTML, images and unsafe links
 // become text. goldmark alone would drop the HTML and the links' addresses, and load the images.
@@ -152,11 +151,14 @@ func preformatted(text, language string) string {
 	for line := range strings.Lines(text) {
 		columns = max(columns, ansi.StringWidth(line))
 	}
-	class, content := "code", html.EscapeString(text)
-	if language == "" || language == "text" || boxDrawing.MatchString(text) {
-		class, content = "diagram", inCells(content)
-	} else if language == "go" {
+	class, content := "code", ""
+	switch {
+	case language == "" || language == "text" || strings.ContainsFunc(text, isBoxDrawing):
+		class, content = "diagram", inCells(html.EscapeString(text))
+	case language == "go":
 		content = highlighted(text)
+	default:
+		content = html.EscapeString(text)
 	}
 	if language == transcriptLanguage {
 		class += " transcript"

@@ -29,6 +29,7 @@ func (h *Handout) WriteHTML(w io.Writer) error {
 		return err
 	}
 	text := page.String()
+	ascii.Grow(len(text) + len(text)/8) // references to characters add a few percent
 	for i, r := range text {
 		switch {
 		case r >= ' ' && r <= '~' || r == '\n' || r == '\t':
