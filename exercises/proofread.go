@@ -90,7 +90,7 @@ func (p *proofreader) addProblem(t courseText, at int, format string, args ...an
 }
 
 var (
-	fence        = regexp.MustCompile("(?m)^ {0,3}(```+|~~~+)")
+	fence        = regexp.MustCompile("(?m)^(```+|~~~+| {1,3}(```+|~~~+)[ \\t\\r]*$)")
 	nonProse     = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`|<!--.*?-->|\\]\\([^)\n]*\\)|https?://\\S+|&\\w+;")
 	markdownLink = regexp.MustCompile(`\[[^\]\n]*\]\(\s*([^)\s]+)[^)\n]*\)`)
 	commandRef   = regexp.MustCompile(

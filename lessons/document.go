@@ -52,8 +52,7 @@ func ParseDocument(text string) (Document, error) {
 		d.comments = append(d.comments, comment)
 		kind, name, hasName := strings.Cut(strings.TrimSpace(comment), ":")
 		name = strings.TrimSpace(name)
-		// A comment such as <!-- question: is this too long? --> is an author's remark.
-		isMarker := hasName && kind == sampleMarker || kind == questionMarker && !strings.Contains(name, "?")
+		isMarker := hasName && kind == sampleMarker || kind == questionMarker
 		kept = append(kept, text[from:span[0]]...)
 		before, after := bytes.TrimRight(kept, " \t"), strings.TrimLeft(text[span[1]:], " \t")
 		startsLine, endsLine := len(before) == 0 || before[len(before)-1] == '\n', after == "" || after[0] == '\n'
@@ -62,7 +61,8 @@ func ParseDocument(text string) (Document, error) {
 			kept, after = before, strings.TrimPrefix(after, "\n")
 			if bytes.HasSuffix(kept, []byte("\n\n")) {
 				after = strings.TrimPrefix(after, "\n")
-			} else if isMarker && name != "" && !strings.Contains(name, " ") { // the marked block must not become part of the previous one
+			} else if isMarker && (kind == sampleMarker || questionID.MatchString(name)) {
+				// The marked block must not become part of the previous one.
 				kept = append(kept, '\n')
 			}
 		case endsLine:

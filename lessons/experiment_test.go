@@ -68,6 +68,7 @@ func TestExperimentExtent(t *testing.T) {
 		"__Try it.__ Enter:\n```\nx\n```\nTell.": "Try it. Enter: x",
 		"**Try it. Do this:**\n\n1. x\n\nTell.":  "Try it. Do this: x",
 		"**Try it.** Guess:\n\nTell.":            "Try it. Guess:",
+		"**Try it.** Guess:\n\n> Tell.":          "Try it. Guess:",
 		"**Try it.** Guess:\n\n## Tell":          "Try it. Guess:",
 	} {
 		parts := lessonWith(t, "# T\n<!-- sample: a -->\n```go\nA\n```\n"+text, "").Page().Parts

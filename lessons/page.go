@@ -2,11 +2,13 @@ package lessons
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 
 	"github.com/yuin/goldmark/ast"
+	extast "github.com/yuin/goldmark/extension/ast"
 )
 
 // Page is the structure of a lesson. The screen, plain mode and the handout present it.
@@ -145,10 +147,10 @@ func (p *Page) findExperiments() {
 	p.Parts = parts
 }
 
-// canBeIntroduced reports whether a part is code, a list or a similar block that a colon can lead to.
+// canBeIntroduced reports whether a part is a block of code, a list or a table that has no role yet.
 func (p *Part) canBeIntroduced() bool {
-	block := p.Blocks[0]
-	return p.Kind == ProsePart && p.Question == nil && !IsParagraph(block) && block.Kind() != ast.KindHeading
+	kinds := []ast.NodeKind{ast.KindFencedCodeBlock, ast.KindCodeBlock, ast.KindList, extast.KindTable}
+	return p.Kind == ProsePart && p.Question == nil && slices.Contains(kinds, p.Blocks[0].Kind())
 }
 
 // NextPause returns the number of parts up to and including the first experiment or choices at index from or later. If

@@ -53,6 +53,7 @@ func (p *Page) findQuestions(file string, marked []markedPart) {
 	for _, m := range marked {
 		starts[m.part] = starts[m.part] || questionID.MatchString(m.name)
 	}
+	var withoutChoices []error
 	for _, m := range marked {
 		q := &Question{ID: m.name, At: fmt.Sprintf("%s:%d", file, m.line), Number: len(p.Questions) + 1}
 		if m.part != nil {
@@ -60,7 +61,7 @@ func (p *Page) findQuestions(file string, marked []markedPart) {
 		}
 		var err error
 		switch hasID := questionID.MatchString(q.ID); {
-		case !hasID && q.Parts == nil:
+		case !hasID && !q.hasReason():
 			continue // an author's remark, such as <!-- question: ask about retries here -->
 		case !hasID:
 			err = errors.New("needs an ID of letters, digits and hyphens, as in <!-- question: gift -->")
@@ -74,13 +75,27 @@ func (p *Page) findQuestions(file string, marked []markedPart) {
 			err = q.readChoices()
 		}
 		seen[q.ID] = true
-		if err != nil {
-			p.QuestionErrors = append(p.QuestionErrors, fmt.Errorf("%s: question %q %w", q.At, q.ID, err))
+		if err == nil {
+			q.attach()
+			p.Questions = append(p.Questions, q)
 			continue
 		}
-		q.attach()
-		p.Questions = append(p.Questions, q)
+		err = fmt.Errorf("%s: question %q %w", q.At, q.ID, err)
+		if q.Parts == nil {
+			withoutChoices = append(withoutChoices, err)
+		} else {
+			p.QuestionErrors = append(p.QuestionErrors, err)
+		}
 	}
+	// In a lesson that asks nothing, a comment such as <!-- question: TODO --> is a remark too.
+	if len(p.Questions)+len(p.QuestionErrors) > 0 {
+		p.QuestionErrors = append(p.QuestionErrors, withoutChoices...)
+	}
+}
+
+// hasReason reports whether the first choice has a reason, which the item of an ordinary task list lacks.
+func (q *Question) hasReason() bool {
+	return q.Parts != nil && q.Parts[len(q.Parts)-1].Blocks[0].FirstChild().ChildCount() > 1
 }
 
 // throughChoices returns the parts up to and including the first list of choices. It returns nil if a heading or the

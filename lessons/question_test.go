@@ -56,21 +56,22 @@ func TestQuestionsInAnyStyle(t *testing.T) {
 func TestMalformedQuestions(t *testing.T) {
 	const marker = "<!-- question: r -->\nWhy?\n\n"
 	for text, want := range map[string]string{
-		marker + wrongChoice + "- [ ] 3\n\n  No.\n":                    "has no right choice",
-		marker + rightChoice + wrongChoice + "- [x] 3\n\n  No.\n":      "more than one right choice (a, c)",
-		marker + rightChoice + "- [ ] `3`\n":                           "no reason for choice b",
-		marker + rightChoice + "- [ ] `3`\n  The same paragraph.\n":    "no reason for choice b",
-		marker + rightChoice + "- `3`\n\n  No.\n":                      "no [ ] or [x] at the start of choice b",
-		marker + rightChoice + "-\n":                                   "no [ ] or [x] at the start of choice b",
-		marker + rightChoice + "- [ ] \n\n  No.\n":                     "no text in choice b",
-		marker + rightChoice:                                           "needs 2 to 6 choices, but has 1",
-		marker + rightChoice + strings.Repeat(wrongChoice, 6):          "needs 2 to 6 choices, but has 7",
-		marker + "## Heading\n\n" + rightChoice + wrongChoice:          "has no choices",
-		marker + rightChoice + "- [ ] `1`\n\n  No.\n":                  "repeats an earlier choice as choice b",
-		"<!-- question -->\nWhy?\n\n" + rightChoice + wrongChoice:      "needs an ID",
-		"<!-- question: r -->\n" + rightChoice + wrongChoice:           "has no text",
-		"<!-- question: r -->\nWhy?\n":                                 "has no choices",
-		"<!-- question: r s -->\nWhy?\n\n" + rightChoice + wrongChoice: "needs an ID",
+		marker + wrongChoice + "- [ ] 3\n\n  No.\n":                     "has no right choice",
+		marker + rightChoice + wrongChoice + "- [x] 3\n\n  No.\n":       "more than one right choice (a, c)",
+		marker + rightChoice + "- [ ] `3`\n":                            "no reason for choice b",
+		marker + rightChoice + "- [ ] `3`\n  The same paragraph.\n":     "no reason for choice b",
+		marker + rightChoice + "- `3`\n\n  No.\n":                       "no [ ] or [x] at the start of choice b",
+		marker + rightChoice + "-\n":                                    "no [ ] or [x] at the start of choice b",
+		marker + rightChoice + "- [ ] \n\n  No.\n":                      "no text in choice b",
+		marker + rightChoice:                                            "needs 2 to 6 choices, but has 1",
+		marker + rightChoice + strings.Repeat(wrongChoice, 6):           "needs 2 to 6 choices, but has 7",
+		marker + "## Heading\n\n" + rightChoice + wrongChoice:           "has no choices",
+		marker + rightChoice + "- [ ] `1`\n\n  No.\n":                   "repeats an earlier choice as choice b",
+		"<!-- question: why? -->\nWhy?\n\n" + rightChoice + wrongChoice: "needs an ID",
+		"<!-- question -->\nWhy?\n\n" + rightChoice + wrongChoice:       "needs an ID",
+		"<!-- question: r -->\n" + rightChoice + wrongChoice:            "has no text",
+		"<!-- question: r -->\nWhy?\n":                                  "has no choices",
+		"<!-- question: r s -->\nWhy?\n\n" + rightChoice + wrongChoice:  "needs an ID",
 		question: "has the same ID",
 	} {
 		p := lessonWith(t, "# T\n\n"+question+"\nText.\n\n"+text, "").Page()
@@ -87,7 +88,8 @@ func TestMalformedQuestions(t *testing.T) {
 func TestTextThatIsNoQuestion(t *testing.T) {
 	for _, text := range []string{
 		"What?\n\n" + rightChoice + wrongChoice,
-		"<!-- question: keep this list? -->\n" + rightChoice + wrongChoice,
+		"<!-- question: keep this list? -->\nText.\n- [x] a\n- [ ] b",
+		"<!-- question: TODO -->\nText.",
 		"<!-- question: ask about retries -->\nText.",
 		"````markdown\n" + question + "````",
 	} {

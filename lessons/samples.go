@@ -74,8 +74,8 @@ func loadSamples(file string, hidden samplesFile, marked []markedPart) (samples 
 		case byName[m.name] != nil:
 			errs = append(errs, fmt.Errorf("%s: the lesson already has a sample named %s; rename one", s.At, m.name))
 		case language != "go":
-			errs = append(errs,
-				fmt.Errorf("%s: sample %s must be followed by a ```go block that is not indented", s.At, m.name))
+			errs = append(errs, fmt.Errorf("%s: sample %s must be followed by a ```go block that is not indented",
+				s.At, m.name))
 		default:
 			byName[m.name] = s
 		}
@@ -107,7 +107,8 @@ func attachSamples(byName map[string]*Sample, marked []markedPart) (attached []*
 // LoadPrompt reads an exercise's .samples file, whose only sample is named "prompt". It returns nil if there is none.
 func LoadPrompt(fsys fs.FS, file string) (*Sample, []error) {
 	s := &Sample{Name: "prompt", At: file}
-	if errs := readSamplesFile(fsys, file).addParts(map[string]*Sample{s.Name: s}); len(errs) > 0 || s.Before+s.Inputs == "" {
+	errs := readSamplesFile(fsys, file).addParts(map[string]*Sample{s.Name: s})
+	if len(errs) > 0 || s.Before+s.Inputs == "" {
 		return nil, errs
 	}
 	return s, nil

@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
@@ -99,6 +100,7 @@ func (s *lessonScreen) sampleKeys() []*action {
 
 func (s *lessonScreen) sampleEditorKeys() []*action {
 	finish := func() {
+		s.words = markdown.Search{Word: s.words.Word} // the lines of the matches may have moved
 		s.samples.noteChange(s.samples.editor.Value())
 		s.samples.editing, s.ui.notice = false, draw.ErrorNotice(s.samples.SetCode(s.samples.editor.Value()))
 	}

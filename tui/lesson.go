@@ -23,6 +23,8 @@ type lessonView struct {
 	// question is the unanswered question on the screen, or nil.
 	question *subject.Asked
 	words    markdown.Search
+	// matchMoved is set from when the search selects a match until the text is shown through that match.
+	matchMoved bool
 	// notesOpen is set if the notes about differences from Rama are shown whole.
 	notesOpen bool
 	samples   sampleView
@@ -267,12 +269,14 @@ func (v *lessonView) look(word string, r rect) {
 	v.words = markdown.Search{Word: word}
 	v.words.Find(v.compose(r.w, !v.notesOpen).lines, r.w)
 	v.words.SelectFrom(v.Top)
+	v.matchMoved = true
 	v.showWord(r)
 }
 
 // nextWord goes d places on.
 func (v *lessonView) nextWord(d int, r rect) {
 	v.words.Move(d)
+	v.matchMoved = true
 	v.showWord(r)
 }
 

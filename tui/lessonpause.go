@@ -62,7 +62,9 @@ func (s *lessonScreen) resume() {
 // continueToMatch shows the text through the current match of the search. It is not called while the phrase is being
 // typed, because the first letters would match everywhere.
 func (v *lessonView) continueToMatch(r rect) {
-	if at := v.words.Line(); v.reading.Pause() != nil && at >= 0 {
+	moved := v.matchMoved
+	v.matchMoved = false
+	if at := v.words.Line(); moved && !v.alone && v.reading.Pause() != nil && at >= 0 {
 		after, _ := slices.BinarySearch(v.compose(r.w, !v.notesOpen).starts, at+1)
 		if after > v.reading.Shown {
 			v.reading.ShowThrough(after - 1)

@@ -106,6 +106,17 @@ func TestPauseEndsWhenReadOrSearched(t *testing.T) {
 	h.has("At first, the append returns 1.")
 }
 
+// An edit or a wider window moves the explanation up to the line of an earlier match.
+func TestMovedLinesDoNotContinue(t *testing.T) {
+	t.Parallel()
+	text := strings.Repeat(strings.Repeat("word ", 15)+"\n\n", 4) +
+		"<!-- sample: s -->\n```go\n1\n2\n3\n4\n5\n```\n\n**Try it.** Predict the zebra.\n\nIt is striped."
+	h := newHarness(t, 60, 30).useCourse(text).openLesson("one").press("/").typed("zebra").press("enter")
+	h.send(tea.WindowSizeMsg{Width: 80, Height: 30})
+	h.lacks("striped").press("e", "ctrl+k", "ctrl+k", "ctrl+k", "ctrl+k", "ctrl+k", "ctrl+k").lacks("striped")
+	h.press("esc", "n").lacks("striped")
+}
+
 func TestUndoInASample(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24)

@@ -105,7 +105,7 @@ func (s *lessonScreen) arrange(msg tea.Msg) (cmd tea.Cmd) {
 		cmd = s.bench.arrangePanes(msg)
 	}
 	r := s.body()
-	if s.ui.filter == nil && !s.alone {
+	if s.ui.filter == nil {
 		s.continueToMatch(r)
 	}
 	s.fit(r.w, r.h, s.runningLine())
