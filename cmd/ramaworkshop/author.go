@@ -100,6 +100,10 @@ func newAuthorCheck() *cobra.Command {
 				fmt.Fprintln(w, "✓", plural.Count(n, "sample"), "ran as specified.")
 			}
 			gradable := d.Gradable(args[1:])
+			if len(course.Catalog.Exercises) == 0 && d.HasQuestions() && !d.Failed {
+				fmt.Fprintln(w, "The lessons and their questions are valid. The course has no exercises.")
+				return nil
+			}
 			if len(gradable) == 0 {
 				fmt.Fprintln(w, "The check failed: no exercise could be graded.")
 				return exit(exitNotYet)

@@ -250,6 +250,8 @@ func Main(ctx context.Context) error {
 	return nil
 }
 `, "1 <nil>\n<nil> <nil>\n<nil> <nil>\n{[tea] 1} <nil>\nremind alice\n"},
+	{"question", launchProgram("", `SAMPLE p.SelectOne(Key("a"))
+	fmt.Println(p.SelectOne(Key("a")))`), "<nil> <nil>\n"},
 	{"fault search", strings.Replace(launchProgram(counting, `
 	t := struct{ Context func() context.Context }{func() context.Context { return ctx }}
 	SAMPLE ExploreFaults

@@ -44,3 +44,11 @@ func (d *Checker) CheckSamples(ctx context.Context, ids []string) (passed int) {
 	}
 	return passed
 }
+
+// HasQuestions reports whether any lesson has a valid question.
+func (d *Checker) HasQuestions() bool {
+	hasQuestions := func(l *lessons.Lesson) bool { return len(l.Page().Questions) > 0 }
+	return slices.ContainsFunc(d.Chapters, func(c *lessons.Chapter) bool {
+		return slices.ContainsFunc(c.Lessons, hasQuestions)
+	})
+}
