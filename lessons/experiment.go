@@ -7,7 +7,7 @@ import (
 
 // Experiment is a paragraph that starts in bold and follows a sample, such as "**Try it.** Change `a` to `b`."
 type Experiment struct {
-	// Text is the paragraph in Markdown, and Fragment its parsed form.
+	// Text is the Markdown of the paragraph and of any block that it introduces. Fragment is its parsed form.
 	Text string
 	Fragment
 	// Quote is the first code in Text that occurs in the sample, or "". It is the text to change.

@@ -40,7 +40,7 @@ const (
 // noteLabel starts a note about a difference from Rama.
 const noteLabel = "Difference from Rama."
 
-// Part is a top-level block of a lesson.
+// Part is a top-level block of a lesson. Only an experiment can have a second block.
 type Part struct {
 	Kind PartKind
 	Fragment
@@ -78,7 +78,7 @@ func newPage(file string, d Document, samples func(marked []markedPart) ([]*Samp
 		marked[m.kind] = append(marked[m.kind], markedPart{m, byOffset[start]})
 	}
 	p.Samples, p.SampleErrors = samples(marked[sampleMarker])
-	p.findQuestions(file, marked[questionMarker])
+	p.findQuestions(marked[questionMarker])
 	p.findExperiments()
 	return p
 }

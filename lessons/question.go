@@ -29,6 +29,9 @@ type Question struct {
 	Digest string
 }
 
+// List returns the part that has the choices.
+func (q *Question) List() *Part { return q.Parts[len(q.Parts)-1] }
+
 // Choice is a possible answer, with the reason why it is right or wrong.
 type Choice struct{ Text, Reason Fragment }
 
@@ -45,7 +48,7 @@ var (
 )
 
 // findQuestions attaches each valid question to its parts. The parts of an invalid one remain ordinary text.
-func (p *Page) findQuestions(file string, marked []markedPart) {
+func (p *Page) findQuestions(marked []markedPart) {
 	index, starts, seen := map[*Part]int{}, map[*Part]bool{}, map[string]bool{}
 	for i, part := range p.Parts {
 		index[part] = i
@@ -55,7 +58,7 @@ func (p *Page) findQuestions(file string, marked []markedPart) {
 	}
 	var withoutChoices []error
 	for _, m := range marked {
-		q := &Question{ID: m.name, At: fmt.Sprintf("%s:%d", file, m.line), Number: len(p.Questions) + 1}
+		q := &Question{ID: m.name, At: fmt.Sprintf("%s:%d", p.file, m.line), Number: len(p.Questions) + 1}
 		if m.part != nil {
 			q.Parts = throughChoices(p.Parts[index[m.part]:], starts)
 		}
@@ -95,7 +98,7 @@ func (p *Page) findQuestions(file string, marked []markedPart) {
 
 // hasReason reports whether the first choice has a reason, which the item of an ordinary task list lacks.
 func (q *Question) hasReason() bool {
-	return q.Parts != nil && q.Parts[len(q.Parts)-1].Blocks[0].FirstChild().ChildCount() > 1
+	return q.Parts != nil && q.List().Blocks[0].FirstChild().ChildCount() > 1
 }
 
 // throughChoices returns the parts up to and including the first list of choices. It returns nil if a heading or the
@@ -123,7 +126,7 @@ func boxOf(item Fragment) string {
 
 // readChoices sets the choices from the last part. If they are valid, it removes their check boxes from the document.
 func (q *Question) readChoices() error {
-	list := q.Parts[len(q.Parts)-1]
+	list := q.List()
 	items := list.Children(list.Blocks[0]).Blocks
 	if len(items) < 2 || len(items) > len(ChoiceLetters) {
 		return fmt.Errorf("needs 2 to %d choices, but has %d", len(ChoiceLetters), len(items))
@@ -185,7 +188,7 @@ func (q *Question) attach() {
 		}
 		fmt.Fprintln(digest, strings.Fields(part.Markdown)) // wrapping a line is not a change
 	}
-	q.Parts[len(q.Parts)-1].Kind = ChoicesPart
+	q.List().Kind = ChoicesPart
 	q.Digest = fmt.Sprintf("%.8x", digest.Sum(nil))
 }
 

@@ -21,8 +21,8 @@ func TestFind(t *testing.T) {
 	h.press("enter").has("PStates · Paths that write", "NoneElem")
 	// Check that title matches rank above text matches.
 	h = newHarness(t, 80, 24).press("/").typed("hops").press("enter", "enter").has("lesson · ")
-	if h.lesson().lesson.ID != "hops" {
-		t.Errorf("opened %s", h.lesson().lesson.ID)
+	if h.lesson().reading.Lesson.ID != "hops" {
+		t.Errorf("opened %s", h.lesson().reading.Lesson.ID)
 	}
 	// Search for a name from Rama's API that occurs in no lesson or exercise. The search must fall back to the API
 	// reference (the Names page).
@@ -81,8 +81,8 @@ func TestSearchAndBack(t *testing.T) {
 		{[]string{"tab", "d", "e", "p", "enter", "enter"}, []string{"esc", "esc", "esc"}},
 	} {
 		h := newHarness(t, 80, 24).open(countsID).press("l")
-		title := h.lesson().lesson.Title
-		if h.press(c.keys...).press(c.back...); !is[*lessonScreen](h) || h.lesson().lesson.Title != title {
+		title := h.lesson().reading.Lesson.Title
+		if h.press(c.keys...).press(c.back...); !is[*lessonScreen](h) || h.lesson().reading.Lesson.Title != title {
 			t.Fatalf("%v: esc does not lead back to the lesson, but to\n%s", c.keys, h.text())
 		}
 		if h.press("esc"); !is[*exerciseScreen](h) {
@@ -135,7 +135,7 @@ func TestFindInLesson(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24)
 	h.workshop.openItem(h.workshop.Course.Find("lesson:one-platform"))
-	title := h.lesson().lesson.Title
+	title := h.lesson().reading.Lesson.Title
 	h.press("/").typed("depot").has("find: depot▏", "found").press("enter").has("“depot”: 1 of ", "n next match")
 	n := len(h.lesson().words.Matches)
 	h.press("n").has("“depot”: 2 of ").press("N", "N").has("“depot”: " + strconv.Itoa(n) + " of " + strconv.Itoa(n))
@@ -143,7 +143,7 @@ func TestFindInLesson(t *testing.T) {
 		t.Errorf("line %d is not in view from %d", at, h.lesson().Top)
 	}
 	h.press("esc").has("n skip ahead").press("n")
-	if h.lesson().lesson.Title == title {
+	if h.lesson().reading.Lesson.Title == title {
 		t.Error("n does not go on to the next lesson")
 	}
 	h.press("/").typed("qqq").press("enter").has("No matches for “qqq”. Press tab to search all").press("tab").has("No matches for “qqq”. Press esc")

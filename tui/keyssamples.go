@@ -8,7 +8,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
 func (s *lessonScreen) sampleReason() string {
@@ -30,10 +29,10 @@ func (s *lessonScreen) sampleKeys() []*action {
 			id: "sample." + id, keys: []string{key}, in: scope.Lesson | scope.Marked, short: short, rank: 3,
 			long: "select the " + id + " sample",
 			why: func() string {
-				if why := s.sampleReason(); why != subject.LockedReason {
-					return why
+				if s.reading.ShownSamples() > 0 && s.samples.IsLocked(s.samples.Selected) {
+					return "" // the learner can leave a locked sample for another
 				}
-				return ""
+				return s.sampleReason()
 			},
 			offer: func() bool {
 				return d > 0 && s.samples.Selected+d < s.reading.ShownSamples() && s.sampleReason() == ""

@@ -18,11 +18,11 @@ import (
 type lessonView struct {
 	draw.Scroll
 	md      markdown.Renderer
-	lesson  *lessons.Lesson
 	reading *subject.Reading
-	// question is the unanswered question on the screen, or nil.
-	question *subject.Asked
-	words    markdown.Search
+	// question is the unanswered question on the screen, or nil. choiceLines is the place of its choices.
+	question    *subject.Asked
+	choiceLines span
+	words       markdown.Search
 	// matchMoved is set from when the search selects a match until the text is shown through that match.
 	matchMoved bool
 	// notesOpen is set if the notes about differences from Rama are shown whole.
@@ -65,7 +65,13 @@ func (c composition) end(i int) int {
 	return len(c.lines)
 }
 
-// span is the range of rendered lines of a sample. focus is the cursor, or the start of the current line or of the line
+// partAt returns the index of the part that contains a line, or that the line follows. It is -1 if there are no parts.
+func (c composition) partAt(line int) int {
+	next, _ := slices.BinarySearch(c.starts, line+1)
+	return next - 1
+}
+
+// span is a range of rendered lines. In a sample, focus is the cursor, or the start of the current line or of the line
 // to change, within that range. It may be nil.
 type span struct {
 	from, to int
@@ -180,7 +186,7 @@ func (v *lessonView) fit(w, h, current int) {
 		v.selectVisible(places, w)
 	}
 	if v.words.Word == "" {
-		v.question = v.visibleQuestion(whole)
+		v.question, v.choiceLines = v.visibleQuestion(whole)
 	}
 }
 
@@ -249,7 +255,8 @@ func (v *lessonView) Render(w, h int) []string {
 		v.Above, v.Below = false, false
 		return slices.Concat(lines[:1], code, lines[sample:])
 	}
-	if v.words.Find(whole.lines, w); len(v.words.Matches) > 0 {
+	v.words.Find(whole.lines, w)
+	if len(v.words.Matches) > 0 {
 		v.Clamp(max(v.total, v.Top+h), h)
 		lines = v.words.Highlight(lines, v.Top, min(v.Top+h, whole.end(v.reading.Shown-1)))
 	}

@@ -29,10 +29,10 @@ func (v *lessonView) foldedNote(note *lessons.Part, w int) []string {
 // toggleNotes expands or folds all notes of the lesson. The first visible line stays in place.
 func (v *lessonView) toggleNotes(w int) {
 	before, after := v.compose(w, !v.notesOpen), v.compose(w, v.notesOpen)
-	if next, _ := slices.BinarySearch(before.starts, v.Top+1); next > 0 {
-		v.Top += after.starts[next-1] - before.starts[next-1]
-		if next < len(after.starts) {
-			v.Top = min(v.Top, after.starts[next]-1)
+	if i := before.partAt(v.Top); i >= 0 {
+		v.Top += after.starts[i] - before.starts[i]
+		if i+1 < len(after.starts) {
+			v.Top = min(v.Top, after.end(i))
 		}
 	}
 	v.notesOpen, v.paged, v.words = !v.notesOpen, true, markdown.Search{Word: v.words.Word}

@@ -65,9 +65,8 @@ func (v *lessonView) continueToMatch(r rect) {
 	moved := v.matchMoved
 	v.matchMoved = false
 	if at := v.words.Line(); moved && !v.alone && v.reading.Pause() != nil && at >= 0 {
-		after, _ := slices.BinarySearch(v.compose(r.w, !v.notesOpen).starts, at+1)
-		if after > v.reading.Shown {
-			v.reading.ShowThrough(after - 1)
+		if i := v.compose(r.w, !v.notesOpen).partAt(at); i >= v.reading.Shown {
+			v.reading.ShowThrough(i)
 			v.showWord(r)
 		}
 	}
@@ -78,9 +77,8 @@ func (v *lessonView) pageStart(c composition, next int) int {
 	if pause := v.reading.Pause(); pause != nil && pause.Kind == lessons.ExperimentPart {
 		next = min(next, max(c.starts[v.reading.Shown-2], len(c.lines)-v.h))
 	}
-	after, _ := slices.BinarySearch(c.starts, next+1)
-	if after > 0 && v.reading.Parts[after-1].Question != nil {
-		first := slices.Index(v.reading.Parts, v.reading.Parts[after-1].Question.Parts[0])
+	if i := c.partAt(next); i >= 0 && v.reading.Parts[i].Question != nil {
+		first := slices.Index(v.reading.Parts, v.reading.Parts[i].Question.Parts[0])
 		if c.starts[first] > v.Top {
 			return c.starts[first]
 		}

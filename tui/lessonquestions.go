@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -73,39 +72,30 @@ func (v *lessonView) questionBelowSample(q *subject.Asked, w int) (lines []strin
 	return slices.Concat(lines, v.choice(q, q.Right, w))
 }
 
-// visibleQuestion returns the unanswered question that the keys apply to, or nil. It is the first whose choices start
-// on the screen, or else one that is partly visible.
-func (v *lessonView) visibleQuestion(c composition) (found *subject.Asked) {
+// visibleQuestion returns the unanswered question that the keys apply to, or nil, and the place of its choices. It is
+// the first whose choices start on the screen, or else one that is partly visible.
+func (v *lessonView) visibleQuestion(c composition) (found *subject.Asked, choices span) {
 	for i, part := range v.reading.Parts[:v.reading.Shown] {
 		q := v.reading.Asked(part.Question)
 		if part.Kind != lessons.ChoicesPart || q.Chosen != subject.Unanswered {
 			continue
 		}
-		if c.starts[i-len(q.Parts)+1] >= v.Top+v.h || c.end(i) <= v.Top {
+		at := span{from: c.starts[i], to: c.end(i)}
+		if c.starts[i-len(q.Parts)+1] >= v.Top+v.h || at.to <= v.Top {
 			continue
 		}
-		if c.starts[i] >= v.Top && c.starts[i] < v.Top+v.h {
-			return q
+		if at.from >= v.Top && at.from < v.Top+v.h {
+			return q, at
 		}
-		found = cmp.Or(found, q)
+		if found == nil {
+			found, choices = q, at
+		}
 	}
-	return found
-}
-
-// choiceLines returns the range of lines that the choices of a question take.
-func (s *lessonScreen) choiceLines(q *subject.Asked) (from, to int) {
-	c, at := s.compose(s.body().w, !s.notesOpen), slices.Index(s.reading.Parts, q.Parts[len(q.Parts)-1])
-	return c.starts[at], c.end(at)
+	return found, choices
 }
 
 // showsChoices reports whether the choices of the question on the screen have come into view.
-func (s *lessonScreen) showsChoices() bool {
-	if s.question == nil {
-		return false
-	}
-	from, _ := s.choiceLines(s.question)
-	return from < s.Top+s.h
-}
+func (v *lessonView) showsChoices() bool { return v.question != nil && v.choiceLines.from < v.Top+v.h }
 
 // choose answers the question on the screen, and scrolls to its reasons.
 func (s *lessonScreen) choose(choice int) {
@@ -115,8 +105,8 @@ func (s *lessonScreen) choose(choice int) {
 		return
 	}
 	s.ui.notice, s.question = draw.ErrorNotice(s.reading.Choose(q, choice)), nil
-	from, to := s.choiceLines(q)
-	s.Top = max(s.Top, min(to-s.h, from))
+	c, at := s.compose(s.body().w, !s.notesOpen), slices.Index(s.reading.Parts, q.List())
+	s.Top = max(s.Top, min(c.end(at)-s.h, c.starts[at]))
 	for i, sample := range s.samples.All {
 		if sample.Question == q.Question {
 			s.samples.Selected, s.samples.chosen = i, true
@@ -149,7 +139,7 @@ func (s *lessonScreen) chooseAction() *action {
 // questionStrip says how to answer the question on the screen.
 func (s *lessonScreen) questionStrip() string {
 	enter := draw.Key.Render("enter")
-	if _, to := s.choiceLines(s.question); to > s.Top+s.h {
+	if s.choiceLines.to > s.Top+s.h {
 		return "The question continues. Press " + enter + " to see its choices."
 	}
 	letters, number := draw.Key.Render(s.question.Letters()), strconv.Itoa(s.question.Position)

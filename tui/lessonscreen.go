@@ -28,7 +28,7 @@ func newLessonScreen(w *workshopUI, item int) *lessonScreen {
 	reading, err := w.Read(w.Course.Items[item].Lesson)
 	w.ui.notice = draw.ErrorNotice(err)
 	s := &lessonScreen{basicScreen: basicScreen{w.ui}, workshop: w, item: item}
-	s.lesson, s.reading = reading.Lesson, reading
+	s.reading = reading
 	s.samples = sampleView{Samples: reading.Samples, highlighted: map[string][]string{}, changed: map[string]int{}}
 	s.md.SetBackticks(w.ui.display.Backticks)
 	return s
@@ -43,7 +43,7 @@ func (s *lessonScreen) showFound(word string) {
 	}
 }
 
-func (s *lessonScreen) title() string { return s.lesson.Title }
+func (s *lessonScreen) title() string { return s.reading.Lesson.Title }
 
 // hasFocus reports whether the text has the focus.
 func (s *lessonScreen) hasFocus() bool { return s.bench == nil || s.bench.focus == pane.Task }

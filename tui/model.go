@@ -103,9 +103,10 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 
 // press does what a key means where the learner is.
 func (m *model) press(key tea.KeyPressMsg) tea.Cmd {
-	if a := m.keys.find(key.String(), m.scope()); a != nil && a.press != nil {
-		return a.press(key.String())
-	} else if a != nil {
+	if a := m.keys.find(key.String(), m.scope()); a != nil {
+		if a.press != nil {
+			return a.press(key.String())
+		}
 		return m.do(a)
 	}
 	if take := m.typing(); take != nil {

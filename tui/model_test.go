@@ -553,7 +553,7 @@ func TestMouse(t *testing.T) {
 	h.press("esc")
 	click(at("Ask the right task"))
 	click(at("Ask the right task"))
-	if !is[*lessonScreen](h) || h.lesson().lesson.ID != "routing" {
+	if !is[*lessonScreen](h) || h.lesson().reading.Lesson.ID != "routing" {
 		t.Error("a click on what is selected does not open it")
 	}
 }

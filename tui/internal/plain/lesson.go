@@ -49,7 +49,7 @@ func (p *workshopMode) sayParts(from int) {
 		case part.Kind != lessons.ChoicesPart:
 			p.fragments(part.Fragment)
 		case q == nil:
-			p.fragments(slices.Concat(part.Question.Options(), part.Question.Answer())...)
+			p.fragments(lessons.WithAnswers(part)...)
 		default:
 			p.sayChoices(q)
 		}

@@ -42,7 +42,7 @@ const Unanswered = -1
 // WholeLesson returns a reading without pauses, in which no question is put to the learner. It can be used even if
 // there is an error.
 func (w *Workshop) WholeLesson(l *lessons.Lesson) (*Reading, error) {
-	samples, err := LoadSamples(w.Folder, l.On(w.Course.Route))
+	samples, err := loadSamples(w.Folder, l.On(w.Course.Route))
 	parts := samples.Lesson.Page().Parts
 	return &Reading{Samples: samples, Parts: parts, Shown: len(parts), isRead: true}, err
 }
@@ -94,7 +94,7 @@ func (r *Reading) ask(q *Asked) {
 
 // addMissed inserts the questions that the learner has missed in other lessons.
 func (r *Reading) addMissed(w *Workshop, records map[string]workshop.LessonRecord) {
-	own := r.Questions[len(r.Questions)-1].Parts
+	last := r.Questions[len(r.Questions)-1]
 	var missed []*lessons.Part
 	for _, l := range w.Course.Route.Order(w.Course.Chapters) {
 		if l.ID == r.Lesson.ID || len(records[l.ID].Choices) == 0 {
@@ -107,7 +107,7 @@ func (r *Reading) addMissed(w *Workshop, records map[string]workshop.LessonRecor
 			}
 		}
 	}
-	at := slices.Index(r.Parts, own[len(own)-1]) + 1
+	at := slices.Index(r.Parts, last.List()) + 1
 	r.Parts, r.All = slices.Concat(r.Parts[:at], missed, r.Parts[at:]), nil
 	for _, part := range r.Parts {
 		if part.Kind != lessons.SamplePart {

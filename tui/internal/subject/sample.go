@@ -50,8 +50,8 @@ type Samples struct {
 	asked  map[*lessons.Question]*Asked
 }
 
-// LoadSamples reads the learner's edits. The samples can be used even if there is an error.
-func LoadSamples(f *workshop.Folder, l *lessons.Lesson) (*Samples, error) {
+// loadSamples reads the learner's edits. The samples can be used even if there is an error.
+func loadSamples(f *workshop.Folder, l *lessons.Lesson) (*Samples, error) {
 	s := &Samples{
 		folder: f, Lesson: l, All: l.Page().Samples,
 		edits: map[string]workshop.SampleEdit{}, asked: map[*lessons.Question]*Asked{},
