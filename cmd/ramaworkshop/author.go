@@ -64,7 +64,8 @@ func newAuthorCheck() *cobra.Command {
 			"other correct answers must pass with every seed (each\n    seed selects a different simulated run). The same " +
 			"answers must also pass\n    when they are compiled with Go instead of interpreted.\n  - Each sample wrong " +
 			"answer must fail for the expected reason.\n\nThe course's text is checked for misspelled words, broken links, " +
-			"unknown names,\nand lines that are too wide for the screen.\n\n" +
+			"unknown names,\nand lines that are too wide for the screen. Unless you list exercises, the\n" +
+			"lessons' samples are run, and their questions and answer keys are checked.\n\n" +
 			"With --mutate, the command tests the graders instead. It makes small changes to\neach solution, such as " +
 			"dropping a partitioner, and lists the changed solutions\n(mutants) that still pass. The exit status is 1 if " +
 			"such a mutant is not listed\nin the exercise's equivalent.txt. You can name chapters as well as exercises,\n" +
