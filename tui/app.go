@@ -62,7 +62,7 @@ func (d *appDock) follow() tea.Cmd {
 	}
 	l, visible, previous := b.prompt.live, b.sees(pane.App), d.view.Snapshot()
 	var key watchKey
-	if visible && b.conn.connected {
+	if (visible || b.stage != nil) && b.conn.connected { // the ending compares the reads around any kill
 		key = d.source
 	}
 	watch := b.conn.replaceWatch(&d.watch, key, func(w *clusterWatch) { d.watchCluster(w, previous) })

@@ -28,7 +28,7 @@ type fakeCluster struct {
 	snapshot clusterview.Snapshot
 	exists   bool
 	changed  chan struct{}
-	watches  int // the number of active watches of the nodes
+	watches  [2]int // the number of active watches of the nodes, by depth
 	// visits is the count of the word "hello" in the samples.
 	visits int64
 	lanes  clusterview.Lanes
@@ -48,13 +48,13 @@ func (f *fakeCluster) Exists() bool {
 	return f.exists
 }
 
-func (f *fakeCluster) Watch(ctx context.Context, report func(clusterview.Snapshot)) {
+func (f *fakeCluster) Watch(ctx context.Context, depth clusterview.Depth, report func(clusterview.Snapshot)) {
 	f.mu.Lock()
-	f.watches++
+	f.watches[depth]++
 	f.mu.Unlock()
 	defer func() {
 		f.mu.Lock()
-		f.watches--
+		f.watches[depth]--
 		f.mu.Unlock()
 	}()
 	for ctx.Err() == nil {
@@ -154,7 +154,7 @@ func (f *fakeCluster) Changes(ctx context.Context) <-chan struct{} {
 	return out
 }
 
-func (f *fakeCluster) watchCount() int {
+func (f *fakeCluster) watchCount() [2]int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.watches
@@ -316,29 +316,27 @@ func TestNodeMenu(t *testing.T) {
 	d.press("esc", "7", "a").sees("heal node2").press("/", "h", "e", "a", "l").sees("find: heal", "heal node1")
 }
 
-// TestHiddenClusterIsNotPolled checks that the cluster is not polled while its pane is hidden.
-func TestHiddenClusterIsNotPolled(t *testing.T) {
+// TestHiddenClusterKeepsItsHistory also checks that the workers are not polled while the pane is hidden.
+func TestHiddenClusterKeepsItsHistory(t *testing.T) {
 	t.Parallel()
 	d, f := withCluster(t, 80, 24)
-	if f.watchCount() != 0 {
-		t.Error("it is watched before its pane was seen")
-	}
-	watched := func(want int) {
+	watched := func(want [2]int) {
 		t.Helper()
 		if !d.poll(func() bool { return f.watchCount() == want }) {
-			t.Errorf("%d watches, want %d", f.watchCount(), want)
+			t.Errorf("the watches are %v, want %v", f.watchCount(), want)
 		}
 	}
+	hidden, shown := [2]int{clusterview.EventsOnly: 1}, [2]int{clusterview.Everything: 1}
+	watched(hidden)
 	d.press("7").sees("worker 1")
-	watched(1)
+	watched(shown)
 	d.press("1").sees("▸1 Exercise")
-	watched(0)
-	// Check that changes made while the pane was hidden are not shown as new events.
+	watched(hidden)
 	f.set(5, worker(1, meta.Serving, 7, ""))
-	d.press("7").sees("worker 1").settle().misses("exited", "connecting")
-	watched(1)
+	d.press("7").sees("09:00:05 ✗ worker 1 of Words on node2 exited").misses("connecting")
+	watched(shown)
 	d.press("esc").sees("exercises passed")
-	watched(0)
+	watched([2]int{})
 }
 
 // TestClusterStartedLater checks that the pane finds a cluster that was started after the exercise was opened. Until

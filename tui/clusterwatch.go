@@ -19,6 +19,7 @@ type watchKey struct {
 	active bool
 	target clustercmd.Target
 	module string
+	depth  clusterview.Depth
 }
 
 // clusterWatch sends the panes live updates about the nodes of a cluster, or about the data of one module.
@@ -70,8 +71,8 @@ func (c *connection) findLocal(then applyMsg) tea.Cmd {
 	})
 }
 
-// follow starts and stops the watches. The nodes are watched while their pane is visible. The module is also
-// watched while the prompt is connected, so that names can be completed.
+// follow starts and stops the watches. The nodes are also watched while their pane is hidden, so that its history has
+// no gaps. The module is also watched while the prompt is connected, so that names can be completed.
 func (c *connection) follow() tea.Cmd {
 	if c.commands == nil {
 		return nil
@@ -79,15 +80,17 @@ func (c *connection) follow() tea.Cmd {
 	c.followTarget()
 	c.followCommand()
 	var nodes, data watchKey
-	if c.bench.sees(pane.Cluster) {
+	if c.bench.sees(pane.Cluster) || c.bench.stage != nil {
 		nodes = watchKey{active: true, target: c.target}
+	} else if c.bench.has(pane.Cluster) {
+		nodes = watchKey{active: true, target: c.target, depth: clusterview.EventsOnly}
 	}
 	if c.connected || c.bench.Kind == runview.Cluster {
-		data = watchKey{true, c.target, c.commands.Module()}
+		data = watchKey{active: true, target: c.target, module: c.commands.Module()}
 	}
 	cluster := c.cluster()
 	watchNodes := c.replaceWatch(&c.nodeWatch, nodes, func(w *clusterWatch) {
-		cluster.Watch(w.ctx, func(s clusterview.Snapshot) { w.send(func() { c.view.Update(s) }) })
+		cluster.Watch(w.ctx, w.depth, func(s clusterview.Snapshot) { w.send(func() { c.view.Update(s) }) })
 	})
 	if watchNodes != nil {
 		c.view.Reset()

@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -11,14 +10,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
 // endingDock offers the steps of package ending below the panes of the route's last exercise.
 type endingDock struct {
-	step     ending.Step // the zero value while the cluster is not being watched
-	watch    *clusterWatch
-	checking bool   // the learner has accepted the step, and it is being compared with the cluster
-	running  string // the accepted command, until it has ended
+	guide   ending.Guide
+	step    ending.Step // the zero value while none is offered
+	running string      // the accepted command, until it has ended
+	ended   time.Time   // when the last command ended
 }
 
 // leadsToEnding reports whether the ending follows this lesson, provided that no other item does.
@@ -43,60 +43,76 @@ func (s *exerciseScreen) continueEnding() tea.Cmd {
 	}
 	s.exercise.InEnding = true
 	s.turnTo(pane.App) // which starts the prompt
-	command := d.step.Command
-	if command == "" || s.prompt.live == nil {
-		return nil
-	}
-	d.checking = true
-	return s.ui.background(func(context.Context) applyMsg {
-		now := ending.Next(s.ctx, s.conn.commands)
-		return func() tea.Cmd {
-			d.checking = false
-			if now.Command == command && s.ctx.Err() == nil && ending.AtHome(s.conn.commands) {
-				d.running = command
-				s.prompt.live.pane.EnterFor(prompt.Request{Text: command})
-			}
-			return nil
-		}
-	})
+	s.runStep(d.step.Command)
+	return nil
 }
 
-// followEnding keeps the step up to date. There is none from a key press until its command has ended and the cluster
-// has been observed again, so a second key press does nothing.
-func (s *exerciseScreen) followEnding() tea.Cmd {
-	d := &s.ending
-	if d.running != "" && !s.prompt.live.pane.MayBeRunning(d.running) {
-		d.running = ""
+// runStep enters a command of the ending at the prompt.
+func (s *exerciseScreen) runStep(command string) {
+	if command != "" && s.prompt.live != nil && ending.AtHome(s.conn.commands) {
+		s.ending.running = command
+		s.prompt.live.pane.EnterFor(prompt.Request{Text: command})
 	}
-	if s.exercise.InEnding && s.workshop.Course.Ending(s.workshop.Progress) < 0 { // the route or the progress has changed
+}
+
+func (s *exerciseScreen) canStopNodes() bool {
+	return s.exercise.InEnding && ending.AtHome(s.conn.commands)
+}
+
+// stopNodesAction returns the key binding that accepts the offer of the course summary.
+func (s *exerciseScreen) stopNodesAction() *action {
+	return &action{
+		id: "summary.stop", keys: []string{"s"}, in: scope.Summary, short: "stop the nodes", rank: 1,
+		long: "in the course summary: stop the nodes, and keep their data",
+		do: func() tea.Cmd {
+			s.ui.over = nil
+			s.runStep(ending.Stop)
+			return nil
+		},
+	}
+}
+
+// followEnding keeps the step up to date, from what the Cluster and App panes have read. No command is offered from a
+// key press until its command has ended and the cluster has been observed again, so a second key press does nothing.
+func (s *exerciseScreen) followEnding() tea.Cmd {
+	d, w, cluster := &s.ending, s.workshop, &s.conn.view
+	if d.running != "" && !s.prompt.live.pane.MayBeRunning(d.running) {
+		d.running, d.ended = "", time.Now()
+	}
+	if s.exercise.InEnding && w.Course.Ending(w.Progress) < 0 { // the route or the progress has changed
 		s.exercise.InEnding = false
 	}
-	key := watchKey{active: s.exercise.InEnding && !d.checking && d.running == ""}
-	if !key.active {
+	if !s.exercise.InEnding {
+		d.step, s.stage, s.offer = ending.Step{}, nil, nil
+		return nil
+	}
+	d.step = d.guide.Next(s.conn.commands, cluster, s.app.view)
+	unsaved := d.step.Unsaved
+	if d.running != "" || d.step.Command != "" && cluster.Snapshot.At.Before(d.ended) {
 		d.step = ending.Step{}
 	}
+	s.stage = append([]string{}, ending.Holders(cluster, s.app.view).Draw(s.ui.w)...)
 	s.offer = s.endingLines()
-	return s.conn.replaceWatch(&d.watch, key, func(w *clusterWatch) {
-		for w.ctx.Err() == nil {
-			step := ending.Next(w.ctx, s.conn.commands)
-			w.send(func() { d.step = step })
-			select {
-			case <-w.ctx.Done():
-			case <-time.After(ending.Interval):
-			}
-		}
+	if unsaved == nil {
+		return nil
+	}
+	return s.ui.background(func(ctx context.Context) applyMsg {
+		ending.Save(ctx, w.Folder.Dir, *unsaved)
+		return nil
 	})
 }
 
 // endingLines describes the step, and the keys that accept and decline it.
 func (s *exerciseScreen) endingLines() []string {
 	d := &s.ending
-	if !s.exercise.InEnding || s.ui.filter != nil || s.quiz.prediction != nil {
+	if s.ui.filter != nil || s.quiz.prediction != nil {
 		return nil
 	}
-	text, keys := cmp.Or(d.step.Text, "Checking the cluster."), "Press b to leave."
+	text, keys := d.step.Text, "Press b to leave."
 	if d.running != "" {
 		text = "Running: " + d.running
+	} else if d.step == (ending.Step{}) {
+		text = ending.Checking
 	}
 	switch {
 	case s.scope()&s.subject.Keys() == 0: // a menu or a text field has the keys
@@ -107,7 +123,7 @@ func (s *exerciseScreen) endingLines() []string {
 		keys = "Press n to run: " + d.step.Command + " · b back"
 	}
 	w := s.ui.w - 2
-	lines := draw.TruncateLines(draw.Wrap(draw.OneLine(text), w), 2, w)
+	lines := draw.TruncateLines(draw.Wrap(draw.OneLine(text), w), s.ui.h/4, w)
 	lines = append(lines, draw.Wrap(draw.OneLine(keys), w)...)
 	for i, l := range lines {
 		lines[i] = " " + draw.Notice.Render(l)

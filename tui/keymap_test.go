@@ -60,7 +60,7 @@ func places(t *testing.T) map[string]place {
 		"app menu": scope.AppMenu, "app text": scope.AppText,
 		"predict": scope.Predict, "prompt": scope.Repl, "hints": scope.Overlay | scope.Hints,
 		"solution": scope.Overlay | scope.Solution, "faults": scope.Overlay | scope.Faults,
-		"futures": scope.Overlay | scope.Futures,
+		"futures": scope.Overlay | scope.Futures, "summary": scope.Overlay | scope.Notes | scope.Summary,
 	})
 	addPanes("exercise")
 	h.openProject(Project{}, []exercises.File{{Name: "main.go"}})

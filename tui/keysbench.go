@@ -22,7 +22,8 @@ func (s *exerciseScreen) keys() keymap {
 		why:  s.exercise.CheckReason, do: s.showCheck,
 	}
 	return slices.Concat(under("Exercise", append(edit, s.benchKeys()...)...), s.workbench.keys(),
-		under("Panes", check, s.costAction()), under("Popups", s.hintKeys()...), under("App", s.app.keys()...))
+		under("Panes", check, s.costAction()), under("Popups", append(s.hintKeys(), s.stopNodesAction())...),
+		under("App", s.app.keys()...))
 }
 
 // benchKeys are the actions of an exercise.

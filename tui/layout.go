@@ -40,6 +40,9 @@ const (
 	minAppLanes = 4
 )
 
+// minStagedAppRows is what the App pane keeps below the nodes: the users, a profile, a list and an item.
+const minStagedAppRows = 4
+
 // rect is a part of the screen.
 type rect struct{ x, y, w, h int }
 
@@ -58,9 +61,9 @@ type placed struct {
 
 // frame is where everything is on the screen. What is not there has no height.
 type frame struct {
-	head, tabs, strip, prompt, foot rect
-	rules                           []rect
-	panes                           []placed
+	head, tabs, stage, strip, prompt, foot rect
+	rules                                  []rect
+	panes                                  []placed
 }
 
 // arrangement is what the layout of the workbench depends on besides the size.
@@ -81,6 +84,8 @@ type arrangement struct {
 	below int
 	// offer has the lines that replace the strip during the ending of a route.
 	offer []string
+	// stage has the nodes that the ending shows above the App pane. While it is not nil, that pane has the full width.
+	stage []string
 	// promptRows is the height of the prompt: 0 if there is none, and 1 while it is closed.
 	promptRows int
 	// pinned is set if the first pane is always visible. In a narrow window, pinnedRows is its height, and the pane of
@@ -111,7 +116,8 @@ func (a arrangement) paneIDs() []pane.ID {
 
 // layout places the workbench's parts.
 func layout(w, h int, a arrangement) frame {
-	columns := w >= columnsWidth && h >= columnsHeight && !a.zoom
+	staged := a.stage != nil && a.focus == pane.App
+	columns := w >= columnsWidth && h >= columnsHeight && !a.zoom && !staged
 	rules := h >= 20
 	f := frame{foot: rect{0, h - 1, w, 1}, prompt: rect{0, h - 1 - a.promptRows, w, a.promptRows}}
 	stripRows, open := 2+a.below, a.promptRows > 1
@@ -139,7 +145,10 @@ func layout(w, h int, a arrangement) frame {
 	}
 	f.tabs = rect{0, top, w, 1}
 	top++
-	if rules && !a.zoom && !open {
+	if staged && bottom-top-len(a.stage) >= minStagedAppRows {
+		f.stage = rect{0, top, w, len(a.stage)}
+		top += f.stage.h
+	} else if rules && !a.zoom && !open {
 		f.rules = append(f.rules, rect{0, top, w, 1})
 		top++
 	}

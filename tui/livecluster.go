@@ -24,7 +24,7 @@ type connection struct {
 
 	view clusterview.View
 	data *clusterview.Data
-	// nodeWatch is nil while the Cluster pane is not seen, and dataWatch while the data is not needed.
+	// nodeWatch is nil while there is no Cluster pane, and dataWatch while the data is not needed.
 	nodeWatch, dataWatch *clusterWatch
 }
 

@@ -58,8 +58,8 @@ func newHarness(t testing.TB, w, h int) *harness {
 // noCluster is a cluster that does not exist, and whose watches end at once.
 type noCluster struct{ clusterview.Cluster }
 
-func (noCluster) Exists() bool                                      { return false }
-func (noCluster) Watch(context.Context, func(clusterview.Snapshot)) {}
+func (noCluster) Exists() bool                                                         { return false }
+func (noCluster) Watch(context.Context, clusterview.Depth, func(clusterview.Snapshot)) {}
 func (noCluster) WatchModule(context.Context, string, <-chan clusterview.Lanes, func(clusterview.Sample)) {
 }
 

@@ -24,6 +24,8 @@ type overlay struct {
 	leadsTo func() func() tea.Cmd
 	both    *stepper.FaultRunsView
 
+	hidesProgress bool // a percentage in the title would look like a score
+
 	// Long lines scroll sideways. prose is how many lines at the top stay in place then, and lead how many cells of all
 	// others; cut says that lines which are seen go on.
 	prose, lead int
@@ -88,7 +90,9 @@ func (o *overlay) Render(w, h int) ([]string, rect) {
 	title := o.title
 	if len(lines) > r.h-2 {
 		o.Scroll.Clamp(len(lines), r.h-2)
-		title += " · " + o.Progress(len(lines), r.h-2)
+		if !o.hidesProgress {
+			title += " · " + o.Progress(len(lines), r.h-2)
+		}
 	}
 	return draw.Frame(title, o.seen(lines, inner, r.h-2), r.w, r.h), r
 }

@@ -21,6 +21,10 @@ func (b *workbench) paneLines(id pane.ID, w, h int) []string {
 	if own := b.find(id).Render; own != nil {
 		return own(w, h, b.Run)
 	}
+	stopped := b.Kind == runview.Cluster && b.conn.view.Snapshot != nil && b.conn.view.Snapshot.Stopped
+	if stopped && id != pane.Source && b.sees(pane.App) {
+		return nil // the App pane says so
+	}
 	nothing := b.nothingRecorded()
 	switch id {
 	case pane.Source:

@@ -30,6 +30,7 @@ func (b *workbench) renderWith(head string) picture {
 	if f.tabs.h > 0 {
 		lines[f.tabs.y] = b.withRunName(b.tabLine(f.tabs.w), " ")
 	}
+	copy(lines[f.stage.y:], b.stage[:f.stage.h])
 	for _, r := range f.rules {
 		if !f.panes[0].titled { // boxes have their own borders
 			lines[r.y] = draw.Border.Render(draw.Rule(r.w))

@@ -220,9 +220,13 @@ func (w *workshopUI) goHome(at int, search string) {
 
 // openSummary shows the screen that ends the course.
 func (w *workshopUI) openSummary() tea.Cmd {
-	md, text := w.ui.markdown(), w.Course.Summary(w.Progress, ending.Untried(w.Folder.Dir))
+	recap, kind, stopHint := ending.Recall(w.Folder.Dir), scope.Notes, ""
+	if recap.Running && w.exercise != nil && w.exercise.canStopNodes() {
+		kind, stopHint = kind|scope.Summary, "Press `s` to stop them, or `esc` to return to your app."
+	}
+	md, text := w.ui.markdown(), w.Course.Summary(w.Progress, recap, stopHint)
 	lines := func(width int) []string { return md.Render(text, width) }
-	w.ui.lay(&overlay{kind: scope.Notes, title: "Course summary", text: lines})
+	w.ui.lay(&overlay{kind: kind, title: "Course summary", text: lines, hidesProgress: true})
 	return nil
 }
 

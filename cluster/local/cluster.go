@@ -73,6 +73,8 @@ type clusterFile struct {
 	// identifies their processes even after the directory has been moved.
 	Dir   string  `json:"dir"`
 	Nodes []*Node `json:"nodes"`
+	// Stopped is set from a call of Stop until a node is started.
+	Stopped bool `json:"stopped,omitempty"`
 }
 
 // At returns the cluster of a workshop folder.

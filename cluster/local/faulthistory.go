@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"slices"
 	"time"
@@ -31,6 +32,10 @@ type Fault struct {
 	// Served lists the modules that the node was serving just before the fault. A node serves a module if it runs one
 	// of the module's unreplicated workers or leader replicas. Served is empty if the cluster could not be queried.
 	Served []string `json:"served,omitempty"`
+	// Workers has the numbers of the workers that the node served, for each module in Served.
+	Workers map[string][]int `json:"workers,omitempty"`
+	// Outcome is what the workshop has told the learner about the effect of the fault, if anything.
+	Outcome string `json:"outcome,omitempty"`
 }
 
 const (
@@ -44,11 +49,11 @@ func Recorded(kind string, inject func(*Cluster, context.Context, string) error)
 	*Cluster, context.Context, string,
 ) error {
 	return func(c *Cluster, ctx context.Context, name string) error {
-		served := c.servedModules(ctx, name)
+		workers := c.servedWorkers(ctx, name)
 		if err := inject(c, ctx, name); err != nil {
 			return err
 		}
-		f := Fault{Kind: kind, Node: name, At: time.Now(), Served: served}
+		f := Fault{Kind: kind, Node: name, At: time.Now(), Served: slices.Sorted(maps.Keys(workers)), Workers: workers}
 		return c.withLock(ctx, func() error {
 			faults, _ := c.Faults() // ignore the error, so that a damaged history is overwritten
 			return c.writeFaults(append(faults, f))
@@ -69,6 +74,19 @@ func (c *Cluster) Faults() (faults []Fault, err error) {
 		return nil, fmt.Errorf("cannot read the history of faults: %w; delete %s", err, c.path(historyFile))
 	}
 	return faults, nil
+}
+
+// StoreOutcome stores the Outcome of a fault in the history. It does nothing if the fault is no longer there.
+func (c *Cluster) StoreOutcome(ctx context.Context, f Fault) error {
+	return c.withLock(ctx, func() error {
+		faults, err := c.Faults()
+		i := slices.IndexFunc(faults, func(stored Fault) bool { return stored.At.Equal(f.At) })
+		if i < 0 {
+			return err
+		}
+		faults[i].Outcome = f.Outcome
+		return c.writeFaults(faults)
+	})
 }
 
 func (c *Cluster) writeFaults(faults []Fault) error {
@@ -95,9 +113,9 @@ func (c *Cluster) recordRestarts(names []string) error {
 	return c.writeFaults(faults)
 }
 
-// servedModules returns the modules that a node serves. It uses a short timeout, so that an unresponsive cluster does
-// not delay the injection of a fault.
-func (c *Cluster) servedModules(ctx context.Context, name string) (modules []string) {
+// servedWorkers returns the workers that a node serves, by module. It uses a short timeout, so that an unresponsive
+// cluster does not delay the injection of a fault.
+func (c *Cluster) servedWorkers(ctx context.Context, name string) map[string][]int {
 	address, err := c.Address()
 	if err != nil {
 		return nil
@@ -113,15 +131,15 @@ func (c *Cluster) servedModules(ctx context.Context, name string) (modules []str
 	if err != nil || seen.State == nil {
 		return nil
 	}
+	workers := map[string][]int{}
 	for _, m := range seen.State.Modules {
 		if i := m.Now(); i != nil {
-			for _, w := range i.Workers {
+			for n, w := range i.Workers {
 				if w.Node == name {
-					modules = append(modules, m.Name)
+					workers[m.Name] = append(workers[m.Name], n)
 				}
 			}
 		}
 	}
-	slices.Sort(modules)
-	return slices.Compact(modules)
+	return workers
 }

@@ -40,4 +40,13 @@ func TestHistoryOfFaults(t *testing.T) {
 		got[1].Restarted.Before(got[1].At) {
 		t.Errorf("got %+v, %v; want node1 down and node2 restarted", got, err)
 	}
+	// The caller's copy of a fault is older than the restart, which must not be undone.
+	seen, unknown := Fault{At: got[1].At, Outcome: "seen"}, Fault{Outcome: "unknown"}
+	if err := errors.Join(c.StoreOutcome(t.Context(), seen), c.StoreOutcome(t.Context(), unknown)); err != nil {
+		t.Fatal(err)
+	}
+	got, err = c.Faults()
+	if err != nil || len(got) != 2 || got[0].Outcome != "" || got[1].Outcome != "seen" || got[1].Restarted.IsZero() {
+		t.Errorf("got %+v, %v; want an outcome only for the restarted node2", got, err)
+	}
 }

@@ -27,6 +27,8 @@ func (c *Cluster) Stop(ctx context.Context) (stopped []string, err error) {
 		if err := c.refreshStatus(k); err != nil {
 			return err
 		}
+		k.Stopped = true
+		_ = c.write(k) // the mark only changes messages, and a full disk must not keep the nodes running
 		all, err := processes()
 		if err != nil {
 			return err
@@ -52,4 +54,14 @@ func (c *Cluster) Stop(ctx context.Context) (stopped []string, err error) {
 		return nil
 	})
 	return stopped, err
+}
+
+// Stopped reports whether the cluster of a workshop folder was stopped by Stop, and no node has been started since.
+func Stopped(folder string) bool {
+	c, err := At(folder)
+	if err != nil || folder == "" {
+		return false
+	}
+	k, _ := c.read()
+	return k != nil && k.Stopped
 }

@@ -108,6 +108,7 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node)
 	if err := os.MkdirAll(c.path("cut"), 0o755); err != nil {
 		return nil, err
 	}
+	k.Stopped = false
 	var stopped []*Node
 	for _, n := range nodes {
 		if n.PID == 0 {

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -73,40 +72,88 @@ func TestEndingFollowsTheReview(t *testing.T) {
 	w.expect("n", "Course summary")
 }
 
+// openEnding opens the workshop at the review that precedes the ending.
+func (d *deployer) openEnding() *window {
+	// A restarted node runs the executable's file, so that must have the command's name. The window's link does not do.
+	command, err := exec.LookPath("ramaworkshop")
+	if err != nil {
+		d.Fatal(err)
+	}
+	w := openWindow(d.T, command, "--dir", d.dir)
+	w.expect("", "exercises passed")
+	w.expect("/exercise:first-update\r\r", "A new version", "Press n to continue")
+	w.expect("n", "Review: deploy")
+	return w
+}
+
+// offeredKill returns the node that the ending offers to kill, and the other two.
+func offeredKill(t *testing.T, text string) (leader string, others []string) {
+	m := regexp.MustCompile(`to run: cluster kill (node\d)`).FindStringSubmatch(text)
+	if m == nil {
+		t.Fatalf("no kill is offered:\n%s", text)
+	}
+	return m[1], slices.DeleteFunc([]string{"node1", "node2", "node3"}, func(n string) bool { return n == m[1] })
+}
+
 func TestEndingOnCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	d := skipCore(t)
 	d.deployCore()
-	open := func() *window {
-		w := openWindow(t, "ramaworkshop", "--dir", d.dir)
-		w.expect("", "exercises passed")
-		w.expect("/exercise:first-update\r\r", "A new version", "Press n to continue")
-		w.expect("n", "Review: deploy")
-		return w
-	}
-	w := open()
-	w.expect("nn", "▸A App", "n to run: scale")
-	w.expect("nn", "n to run: cluster kill")
+	w := d.openEnding()
+	w.expect("nn", "▸A App", "only copy of task 0", "n to run: scale")
+	w.expect("nn", "create a list", "has a copy", "!n to run")
+	// The name must stay text in the summary, which is Markdown.
+	const list, name = "018f0000-0000-7000-8000-000000000001", `"*Trip* <b>"`
+	d.expect("", "append", "TodoAppModule", "*listDepot", "CreateList{"+list+`, "alice", `+name+"}")
+	w.expect("", "★ leads "+name, "n to run: cluster kill")
 	w.expect("b", "exercises passed")
 	w.expect("q", "keeps running (3 nodes)", "cluster stop --dir")
 
-	w = open()
+	w = d.openEnding()
 	w.expect("n", "n to run: cluster kill")
-	w.expect("nn", "took over", "n to run: cluster stop")
-	d.expect("", "append", "TodoAppModule", "*listDepot", `CreateList{NewUUID(), "alice", "Survivor"}`)
-	w.expect("", "Survivor  alice", "✓ passed")
-	c, err := local.At(d.dir)
-	if err != nil {
-		t.Fatal(err)
+	_, others := offeredKill(t, w.text())
+	d.expect("Killed", "cluster", "kill", others[0])
+	w.expect("", others[0]+" is down, and", "n to run: cluster start "+others[0])
+	w.expect("n", "n to run: cluster kill")
+	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "passport"}`)
+	w.expect("", "[ ] passport", "n to run: cluster kill")
+	leader, _ := offeredKill(t, w.text())
+	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "unchanged", "n to run: cluster start "+leader)
+	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "tickets"}`)
+	w.expect("", "[ ] tickets", "✓ passed")
+	const outcome = "had a copy of every acknowledged write, and took over. " +
+		"Read before and after the kill, 1 list and 1 item are unchanged."
+	says := func(text string) {
+		t.Helper()
+		if !strings.Contains(oneLine(strings.ReplaceAll(w.text(), "│", "")), text) {
+			t.Fatalf("want %q on the screen:\n%s", text, w.text())
+		}
 	}
-	if faults, err := c.Faults(); len(faults) != 1 || !slices.Contains(faults[0].Served, "TodoAppModule") {
-		t.Errorf("want one killed leader, got %+v, %v", faults, err)
+	says(outcome)
+	w.expect("7\r", "Cluster at")
+	w.expect("/"+leader+" stopped\r", leader+" stopped responding")
+	w.expect("q", "!“")
+	w.expect("/replacing\r", "elected node", "replacing")
+	w.expect("qq", "!Cluster at")
+	w.expect("b", "exercises passed")
+	w.expect("q", "keeps running (2 nodes)")
+
+	w = d.openEnding()
+	w.expect("n", "n to run: cluster start "+leader)
+	says(outcome)
+	w.expect("n", "its copies have caught up", "!offline", "n for the course summary")
+	w.expect("nn", "─ Course summary ─", "You have passed 1 of", leader+" led "+name, "Press s to")
+	says(outcome)
+	if pids := d.pids(); slices.Min(pids) == 0 {
+		t.Errorf("the summary has stopped nodes: %v", pids)
 	}
-	w.expect("nn", "No node is running", "✓ passed")
-	w.expect("n", "Course summary", "You have passed 1 of")
+	w.expect("s", "The cluster is stopped", "n for the course summary", "!cannot read", "✓ passed")
 	if pids := d.pids(); slices.Max(pids) != 0 {
 		t.Errorf("nodes are still running: %v", pids)
 	}
+	w.expect("n", "Course summary", "!still running")
+	w.expect("q", "!Course summary")
+	w.expect("8cluster up\r", "[ ] tickets", "!The cluster is stopped")
 }
 
 func TestPlainEndingOnCluster(t *testing.T) {
@@ -117,11 +164,15 @@ func TestPlainEndingOnCluster(t *testing.T) {
 	d.typePlain("open first-update\ncheck\nnext\nnext\nskip\nquit\n",
 		`Review: deploy.*to replicate your app.*to run: scale.*Course complete.*survive the loss.*running \(3 nodes\)`)
 	d.expect("Killed", "cluster", "kill", "node2")
-	d.typePlain(open+strings.Repeat("next\n", 5),
-		`Input: cluster up.*Input: scale.*Killed node.*took over.*Alice.*to run: cluster stop.*running \(2 nodes\)`)
-	// The summary no longer suggests the failover between its last two paragraphs.
+	d.typePlain(open+strings.Repeat("next\n", 4), `Input: cluster start node2.*Input: scale.*create a list.*create a list`)
+	d.expect("", "append", "TodoAppModule", "*listDepot", `CreateList{NewUUID(), "alice", "Trip"}`)
 	d.typePlain(open+"next\nnext\n",
-		`took over.*Stopped the cluster.*You have passed 1 of.*all of it\. .?ramaworkshop cluster stop.*>$`)
+		`node\d: leads "Trip".*Killed node.*node\d: offline.*Trip alice.*took over.*1 list and 0 items are unchanged`+
+			`.*to run: cluster start.*running \(2 nodes\)`)
+	// The summary no longer suggests the failover between its last two paragraphs.
+	d.typePlain(open+"next\nnext\nnext\napp\n",
+		`took over.*have caught up.*You have passed 1 of.*took over.*"next" to stop them.*all of it\. .?ramaworkshop cluster stop`+
+			`.*Stopped the cluster.*The cluster is stopped.*>$`)
 }
 
 // TestSummaryLeadsOn runs the commands of the course summary's numbered steps.

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
+	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -76,7 +77,10 @@ type Cluster struct {
 // answerTimeout bounds the time for which an unavailable task delays the data of the others.
 const answerTimeout = 2 * time.Second
 
-var errNoAnswer = fmt.Errorf("no answer within %v", answerTimeout)
+var (
+	errNoAnswer = fmt.Errorf("no answer within %v", answerTimeout)
+	errStopped  = errors.New("the cluster is stopped")
+)
 
 // Close closes the connection.
 func (c *Cluster) Close() {
@@ -90,6 +94,11 @@ func (c *Cluster) Close() {
 func (c *Cluster) use(ctx context.Context, f func(context.Context) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
+	defer func() {
+		if failed := c.opened == nil; failed && local.Stopped(c.Target.Dir) {
+			err = errStopped
+		}
+	}()
 	if c.opened == nil {
 		if c.opened, err = c.Target.Open(ctx); err != nil {
 			return orTimeout(ctx, err)

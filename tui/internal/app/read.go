@@ -34,6 +34,9 @@ const (
 
 // Snapshot is what the two users can read. Only its pages are modified after Read returns.
 type Snapshot struct {
+	// Began and Ended enclose all reads.
+	Began, Ended time.Time
+
 	program *task.Program
 	sources []string // the Go files that declare the commands
 	reads   map[entry]*read
@@ -66,6 +69,7 @@ type read struct {
 	path   *path.Compiled
 	values []any
 	from   int // the index of the first item in values
+	before any // the ID that follows the lists in values, or nil on the first page
 	err    error
 }
 
@@ -74,15 +78,17 @@ func Read(ctx context.Context, c Client, previous *Snapshot) *Snapshot {
 	if previous == nil {
 		previous = &Snapshot{pages: new(sync.Map)}
 	}
+	began := time.Now()
 	s := &Snapshot{sources: previous.sources, reads: map[entry]*read{}, pages: previous.pages}
 	switch err := s.load(ctx, c, previous); {
 	case errors.Is(err, errNoAnswer):
-		return &Snapshot{
+		s = &Snapshot{
 			program: previous.program, sources: previous.sources, reads: previous.reads, err: err, pages: s.pages,
 		}
 	case err != nil:
-		return &Snapshot{err: err, pages: s.pages}
+		s = &Snapshot{err: err, pages: s.pages}
 	}
+	s.Began, s.Ended = began, time.Now()
 	return s
 }
 
@@ -115,7 +121,8 @@ func (s *Snapshot) load(ctx context.Context, c Client, previous *Snapshot) error
 	var profileReads, listReads, pageReads []*read
 	for _, user := range users {
 		before, _ := s.pages.Load(entry{profiles, user})
-		profileReads = append(profileReads, s.plan(entry{profiles, user}, profileFields(before)...))
+		r := s.plan(entry{profiles, user}, profileFields(before)...)
+		r.before, profileReads = before, append(profileReads, r)
 	}
 	if err := run(slices.Concat(profileReads, s.minutes)); err != nil {
 		return err

@@ -21,6 +21,7 @@ import (
 type row struct {
 	// id lets the selection follow the row when the data changes.
 	id      string
+	list    *read // of the list that starts with this row, or nil
 	depth   int
 	text    string
 	remark  string // follows the text in plain mode, where the user types the IDs
@@ -143,7 +144,7 @@ func (s *Snapshot) listRows(side int, id uuid.UUID, names *idnames.Table) []row 
 		owners = append(owners, fmt.Sprint(more, " more"))
 	}
 	title, suffix := draw.Title.Render(show(r.field(nameField))), "  "+draw.Muted.Render(strings.Join(owners, ", "))
-	rows := []row{{id: key, text: title, suffix: suffix, remark: " (" + names.Apply(key) + ")", actions: actions}}
+	rows := []row{{id: key, list: r, text: title, suffix: suffix, remark: " (" + names.Apply(key) + ")", actions: actions}}
 	rows = append(rows, r.failure(1, names)...)
 	items, total := elements(r.field(itemsField)), r.count(itemCountField)
 	rows = append(rows, s.omitted(r.entry, r.from-maxItems, 1, r.from, "earlier item")...)

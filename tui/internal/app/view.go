@@ -335,6 +335,8 @@ func (v *View) notes(shown *runview.Run, about ...command) (notes []string) {
 	}
 	s := v.snapshot
 	switch {
+	case s.err == errStopped:
+		return []string{`The cluster is stopped, and has kept its data. To start it, enter "cluster up" at the prompt.`}
 	case s.program == nil:
 		warn("The app cannot read " + Module + ":\n" + s.err.Error())
 	case s.err != nil:

@@ -21,28 +21,27 @@ type View struct {
 	// id identifies the cluster that the events belong to. A recreated cluster has a new ID.
 	id     string
 	events []Event
+	// previous is the snapshot that the next one is compared with. Unlike Snapshot, it survives a Reset.
+	previous Snapshot
 
 	failedWorkers map[workerKey]bool
 	meters        meters
 	problems      map[string][]status.Problem // of the latest snapshot, by module
 }
 
-// Reset discards the latest cluster snapshot and throughput measurements. Call it whenever the view starts watching the
-// cluster. Otherwise, changes that happened while the view was not watching would be reported as new events.
-func (v *View) Reset() {
-	v.Snapshot, v.failedWorkers, v.meters = nil, map[workerKey]bool{}, meters{}
-}
+// Reset discards the snapshot that is shown and the throughput measurements. Call it whenever a new watch starts.
+func (v *View) Reset() { v.Snapshot, v.meters = nil, meters{} }
 
 // Update stores a snapshot, and adds its differences from the previous one to the history.
 func (v *View) Update(s Snapshot) {
-	if s.State != nil && s.State.Cluster != v.id {
-		v.Reset()
-		v.id, v.events = s.State.Cluster, nil
+	if s.State != nil && (s.State.Cluster != v.id || v.failedWorkers == nil) {
+		*v = View{Scroll: v.Scroll, id: s.State.Cluster, failedWorkers: map[workerKey]bool{}}
 	}
-	if s.State != nil && v.Reachable() {
-		v.events = append(v.events, diffSnapshots(*v.Snapshot, s, v.failedWorkers)...)
+	if s.State != nil && v.previous.State != nil {
+		v.events = append(v.events, diffSnapshots(v.previous, s, v.failedWorkers)...)
 		v.events = v.events[max(0, len(v.events)-maxEvents):]
 	}
+	v.previous = s
 	v.meters.add(s.Activity)
 	v.Snapshot, v.problems = &s, map[string][]status.Problem{}
 	if s.State == nil {

@@ -21,7 +21,7 @@ type Cluster interface {
 	// Exists reports whether the workshop folder has a cluster.
 	Exists() bool
 	// Watch reports the cluster's current state, and then every change, until ctx is cancelled.
-	Watch(ctx context.Context, report func(Snapshot))
+	Watch(ctx context.Context, depth Depth, report func(Snapshot))
 	// WatchModule reports a sample of a module about once a second, until ctx is cancelled. If module is "", it
 	// stays with the one that was deployed last.
 	// It reads the data of the tasks for the latest size that it has received.
@@ -30,6 +30,16 @@ type Cluster interface {
 	// is cancelled.
 	Changes(ctx context.Context) <-chan struct{}
 }
+
+// Depth selects how much of a cluster is watched.
+type Depth int
+
+const (
+	// Everything includes the health and the activity of the workers.
+	Everything Depth = iota
+	// EventsOnly is enough for the history of a hidden pane, and asks no workers.
+	EventsOnly
+)
 
 // Snapshot is the state of a cluster at one time.
 type Snapshot struct {
@@ -50,6 +60,12 @@ type Snapshot struct {
 	Partitioned []string
 	// LocalNodes names the nodes of a local cluster, even if none of them is running.
 	LocalNodes []string
+	// Processes and Faults are the nodes and the injected faults of a local cluster. Unlike the other fields, they
+	// include the secret fault of a drill.
+	Processes []*local.Node
+	Faults    []local.Fault
+	// Stopped is set if the user has stopped the local cluster.
+	Stopped bool
 }
 
 // Real is a Cluster of real processes: the local cluster of a workshop folder, or any cluster at an address.
@@ -68,6 +84,7 @@ func (f Real) Exists() bool {
 
 const (
 	reconnectDelay = 500 * time.Millisecond
+	hiddenDelay    = 3 * time.Second // replaces reconnectDelay while nobody sees that the cluster is unreachable
 	// nodesInterval is how often to poll the list of nodes. The list can change without any update to the cluster's
 	// metadata, so watching the metadata would miss changes.
 	nodesInterval = time.Second
@@ -75,24 +92,27 @@ const (
 )
 
 // Watch implements Cluster.
-func (f Real) Watch(ctx context.Context, report func(Snapshot)) {
+func (f Real) Watch(ctx context.Context, depth Depth, report func(Snapshot)) {
 	for ctx.Err() == nil {
-		answered := false
-		err := f.watchAny(ctx, func(s Snapshot) { answered = true; report(s) })
+		answered, delay := false, reconnectDelay
+		err := f.watchAny(ctx, depth, func(s Snapshot) { answered = true; report(s) })
 		// Report the error only if watchAny delivered no snapshot. If a working connection was lost, reconnect
 		// silently, because another node may still respond.
 		if !answered && ctx.Err() == nil {
-			report(Snapshot{At: time.Now(), Err: err, LocalNodes: nodeNames(f.nodes())})
+			report(f.withLocal(Snapshot{At: time.Now(), Err: err}))
+			if depth == EventsOnly {
+				delay = hiddenDelay
+			}
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(reconnectDelay):
+		case <-time.After(delay):
 		}
 	}
 }
 
 // watchAny watches the cluster through any running node, until that node stops responding or is partitioned.
-func (f Real) watchAny(ctx context.Context, report func(Snapshot)) error {
+func (f Real) watchAny(ctx context.Context, depth Depth, report func(Snapshot)) error {
 	address, config, err := f.Resolve()
 	if err != nil {
 		return err
@@ -102,8 +122,10 @@ func (f Real) watchAny(ctx context.Context, report func(Snapshot)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	healths, activities := make(chan map[string]status.Health), make(chan *Activity)
-	wg.Go(func() { poll(ctx, address, config, healthInterval, sampleHealth, healths) })
-	wg.Go(func() { poll(ctx, address, config, activityInterval, sampleActivity, activities) })
+	if depth == Everything {
+		wg.Go(func() { poll(ctx, address, config, healthInterval, sampleHealth, healths) })
+		wg.Go(func() { poll(ctx, address, config, activityInterval, sampleActivity, activities) })
+	}
 	known := 0
 	return watchNode(ctx, address, config, healths, activities, func(s Snapshot) {
 		if f.Address != "" && (len(s.Nodes) != known || status.Nodes(s.Nodes).NoLeader()) {
@@ -113,8 +135,8 @@ func (f Real) watchAny(ctx context.Context, report func(Snapshot)) error {
 				cancel()
 			}
 		}
-		nodes := f.nodes()
-		s.LocalNodes = nodeNames(nodes)
+		s = f.withLocal(s)
+		nodes := slices.Clone(s.Processes)
 		for _, n := range nodes {
 			if n.RPC != address {
 				continue
@@ -133,6 +155,16 @@ func (f Real) watchAny(ctx context.Context, report func(Snapshot)) error {
 		}
 		report(s)
 	})
+}
+
+// withLocal adds what the workshop folder knows about its cluster to a snapshot.
+func (f Real) withLocal(s Snapshot) Snapshot {
+	s.Processes, s.Stopped = f.nodes(), local.Stopped(f.Dir)
+	s.LocalNodes = nodeNames(s.Processes)
+	if c, err := local.At(f.Dir); err == nil && s.Processes != nil {
+		s.Faults, _ = c.Faults() // the next fault replaces a damaged history
+	}
+	return s
 }
 
 // nodes returns the local cluster's nodes, with the state of their processes. It returns nil on an error.

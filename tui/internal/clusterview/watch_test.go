@@ -131,7 +131,7 @@ func TestFolderWithoutCluster(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	f.Watch(ctx, func(s Snapshot) {
+	f.Watch(ctx, Everything, func(s Snapshot) {
 		if !errors.Is(s.Err, clustercmd.ErrNoCluster) {
 			t.Errorf("it sees %+v", s)
 		}

@@ -2,8 +2,10 @@ package course
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
@@ -11,6 +13,9 @@ import (
 
 // closingLesson is the ID of the built-in lesson that the summary recommends.
 const closingLesson = "moving-to-rama"
+
+// punctuation matches the characters that a backslash escapes in Markdown.
+var punctuation = regexp.MustCompile(`[[:punct:]]`)
 
 // Ending returns the exercise in which the failover is offered, or -1 unless the learner has finished the route core.
 func (c *Course) Ending(p *grading.Progress) int {
@@ -21,12 +26,21 @@ func (c *Course) Ending(p *grading.Progress) int {
 	for c.Items[last].Exercise == nil {
 		last = c.Neighbour(last, -1)
 	}
+	if c.Items[last].Exercise.App() == "" { // another course has a route of that name
+		return -1
+	}
 	return last
 }
 
+// A Recap is what the course summary says about a workshop folder's cluster.
+type Recap struct {
+	Exists, Running bool
+	Saw             string // describes the last failover, or is ""
+}
+
 // Summary returns the Markdown text of the course's final screen: what the learner has completed, and what to do next.
-// untried is set if the learner has a cluster, but has not tried a failover on it.
-func (c *Course) Summary(p *grading.Progress, untried bool) string {
+// stopHint says how to stop the running nodes without a shell, and may be "".
+func (c *Course) Summary(p *grading.Progress, recap Recap, stopHint string) string {
 	skipped := make([]int, len(c.Chapters))
 	var firstSkipped string
 	for _, n := range c.Order {
@@ -39,8 +53,14 @@ func (c *Course) Summary(p *grading.Progress, untried bool) string {
 	}
 	var b strings.Builder
 	passed, all := c.Tally(p, -1)
-	fmt.Fprintf(&b, "You have passed %d of %d exercises.\n\n", passed, all)
-	b.WriteString(c.nextSteps(p, firstSkipped, untried))
+	fmt.Fprintf(&b, "You have passed %d of %d exercises.%s\n\n", passed, all, c.built(p))
+	if recap.Saw != "" { // it has the name of a list, which must stay text
+		b.WriteString("In the failover, " + punctuation.ReplaceAllString(recap.Saw, `\$0`) + "\n\n")
+	}
+	if recap.Running {
+		fmt.Fprintf(&b, "Your nodes are still running, and keep their data when they stop. %s\n\n", stopHint)
+	}
+	b.WriteString(c.nextSteps(p, firstSkipped, recap.Exists && recap.Saw == ""))
 	b.WriteString("\n## Chapters\n\n| chapter | passed | skipped |\n|---|---|---|\n")
 	for n, ch := range c.Chapters {
 		if passed, all := c.Tally(p, n); all > 0 {
@@ -48,6 +68,24 @@ func (c *Course) Summary(p *grading.Progress, untried bool) string {
 		}
 	}
 	return b.String()
+}
+
+// built returns a sentence, after a space, about the learner's part in the to-do app. It returns "" if there is none.
+func (c *Course) built(p *grading.Progress) string {
+	handlers, deployed := 0, ""
+	for _, it := range c.Items {
+		switch e := it.Exercise; {
+		case e == nil || p.Status[e.ID] != workshop.Passed:
+		case e.Handler != "":
+			handlers++
+		case e.App() != "" && grading.OnCluster(e):
+			deployed = " You deployed the to-do app on a cluster."
+		}
+	}
+	if handlers == 0 {
+		return deployed
+	}
+	return " You built " + plural.Count(handlers, "handler") + " of a to-do backend." + deployed
 }
 
 // nextSteps returns the summary's section on what to do after the course. firstSkipped is an exercise's ID, or "".

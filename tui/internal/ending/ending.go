@@ -1,81 +1,70 @@
-// Package ending chooses the steps that end the route core: replicate the to-do app, kill a node, and stop the cluster.
-// Each step follows from the state of the local cluster, so it does not matter who ran the previous one, or when.
+// Package ending chooses the steps that end the route core: replicate the to-do app, kill the leader of a list, and
+// restart it. Each step follows from the state of the local cluster and from its history of faults, so it does not
+// matter who ran the previous one, or when. The package reads nothing from the nodes itself: it uses what the views of
+// the cluster and the app have read.
 package ending
 
 import (
-	"context"
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
-	"time"
+	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 )
 
 const (
-	// Interval is the pause between two observations.
-	Interval = 500 * time.Millisecond
-	// Stop is the command of the last step.
+	// Stop is the command that the summary offers.
 	Stop = "cluster stop"
+	// Checking is the text until the cluster has been observed.
+	Checking = "Checking the cluster."
 
-	factor  = 3 // the fewest replicas that keep a quorum without one node
-	timeout = 5 * time.Second
+	factor = 3 // the fewest replicas that keep a quorum without one node
 )
 
 // A Step is what the learner can do next.
 type Step struct {
-	Text    string // describes the cluster
+	Text    string // describes the cluster; it is "" if the app says all there is to say
 	Command string // an input of the prompt, or "" if there is none to offer
 	Waiting bool   // the cluster is expected to change by itself
 	Done    bool   // there is nothing more to offer
+	// Unsaved is a fault with a new outcome, which the caller passes to Save.
+	Unsaved *local.Fault
 }
 
-// state is an observation of a local cluster.
+// state is an observation of a local cluster and its app.
 type state struct {
-	nodes  []*local.Node
-	faults []local.Fault
+	*clusterview.Snapshot
 	module *meta.Module   // nil if the app is not deployed
 	groups []status.Group // nil unless the app is replicated
-	err    error          // why the app could not be observed
+	data   *app.Snapshot
+	list   app.List
 }
 
-// Next returns the next step for a prompt. It offers a command only if the target is the workshop folder's cluster.
-func Next(ctx context.Context, prompt *clustercmd.Runner) Step {
-	if !AtHome(prompt) {
+// Next returns the next step. It offers a command only if the prompt's target is the workshop folder's cluster.
+func (g *Guide) Next(prompt *clustercmd.Runner, cluster *clusterview.View, a *app.View) Step {
+	switch {
+	case !AtHome(prompt):
 		return Step{Text: `The failover needs this folder's cluster. Enter "connect" at the prompt.`}
+	case cluster.Snapshot == nil || a.Snapshot() == nil:
+		return Step{Text: Checking, Waiting: true}
 	}
-	var s state
-	c, err := local.At(prompt.Home.Dir)
-	if err == nil {
-		s.nodes, err = c.Nodes()
-	}
-	if err == nil {
-		s.faults, err = c.Faults()
-	}
-	if err != nil {
-		return Step{Text: "Cannot read the cluster: " + err.Error()}
-	}
-	s.err = s.observeApp(ctx, prompt.Home)
-	return s.next()
+	s := &state{Snapshot: cluster.Snapshot, data: a.Snapshot(), list: a.Selected()}
+	s.module, s.groups = cluster.Module(app.Module)
+	return g.next(s)
 }
 
-// Untried reports whether a workshop folder has a cluster in which no leader of the app has been killed. It returns
-// false if the cluster cannot be read.
-func Untried(dir string) bool {
-	c, err := local.At(dir)
-	if err != nil {
-		return false
-	}
-	if nodes, err := c.Nodes(); err != nil || len(nodes) == 0 {
-		return false
-	}
-	faults, err := c.Faults()
-	return err == nil && !slices.ContainsFunc(faults, killedLeader)
+// Holders returns the nodes' roles for the selected list, or for task 0 if there is no list.
+func Holders(cluster *clusterview.View, a *app.View) clusterview.Holders {
+	list := a.Selected()
+	return cluster.Holders(app.Module, list.Task, cmp.Or(list.Name, "task 0"))
 }
 
 // AtHome reports whether the commands of a prompt go to the workshop folder's cluster.
@@ -84,28 +73,9 @@ func AtHome(prompt *clustercmd.Runner) bool {
 	return connected && target.Dir != "" && target == prompt.Home
 }
 
-func (s *state) observeApp(ctx context.Context, target clustercmd.Target) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	c, err := target.Open(ctx)
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	seen, err := c.Node().StateNow(ctx, api.StateQuery{})
-	if err != nil {
-		return err
-	}
-	if m := seen.State.Modules[app.Module]; m != nil && m.Now() != nil {
-		health := status.HealthOf(ctx, c, m)
-		s.module, s.groups = m, health.Evidence(m, false).Groups(m, m.Now())
-	}
-	return nil
-}
-
-func (s *state) next() Step {
+func (g *Guide) next(s *state) Step {
 	var dead []string
-	for _, n := range s.nodes {
+	for _, n := range s.Processes {
 		switch {
 		case n.PID == 0:
 			dead = append(dead, n.Name)
@@ -115,42 +85,62 @@ func (s *state) next() Step {
 			return Step{Text: n.Name + " is partitioned.", Command: "cluster heal " + cliargs.Quote(n.Name)}
 		}
 	}
-	start := Step{
-		Text:    "Before the failover, the cluster needs three or more nodes, all running.",
-		Command: fmt.Sprint("cluster up --nodes ", max(factor, len(s.nodes))),
-	}
-	hasFailedOver := slices.ContainsFunc(s.faults, killedLeader)
+	g.remember(s)
+	up := fmt.Sprint("cluster up --nodes ", max(factor, len(s.Processes)))
+	seen := lastOutcome(s.Faults) != ""
 	switch {
-	case len(s.nodes) == 0, len(dead) == len(s.nodes) && hasFailedOver:
+	case errors.Is(s.Err, clustercmd.ErrNoCluster):
 		return Step{Text: `No node is running. "cluster up" starts the cluster.`, Done: true}
-	case len(dead) > 1, len(s.nodes) < factor:
-		return start
-	case s.err != nil:
-		return Step{Text: "Waiting for the cluster: " + s.err.Error(), Waiting: true}
+	case s.Processes == nil:
+		return Step{Text: fmt.Sprint("Cannot read the cluster: ", s.Err)}
+	case s.Stopped && seen:
+		return Step{Done: true}
+	case s.Stopped, len(dead) == len(s.Processes):
+		return Step{Text: "To continue, start the nodes.", Command: up}
+	case len(s.Processes) < factor:
+		return Step{Text: "The failover needs three or more nodes.", Command: up}
+	case len(dead) > 1:
+		return Step{Text: "These nodes are down: " + strings.Join(dead, ", ") + ". To continue, start them.", Command: up}
+	case s.Err != nil:
+		return Step{Text: "Waiting for the cluster: " + s.Err.Error(), Waiting: true}
 	case s.module == nil:
 		return Step{Text: app.Module + " is not deployed, so it cannot fail over.", Done: true}
-	}
-	replicated := s.module.Now().Replication >= factor
-	switch {
-	case len(dead) == 1 && replicated && s.killedAsLeader(dead[0]):
-		return s.afterKill(dead[0])
 	case len(dead) == 1:
-		return start
+		return g.afterKill(s, dead[0])
+	case seen && s.groups != nil:
+		return s.afterRestart(s.Faults[len(s.Faults)-1].Node)
+	}
+	return s.beforeKill()
+}
+
+func (s *state) beforeKill() Step {
+	switch {
 	case s.module.State != meta.Running:
 		return Step{Text: fmt.Sprintf("Waiting for the app, whose state is %q.", s.module.State), Waiting: true}
-	case !replicated:
+	case s.module.Now().Replication < factor:
 		return Step{
-			Text:    "Losing a node can stop your app. Give its data three copies (replicas).",
+			Text:    "Losing a node can stop your app. Give its data three copies (replicas), each on another node.",
 			Command: fmt.Sprintf("scale --module %s --replication-factor %d", app.Module, factor),
 		}
 	case slices.ContainsFunc(s.groups, isBehind):
 		return Step{Text: "Waiting for all replicas to catch up.", Waiting: true}
+	case s.data.Err() != nil:
+		return Step{Text: "Waiting until the app can read its data.", Waiting: true}
+	case s.list == app.List{}:
+		return Step{Text: `Before you kill a node, create a list in the app, and add some items to it.`}
 	}
-	leader := s.groups[0].Leader
+	leader := s.groups[s.worker()].Leader
 	return Step{
-		Text:    "The replicas have caught up. Now kill " + leader + ", which leads worker 0.",
+		Text: fmt.Sprintf("%s leads %s: it handles the list's reads and writes, and replicates each write before "+
+			"acknowledging it. Kill %[1]s to see what happens to the list.", leader, s.list.Name),
 		Command: "cluster kill " + cliargs.Quote(leader),
 	}
+}
+
+// worker returns the number of the selected list's worker.
+func (s *state) worker() int {
+	i := s.module.Now()
+	return i.Layout().WorkerOfTask(s.list.Task % i.Tasks) // the app may have been read before a relaunch
 }
 
 // isBehind reports whether a worker has a replica that its leader has not confirmed to be in sync.
@@ -161,23 +151,9 @@ func isBehind(g status.Group) bool {
 	})
 }
 
-// killedAsLeader reports whether a node has been down since it was killed while it led one of the app's workers.
-func (s *state) killedAsLeader(node string) bool {
-	return slices.ContainsFunc(s.faults, func(f local.Fault) bool {
-		return killedLeader(f) && f.Node == node && f.Restarted.IsZero()
-	})
-}
-
-func killedLeader(f local.Fault) bool {
-	return f.Kind == local.Killed && slices.Contains(f.Served, app.Module)
-}
-
-func (s *state) afterKill(node string) Step {
-	for _, g := range s.groups {
-		serves := g.Condition == status.UnderReplicated || g.Condition == status.Condition(meta.Serving)
-		if !serves || g.Leader == node {
-			return Step{Text: node + " is down. Waiting for the other replicas to take over.", Waiting: true}
-		}
+func (s *state) afterRestart(node string) Step {
+	if slices.ContainsFunc(s.groups, isBehind) {
+		return Step{Text: node + " is running again. Waiting for its replicas to catch up.", Waiting: true, Done: true}
 	}
-	return Step{Text: node + " is down, and the others took over. Use your app, then stop the nodes.", Command: Stop}
+	return Step{Text: node + " is running again, and its copies have caught up. It can become a leader again.", Done: true}
 }

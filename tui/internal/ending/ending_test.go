@@ -3,66 +3,148 @@
 package ending
 
 import (
+	"context"
 	"errors"
+	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
 )
 
-// healthy returns three nodes with a replicated app, whose worker 0 is led by node2.
-func healthy() *state {
+func TestMain(m *testing.M) {
+	program.ServeIfChild()
+	os.Exit(m.Run())
+}
+
+// killTime is the second at which the tests kill a node.
+const killTime = 100
+
+// tripReads returns reads of an app whose list "trip" has one item, and then two.
+func tripReads(t *testing.T) (one, two *app.Snapshot) {
+	files := []exercises.File{{Name: "main.go", Text: exercises.All().Find("remove-list").Solution}}
+	run, err := live.Open(t.Context(), live.Options{
+		Simulated: true, Interactive: true, Files: files, Emit: func(live.Output) {},
+		Read: func() ([]exercises.File, error) { return files, nil },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer run.Close()
+	readAfter := func(inputs ...string) *app.Snapshot {
+		for _, input := range inputs {
+			if _, err := run.Enter(t.Context(), input); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return app.Read(t.Context(), app.Simulation(run.Peek), nil)
+	}
+	const add = `append AddTodo{trip, NewUUID(), "passport"}`
+	one = readAfter(`append CreateUser{NewUUID(), "alice", "Alice"}`, `trip := NewUUID()`,
+		`append CreateList{trip, "alice", "trip"}`, add)
+	return one, readAfter(add)
+}
+
+func failedRead(t *testing.T) *app.Snapshot {
+	fail := func(context.Context, program.Peek) (*program.Peeked, error) { return nil, errors.New("refused") }
+	return app.Read(t.Context(), app.Simulation(fail), nil)
+}
+
+// during returns a copy of a read that lasted from one second to another.
+func during(s app.Snapshot, began, ended int) *app.Snapshot {
+	s.Began, s.Ended = fakecluster.Clock(began), fakecluster.Clock(ended)
+	return &s
+}
+
+// healthy returns three nodes with a replicated app. Worker 0 has task 0 and the list, and is led by node2.
+func healthy(data *app.Snapshot) *state {
 	_, cluster := fakecluster.Cluster()
 	m := cluster.Modules["Words"]
 	fakecluster.Replicate(m.Now(), 3, 1)
 	e := status.Evidence{Leaders: status.Leaders(m.Now(), fakecluster.Counters(m, 1))}
 	return &state{
-		nodes:  []*local.Node{{Name: "node1", PID: 1}, {Name: "node2", PID: 2}, {Name: "node3", PID: 3}},
-		module: m, groups: e.Groups(m, m.Now()),
+		Snapshot: &clusterview.Snapshot{
+			At:        fakecluster.Clock(killTime + 2),
+			Processes: []*local.Node{{Name: "node1", PID: 1}, {Name: "node2", PID: 2}, {Name: "node3", PID: 3}},
+		},
+		module: m, groups: e.Groups(m, m.Now()), data: data, list: app.List{Name: `"trip"`},
 	}
 }
 
+func kill(s *state) {
+	s.Processes[1].PID = 0
+	s.Faults = []local.Fault{{
+		Kind: local.Killed, Node: "node2", At: fakecluster.Clock(killTime), Workers: map[string][]int{app.Module: {0}},
+	}}
+}
+
+func failOver(s *state) {
+	kill(s)
+	s.groups[0].Leader = "node3"
+}
+
 func TestNext(t *testing.T) {
-	const up, scale = "cluster up --nodes 3", "scale --module TodoAppModule --replication-factor 3"
-	kill := func(s *state) {
-		s.nodes[1].PID = 0
-		s.faults = []local.Fault{{Kind: local.Killed, Node: "node2", Served: []string{app.Module}}}
-	}
-	stop := func(s *state) { s.nodes[0].PID, s.nodes[1].PID, s.nodes[2].PID = 0, 0, 0 }
+	const (
+		up, start = "cluster up --nodes 3", "cluster start node2"
+		scale     = "scale --module TodoAppModule --replication-factor 3"
+	)
+	one, _ := tripReads(t)
+	crash := func(s *state) { s.Processes[0].PID, s.Processes[1].PID, s.Processes[2].PID = 0, 0, 0 }
+	stop := func(s *state) { crash(s); s.Stopped = true }
 	unreplicate := func(s *state) { s.module.Now().Replication, s.groups = 1, nil }
+	see := func(s *state) { failOver(s); s.Faults[0].Outcome = "As seen." }
+	restart := func(s *state) { s.Processes[1].PID, s.Faults[0].Restarted = 2, fakecluster.Clock(killTime+9) }
+	lag := func(s *state) { s.groups[2].Replicas[1].Condition = status.CatchingUp }
 	for _, c := range []struct {
-		name, want string
-		change     func(*state)
+		name, want, text string
+		change           func(*state)
 	}{
-		{"in sync", "cluster kill node2", func(*state) {}},
-		{"one copy", scale, unreplicate},
-		{"two copies", scale, func(s *state) { s.module.Now().Replication = 2 }},
-		{"scaling", "wait", func(s *state) { unreplicate(s); s.module.State = meta.Scaling }},
-		{"behind", "wait", func(s *state) { s.groups[2].Replicas[1].Condition = status.CatchingUp }},
-		{"no reports", "wait", func(s *state) { s.groups = status.Evidence{}.Groups(s.module, s.module.Now()) }},
-		{"unreachable", "wait", func(s *state) { s.module, s.err = nil, errors.New("timeout") }},
-		{"kill not noticed", "wait", kill},
-		{"electing", "wait", func(s *state) { kill(s); s.groups[0] = status.Group{Condition: status.Electing} }},
-		{"failed over", Stop, func(s *state) { kill(s); s.groups[0].Leader = "node3" }},
-		{"follower killed", up, func(s *state) { kill(s); s.faults[0].Served = nil }},
-		{"an earlier kill", up, func(s *state) { kill(s); s.faults[0].Restarted = fakecluster.Clock(1) }},
-		{"killed too early", up, func(s *state) { kill(s); unreplicate(s) }},
-		{"two dead", up, func(s *state) { kill(s); s.nodes[0].PID = 0 }},
-		{"one node", up, func(s *state) { s.nodes = s.nodes[:1] }},
-		{"paused", "cluster resume node3", func(s *state) { s.nodes[2].Paused = true }},
-		{"partitioned", "cluster heal node1", func(s *state) { s.nodes[0].Cut = true }},
-		{"no app", "done", func(s *state) { s.module = nil }},
-		{"stopped too early", up, stop},
-		{"stopped", "done", func(s *state) { kill(s); stop(s) }},
+		{"in sync", "cluster kill node2", `node2 leads "trip"`, func(*state) {}},
+		{"another list", "cluster kill node3", `node3 leads "trip"`, func(s *state) { s.list.Task = 1 }},
+		{"no list", "", "create a list", func(s *state) { s.list = app.List{} }},
+		{"unreadable", "wait", "can read", func(s *state) { s.data = failedRead(t) }},
+		{"one copy", scale, "", unreplicate},
+		{"two copies", scale, "", func(s *state) { s.module.Now().Replication = 2 }},
+		{"scaling", "wait", "", func(s *state) { unreplicate(s); s.module.State = meta.Scaling }},
+		{"behind", "wait", "catch up", lag},
+		{"no reports", "wait", "", func(s *state) { s.groups = status.Evidence{}.Groups(s.module, s.module.Now()) }},
+		{"unreachable", "wait", "timeout", func(s *state) { s.module, s.Err = nil, errors.New("timeout") }},
+		{"kill not noticed", "wait", "", kill},
+		{"electing", "wait", "", func(s *state) { kill(s); s.groups[0] = status.Group{Condition: status.Electing} }},
+		{"failed over", start, "no earlier read", failOver},
+		{"seen in an earlier visit", start, "As seen.", see},
+		{"another node killed", start, `node2 is down, and node3 leads "trip"`, func(s *state) { failOver(s); s.list.Task = 1 }},
+		{"killed by an earlier release", start, "node2 is down, and", func(s *state) { failOver(s); s.Faults[0].Workers = nil }},
+		{"killed without a list", start, "start it", func(s *state) { failOver(s); s.list = app.List{} }},
+		{"killed too early", start, "start it", func(s *state) { kill(s); unreplicate(s) }},
+		{"crashed after a restart", start, "start it", func(s *state) { see(s); restart(s); s.Processes[1].PID = 0 }},
+		{"restarted unseen", "cluster kill node2", "", func(s *state) { kill(s); restart(s) }},
+		{"catching up", "waitdone", "node2 is running again. Waiting", func(s *state) { see(s); restart(s); lag(s) }},
+		{"caught up", "done", "have caught up", func(s *state) { see(s); restart(s) }},
+		{"two dead", up, "node1, node2", func(s *state) { kill(s); s.Processes[0].PID = 0 }},
+		{"one node", up, "three", func(s *state) { s.Processes = s.Processes[:1] }},
+		{"paused", "cluster resume node3", "", func(s *state) { s.Processes[2].Paused = true }},
+		{"partitioned", "cluster heal node1", "", func(s *state) { s.Processes[0].Cut = true }},
+		{"no app", "done", "not deployed", func(s *state) { s.module = nil }},
+		{"no cluster", "done", "No node", func(s *state) { s.Processes, s.Err = nil, clustercmd.ErrNoCluster }},
+		{"damaged", "", "bad file", func(s *state) { s.Processes, s.Err = nil, errors.New("bad file") }},
+		{"stopped too early", up, "", stop},
+		{"stopped", "done", "", func(s *state) { see(s); stop(s) }},
+		{"machine rebooted", up, "", func(s *state) { see(s); crash(s) }},
 	} {
-		s := healthy()
+		s := healthy(during(*one, killTime+3, killTime+3))
 		c.change(s)
-		step := s.next()
+		step := new(Guide).next(s)
 		got := step.Command
 		if step.Waiting {
 			got += "wait"
@@ -70,21 +152,86 @@ func TestNext(t *testing.T) {
 		if step.Done {
 			got += "done"
 		}
-		if got != c.want {
-			t.Errorf("%s: got %+v, want %s", c.name, step, c.want)
+		if got != c.want || !strings.Contains(step.Text, c.text) {
+			t.Errorf("%s: got %+v, want %s and %q", c.name, step, c.want, c.text)
+		}
+	}
+}
+
+// TestComparison gives the guide some reads before it notices a kill, and the others afterward.
+func TestComparison(t *testing.T) {
+	const k = killTime
+	one, two := tripReads(t)
+	failed := failedRead(t)
+	at := func(s *app.Snapshot, second int) *app.Snapshot { return during(*s, second, second) }
+	type reads = []*app.Snapshot
+	var many reads
+	for i := range 3 * maxReads {
+		many = append(many, at(two, k+3+i))
+	}
+	for _, c := range []struct {
+		name, want       string
+		unnoticed, later reads
+	}{
+		{"same", "1 list and 1 item are unchanged", reads{at(one, k-1)}, reads{at(one, k+1)}},
+		{"added just before", "2 items are unchanged", reads{at(one, k-2), at(two, k-1)}, reads{at(two, k+1)}},
+		{"added just after", "1 item are unchanged", reads{at(one, k-1), at(one, k+1)}, many},
+		{"lost", `"trip" differs from the last read before the kill (2 items then, 1 now)`, reads{at(two, k-1)}, reads{at(one, k+1)}},
+		{"lost, and noticed late", "(2 items then, 1 now)", reads{at(two, k-1), at(one, k+1)}, reads{at(one, k+3)}},
+		{"a read spans the kill", "(2 items then, 1 now)", reads{at(two, k-2), during(*two, k-1, k+1)}, reads{at(one, k+3)}},
+		{"unreadable", "could not be read afterward: refused.", reads{at(one, k-1)}, reads{at(failed, k+3)}},
+		{"readable again", "unchanged", reads{at(one, k-1)}, reads{at(failed, k+3), at(one, k+5)}},
+		{"timeout in the election", "Reading the app's data.", reads{at(one, k-1)}, reads{at(failed, k+1)}},
+		{"never read before", "no earlier read", reads{at(failed, k-1)}, reads{at(one, k+1)}},
+	} {
+		var g Guide
+		for _, r := range c.unnoticed {
+			g.next(healthy(r))
+		}
+		var step Step
+		saved := ""
+		for _, r := range c.later {
+			s := healthy(r)
+			failOver(s)
+			step = g.next(s)
+			if step.Unsaved != nil {
+				saved = step.Unsaved.Outcome
+			}
+			if again := g.next(s); again.Unsaved != nil || again.Text != step.Text {
+				t.Errorf("%s: the same observation gives %+v, and then %+v", c.name, step, again)
+			}
+		}
+		if !strings.HasPrefix(step.Text, `node2 led "trip" until you killed it. node3 had`) || !strings.Contains(step.Text, c.want) {
+			t.Errorf("%s: got %q, want %q", c.name, step.Text, c.want)
+		}
+		if isSaved := strings.Contains(saved, c.want); isSaved == step.Waiting {
+			t.Errorf("%s: %q was saved for %+v", c.name, saved, step)
+		}
+	}
+}
+
+func TestSecondFailover(t *testing.T) {
+	one, two := tripReads(t)
+	var g Guide
+	for i, want := range []string{"1 item are unchanged", "2 items are unchanged"} {
+		data, second := []*app.Snapshot{one, two}[i], killTime+10*i
+		g.next(healthy(during(*data, second-1, second-1)))
+		s := healthy(during(*data, second+1, second+1))
+		failOver(s)
+		s.Faults[0].At = s.Faults[0].At.Add(time.Duration(i) * 10 * time.Second)
+		if step := g.next(s); step.Unsaved == nil || !strings.Contains(step.Unsaved.Outcome, want) {
+			t.Errorf("failover %d: got %+v, want %q", i, step, want)
 		}
 	}
 }
 
 func TestOnlyTheFoldersCluster(t *testing.T) {
 	r := &clustercmd.Runner{Home: clustercmd.Target{Dir: t.TempDir()}}
-	r.Connect(r.Home)
-	if step := Next(t.Context(), r); !step.Done {
-		t.Errorf("without a cluster: %+v", step)
-	}
 	for _, leave := range []func(){r.Disconnect, func() { r.Connect(clustercmd.Target{Dir: t.TempDir()}) }} {
+		r.Connect(r.Home)
 		leave()
-		if step := Next(t.Context(), r); step.Command != "" || !strings.Contains(step.Text, `"connect"`) {
+		step := new(Guide).Next(r, &clusterview.View{}, &app.View{})
+		if step.Command != "" || !strings.Contains(step.Text, `"connect"`) {
 			t.Errorf("with another target: %+v", step)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -25,7 +26,8 @@ type workshopMode struct {
 	hinted    bool                // the solution was asked for while hints were left
 	announced *exercises.Exercise // the exercise that was named last
 	inEnding  bool                // "next" continues the ending, instead of opening the next item
-	offered   string              // the command of the ending that "next" runs, or ""
+	guide     ending.Guide
+	offered   string // the command of the ending that "next" runs, or ""
 }
 
 // Workshop presents the course of a learner's folder.

@@ -1,8 +1,11 @@
 package plain
 
 import (
-	"time"
+	"context"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 )
 
@@ -12,24 +15,31 @@ func (p *workshopMode) continueEnding() error {
 		p.turnTo(last)
 	}
 	p.inEnding = true
-	step := p.awaitStep()
-	accepted := step.Command != "" && step.Command == p.offered
+	offered := p.offered
 	p.offered = ""
+	if offered == ending.Stop && ending.AtHome(p.opened.Prompt().Commands) {
+		p.runStep(offered)
+		return nil
+	}
+	step, holders := p.awaitStep()
+	accepted := step.Command != "" && step.Command == offered
 	if accepted {
 		p.runStep(step.Command)
-		step = p.awaitStep()
+		step, holders = p.awaitStep()
 	}
-	p.say("%s", step.Text)
+	if holders != nil {
+		for _, line := range append(holders.Lines(), p.opened.App.Lines(p.opened.Recorded())...) {
+			p.terminal.say("%s", line) // p.say would name a UUID in the text of an item
+		}
+	}
+	if step.Text != "" {
+		p.terminal.say("%s", step.Text)
+	}
 	switch {
 	case step.Done:
 		p.summary()
 	case step.Command == "":
-		p.say(`Type "next" to check again, or "skip" for the course summary.`)
-	case accepted && step.Command == ending.Stop: // not offered yet, so that a doubled "next" leaves the app running
-		if err := p.app(nil); err != nil {
-			return err
-		}
-		p.say(`Type "next" when you have finished.`)
+		p.say(`Type "app" to see how to use the app, "next" to check again, or "skip" for the course summary.`)
 	default:
 		p.offered = step.Command
 		p.say(`Type "skip" for the course summary, or "next" to run: %s`, step.Command)
@@ -37,24 +47,37 @@ func (p *workshopMode) continueEnding() error {
 	return nil
 }
 
-// awaitStep returns the next step. It waits for a changing cluster for at most plainInputLimit.
-func (p *workshopMode) awaitStep() ending.Step {
-	limit, said := time.After(plainInputLimit), ""
-	for {
-		step := ending.Next(p.ctx, p.opened.Prompt().Commands)
-		if !step.Waiting || p.ctx.Err() != nil {
-			return step
-		}
-		if step.Text != said {
-			said = step.Text
-			p.say("%s", said)
-		}
-		select {
-		case <-limit:
-			return step
-		case <-time.After(ending.Interval):
-		}
+// awaitStep returns the next step, and the nodes at that time. It waits for a changing cluster for at most
+// plainInputLimit.
+func (p *workshopMode) awaitStep() (step ending.Step, holders clusterview.Holders) {
+	ctx, cancel := context.WithTimeout(p.ctx, plainInputLimit)
+	defer cancel()
+	commands, view := p.opened.Prompt().Commands, p.opened.App
+	var cluster clusterview.View
+	step = p.guide.Next(commands, &cluster, view)
+	if !step.Waiting {
+		return step, nil
 	}
+	client := &app.Cluster{Target: commands.Home}
+	defer client.Close()
+	clusterview.Real{Target: commands.Home}.Watch(ctx, clusterview.Everything, func(s clusterview.Snapshot) {
+		if ctx.Err() != nil || s.Checking {
+			return
+		}
+		cluster.Update(s)
+		view.Update(app.Read(p.ctx, client, nil), live.State{})
+		said := step.Text
+		step, holders = p.guide.Next(commands, &cluster, view), ending.Holders(&cluster, view)
+		if step.Unsaved != nil {
+			ending.Save(p.ctx, p.Folder.Dir, *step.Unsaved)
+		}
+		if !step.Waiting {
+			cancel()
+		} else if step.Text != said {
+			p.terminal.say("%s", step.Text)
+		}
+	})
+	return step, holders
 }
 
 // runStep enters a command at the exercise's prompt, and waits until it has ended.
@@ -71,7 +94,11 @@ func (p *workshopMode) runStep(command string) {
 }
 
 func (p *workshopMode) summary() {
+	recap, stopHint := ending.Recall(p.Folder.Dir), ""
 	p.offered = ""
+	if recap.Running && p.inEnding && ending.AtHome(p.opened.Prompt().Commands) {
+		p.offered, stopHint = ending.Stop, `Type "next" to stop them.`
+	}
 	p.say("Course complete: you have passed or skipped every exercise.")
-	p.text(p.Course.Summary(p.Progress, ending.Untried(p.Folder.Dir)))
+	p.text(p.Course.Summary(p.Progress, recap, stopHint))
 }

@@ -1,0 +1,96 @@
+package app
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// This file has what the ending of a route needs to know about the app's data during a failover.
+
+// maxName is the number of cells above which the name of a list is shortened within a sentence.
+const maxName = 24
+
+// List locates a list. The zero value stands for none.
+type List struct {
+	Name string // quoted, and safe to print
+	Task int
+}
+
+// Selected returns the list at or above the selected row, or else the first one that either user sees.
+func (v *View) Selected() List {
+	s := v.sides[v.side]
+	above := slices.Clone(s.rows[:min(s.cursor+1, len(s.rows))])
+	slices.Reverse(above)
+	rows := slices.Concat(above, s.rows, v.sides[1-v.side].rows)
+	i := slices.IndexFunc(rows, func(r row) bool { return r.list != nil })
+	if i < 0 {
+		return List{}
+	}
+	p, r := v.snapshot.program, rows[i].list
+	if slices.ContainsFunc(p.PStates, func(s task.PState) bool { return s.Name == lists && s.Routed }) {
+		return List{Name: "task 0"} // only the module's key partitioner knows the task of a list
+	}
+	return List{Name: r.name(), Task: value.TaskOf(r.key, p.Tasks)}
+}
+
+func (r *read) name() string { return brief.Value(r.field(nameField), maxName) }
+
+// entries returns the reads of each profile and its lists. A shared list appears once.
+func (s *Snapshot) entries() (reads []*read) {
+	for _, user := range users {
+		profile := s.reads[entry{profiles, user}]
+		reads = append(reads, profile)
+		for _, id := range elements(profile.field(listsField)) {
+			if _, isID := id.(uuid.UUID); isID && !slices.Contains(reads, s.reads[entry{lists, id}]) {
+				reads = append(reads, s.reads[entry{lists, id}])
+			}
+		}
+	}
+	return reads
+}
+
+// Err returns the reason why a profile or a list could not be read, or nil.
+func (s *Snapshot) Err() error {
+	if s.err != nil {
+		return s.err
+	}
+	for _, r := range s.entries() {
+		if r.err != nil {
+			return r.err
+		}
+	}
+	return nil
+}
+
+// CompareAfterKill says whether a later snapshot has the same data. Neither may have an Err.
+func (s *Snapshot) CompareAfterKill(later *Snapshot) string {
+	var equalLists, equalItems int
+	rest := ""
+	for _, old := range s.entries() {
+		name, noun, count, page := fmt.Sprint("The profile of ", old.key), "list", listCountField, listsField
+		if old.pstate == lists {
+			name, noun, count, page = old.name(), "item", itemCountField, itemsField
+		}
+		now, shown := later.reads[old.entry], len(elements(old.field(page)))
+		samePage := now != nil && now.from == old.from && now.before == old.before
+		if samePage && !slices.EqualFunc(old.values, now.values, value.Equal) {
+			return fmt.Sprintf("%s differs from the last read before the kill (%s then, %d now). "+
+				"Any write in between counts as a difference.", name, plural.Count(old.count(count), noun), now.count(count))
+		}
+		if !samePage || shown < old.count(count) {
+			rest = " The other pages were not compared."
+		}
+		if samePage && old.pstate == lists {
+			equalLists, equalItems = equalLists+1, equalItems+shown
+		}
+	}
+	return fmt.Sprintf("Read before and after the kill, %s and %s are unchanged.%s",
+		plural.Count(equalLists, "list"), plural.Count(equalItems, "item"), rest)
+}
