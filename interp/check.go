@@ -281,6 +281,10 @@ func (c *checker) typeError(e types.Error) {
 			"import . %q", DSL))
 		return
 	}
+	if msg := c.explainPStateMethod(e.Pos); msg != "" {
+		c.add(e.Pos, Type, msg)
+		return
+	}
 	if name, ok := strings.CutPrefix(e.Msg, "undefined: "); ok {
 		if msg := c.undefined(name, e.Pos); msg != "" {
 			c.add(e.Pos, Type, msg)

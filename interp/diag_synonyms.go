@@ -37,7 +37,7 @@ var synonyms = map[string]map[string]string{
 	DSL + ".Cluster": {
 		"Append": `Depot("Module", "*depot").Append`, "Deploy": "Launch", "Run": "Launch",
 		"Select": `PState("Module", "$$pstate").Select`, "SelectOne": `PState("Module", "$$pstate").SelectOne`,
-		"Start": "Launch",
+		"Start": "Launch", "Invoke": `Query("Module", "query").Invoke`,
 	},
 	DSL + ".Depot":  {"Add": "Append", "Put": "Append", "Send": "Append", "Write": "Append"},
 	DSL + ".PState": {"Find": "SelectOne", "Get": "SelectOne", "Query": "Select"},
@@ -78,34 +78,22 @@ func (c *checker) declaredBelow(name string, pos token.Pos) string {
 	return ""
 }
 
-// owners suggests receivers for a DSL method, in the form "receiver.Method". It suggests variables that are in scope at
-// pos. If no variable has the method, it suggests DSL types instead.
-func (c *checker) owners(method string, pos token.Pos) (out []string) {
+// declarers are the DSL types whose methods declare the parts of a module. They are easily
+// confused, as in setup.DeclarePState.
+var declarers = []string{"Setup", "Topologies", "StreamTopology", "MicrobatchTopology"}
+
+// declarersWith returns the declarers that have a method, if the receiver is a declarer too.
+func declarersWith(receiver types.Type, method string) (owners []string) {
 	dsl, err := symbols.Types.Import(DSL)
-	if err != nil || c.pkg == nil {
+	isReceiver := func(name string) bool { return isDSL(receiver, name) }
+	if err != nil || !slices.ContainsFunc(declarers, isReceiver) {
 		return nil
 	}
-	has := func(t types.Type) bool {
-		o, _, _ := types.LookupFieldOrMethod(t, true, dsl, method)
-		_, ok := o.(*types.Func)
-		return ok
-	}
-	for s := c.pkg.Scope().Innermost(pos); s != nil; s = s.Parent() {
-		for _, n := range s.Names() {
-			v, ok := s.Lookup(n).(*types.Var)
-			if ok && (v.Pos() < pos || s == c.pkg.Scope()) && v.Pkg() == c.pkg && isDSL(v.Type(), "") && has(v.Type()) {
-				out = append(out, n+"."+method)
-			}
+	for _, name := range declarers {
+		t := dsl.Scope().Lookup(name).Type()
+		if o, _, _ := types.LookupFieldOrMethod(t, true, nil, method); o != nil {
+			owners = append(owners, "*"+name)
 		}
 	}
-	if len(out) == 0 {
-		for _, n := range dsl.Scope().Names() {
-			t, ok := dsl.Scope().Lookup(n).(*types.TypeName)
-			if ok && t.Exported() && !types.IsInterface(t.Type()) && has(t.Type()) {
-				out = append(out, n+"."+method)
-			}
-		}
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	return owners
 }

@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -93,45 +94,47 @@ func (c *checker) noExport(pkg, member string) string {
 
 var undefinedMember = regexp.MustCompile(`^[^\n]* undefined \(type ([^\n]+) has no field or method (\w+)[^\n]*\)$`)
 
-// member tells of a field or method that a type does not have, and of one that may have been
-// meant; it is empty for other errors.
+// maxListedMembers is the number of names that fit in about three lines of a terminal.
+const maxListedMembers = 24
+
+// member explains a field or method that the receiver does not have. It suggests a similar one of
+// the receiver's type, or else lists them. For other errors, it returns "".
 func (c *checker) member(e types.Error) string {
-	m := undefinedMember.FindStringSubmatch(e.Msg)
-	if m == nil {
+	m, x := undefinedMember.FindStringSubmatch(e.Msg), c.before(e.Pos)
+	if m == nil || x == nil {
 		return ""
 	}
-	said := m[1] + " has no field or method " + m[2]
-	if x := c.before(e.Pos); x != nil && m[1] == "map[any]any" {
-		return fmt.Sprintf("%s is a map, which has keys instead of fields; write %[1]s[%q]", c.text(x), value.FieldKey(m[2]))
-	} else if x != nil && m[1] == "rama.Nav" && m[2] == "Out" {
-		return fmt.Sprintf("%s is a navigator, but Out belongs to the statement; close the statement's parenthesis "+
-			"before .Out", c.text(x))
+	typeName, name := m[1], m[2]
+	said := typeName + " has no field or method " + name
+	if typeName == "map[any]any" {
+		return fmt.Sprintf("%s is a map, which has keys instead of fields; write %[1]s[%q]",
+			c.text(x), value.FieldKey(name))
 	}
-	if m[2] == "Out" || m[2] == "OutStream" {
-		if x := c.before(e.Pos); x != nil {
-			if instead, ok := c.called(x); ok {
-				return fmt.Sprintf("Go calls %s only once, when the dataflow is defined; to call the function each time the "+
-					"dataflow runs, write %s.%s(...)",
-					c.text(x.(*ast.CallExpr).Fun), instead, m[2])
-			}
-		}
+	if typeName == "rama.Nav" && name == "Out" {
+		return fmt.Sprintf("%s is a navigator, but Out belongs to the statement; close the "+
+			"statement's parenthesis before .Out", c.text(x))
 	}
-	if like := usualIn(DSL+strings.TrimPrefix(strings.TrimPrefix(m[1], "*"), "rama"), m[2]); like != "" {
+	if instead, ok := c.called(x); ok && (name == "Out" || name == "OutStream") {
+		return fmt.Sprintf("Go calls %s only once, when the dataflow is defined; to call the "+
+			"function each time the dataflow runs, write %s.%s(...)",
+			c.text(ast.Unparen(x).(*ast.CallExpr).Fun), instead, name)
+	}
+	members := c.membersOf(x)
+	dslType := DSL + strings.TrimPrefix(strings.TrimPrefix(typeName, "*"), "rama")
+	if like := cmp.Or(usualIn(dslType, name), nearest(name, members)); like != "" {
 		return said + "; did you mean " + like + "?"
 	}
-	if like := nearest(m[2], c.membersAt(e.Pos)); like != "" {
-		return said + "; did you mean " + like + "?"
+	if t := c.typeWith(name); t != "" && typeName == "any" {
+		return fmt.Sprintf("%s has type any; use a type assertion: %[1]s.(%s).%s%s",
+			c.text(x), t, name, c.recordOf(t, e.Pos))
 	}
-	if x := c.before(e.Pos); x != nil && m[1] == "any" {
-		if t := c.typeWith(m[2]); t != "" {
-			return fmt.Sprintf("%s has type any; use a type assertion: %[1]s.(%s).%s%s", c.text(x), t, m[2],
-				c.recordOf(t, e.Pos))
-		}
+	if owners := declarersWith(c.info.TypeOf(x), name); len(owners) > 0 {
+		return said + "; call it on a value of type " + strings.Join(owners, " or ")
 	}
-	if like := c.owners(m[2], e.Pos); len(like) > 0 && strings.Contains(m[1], "rama.") {
-		return said + "; did you mean " + strings.Join(like, " or ") + "?"
+	if len(members) == 0 || len(members) > maxListedMembers {
+		return said
 	}
-	return said
+	return said + "; it has " + strings.Join(members, ", ")
 }
 
 // typeWith is a type of the program that has a field or method of that name.
@@ -156,36 +159,36 @@ func (c *checker) before(pos token.Pos) ast.Expr {
 	return nil
 }
 
-// membersAt are the fields and methods of what stands before the name at pos.
-func (c *checker) membersAt(pos token.Pos) (names []string) {
-	for _, f := range c.parsed {
-		ast.Inspect(f, func(n ast.Node) bool {
-			s, ok := n.(*ast.SelectorExpr)
-			if !ok || s.Sel.Pos() != pos || c.info.TypeOf(s.X) == nil {
-				return true
-			}
-			t := c.info.TypeOf(s.X)
-			if p, ok := t.Underlying().(*types.Pointer); ok {
-				t = p.Elem()
-			}
-			set := types.NewMethodSet(types.NewPointer(t))
-			offer := func(o types.Object) {
-				if o.Exported() || o.Pkg() == c.pkg {
-					names = append(names, o.Name())
-				}
-			}
-			for i := range set.Len() {
-				offer(set.At(i).Obj())
-			}
-			if st, ok := t.Underlying().(*types.Struct); ok {
-				for f := range st.Fields() {
-					offer(f)
-				}
-			}
-			return false
-		})
+// membersOf returns the sorted names of the fields and methods that the program can select from x.
+func (c *checker) membersOf(x ast.Expr) []string {
+	receiver := c.info.Types[x]
+	if receiver.Type == nil {
+		return nil
 	}
-	return names
+	t := receiver.Type
+	if p, ok := t.Underlying().(*types.Pointer); ok {
+		t = p.Elem()
+	}
+	var names []string
+	for _, owner := range []types.Type{t, types.NewPointer(t)} {
+		for m := range types.NewMethodSet(owner).Methods() {
+			names = append(names, m.Obj().Name())
+		}
+	}
+	if st, ok := t.Underlying().(*types.Struct); ok && !receiver.IsType() {
+		for f := range st.Fields() {
+			names = append(names, f.Name())
+		}
+		for id := range c.info.Defs { // these include the fields of embedded structs
+			names = append(names, id.Name)
+		}
+	}
+	slices.Sort(names)
+	// Keep only the names that Go accepts after x: not those that are unexported, for example.
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
+		o, _, _ := types.LookupFieldOrMethod(receiver.Type, receiver.Addressable(), c.pkg, name)
+		return o == nil
+	})
 }
 
 // pathOf is the path of a package that the program imports under a name.
