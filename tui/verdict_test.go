@@ -78,6 +78,16 @@ func TestVerdictOrder(t *testing.T) {
 	}
 }
 
+func TestSummaryOfAPassCountsItsWarnings(t *testing.T) {
+	a := attemptAt("", nil, grade.Check{Name: "first", Status: grade.Passed})
+	a.Result.Verdict.Status = grade.Passed
+	a.Result.Verdict.Differences = []string{"one", "two"}
+	got := tuitest.PlainLines([]string{a.Summary()})
+	if want := "✓ passed · 2 warnings"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 // A check without an entry is about the error that was raised at its place.
 func TestCheckOfAnError(t *testing.T) {
 	r := journal.NewRecorder(0, nil)

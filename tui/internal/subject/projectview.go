@@ -1,6 +1,7 @@
 package subject
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
@@ -85,11 +86,21 @@ func (r Results) Status() string {
 		return draw.Warning.Render("• " + plural.Count(r.Report.Failed, "record") + " failed")
 	case len(r.Report.Findings) > 0:
 		return draw.Warning.Render("• advice, no errors found")
+	case r.warnings() > 0:
+		return draw.Warning.Render("• " + plural.Count(r.warnings(), "warning"))
+	case r.Report.FailedReads > 0:
+		return draw.Warning.Render("• " + plural.Count(r.Report.FailedReads, "read") + " failed")
+	case r.Ran.Wrong != "":
+		return draw.Warning.Render("• the run failed")
 	case r.Report.Incomplete:
 		return draw.Warning.Render("• no findings, incomplete")
 	}
 	return draw.Success.Render("no findings")
 }
+
+// warnings counts the warnings in the Verdict pane, or else those in the Output pane, whose run has
+// another seed and ignores the comments that accept a finding.
+func (r Results) warnings() int { return cmp.Or(len(r.Report.Warnings), len(r.Ran.Warnings)) }
 
 // outputLines returns what Main printed. The lines are cached, because the output can be large.
 func (p *Project) outputLines() []string {

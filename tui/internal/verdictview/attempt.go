@@ -167,6 +167,9 @@ func (a *Attempt) Summary() string {
 		return s + draw.Muted.Render(" · does not compile")
 	case a.Status() == grade.NotYet:
 		return s + draw.Muted.Render(" · "+a.Holding())
+	case a.Result.Verdict != nil && len(a.Result.Verdict.Differences) > 0:
+		warnings := plural.Count(len(a.Result.Verdict.Differences), "warning")
+		return s + draw.Warning.Render(" · "+warnings)
 	}
 	return s
 }
