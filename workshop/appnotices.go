@@ -2,7 +2,6 @@ package workshop
 
 import (
 	"fmt"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,12 +9,13 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
 
-// AppNotices returns Markdown sentences on the code that a file lacks, by the ID of each exercise that edits or
-// launches the to-do app. It compares the current files with the stored answers that passed, so it also holds after an
-// undo.
+// AppNotices returns a note on the code that a file lacks, by the ID of each exercise that edits or
+// launches the to-do app. Its first line is Markdown, and any further lines are an excerpt for the
+// verdict. It compares the current files with the stored answers, so it also holds after an undo.
 func (f *Folder) AppNotices() map[string]string {
 	var gaps map[string]appGaps
 	var removals appRemovals
@@ -24,30 +24,30 @@ func (f *Folder) AppNotices() map[string]string {
 	notices, chain := map[string]string{}, f.appChain()
 	passes, answers := sync.OnceValue(f.appPasses), sync.OnceValue(f.appAnswers)
 	var launched *exercises.Exercise
-	var removed []removal // by the exercises up to e
+	endings := map[string]string{} // the end of each note, which is about that exercise's answer
 	for i, e := range chain {
 		if e.Handler != "" {
 			launched = e
 		}
-		for _, r := range removals.Recent {
-			if r.By == e.ID {
-				removed = append(removed, r)
-			}
-		}
+		endings[e.ID] = f.describeUnmerged(i, gaps, answers)
 		own, _ := f.program(e) // grading reports a file that cannot be read or parsed
 		base, start, gap := f.base(e, own), f.start(e), gaps[e.ID]
-		isUsual := base.equal(start) && len(gap.Labels)+len(gap.BuiltIn)+len(removed) == 0
+		isUsual := base.equal(start) && len(gap.Labels)+len(gap.BuiltIn)+len(removals.Recent) == 0
 		if isUsual && (own.equal(start) || own.equal(programOf(passes()[e.ID].Answer.Files))) {
 			continue // nothing needs to be parsed
 		}
 		s, builtOn, latest := answers()[i], f.parse("base", e, base), f.parse("start", e, start)
-		text := f.describeRemovals(s.file, slices.Concat(removed, f.pendingRemovals(s, builtOn, latest)), answers())
-		notices[e.ID] = strings.TrimSpace(text + f.describeGaps(answers()[:i+1], builtOn, latest, gap))
+		text, excerpt := describeLosses(s, f.losses(answers()[:i+1], removals.Recent))
+		notices[e.ID] = text + f.describeGaps(answers()[:i+1], builtOn, latest, gap)
+		endings[e.ID] += excerpt
 	}
 	for _, e := range f.Catalog.Exercises {
 		if e.App() == exercises.LaunchesApp {
 			notices[e.ID] = strings.TrimSpace(notices[launched.ID] + f.describeEmptyHandler(launched))
 		}
+	}
+	for id, ending := range endings {
+		notices[id] = strings.TrimSpace(notices[id] + ending)
 	}
 	return notices
 }
@@ -83,44 +83,33 @@ func (f *Folder) describeEmptyHandler(e *exercises.Exercise) string {
 	return fmt.Sprintf(" The `%s` handler in `%s` is still empty.", e.Handler, f.dirOf(e))
 }
 
-// describeRemovals names the removed code that a file still lacks, and the files that have it.
-func (f *Folder) describeRemovals(file *merge.Source, removals []removal, chain []appSources) (text string) {
-	groups := map[string][]removal{} // by the version that has them
-	for _, r := range removals {
-		version := ".ramaworkshop/" + r.Version
-		if file != nil && r.affects(file) && exists(filepath.Join(f.Dir, version)) { // old versions are pruned
-			groups[version] = append(groups[version], r)
+// describeUnmerged names the changes of the answer at position i that a later answer has kept out
+// of the app. Each exercise's gaps begin with those of the preceding one.
+func (f *Folder) describeUnmerged(
+	i int, gaps map[string]appGaps, answers func() []appSources,
+) (text string) {
+	chain := f.appChain()
+	start := func(j int) *merge.Source { return f.parse("start", chain[j], f.start(chain[j])) }
+	for j := i + 1; j < len(chain)-1; j++ {
+		before, after := gaps[chain[j].ID].Labels, gaps[chain[j+1].ID].Labels
+		if len(after) <= len(before) {
+			continue
 		}
-	}
-	for _, version := range slices.Sorted(maps.Keys(groups)) {
-		group := groups[version]
-		var labels, paths []string
-		answer := answerWith(group, chain)
-		for _, r := range group {
-			path := version
-			if answer != nil {
-				path = f.dirOf(answer.Exercise) + "/" + answer.file.Part(r.Key).File
-			} else if !strings.HasSuffix(version, ".go") {
-				path += "/" + r.Was.File
-			}
-			labels, paths = append(labels, r.Was.Label), append(paths, path)
+		e, later := answers()[i], answers()[j]
+		labels := lists.Filter(after[len(before):], func(label string) bool {
+			code := e.answer.Code(label)
+			isChange := code != e.base.Code(label) && e.isWorthCopying(label, answers()[i+1:])
+			isPassedOn := isChange || code == start(j).Code(label) // also true of a deletion
+			isInApp := code == start(j+1).Code(label) || code == start(len(chain)-1).Code(label)
+			return isPassedOn && code != later.base.Code(label) && !isInApp
+		})
+		if len(labels) > 0 && later.answer != nil && e.file.Equal(e.answer) {
+			text += fmt.Sprintf(" Your change to %s could not be merged with your answer to `%s`, "+
+				"so the exercises after that one do not have it. It remains in `%s/`.",
+				nameList(labels), later.ID, f.dirOf(e.Exercise))
 		}
-		text += fmt.Sprintf(" Your answer to `%s` lacks your earlier changes to %s. They are still in %s.",
-			group[0].By, nameList(labels), nameList(paths))
 	}
 	return text
-}
-
-// answerWith returns the closest earlier passed exercise whose files have all that one answer has removed, or nil.
-func answerWith(removals []removal, chain []appSources) *appSources {
-	by := slices.IndexFunc(chain, func(s appSources) bool { return s.ID == removals[0].By })
-	for _, s := range slices.Backward(chain[:by]) {
-		lacks := func(r removal) bool { return s.file.Part(r.Key).Code != r.Was.Code }
-		if s.answer != nil && !slices.ContainsFunc(removals, lacks) {
-			return &s
-		}
-	}
-	return nil
 }
 
 // maxNames keeps a notice short if a whole file of helpers is missing.
@@ -202,15 +191,20 @@ func (s appSources) isWorthCopying(label string, later []appSources) bool {
 	})
 }
 
-// WithNotice appends a text from AppNotices, which may be empty, to a task.
+// WithNotice appends the first line of a text from AppNotices, which may be empty, to a task.
 func WithNotice(task, notice string) string {
 	if notice == "" {
 		return task
 	}
+	notice, _, _ = strings.Cut(notice, "\n")
 	return strings.TrimRight(task, "\n") + "\n\n**Note:** " + notice
 }
 
-// PlainNotice returns a text from AppNotices without its markup.
+// PlainNotice returns a text from AppNotices, which may be empty, without its markup.
 func PlainNotice(notice string) string {
-	return "Note: " + value.Escape(strings.ReplaceAll(notice, "`", ""))
+	if notice == "" {
+		return ""
+	}
+	first, _, _ := strings.Cut(notice, "\n")
+	return "Note: " + value.EscapeLines(strings.ReplaceAll(first, "`", "")+notice[len(first):])
 }

@@ -1,175 +1,149 @@
 package workshop
 
 import (
-	"cmp"
-	"maps"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/workshop/internal/merge"
 )
 
-// This file finds the learner's earlier code that an answer lacks. The learner may have deleted it, or have
-// written the answer on an older copy of the file, as after "git restore" or in an editor's stale buffer.
+// The file that passed is the app. A deliberate replacement and an answer on an older copy of the
+// file can be the same text, so this file only reports two facts: a handler that the learner wrote
+// is now the course's version, or a declaration that they added is gone.
 
 const removalsFile = "app/removals.json"
 
-// appRemovals is the content of removalsFile.
-type appRemovals struct {
-	// Recent has the removals since the learner last passed an exercise of the app for the first time. Older ones are
-	// dropped, so that a deliberate deletion is not reported for the rest of the course.
-	Recent []removal
-	// Replaced has the latest versions of the learner's parts that answers have changed, by key.
-	Replaced map[string][]merge.Part
-}
+// appRemovals is the content of removalsFile. The latest removal is last.
+type appRemovals struct{ Recent []removal }
 
-// maxReplaced limits the versions of one part, because every passing save can add one.
-const maxReplaced = 10
-
-// A removal is a part of the learner's code that an answer has deleted, or has returned to an older version.
+// A removal names a stored program from which an answer has lost code.
 type removal struct {
-	By       string // the ID of the exercise
-	Key      string // of the part
-	Was, Now merge.Part
-	Version  string // the stored program that has Was, relative to the state directory
+	By      string // the ID of the exercise
+	Version string // relative to the state directory
 }
 
-// affects reports whether a file lacks the removed code. Later exercises may have edited what remained of the part.
-func (r removal) affects(file *merge.Source) bool {
-	p := file.Part(r.Key)
-	return p.Code == r.Now.Code || r.Now.Code != "" && p.Distance(r.Now) < p.Distance(r.Was)
-}
-
-// olderCopy returns the older start files on which an answer to e was evidently written, and otherwise base. The
-// evidence is that main.go has the course's version of two handlers that the learner had written differently, and lacks
-// every change since the first of them. One handler is no evidence, because the learner may have simplified it or taken
-// the solution's. Neither is a missing line or file, which may have been deleted.
-func (f *Folder) olderCopy(e *exercises.Exercise, base, answer program) program {
-	course, had, has := f.parse("course", e, program{main: e.Start}), f.parse("base", e, base), f.parse("file", e, answer)
-	chain := f.appChain()
-	replaced := lists.Filter(chain[:max(0, slices.Index(chain, e))], func(earlier *exercises.Exercise) bool {
-		key := merge.HandlerKey(earlier.Handler)
-		return has.Part(key).Code == course.Part(key).Code && !had.Part(key).Contains(has.Part(key))
-	})
-	isDeleted := func(file exercises.File) bool { return !hasFile(answer.beside, file.Name) }
-	if len(replaced) < 2 || slices.ContainsFunc(base.beside, isDeleted) {
-		return base
+// lost returns the learner's definitions in a version of exercise e that file lacks, or has in the
+// course's version.
+func (f *Folder) lost(e *exercises.Exercise, version, file *merge.Source) []merge.Definition {
+	if version == nil || file == nil {
+		return nil
 	}
-	// This is what e started with until the first of those exercises was passed. It is nil without such a pass.
-	first := replaced[0]
-	before := programOf(f.appPasses()[first.ID].Answer.Base)
-	older, _ := merge.Merge(program{main: first.Start}.source(), before.source(), course)
-	hasChange := func(key string) bool {
-		inMain := has.Part(key).File == "main.go" || older.Part(key).File == "main.go"
-		return inMain && has.Part(key).Code != older.Part(key).Code
-	}
-	if older == nil || slices.ContainsFunc(merge.ChangedParts(older, had), hasChange) {
-		return base
-	}
-	return programOf(older.Files)
-}
-
-// A removalFinder compares an answer with the versions that it replaces.
-type removalFinder struct {
-	folder   *Folder
-	exercise *exercises.Exercise
-	recorded appRemovals
-
-	course, answer *merge.Source
-	previous       *merge.Source // the answer that passed last, or nil
-}
-
-func (f *Folder) newRemovalFinder(e *exercises.Exercise, answer, previous *merge.Source) removalFinder {
-	d := removalFinder{folder: f, exercise: e, answer: answer, previous: previous}
-	d.course = f.parse("course", e, program{main: e.Start})
-	readState(f, removalsFile, &d.recorded)
-	return d
-}
-
-// changes returns the parts that the learner wrote between origin and version, and that the answer has changed since
-// its last pass.
-func (d removalFinder) changes(origin, version *merge.Source) (changes []removal) {
-	for _, key := range merge.ChangedParts(version, d.answer) {
-		was, now := version.Part(key), d.answer.Part(key)
-		isOwn := was.Code != "" && was.Code != origin.Part(key).Code && was.Code != d.course.Part(key).Code
-		isKnown := d.previous != nil && d.previous.Part(key).Code == now.Code
-		if isOwn && !isKnown && (key != "Main" || d.folder.hasEditedMain()) {
-			changes = append(changes, removal{By: d.exercise.ID, Key: key, Was: was, Now: now})
-		}
-	}
-	return changes
-}
-
-// hasEditedMain reports whether an answer has changed Main. An unchanged one can differ from the course's too, because
-// it is from an earlier release.
-func (f *Folder) hasEditedMain() bool {
-	return slices.ContainsFunc(f.appAnswers(), func(s appSources) bool {
-		return s.answer.Code("Main") != s.base.Code("Main")
-	})
-}
-
-// removals returns the changes that lose code. The exercise's own handler is expected to change in any way.
-func (d removalFinder) removals(origin, version *merge.Source) []removal {
-	return lists.Filter(d.changes(origin, version), func(r removal) bool {
-		restores := func(earlier removal) bool { return earlier.Key == r.Key && earlier.Was.Code == r.Now.Code }
-		// An older version may have been edited too: first-update adds a line to whichever CreateUser the file has.
-		resembles := func(older merge.Part) bool {
-			return older.Code != "" && (older.Code == r.Now.Code || r.Now.Distance(older) < r.Now.Distance(r.Was))
-		}
-		switch {
-		case r.Key == merge.HandlerKey(d.exercise.Handler), slices.ContainsFunc(d.recorded.Recent, restores):
+	course := f.parse("course", e, program{main: e.Start})
+	return lists.Filter(version.Definitions, func(d merge.Definition) bool {
+		switch now := file.Definition(d.Name); {
+		case now.Code == d.Code:
 			return false
-		case r.Now.Code == "":
-			return !merge.IsRenamed(version, d.answer, r.Key)
-		case version != d.previous && r.Was.Contains(r.Now): // the code of an earlier exercise has lost a line
-			return true
+		case d.Handler == "":
+			return now.Name == "" && !course.Defines(d.Name) && !merge.IsRenamed(version, file, d)
+		case d.Handler == e.Handler && d.Contains(now):
+			return false // as when a debug print is deleted, and the rest equals the solution
+		default:
+			return (now.Name == "" || f.isInCourse(now)) && !f.isInCourse(d)
 		}
-		return resembles(origin.Part(r.Key)) || slices.ContainsFunc(d.recorded.Replaced[r.Key], resembles)
 	})
 }
 
-// recordRemovals compares an answer to e with its base, and with the previous answer, which is empty at a first pass.
-func (f *Folder) recordRemovals(e *exercises.Exercise, previous appVersion, base, answer program) error {
-	d := f.newRemovalFinder(e, f.parse("file", e, answer), f.parse("answer", e, programOf(previous.Files)))
-	state := appRemovals{Replaced: map[string][]merge.Part{}}
-	maps.Copy(state.Replaced, d.recorded.Replaced)
-	if d.previous != nil {
-		state.Recent = slices.Clone(d.recorded.Recent)
+func (f *Folder) isInCourse(d merge.Definition) bool {
+	return slices.ContainsFunc(f.appChain(), func(e *exercises.Exercise) bool {
+		return f.parse("solution", e, program{main: e.Solution}).Definition(d.Name).Code == d.Code
+	})
+}
+
+// recordRemoval stores a version that an answer to e replaces, if the answer has lost code of it.
+func (f *Folder) recordRemoval(e *exercises.Exercise, version, answer program) error {
+	if len(f.lost(e, f.parse("replaced", e, version), f.parse("file", e, answer))) == 0 {
+		return nil
 	}
-	for _, step := range []struct{ origin, version *merge.Source }{
-		{d.course, f.parse("base", e, base)}, {f.parse("built on", e, programOf(previous.Base)), d.previous},
-	} {
-		for _, change := range d.changes(step.origin, step.version) {
-			versions := append(slices.Clip(state.Replaced[change.Key]), change.Was)
-			state.Replaced[change.Key] = versions[max(0, len(versions)-maxReplaced):]
-		}
-		removals := d.removals(step.origin, step.version)
-		if len(removals) == 0 {
+	name, _, err := f.keep(e, version)
+	if err != nil {
+		return err
+	}
+	var recorded appRemovals
+	readState(f, removalsFile, &recorded)
+	added := removal{e.ID, "history/" + e.ID + "/" + name}
+	if slices.Contains(recorded.Recent, added) {
+		return nil
+	}
+	return f.writeState(removalsFile, appRemovals{append(slices.Clip(recorded.Recent), added)})
+}
+
+// A loss is a definition that a file has lost through an answer to an exercise.
+type loss struct {
+	merge.Definition
+	by   string
+	path string // of a file that still has the definition
+}
+
+// losses returns what the file of the last exercise of chain has lost, through its own edits or an
+// earlier answer. A loss names the closest passed exercise that has the code, or else the history.
+func (f *Folder) losses(chain []appSources, removals []removal) (losses []loss) {
+	last := chain[len(chain)-1]
+	for _, r := range slices.Backward(removals) {
+		i := slices.IndexFunc(chain, func(s appSources) bool { return s.ID == r.By })
+		if i < 0 {
 			continue
 		}
-		name, _, err := f.keep(e, programOf(step.version.Files))
-		if err != nil {
-			return err
-		}
-		for _, r := range removals {
-			r.Version = "history/" + e.ID + "/" + name
-			isRepeated := func(old removal) bool { return old.By == r.By && old.Key == r.Key && old.Was == r.Was }
-			state.Recent = append(slices.DeleteFunc(state.Recent, isRepeated), r)
+		p, _ := stored(f.state(r.Version)) // a pruned version has no definitions
+		by, version := chain[i], f.parse(r.Version, chain[i].Exercise, p)
+		caused := f.lost(by.Exercise, version, by.answer)
+		for _, d := range f.lost(by.Exercise, version, last.file) {
+			owner, _, _ := strings.Cut(d.Name, ".") // a struct stands for its fields
+			isNamed := func(l loss) bool { return l.Name == d.Name || l.Name == owner }
+			isCaused := by == last || slices.Contains(caused, d)
+			if !isCaused || slices.ContainsFunc(losses, isNamed) {
+				continue
+			}
+			l := loss{d, r.By, ".ramaworkshop/" + r.Version}
+			if !strings.HasSuffix(l.path, ".go") {
+				l.path += "/" + d.File
+			}
+			for _, s := range chain {
+				if kept := s.file.Definition(d.Name); s.answer != nil && kept.Code == d.Code {
+					l.path = f.dirOf(s.Exercise) + "/" + kept.File
+				}
+			}
+			losses = append(losses, l)
 		}
 	}
-	return f.writeState(removalsFile, state)
+	return losses
 }
 
-// pendingRemovals returns what a file lacks of its start files before it passes. That is in time for first-update,
-// which passes only after the file has been deployed.
-func (f *Folder) pendingRemovals(s appSources, base, start *merge.Source) (pending []removal) {
-	d := f.newRemovalFinder(s.Exercise, s.file, s.answer)
-	for _, r := range d.removals(d.course, base) {
-		r.Version = cmp.Or(f.storedStartName(assembledStarts, s.ID), f.storedStartName(carriedStarts, s.ID))
-		if start.Part(r.Key) == r.Was {
-			pending = append(pending, r)
+// These limits keep an excerpt short enough to share the screen with a verdict.
+const linesPerLoss, maxExcerptLines = 2, 6
+
+// describeLosses states the losses of an exercise's file. The excerpt has a few lines of those that
+// the exercise itself has caused.
+func describeLosses(s appSources, losses []loss) (text, excerpt string) {
+	var replaced, gone, paths, lines []string
+	for _, l := range losses {
+		now := s.file.Definition(l.Name)
+		if now.Name == "" {
+			gone = append(gone, l.Name)
+		} else {
+			replaced = append(replaced, l.Handler)
+		}
+		paths = append(paths, l.path)
+		limit := min(len(lines)+linesPerLoss, maxExcerptLines)
+		for line := range strings.Lines(l.Text) {
+			line = strings.TrimSpace(line)
+			if l.by == s.ID && len(lines) < limit && !strings.Contains(now.Text, line) {
+				lines = append(lines, line)
+			}
 		}
 	}
-	return pending
+	if replaced != nil {
+		text += " This app now has the course's version of " + nameList(replaced) + "."
+	}
+	if gone != nil {
+		text += " This app no longer has " + nameList(gone) + "."
+	}
+	if paths != nil {
+		text += " Your code is in " + nameList(paths) + "."
+	}
+	if lines != nil {
+		excerpt = "\nSome of your lines:\n    " + strings.Join(lines, "\n    ")
+	}
+	return text, excerpt
 }

@@ -119,13 +119,7 @@ func (f *Folder) recordPass(e *exercises.Exercise, answer program) error {
 	if err := os.RemoveAll(f.state(gapsFile)); err != nil {
 		return err
 	}
-	if older := f.olderCopy(e, base, answer); !older.equal(base) {
-		base = older
-		if err := f.setBase(e, base.files()); err != nil {
-			return err
-		}
-	}
-	removalsErr := f.recordRemovals(e, old.Answer, base, answer)
+	removalsErr := f.recordRemoval(e, programOf(old.Answer.Files), answer)
 	return errors.Join(removalsErr, f.writeState(passFile(e), newPass(base, answer)))
 }
 

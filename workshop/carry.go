@@ -21,16 +21,6 @@ func (f *Folder) storedStart(dir, id string) (program, bool) {
 	return p, err == nil
 }
 
-// storedStartName returns the path of a storedStart relative to the state directory, or "" if there is none.
-func (f *Folder) storedStartName(dir, id string) string {
-	for _, name := range []string{dir + "/" + id, dir + "/" + id + ".go"} {
-		if exists(f.state(name)) {
-			return name
-		}
-	}
-	return ""
-}
-
 // carry makes the files that passed e the start of the exercises that continue it.
 func (f *Folder) carry(e *exercises.Exercise, p program) error {
 	if hasApp(e) {

@@ -215,6 +215,9 @@ func (f *Folder) graded(e *exercises.Exercise, p program, s grade.Status, also f
 	}
 	return f.locked(func() error {
 		name, fresh, err := f.keep(e, p)
+		if err == nil && hasApp(e) { // even if it fails: first-update is deployed before it passes
+			err = f.recordRemoval(e, f.base(e, p), p)
+		}
 		if err := f.skipUnwritable("Your file was not added to its history", err); err != nil {
 			return err
 		}

@@ -174,9 +174,11 @@ func (m *appMerger) addBuiltIn(e *exercises.Exercise, from, to []byte) {
 // withMainOf returns a built-in file with the function Main of another program. With that as its base, a merge ignores
 // the other program's changes to Main.
 func (p program) withMainOf(other program) program {
-	own, replacement := p.source().Function("Main"), other.source().Function("Main")
+	own, replacement := p.textOfMain(), other.textOfMain()
 	return program{main: bytes.Replace(p.main, []byte(own), []byte(replacement), 1)}
 }
+
+func (p program) textOfMain() string { return p.source().Definition("Main").Text }
 
 // addAnswer continues with a passed answer, and applies the changes that its start files have had since. It returns
 // the pass with the result.
@@ -201,7 +203,7 @@ func (m *appMerger) addAnswer(e *exercises.Exercise, pass appPass) appPass {
 		base, app, ok = programOf(pass.Merged.Base).source(), programOf(pass.Merged.Files), false
 		m.gaps.Breaks = e.ID
 	}
-	if len(conflicts) > 0 && m.app.source().Function("Main") == (program{main: e.Start}).source().Function("Main") {
+	if len(conflicts) > 0 && m.app.textOfMain() == (program{main: e.Start}).textOfMain() {
 		// An upgrade can change the given Main. Without that change, the app lacks none of the learner's code.
 		conflicts = slices.DeleteFunc(conflicts, func(label string) bool { return label == "Main" })
 	}

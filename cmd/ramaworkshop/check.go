@@ -109,7 +109,6 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 		fmt.Fprintln(w, "You have passed or skipped every exercise. Use --all to grade them again.")
 		return nil
 	}
-	defer carryApp(cmd, folder)
 	vs := []*exercises.Verdict{}
 	worst := 0
 	var unrecorded error
@@ -132,6 +131,7 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 			fmt.Fprint(w, verdictText(w, folder.Shown(e), folder.File(e), shown, f.plain))
 		}
 		if e.App() != "" {
+			carryApp(cmd, folder) // the notice names what could not be merged
 			printAppNotice(cmd, folder, e)
 		}
 		unrecorded = cmp.Or(unrecorded, r.Unsaved)

@@ -212,11 +212,27 @@ func (m *carryModel) verifyKept(i int, task string) {
 	}
 	for mark, by := range m.leaving {
 		isNamed := m.NamesFileWith(task, mark) || m.namesAnswerWith(task, mark)
-		if i > by && !strings.Contains(m.All(i), mark) && !isNamed {
+		if i > by && !strings.Contains(m.All(i), mark) && !isNamed && !m.isEdit(i, mark) {
 			m.Fatalf("%s has lost %s, and says %q", m.Chain[i].ID, mark, task)
 		}
 	}
 }
+
+// isEdit reports whether a mark was in a handler of which exercise i has another version by the
+// learner. That needs no notice.
+func (m *carryModel) isEdit(i int, mark string) bool {
+	for h, e := range m.Chain[:analytics] {
+		if strings.HasPrefix(mark, fmt.Sprintf(`"*mark%d_`, h)) || mark == releasedMarks[h] {
+			own, _ := learner.Clause(m.Main(i), e.Handler)
+			course, _ := learner.Clause(string(e.Solution), e.Handler)
+			return !slices.Equal(strings.Fields(own), strings.Fields(course))
+		}
+	}
+	return false
+}
+
+// releasedMarks are in the handlers of the folders of earlier releases, by exercise.
+var releasedMarks = map[int]string{0: "Call(isFree", 2: "*founder"}
 
 // namesAnswerWith reports whether a task refers to a passed answer that has a mark.
 func (m *carryModel) namesAnswerWith(task, mark string) bool {

@@ -141,11 +141,10 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 	}
 	a.Measuring = s.Interactive && passed && a.exercise.Workload != nil && a.Cost == nil
 	s.emit(a, Event{Kind: Verdict, Same: same, Progress: progress})
-	if a.exercise.App() != "" {
-		s.spawn(func() { s.reportMissing(a) })
-	}
 	if passed && a.exercise.App() == exercises.EditsApp {
 		s.carry(a)
+	} else if a.exercise.App() != "" {
+		s.spawn(func() { s.reportMissing(a) })
 	}
 	if a.stale && !passed {
 		s.start(a, a.Files, ByCluster)

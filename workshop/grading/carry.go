@@ -28,6 +28,7 @@ func (s *Session) carry(a *attempt) {
 	ctx, cancel := context.WithCancel(s.ctx)
 	s.stopCarrying = cancel
 	s.spawn(func() {
+		defer s.reportMissing(a) // it names what could not be merged
 		install, err := s.Folder.MergeApp(ctx, s.Grader)
 		if ctx.Err() != nil || install == nil && err == nil {
 			return

@@ -191,7 +191,7 @@ func (l *Learner) Says(id, pattern string) {
 	}
 }
 
-var namedFile = regexp.MustCompile("(?:still in|,) `([^`]+/[^`]+)`")
+var namedFile = regexp.MustCompile("(?:Your code is in|,) `([^`]+/[^`]+)`")
 
 // NamesFileWith reports whether a notice says that dropped code is still in a file, and that file has a text.
 func (l *Learner) NamesFileWith(notice, text string) bool {

@@ -206,7 +206,7 @@ func TestTaskNamesAMissingTopology(t *testing.T) {
 	l.Says("first-update", "topology from `analytics` cannot be merged")
 	l.Pass(removeList, withField("Due"))
 	l.Has(firstUpdate, true, "$$telemetry")
-	l.Says("first-update", "^Your answer to `remove-list` lacks [^.]*`TodoItem`. They are still in `[^`]*`.$") // Deadline
+	l.Says("first-update", "^This app no longer has `TodoItem.Deadline`. Your code is in `[^`]*`.$")
 }
 
 func TestPassedStartFileIsKept(t *testing.T) {

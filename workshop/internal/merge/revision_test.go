@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/apptest"
 	"github.com/ramaworkshop/ramaworkshop/internal/apptest/learner"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // These tests redo answers to the to-do app, and write them on older copies of their files.
@@ -92,27 +93,18 @@ func TestMergeKeepsAnUpdatePassing(t *testing.T) {
 	l.Has(places, true, `"touched": Long`)
 }
 
-func TestAnswerOnAnOlderCopyKeepsOwnHandlers(t *testing.T) {
-	suite.OnlyMedium(t)
+func TestAnswerOnAnOlderCopyIsTheApp(t *testing.T) {
 	t.Parallel()
-	for age := range 2 {
-		l := learner.New(t)
-		copies := []string{l.Main(3)}
-		l.Pass(0, l.Answer(0, "*since", "*mine", "AckReturn(", `ops.Println("DEBUG"),`+"\nAckReturn("))
-		copies = append(copies, l.Main(3))
-		l.Pass(1, l.Answer(1, `Must("*username")`, `Key("*username"), Pred(exists)`)+"\ntype SetDue struct{}\n",
-			helperFile("func exists(v any) bool { return v != nil }"))
-		l.Pass(2, l.Answer(2, "// A retry", "// The retry", "Pred(ops.IsNil)", "PredEq(nil)", `ops.Println("DEBUG"),`, ""))
-		l.Write(3, copies[age])
-		l.Pass(3, l.Answer(3))
-		for _, text := range []string{"*mine", "Pred(exists)", "SetDue", "PredEq(nil)"} {
-			l.Has(4, true, text)
-		}
-		l.Has(4, false, "DEBUG")
-		l.MustPass(4, l.Chain[3])
-		l.Says("add-todo", "^$")
-		l.Says("share-list", "`CreateList`.* in `06-todo-app/create-list/`")
-	}
+	l := learner.New(t)
+	older := l.Main(2)
+	l.Pass(0, l.Answer(0, "*since", "*mine"))
+	l.Pass(1, l.Answer(1, `Must("*username")`, `Key("*username"), Pred(exists)`),
+		helperFile("func exists(v any) bool { return v != nil }"))
+	l.Write(2, older)
+	l.Pass(2, l.Answer(2))
+	l.Has(3, true, l.All(2))
+	checkDropped(l, 3, "*mine")
+	checkDropped(l, 3, "Pred(exists)")
 }
 
 func TestDroppedCodeIsNamed(t *testing.T) {
@@ -123,18 +115,6 @@ func TestDroppedCodeIsNamed(t *testing.T) {
 		"a line in the course's handler": func(l *learner.Learner) {
 			l.Pass(0, withStatement(l.Answer(0), "CreateUser", line))
 			l.Pass(1, l.Solution(1))
-		},
-		"a copy from before a revision": func(l *learner.Learner) {
-			l.Pass(0, l.Answer(0, "*since", "*draft"))
-			older := l.Answer(1)
-			l.Pass(0, l.Answer(0, "*draft", "*mine"))
-			l.Pass(1, older)
-		},
-		"an edited copy from before a revision": func(l *learner.Learner) {
-			l.Pass(0, l.Answer(0, "*since", "*a", "*first", "*b", "ops.IsNil(", "ops.Eq(nil, "))
-			older := l.Answer(1, "AckReturn(", "// refuse\nAckReturn(")
-			l.Pass(0, withStatement(l.Main(0), "CreateUser", line))
-			l.Pass(1, older)
 		},
 		"one handler, replaced on purpose": func(l *learner.Learner) {
 			l.Pass(0, l.Answer(0, "*since", "*mine"))
@@ -172,7 +152,9 @@ func TestOlderCopyIsNamedBeforeItIsDeployed(t *testing.T) {
 	l := learner.New(t)
 	l.Pass(removeList, l.Solution(removeList, "*left", "*mine"))
 	l.Write(firstUpdate, l.Solution(firstUpdate))
-	l.Says("first-update", "changes to `RemoveList`.* in `06-todo-app/remove-list/main.go`")
+	l.Must(l.Folder.Graded(l.Chain[firstUpdate], []byte(l.Main(firstUpdate)), workshop.NotYet))
+	l.Says("first-update", "`RemoveList`. Your code is in `06-todo-app/remove-list/main.go`")
+	l.Says("places", "^$")
 	l.Must(l.Folder.Reset(l.Chain[removeList]))
 	checkDropped(l, firstUpdate, "*mine")
 }
@@ -183,12 +165,14 @@ func TestNoticeOfDroppedCodeEnds(t *testing.T) {
 	const command = "\ntype SetDue struct{}\n"
 	l.Pass(7, l.Solution(7)+command)
 	l.Pass(removeList, l.Solution(removeList))
-	l.Says("launch-the-app", "`remove-list` lacks your earlier changes to `SetDue`.* `06-todo-app/delete-todo/main.go`")
+	l.Says("launch-the-app", "no longer has `SetDue`.* `06-todo-app/delete-todo/main.go`.$")
 	l.Pass(removeList, l.Main(removeList)+command)
 	l.Says("first-update", "^$")
 	l.Pass(removeList, l.Solution(removeList))
 	checkDropped(l, firstUpdate, "SetDue")
 	l.Pass(analytics, l.Answer(analytics))
+	checkDropped(l, firstUpdate, "SetDue")
+	l.Write(firstUpdate, l.Main(firstUpdate)+command)
 	l.Says("first-update", "^$")
 }
 
@@ -198,8 +182,13 @@ func TestOrdinaryEditsGetNoNotice(t *testing.T) {
 	l := learner.New(t)
 	l.Pass(7, l.Solution(7, "*since", "*mine")+"\nfunc limit() int { return 10 }\nfunc other() {}\n")
 	for _, edit := range [][]string{
-		{"return 10", "return 20"}, {"*mine", "*ours"}, {"*left", "*rest"}, {"*rest", "*left"}, {"\t", "  "},
-		{"Completed bool", "Completed bool\nDue string"}, {"func other", "func another"},
+		{"return 10", "return 20"},
+		{"*mine", "*ours"},
+		{"*left", "*rest"},
+		{"*rest", "*more"},
+		{"\t", "  "},
+		{"Completed bool", "Completed bool\nDue string"},
+		{"func other", "func another"},
 	} {
 		l.Pass(removeList, l.Answer(removeList, edit...))
 		l.Says("first-update", "^$")

@@ -21,7 +21,8 @@ import (
 
 // Source is a parsed package.
 type Source struct {
-	Files []exercises.File
+	Files       []exercises.File
+	Definitions []Definition
 
 	parts map[string]*part  // by key; the part "" has the files as its children
 	codes map[string]string // see Code
@@ -57,6 +58,7 @@ func Parse(files ...exercises.File) *Source {
 	for i, file := range files {
 		text := string(withoutCR(file.Text))
 		s.add(file.Name, &part{node: trees[i], label: file.Name}, text, 0, len(text))
+		s.define(file.Name, text, trees[i])
 	}
 	return s
 }
@@ -117,7 +119,7 @@ func (s *Source) add(key string, p *part, text string, from, to int) {
 	}
 	p.tail = text[at:to]
 	p.code = tokens(p.lead + p.head + "\n" + p.tail + p.trail)
-	if key == HandlerKey(p.label) {
+	if key == handlerKey(p.label) {
 		p.handler = strings.ReplaceAll(tokens(p.head), renameInfix+p.label, "")
 	}
 	s.codes[p.label] += p.code
@@ -181,7 +183,7 @@ func identify(node ast.Node, parentKey string, parent *part) (key, label string)
 		return name, name
 	case *ast.CallExpr:
 		if isHandler(n) {
-			return HandlerKey(nameOf(n.Args[0])), nameOf(n.Args[0])
+			return handlerKey(nameOf(n.Args[0])), nameOf(n.Args[0])
 		}
 	case ast.Stmt:
 		if call := findCall(n, "DeclareDepot", "DeclarePState", "Stream", "Microbatch", "Source"); call != nil {
@@ -196,8 +198,8 @@ func identify(node ast.Node, parentKey string, parent *part) (key, label string)
 	return parentKey + "/" + name, parent.label
 }
 
-// HandlerKey returns the key of the part that is the handler of a record type.
-func HandlerKey(name string) string { return "On " + name }
+// handlerKey returns the key of the part that is the handler of a record type.
+func handlerKey(name string) string { return "On " + name }
 
 func isHandler(x ast.Expr) bool {
 	call, ok := x.(*ast.CallExpr)
@@ -235,18 +237,10 @@ func nameOf(node ast.Node) string {
 
 // Handler returns the text of a handler in a form for comparisons, or "" if s is nil or lacks the handler.
 func (s *Source) Handler(name string) string {
-	if s == nil || s.parts[HandlerKey(name)] == nil {
+	if s == nil || s.parts[handlerKey(name)] == nil {
 		return ""
 	}
-	return s.parts[HandlerKey(name)].handler
-}
-
-// Function returns the text of a function that has no handlers, or "".
-func (s *Source) Function(name string) string {
-	if s == nil || s.parts[name] == nil || s.parts[name].children != nil {
-		return ""
-	}
-	return s.parts[name].head
+	return s.parts[handlerKey(name)].handler
 }
 
 // HandlerText returns a handler as it is written, with the indentation of its first line, or "" if s lacks it.
@@ -254,13 +248,13 @@ func (s *Source) HandlerText(name string) string {
 	if s.Handler(name) == "" {
 		return ""
 	}
-	p := s.parts[HandlerKey(name)]
+	p := s.parts[handlerKey(name)]
 	return p.lead[len(strings.TrimRight(p.lead, " \t")):] + p.head
 }
 
 // Handles reports whether s has a handler with at least one statement.
 func (s *Source) Handles(name string) bool {
-	return s.Handler(name) != "" && !s.parts[HandlerKey(name)].isEmptyHandler()
+	return s.Handler(name) != "" && !s.parts[handlerKey(name)].isEmptyHandler()
 }
 
 func (p *part) isEmptyHandler() bool {
@@ -295,10 +289,12 @@ var continuations = []token.Token{
 }
 
 // tokens returns text without what a formatter may change: space, and separators that precede no continuation.
-func tokens(text string) string {
+func tokens(text string) string { return scan(text, scanner.ScanComments) }
+
+func scan(text string, mode scanner.Mode) string {
 	var s scanner.Scanner
 	var out strings.Builder
-	s.Init(token.NewFileSet().AddFile("", -1, len(text)), []byte(text), nil, scanner.ScanComments)
+	s.Init(token.NewFileSet().AddFile("", -1, len(text)), []byte(text), nil, mode)
 	isSeparated := false
 	for {
 		switch _, kind, literal := s.Scan(); kind {
