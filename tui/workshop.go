@@ -3,6 +3,7 @@ package tui
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -12,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
@@ -114,18 +116,21 @@ func (w *workshopUI) handle(ev grading.Event) (cmd tea.Cmd) {
 	u, a := w.ui, w.Attempt(ev.Exercise)
 	a.Update(ev)
 	w.update(ev.Progress)
+	isOpen := w.exercise != nil && w.exercise.exercise.Exercise == ev.Exercise
+	showsPass := isOpen && a.Status() == workshop.Passed && w.exercise.sees(pane.Verdict)
 	switch {
 	case ev.Kind == grading.Saved && !ev.Same:
 		u.notice = ""
+	case ev.Kind == grading.Incomplete && showsPass: // the pane has the note
 	case ev.Kind == grading.Replaced, ev.Note != "":
-		u.notice = ev.Note
+		u.notice, _, _ = strings.Cut(ev.Note, "\n")
 	case ev.Kind == grading.Started:
 		cmd = w.countSeconds(a)
 	case ev.Redundant():
 		return nil
 	}
-	if s := w.exercise; s != nil && s.exercise.Exercise == ev.Exercise {
-		cmd = tea.Batch(cmd, s.handle(ev))
+	if isOpen {
+		cmd = tea.Batch(cmd, w.exercise.handle(ev))
 	} else if ev.Kind == grading.Verdict {
 		u.notice = ev.Exercise.Title + ": " + statusWords(a)
 	}

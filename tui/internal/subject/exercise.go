@@ -95,6 +95,7 @@ func (x *Exercise) numberedPanes() []pane.Pane {
 			if x.display.Focus != "" {
 				keys.Continuation = x.Continuation()
 			}
+			x.verdict.Note = workshop.PlainNotice(x.workshop.Progress.Notice[x.Exercise.ID])
 			return x.verdict.Render(w, h, a, keys)
 		},
 		Copy:    func() (what, text string) { return "the finding", verdictview.Finding(x.verdict.Selected(a)) },

@@ -22,6 +22,7 @@ import (
 // View shows the checks of a verdict. One of them is selected.
 type View struct {
 	List
+	Note string // on the to-do app, or ""
 	// compared are the comparisons that were drawn, as every frame needs them.
 	compared map[comparison][]string
 }
@@ -117,6 +118,9 @@ func (v *View) lines(w int, a *Attempt, keys Keys) (lines []string, from, to int
 	}
 	if n := len(lines); n > 0 && lines[n-1] == "" {
 		lines = lines[:n-1]
+	}
+	if v.Note != "" {
+		lines = slices.Concat(lines, []string{""}, draw.Wrap(draw.Sanitize(v.Note), w))
 	}
 	return lines, from, to
 }
