@@ -1,10 +1,15 @@
 package released
 
 import (
+	"bytes"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/apptest/learner"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -117,4 +122,45 @@ func TestAddedFieldAndRemovalOpen(t *testing.T) {
 		l.Has(places, true, text)
 	}
 	l.Has(places, false, "SetDue")
+}
+
+// v0.11.0 took an answer with two of the course's handlers for an older copy, and reported a
+// deleted debug print as a loss. See testdata/eleventh/write/guessed.sh.
+func TestGuessedMergeOpens(t *testing.T) {
+	t.Parallel()
+	const draft = 5
+	dir := unpackArchive(t, "eleventh/guessed") + "/workshop"
+	written := os.DirFS(unpackArchive(t, "eleventh/guessed") + "/workshop")
+	l := learner.Open(t, dir)
+	checkUnchanged := func(chain []*exercises.Exercise) {
+		t.Helper()
+		for _, e := range chain {
+			want, err := fs.ReadFile(written, filepath.ToSlash(l.Folder.Rel(e)))
+			l.Must(err)
+			if got, err := os.ReadFile(l.Folder.File(e)); !bytes.Equal(got, want) {
+				t.Errorf("the file of %s has changed: %v", e.ID, err)
+			}
+		}
+	}
+	l.Carry()
+	checkUnchanged(l.Chain[:draft+1])
+	p, err := l.Folder.Progress()
+	l.Must(err)
+	for _, e := range l.Chain[:draft] {
+		if got := l.Folder.Status(p, e); got != workshop.Passed {
+			t.Errorf("%s is %s, want a pass", e.ID, got)
+		}
+	}
+
+	// The next pass merges the stored answers again. Only create-list lacks the two handlers.
+	l.Pass(draft, l.Answer(draft))
+	checkUnchanged(l.Chain[:draft])
+	for _, text := range []string{"*myFirst", "*myField", "*myOwner", "// my draft"} {
+		l.Has(places, true, text)
+	}
+	l.Has(places, false, "DEBUG")
+	for _, e := range slices.Concat(l.Chain[:2], l.Chain[3:]) {
+		l.Says(e.ID, "^$")
+	}
+	l.Says("create-list", "^The app in `create-list` differs from [^.]*`CreateUser`")
 }
