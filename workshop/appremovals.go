@@ -36,9 +36,7 @@ func (f *Folder) lost(e *exercises.Exercise, version, file *merge.Source) []merg
 		case now.Code == d.Code:
 			return false
 		case d.Handler == "":
-			return now.Name == "" && !course.Defines(d.Name) && !merge.IsRenamed(version, file, d)
-		case d.Handler == e.Handler && d.Contains(now):
-			return false // as when a debug print is deleted, and the rest equals the solution
+			return now.Name == "" && !course.Defines(d.Name) && !merge.IsRenamed(version, file, d.Name)
 		default:
 			return (now.Name == "" || f.isInCourse(now)) && !f.isInCourse(d)
 		}

@@ -14,14 +14,15 @@ type Definition struct {
 	Handler string // the record type, if this is a handler with at least one statement
 	File    string
 	Text    string
-	Code    string // Text in a form for comparisons, without comments
+	Code    string // Text in a form for comparisons, without comments and debug prints
 }
 
 // define adds the definitions of a file to s. Of several with one name, the first counts.
 func (s *Source) define(file, text string, tree *ast.File) {
 	add := func(name, handler string, n ast.Node) {
-		if own := text[offset(n.Pos()):offset(n.End())]; !s.Defines(name) {
-			s.Definitions = append(s.Definitions, Definition{name, handler, file, own, scan(own, 0)})
+		if name != "_" && !s.Defines(name) {
+			own, code := text[offset(n.Pos()):offset(n.End())], scan(withoutPrints(text, n), 0)
+			s.Definitions = append(s.Definitions, Definition{name, handler, file, own, code})
 		}
 	}
 	ast.PreorderStack(tree, nil, func(node ast.Node, outer []ast.Node) bool {
@@ -79,21 +80,24 @@ func (s *Source) Definition(name string) Definition {
 // Defines reports whether s has a definition with a name.
 func (s *Source) Defines(name string) bool { return s.Definition(name).Name != "" }
 
-// IsRenamed reports whether a declaration of from is in to under a new name.
-func IsRenamed(from, to *Source, d Definition) bool {
+// IsRenamed reports whether a declaration of from, or the type that has it, is in to under a new
+// name.
+func IsRenamed(from, to *Source, name string) bool {
+	owner, _, _ := strings.Cut(name, ".")
+	d := from.Definition(owner)
 	return slices.ContainsFunc(to.Definitions, func(other Definition) bool {
 		renamed := strings.Replace(d.Code, d.Name+" ", other.Name+" ", 1)
 		return other.Code == renamed && renamed != d.Code && !from.Defines(other.Name)
 	})
 }
 
-// Contains reports whether deleting tokens from d can result in other.
-func (d Definition) Contains(other Definition) bool {
-	rest := strings.Fields(other.Code)
-	for token := range strings.FieldsSeq(d.Code) {
-		if len(rest) > 0 && rest[0] == token {
-			rest = rest[1:]
+// withoutPrints returns the text of a node without its Println statements, which change no data.
+func withoutPrints(text string, node ast.Node) string {
+	own := text[offset(node.Pos()):offset(node.End())]
+	for n := range ast.Preorder(node) {
+		if call, ok := n.(*ast.CallExpr); ok && nameOf(call) == "Println" {
+			own = strings.Replace(own, text[offset(call.Pos()):offset(call.End())]+",", "", 1)
 		}
 	}
-	return len(rest) == 0
+	return own
 }

@@ -87,8 +87,7 @@ func (m *orderModel) pass(i int, app modelApp) {
 	e := &m.exercises[i]
 	for slot, value := range app {
 		wasOwn := e.file.base[slot] != 0 || e.answer.app[slot] != 0
-		isEdit := slot == i // the rest of the exercise's own handler is the solution
-		e.removed[slot] = value == 0 && (e.removed[slot] || wasOwn && !isEdit)
+		e.removed[slot] = value == 0 && (e.removed[slot] || wasOwn)
 	}
 	e.file.app = app
 	if !e.passed || e.answer != e.file {

@@ -123,6 +123,16 @@ func TestDeletedPrintGetsNoNotice(t *testing.T) {
 		l.Pass(0, withoutPrint(l.Main(0)))
 		check(l)
 	})
+	inMediumSuite(t, "the rest of an earlier handler is the solution", func(l *learner.Learner) {
+		l.Pass(0, withStatement(l.Answer(0), "CreateUser", debug))
+		l.Pass(1, withoutPrint(l.Answer(1)))
+		check(l)
+	})
+	inMediumSuite(t, "with a blank variable, while a type is renamed", func(l *learner.Learner) {
+		l.Pass(0, l.Answer(0)+"var _ = `DEBUG`\n\ntype Old struct{ X int }\n")
+		l.Pass(1, l.Solution(1)+"type New struct{ X int }\n")
+		check(l)
+	})
 	inMediumSuite(t, "from a helper that moves to another file", func(l *learner.Learner) {
 		const helper = "func limit() int { println(`DEBUG`); return 10 }"
 		l.Pass(0, l.Answer(0)+helper)
