@@ -39,12 +39,14 @@ func (c *checker) explainPStateMethod(pos token.Pos) string {
 	return ""
 }
 
-// mayMeanPState reports whether the receiver of a method is undeclared, a string or a value of the
-// DSL. It rejects the program's own types, and the package in rama.Select.
+// mayMeanPState reports whether the receiver of a method is a PState, a string or an undeclared
+// name. It rejects the program's own types, and the package in rama.Select.
 func (c *checker) mayMeanPState(method *ast.SelectorExpr) bool {
 	if t := c.info.Types[method.X].Type; t != nil {
-		return isDSL(t, "") || types.Default(t) == types.Typ[types.String]
+		isString := types.Default(t) == types.Typ[types.String]
+		return isString || isDSL(t, "TestPState") || isDSL(t, "PState")
 	}
+	name, isName := method.X.(*ast.Ident)
 	_, isImported := c.calledObject(method.X).(*types.PkgName)
-	return !isImported && packageNamed(c.text(method.X), method.Sel.Name) != DSL
+	return isName && !isImported && packageNamed(name.Name, method.Sel.Name) != DSL
 }
