@@ -6,6 +6,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
@@ -43,20 +45,18 @@ func (s *exerciseScreen) continueEnding() tea.Cmd {
 	}
 	s.exercise.InEnding = true
 	s.turnTo(pane.App) // which starts the prompt
-	s.runStep(d.step.Command)
+	if d.step.Command != "" && !ending.Outdated(w.Folder.Dir, s.conn.view.Snapshot) {
+		s.runStep(d.step.Command)
+	}
 	return nil
 }
 
 // runStep enters a command of the ending at the prompt.
 func (s *exerciseScreen) runStep(command string) {
-	if command != "" && s.prompt.live != nil && ending.AtHome(s.conn.commands) {
+	if s.prompt.live != nil && ending.AtHome(s.conn.commands) {
 		s.ending.running = command
 		s.prompt.live.pane.EnterFor(prompt.Request{Text: command})
 	}
-}
-
-func (s *exerciseScreen) canStopNodes() bool {
-	return s.exercise.InEnding && ending.AtHome(s.conn.commands)
 }
 
 // stopNodesAction returns the key binding that accepts the offer of the course summary.
@@ -75,7 +75,7 @@ func (s *exerciseScreen) stopNodesAction() *action {
 // followEnding keeps the step up to date, from what the Cluster and App panes have read. No command is offered from a
 // key press until its command has ended and the cluster has been observed again, so a second key press does nothing.
 func (s *exerciseScreen) followEnding() tea.Cmd {
-	d, w, cluster := &s.ending, s.workshop, &s.conn.view
+	d, w := &s.ending, s.workshop
 	if d.running != "" && !s.prompt.live.pane.MayBeRunning(d.running) {
 		d.running, d.ended = "", time.Now()
 	}
@@ -86,12 +86,17 @@ func (s *exerciseScreen) followEnding() tea.Cmd {
 		d.step, s.stage, s.offer = ending.Step{}, nil, nil
 		return nil
 	}
-	d.step = d.guide.Next(s.conn.commands, cluster, s.app.view)
+	cluster, data := &s.conn.view, s.app.view
+	if s.app.source != (watchKey{active: true, target: s.conn.commands.Home}) { // the views show another target
+		cluster, data = &clusterview.View{}, &app.View{}
+	}
+	d.step = d.guide.Next(s.conn.commands, cluster, data)
 	unsaved := d.step.Unsaved
-	if d.running != "" || d.step.Command != "" && cluster.Snapshot.At.Before(d.ended) {
+	isEarly := d.step.Command != "" && cluster.Snapshot.At.Before(d.ended)
+	if d.running != "" || isEarly {
 		d.step = ending.Step{}
 	}
-	s.stage = append([]string{}, ending.Holders(cluster, s.app.view).Draw(s.ui.w)...)
+	s.stage = append([]string{}, ending.Holders(cluster, data).Draw(s.ui.w)...) // not nil, even without nodes
 	s.offer = s.endingLines()
 	if unsaved == nil {
 		return nil

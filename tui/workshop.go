@@ -226,7 +226,7 @@ func (w *workshopUI) goHome(at int, search string) {
 // openSummary shows the screen that ends the course.
 func (w *workshopUI) openSummary() tea.Cmd {
 	recap, kind, stopHint := ending.Recall(w.Folder.Dir), scope.Notes, ""
-	if recap.Running && w.exercise != nil && w.exercise.canStopNodes() {
+	if s := w.exercise; s != nil && s.exercise.InEnding && recap.Running && ending.AtHome(s.conn.commands) {
 		kind, stopHint = kind|scope.Summary, "Press `s` to stop them, or `esc` to return to your app."
 	}
 	md, text := w.ui.markdown(), w.Course.Summary(w.Progress, recap, stopHint)

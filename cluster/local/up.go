@@ -108,7 +108,12 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node)
 	if err := os.MkdirAll(c.path("cut"), 0o755); err != nil {
 		return nil, err
 	}
-	k.Stopped = false
+	if k.Stopped { // also if Stop has failed, and no node needs to be started
+		k.Stopped = false
+		if err := c.write(k); err != nil {
+			return nil, err
+		}
+	}
 	var stopped []*Node
 	for _, n := range nodes {
 		if n.PID == 0 {

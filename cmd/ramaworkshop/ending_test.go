@@ -113,16 +113,16 @@ func TestEndingOnCluster(t *testing.T) {
 	w.expect("n", "n to run: cluster kill")
 	_, others := offeredKill(t, w.text())
 	d.expect("Killed", "cluster", "kill", others[0])
-	w.expect("", others[0]+" is down, and", "n to run: cluster start "+others[0])
+	w.expect("", others[0]+" is down. To continue", "n to run: cluster start "+others[0])
 	w.expect("n", "n to run: cluster kill")
 	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "passport"}`)
 	w.expect("", "[ ] passport", "n to run: cluster kill")
 	leader, _ := offeredKill(t, w.text())
-	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "unchanged", "n to run: cluster start "+leader)
+	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "n to run: cluster start "+leader)
 	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "tickets"}`)
 	w.expect("", "[ ] tickets", "✓ passed")
-	const outcome = "had a copy of every acknowledged write, and took over. " +
-		"Read before and after the kill, 1 list and 1 item are unchanged."
+	const outcome = "had a copy, and took over. Writes are replicated before they are acknowledged, " +
+		"and the app read the same data before and after the kill: 1 list and 1 item."
 	says := func(text string) {
 		t.Helper()
 		if !strings.Contains(oneLine(strings.ReplaceAll(w.text(), "│", "")), text) {
@@ -156,6 +156,21 @@ func TestEndingOnCluster(t *testing.T) {
 	w.expect("8cluster up\r", "[ ] tickets", "!The cluster is stopped")
 }
 
+// TestEndingComparesOnlyTheCluster kills the leader while the prompt runs a simulation, which has other data.
+func TestEndingComparesOnlyTheCluster(t *testing.T) {
+	suite.OnlyLong(t)
+	d := skipCore(t)
+	d.deployCore()
+	d.expect("", "scale", "--module", "TodoAppModule", "--replication-factor", "3")
+	d.expect("", "append", "TodoAppModule", "*listDepot", `CreateList{NewUUID(), "alice", "Trip"}`)
+	w := d.openEnding()
+	w.expect("n", "n to run: cluster kill")
+	leader, _ := offeredKill(t, w.text())
+	w.expect("8disconnect\r", "needs this folder's cluster", "load the example", "!has a copy")
+	d.expect("Killed", "cluster", "kill", leader)
+	w.expect("connect\r", leader+` led "Trip"`, "read the same data", "!differs")
+}
+
 func TestPlainEndingOnCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	d := skipCore(t)
@@ -167,7 +182,7 @@ func TestPlainEndingOnCluster(t *testing.T) {
 	d.typePlain(open+strings.Repeat("next\n", 4), `Input: cluster start node2.*Input: scale.*create a list.*create a list`)
 	d.expect("", "append", "TodoAppModule", "*listDepot", `CreateList{NewUUID(), "alice", "Trip"}`)
 	d.typePlain(open+"next\nnext\n",
-		`node\d: leads "Trip".*Killed node.*node\d: offline.*Trip alice.*took over.*1 list and 0 items are unchanged`+
+		`node\d: leads "Trip".*Killed node.*node\d: offline.*Trip alice.*took over.*1 list and 0 items`+
 			`.*to run: cluster start.*running \(2 nodes\)`)
 	// The summary no longer suggests the failover between its last two paragraphs.
 	d.typePlain(open+"next\nnext\nnext\napp\n",

@@ -94,8 +94,8 @@ func (c *Cluster) Close() {
 func (c *Cluster) use(ctx context.Context, f func(context.Context) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
-	defer func() {
-		if failed := c.opened == nil; failed && local.Stopped(c.Target.Dir) {
+	defer func() { // a failure, or a timeout of any read, closes the connection
+		if c.opened == nil && local.Stopped(c.Target.Dir) {
 			err = errStopped
 		}
 	}()

@@ -91,6 +91,6 @@ func (s *Snapshot) CompareAfterKill(later *Snapshot) string {
 			equalLists, equalItems = equalLists+1, equalItems+shown
 		}
 	}
-	return fmt.Sprintf("Read before and after the kill, %s and %s are unchanged.%s",
-		plural.Count(equalLists, "list"), plural.Count(equalItems, "item"), rest)
+	return fmt.Sprintf("Writes are replicated before they are acknowledged, and the app read the same data before and "+
+		"after the kill: %s and %s.%s", plural.Count(equalLists, "list"), plural.Count(equalItems, "item"), rest)
 }

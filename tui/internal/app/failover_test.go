@@ -45,13 +45,13 @@ func TestCompareAfterKill(t *testing.T) {
 	compare(`"Home" differs`, act(alice, "milk", "complete", ""))
 	compare(`"Home" differs`, act(alice, "milk", "edit", "eggs"))
 	compare(`"Home" differs`, act(alice, "Home", "share with bob", ""))
-	compare("1 list and 1 item are unchanged.$", nothing)
+	compare("1 list and 1 item.$", nothing)
 	compare("The profile of bob differs", act(bob, "Bob", "edit location", "Oslo"))
 
 	l.enter(`big, d := NewUUID(), c.Depot("TodoAppModule", "*listDepot")
 		d.Append(ctx, CreateList{big, "bob", "big"})
 		for i := range 120 { d.Append(ctx, AddTodo{big, NewUUID(), fmt.Sprint("item", i)}) }`)
-	const rest = " are unchanged. The other pages were not compared."
+	const rest = ". The other pages were not compared."
 	compare("2 lists and 51 items"+rest, nothing)
 	compare("1 list and 1 item"+rest, act(bob, "70 items", "", ""))
 	compare("(120 items then, 121 now)", func() { l.enter(`append AddTodo{big, NewUUID(), "hidden"}`) })

@@ -122,7 +122,8 @@ func (s *Snapshot) load(ctx context.Context, c Client, previous *Snapshot) error
 	for _, user := range users {
 		before, _ := s.pages.Load(entry{profiles, user})
 		r := s.plan(entry{profiles, user}, profileFields(before)...)
-		r.before, profileReads = before, append(profileReads, r)
+		r.before = before
+		profileReads = append(profileReads, r)
 	}
 	if err := run(slices.Concat(profileReads, s.minutes)); err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -73,6 +74,17 @@ func AtHome(prompt *clustercmd.Runner) bool {
 	return connected && target.Dir != "" && target == prompt.Home
 }
 
+// Outdated reports whether a node of a workshop folder's cluster has changed since a snapshot, which may be nil. A step
+// from that snapshot could kill a second node.
+func Outdated(dir string, s *clusterview.Snapshot) bool {
+	c, err := local.At(dir)
+	if err != nil || s == nil {
+		return true
+	}
+	nodes, _ := c.Nodes()
+	return !reflect.DeepEqual(nodes, s.Processes)
+}
+
 func (g *Guide) next(s *state) Step {
 	var dead []string
 	for _, n := range s.Processes {
@@ -119,7 +131,7 @@ func (s *state) beforeKill() Step {
 		return Step{Text: fmt.Sprintf("Waiting for the app, whose state is %q.", s.module.State), Waiting: true}
 	case s.module.Now().Replication < factor:
 		return Step{
-			Text:    "Losing a node can stop your app. Give its data three copies (replicas), each on another node.",
+			Text:    "Each task of your app is on one node only, and stops with that node. Give it three copies (replicas).",
 			Command: fmt.Sprintf("scale --module %s --replication-factor %d", app.Module, factor),
 		}
 	case slices.ContainsFunc(s.groups, isBehind):
@@ -129,18 +141,18 @@ func (s *state) beforeKill() Step {
 	case s.list == app.List{}:
 		return Step{Text: `Before you kill a node, create a list in the app, and add some items to it.`}
 	}
-	leader := s.groups[s.worker()].Leader
+	leader := s.groups[s.workerOf(s.list)].Leader
 	return Step{
-		Text: fmt.Sprintf("%s leads %s: it handles the list's reads and writes, and replicates each write before "+
-			"acknowledging it. Kill %[1]s to see what happens to the list.", leader, s.list.Name),
+		Text: fmt.Sprintf("%s leads %s: it serves the reads and writes, and replicates each write before "+
+			"acknowledging it. Kill %[1]s to see what happens.", leader, s.list.Name),
 		Command: "cluster kill " + cliargs.Quote(leader),
 	}
 }
 
-// worker returns the number of the selected list's worker.
-func (s *state) worker() int {
+// workerOf returns the number of a list's worker.
+func (s *state) workerOf(list app.List) int {
 	i := s.module.Now()
-	return i.Layout().WorkerOfTask(s.list.Task % i.Tasks) // the app may have been read before a relaunch
+	return i.Layout().WorkerOfTask(list.Task % i.Tasks) // the app may have been read before a relaunch
 }
 
 // isBehind reports whether a worker has a replica that its leader has not confirmed to be in sync.
@@ -155,5 +167,5 @@ func (s *state) afterRestart(node string) Step {
 	if slices.ContainsFunc(s.groups, isBehind) {
 		return Step{Text: node + " is running again. Waiting for its replicas to catch up.", Waiting: true, Done: true}
 	}
-	return Step{Text: node + " is running again, and its copies have caught up. It can become a leader again.", Done: true}
+	return Step{Text: node + " is running again, and its copies have caught up, so it can be elected again.", Done: true}
 }

@@ -72,12 +72,16 @@ func healthy(data *app.Snapshot) *state {
 	m := cluster.Modules["Words"]
 	fakecluster.Replicate(m.Now(), 3, 1)
 	e := status.Evidence{Leaders: status.Leaders(m.Now(), fakecluster.Counters(m, 1))}
+	var view app.View
+	view.Update(data, live.State{})
+	list := view.Selected()
+	list.Task = 0
 	return &state{
 		Snapshot: &clusterview.Snapshot{
 			At:        fakecluster.Clock(killTime + 2),
 			Processes: []*local.Node{{Name: "node1", PID: 1}, {Name: "node2", PID: 2}, {Name: "node3", PID: 3}},
 		},
-		module: m, groups: e.Groups(m, m.Now()), data: data, list: app.List{Name: `"trip"`},
+		module: m, groups: e.Groups(m, m.Now()), data: data, list: list,
 	}
 }
 
@@ -121,11 +125,11 @@ func TestNext(t *testing.T) {
 		{"unreachable", "wait", "timeout", func(s *state) { s.module, s.Err = nil, errors.New("timeout") }},
 		{"kill not noticed", "wait", "", kill},
 		{"electing", "wait", "", func(s *state) { kill(s); s.groups[0] = status.Group{Condition: status.Electing} }},
-		{"failed over", start, "no earlier read", failOver},
+		{"failed over", start, "node3 had a copy, and took over", failOver},
 		{"seen in an earlier visit", start, "As seen.", see},
-		{"another node killed", start, `node2 is down, and node3 leads "trip"`, func(s *state) { failOver(s); s.list.Task = 1 }},
-		{"killed by an earlier release", start, "node2 is down, and", func(s *state) { failOver(s); s.Faults[0].Workers = nil }},
-		{"killed without a list", start, "start it", func(s *state) { failOver(s); s.list = app.List{} }},
+		{"another list selected since", start, `node2 led "trip"`, func(s *state) { failOver(s); s.list = app.List{Name: "b", Task: 1} }},
+		{"another worker killed", start, "start it", func(s *state) { failOver(s); s.Faults[0].Workers[app.Module][0] = 1 }},
+		{"killed by an earlier release", start, "start it", func(s *state) { failOver(s); s.Faults[0].Workers = nil }},
 		{"killed too early", start, "start it", func(s *state) { kill(s); unreplicate(s) }},
 		{"crashed after a restart", start, "start it", func(s *state) { see(s); restart(s); s.Processes[1].PID = 0 }},
 		{"restarted unseen", "cluster kill node2", "", func(s *state) { kill(s); restart(s) }},
@@ -144,7 +148,9 @@ func TestNext(t *testing.T) {
 	} {
 		s := healthy(during(*one, killTime+3, killTime+3))
 		c.change(s)
-		step := new(Guide).next(s)
+		var g Guide
+		g.next(healthy(during(*one, killTime-1, killTime-1)))
+		step := g.next(s)
 		got := step.Command
 		if step.Waiting {
 			got += "wait"
@@ -173,16 +179,15 @@ func TestComparison(t *testing.T) {
 		name, want       string
 		unnoticed, later reads
 	}{
-		{"same", "1 list and 1 item are unchanged", reads{at(one, k-1)}, reads{at(one, k+1)}},
-		{"added just before", "2 items are unchanged", reads{at(one, k-2), at(two, k-1)}, reads{at(two, k+1)}},
-		{"added just after", "1 item are unchanged", reads{at(one, k-1), at(one, k+1)}, many},
+		{"same", "1 list and 1 item.", reads{at(one, k-1)}, reads{at(one, k+1)}},
+		{"added just before", "and 2 items.", reads{at(one, k-2), at(two, k-1)}, reads{at(two, k+1)}},
+		{"added just after", "and 1 item.", reads{at(one, k-1), at(one, k+1)}, many},
 		{"lost", `"trip" differs from the last read before the kill (2 items then, 1 now)`, reads{at(two, k-1)}, reads{at(one, k+1)}},
 		{"lost, and noticed late", "(2 items then, 1 now)", reads{at(two, k-1), at(one, k+1)}, reads{at(one, k+3)}},
 		{"a read spans the kill", "(2 items then, 1 now)", reads{at(two, k-2), during(*two, k-1, k+1)}, reads{at(one, k+3)}},
 		{"unreadable", "could not be read afterward: refused.", reads{at(one, k-1)}, reads{at(failed, k+3)}},
-		{"readable again", "unchanged", reads{at(one, k-1)}, reads{at(failed, k+3), at(one, k+5)}},
+		{"readable again", "same data", reads{at(one, k-1)}, reads{at(failed, k+3), at(one, k+5)}},
 		{"timeout in the election", "Reading the app's data.", reads{at(one, k-1)}, reads{at(failed, k+1)}},
-		{"never read before", "no earlier read", reads{at(failed, k-1)}, reads{at(one, k+1)}},
 	} {
 		var g Guide
 		for _, r := range c.unnoticed {
@@ -210,10 +215,30 @@ func TestComparison(t *testing.T) {
 	}
 }
 
+// TestUnwatchedKill checks that a kill does not count unless a list was read before it.
+func TestUnwatchedKill(t *testing.T) {
+	one, _ := tripReads(t)
+	withoutList := healthy(during(*one, killTime-1, killTime-1))
+	withoutList.list = app.List{}
+	for name, before := range map[string]*state{
+		"the list is created later": withoutList,
+		"the app was unreadable":    healthy(during(*failedRead(t), killTime-1, killTime-1)),
+		"the finale is opened late": healthy(during(*one, killTime+1, killTime+1)),
+	} {
+		var g Guide
+		g.next(before)
+		s := healthy(during(*one, killTime+3, killTime+3))
+		failOver(s)
+		if step := g.next(s); step != (Step{Text: "node2 is down. To continue, start it.", Command: "cluster start node2"}) {
+			t.Errorf("%s: got %+v", name, step)
+		}
+	}
+}
+
 func TestSecondFailover(t *testing.T) {
 	one, two := tripReads(t)
 	var g Guide
-	for i, want := range []string{"1 item are unchanged", "2 items are unchanged"} {
+	for i, want := range []string{"and 1 item.", "and 2 items."} {
 		data, second := []*app.Snapshot{one, two}[i], killTime+10*i
 		g.next(healthy(during(*data, second-1, second-1)))
 		s := healthy(during(*data, second+1, second+1))
@@ -234,5 +259,25 @@ func TestOnlyTheFoldersCluster(t *testing.T) {
 		if step.Command != "" || !strings.Contains(step.Text, `"connect"`) {
 			t.Errorf("with another target: %+v", step)
 		}
+	}
+}
+
+func TestOutdated(t *testing.T) {
+	dir := t.TempDir()
+	c, err := local.At(dir)
+	if err == nil {
+		err = c.Create(t.Context(), []string{"node1", "node2"})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	nodes, err := c.Nodes()
+	s := &clusterview.Snapshot{Processes: nodes}
+	if err != nil || len(nodes) != 2 || Outdated(dir, s) {
+		t.Fatalf("a new snapshot of %v is outdated, or: %v", nodes, err)
+	}
+	nodes[1].PID = 7 // it was running when the snapshot was taken
+	if !Outdated(dir, s) || !Outdated(dir, nil) {
+		t.Error("a snapshot from before a kill, or none at all, is not outdated")
 	}
 }

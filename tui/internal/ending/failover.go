@@ -19,11 +19,17 @@ import (
 
 // A Guide chooses the steps. The zero value is ready to use.
 type Guide struct {
-	reads []*app.Snapshot // the latest complete reads of the app, oldest first
+	reads []*read // the latest ones, oldest first
 
 	kill     local.Fault // the last kill that this guide has described
 	takeover string      // says who took over after that kill
 	tookOver time.Time   // when the takeover was observed
+}
+
+// A read is a complete read of the app, with the list that was selected then.
+type read struct {
+	*app.Snapshot
+	list app.List
 }
 
 // maxReads covers about ten seconds, because a kill is noticed later than it happens.
@@ -31,7 +37,8 @@ const maxReads = 32
 
 // remember keeps a complete read of the app, unless the reads around the current kill are already known.
 func (g *Guide) remember(s *state) {
-	if s.data.Err() != nil || slices.Contains(g.reads, s.data) {
+	isKnown := len(g.reads) > 0 && g.reads[len(g.reads)-1].Snapshot == s.data
+	if isKnown || s.data.Err() != nil {
 		return
 	}
 	if kill := s.currentKill(); kill != nil {
@@ -39,11 +46,11 @@ func (g *Guide) remember(s *state) {
 			return
 		}
 	}
-	g.reads = append(g.reads[max(0, len(g.reads)-maxReads):], s.data)
+	g.reads = append(g.reads[max(0, len(g.reads)-maxReads):], &read{s.data, s.list})
 }
 
 // readsAround returns the last read before a time, and the first one after it. Either can be nil.
-func (g *Guide) readsAround(t time.Time) (before, after *app.Snapshot) {
+func (g *Guide) readsAround(t time.Time) (before, after *read) {
 	for _, r := range g.reads {
 		if r.Began.After(t) {
 			return before, r
@@ -75,35 +82,39 @@ func lastOutcome(faults []local.Fault) (outcome string) {
 
 // afterKill returns the step for a cluster in which exactly one node is down.
 func (g *Guide) afterKill(s *state, node string) Step {
-	restart, kill := "cluster start "+cliargs.Quote(node), s.currentKill()
-	justDown := Step{Text: node + " is down. To continue, start it.", Command: restart}
+	step := Step{Text: node + " is down. To continue, start it.", Command: "cluster start " + cliargs.Quote(node)}
+	kill := s.currentKill()
 	if kill == nil || kill.Node != node || s.module.Now().Replication < factor {
-		return justDown
+		return step
 	}
-	invitation := " Use your app while " + node + " is down, and then restart the node."
-	if !g.kill.At.Equal(kill.At) {
-		leader := s.groups[s.worker()].Leader
+	invitation := " Try your app, and then restart " + node + "."
+	before, after := g.readsAround(kill.At)
+	isFollowed := g.kill.At.Equal(kill.At) && before != nil
+	if !isFollowed {
 		switch {
-		case kill.Outcome != "": // from an earlier visit
-			return Step{Text: kill.Outcome + invitation, Command: restart}
+		case kill.Outcome != "": // as from an earlier visit
+			step.Text = kill.Outcome + invitation
+			return step
+		case before == nil, before.list == app.List{}, !slices.Contains(kill.Workers[app.Module], s.workerOf(before.list)):
+			return step // the learner has not seen this node lead a list
 		case slices.ContainsFunc(s.groups, func(g status.Group) bool { return g.Leader == node || !serves(g) }):
 			return Step{Text: node + " is down. Waiting for the other replicas to take over.", Waiting: true}
-		case s.list == app.List{}:
-			return justDown
-		case !slices.Contains(kill.Workers[app.Module], s.worker()):
-			return Step{Text: fmt.Sprintf("%s is down, and %s leads %s. To see the list fail over, first start %[1]s.",
-				node, leader, s.list.Name), Command: restart}
 		}
 		g.kill, g.tookOver = *kill, s.At
-		g.takeover = fmt.Sprintf("%s led %s until you killed it. %s had a copy of every acknowledged write, and took over. ",
-			node, s.list.Name, leader)
+		g.takeover = fmt.Sprintf("%s led %s until you killed it. %s had a copy, and took over. ",
+			node, before.list.Name, s.groups[s.workerOf(before.list)].Leader)
 	}
-	data := g.compare(s.data)
-	if data == "" {
-		return Step{Text: g.takeover + "Reading the app's data.", Waiting: true}
+	outcome := g.takeover
+	switch {
+	case after != nil:
+		outcome += before.CompareAfterKill(after.Snapshot)
+	case s.data.Began.After(g.tookOver): // a read during the election may just have timed out
+		outcome += fmt.Sprintf("The app's data could not be read afterward: %v.", s.data.Err())
+	default:
+		return Step{Text: outcome + "Reading the app's data.", Waiting: true}
 	}
-	step := Step{Text: g.takeover + data + invitation, Command: restart}
-	if outcome := g.takeover + data; outcome != g.kill.Outcome {
+	step.Text = outcome + invitation
+	if outcome != g.kill.Outcome {
 		g.kill.Outcome = outcome
 		step.Unsaved = new(g.kill)
 	}
@@ -112,19 +123,6 @@ func (g *Guide) afterKill(s *state, node string) Step {
 
 func serves(g status.Group) bool {
 	return g.Condition == status.UnderReplicated || g.Condition == status.Condition(meta.Serving)
-}
-
-// compare describes the app's data before and after the kill. It returns "" until the app has been read again.
-func (g *Guide) compare(latest *app.Snapshot) string {
-	switch before, after := g.readsAround(g.kill.At); {
-	case after != nil && before != nil:
-		return before.CompareAfterKill(after)
-	case after != nil:
-		return "The app could read its data afterward, but there is no earlier read to compare it with."
-	case latest.Began.After(g.tookOver): // a read that began during the election may just have timed out
-		return fmt.Sprintf("The app's data could not be read afterward: %v.", latest.Err())
-	}
-	return ""
 }
 
 // Save stores the outcome of a fault in a workshop folder's cluster. If it cannot, the failover is offered again.
