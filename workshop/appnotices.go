@@ -106,20 +106,21 @@ func (f *Folder) describeUnmerged(
 		if len(labels) > 0 && later.answer != nil && e.file.Equal(e.answer) {
 			text += fmt.Sprintf(" Your change to %s could not be merged with your answer to `%s`, "+
 				"so the exercises after that one do not have it. It remains in `%s/`.",
-				nameList(labels), later.ID, f.dirOf(e.Exercise))
+				nameList(labels, maxNames), later.ID, f.dirOf(e.Exercise))
 		}
 	}
 	return text
 }
 
-// maxNames keeps a notice short if a whole file of helpers is missing.
-const maxNames = 12
+// maxNames keeps a notice short if a whole file of helpers is missing. fewNames applies where a
+// notice only repeats an earlier one.
+const maxNames, fewNames = 12, 4
 
-func nameList(labels []string) string {
+func nameList(labels []string, limit int) string {
 	labels = slices.Compact(slices.Sorted(slices.Values(labels)))
-	list := "`" + strings.Join(labels[:min(len(labels), maxNames)], "`, `") + "`"
-	if len(labels) > maxNames {
-		list += fmt.Sprintf(" and %d more", len(labels)-maxNames)
+	list := "`" + strings.Join(labels[:min(len(labels), limit)], "`, `") + "`"
+	if len(labels) > limit {
+		list += fmt.Sprintf(" and %d more", len(labels)-limit)
 	}
 	return list
 }
@@ -146,7 +147,8 @@ func (f *Folder) describeGaps(chain []appSources, base, start *merge.Source, gap
 	}
 	if e.answer == nil && len(gaps.BuiltIn) > 0 {
 		text += fmt.Sprintf(" The course's code for `%s` could not be merged with yours in %s. It is in "+
-			"`.ramaworkshop/%s`.", strings.Join(gaps.BuiltIn, "`, `"), nameList(gaps.BuiltInLabels), builtInFile(e.Exercise))
+			"`.ramaworkshop/%s`.", strings.Join(gaps.BuiltIn, "`, `"),
+			nameList(gaps.BuiltInLabels, maxNames), builtInFile(e.Exercise))
 	}
 	return text
 }
@@ -174,7 +176,7 @@ func (f *Folder) findMissing(file, base *merge.Source, earlier []appSources, lab
 		if !e.file.Equal(e.answer) {
 			path = ".ramaworkshop/history/" + e.ID
 		}
-		places = append(places, fmt.Sprintf("%s in `%s/`", nameList(names), path))
+		places = append(places, fmt.Sprintf("%s in `%s/`", nameList(names, maxNames), path))
 	}
 	return places
 }

@@ -24,9 +24,17 @@ type removal struct {
 	Version string // relative to the state directory
 }
 
-// lost returns the learner's definitions in a version of exercise e that file lacks, or has in the
-// course's version.
+// lost is like lacked, for a file that directly replaces the version. A renamed declaration is not
+// lost. In a later file, an equal declaration with another name may well be unrelated.
 func (f *Folder) lost(e *exercises.Exercise, version, file *merge.Source) []merge.Definition {
+	return slices.DeleteFunc(f.lacked(e, version, file), func(d merge.Definition) bool {
+		return merge.IsRenamed(version, file, d.Name)
+	})
+}
+
+// lacked returns the learner's definitions in a version of exercise e that file lacks, or has in
+// the course's version.
+func (f *Folder) lacked(e *exercises.Exercise, version, file *merge.Source) []merge.Definition {
 	if version == nil || file == nil {
 		return nil
 	}
@@ -36,7 +44,7 @@ func (f *Folder) lost(e *exercises.Exercise, version, file *merge.Source) []merg
 		case now.Code == d.Code:
 			return false
 		case d.Handler == "":
-			return now.Name == "" && !course.Defines(d.Name) && !merge.IsRenamed(version, file, d.Name)
+			return now.Name == "" && !course.Defines(d.Name)
 		default:
 			return (now.Name == "" || f.isInCourse(now)) && !f.isInCourse(d)
 		}
@@ -86,11 +94,13 @@ func (f *Folder) losses(chain []appSources, removals []removal) (losses []loss) 
 		p, _ := stored(f.state(r.Version)) // a pruned version has no definitions
 		by, version := chain[i], f.parse(r.Version, chain[i].Exercise, p)
 		caused := f.lost(by.Exercise, version, by.answer)
-		for _, d := range f.lost(by.Exercise, version, last.file) {
+		if by == last {
+			caused = f.lost(by.Exercise, version, last.file)
+		}
+		for _, d := range f.lacked(by.Exercise, version, last.file) {
 			owner, _, _ := strings.Cut(d.Name, ".") // a struct stands for its fields
 			isNamed := func(l loss) bool { return l.Name == d.Name || l.Name == owner }
-			isCaused := by == last || slices.Contains(caused, d)
-			if !isCaused || slices.ContainsFunc(losses, isNamed) {
+			if !slices.Contains(caused, d) || slices.ContainsFunc(losses, isNamed) {
 				continue
 			}
 			l := loss{d, r.By, ".ramaworkshop/" + r.Version}
@@ -115,12 +125,18 @@ const linesPerLoss, maxExcerptLines = 2, 6
 // the exercise itself has caused.
 func describeLosses(s appSources, losses []loss) (text, excerpt string) {
 	var replaced, gone, paths, lines []string
-	for _, l := range losses {
+	names := fewNames
+	handlers := lists.Filter(losses, func(l loss) bool { return l.Handler != "" })
+	others := lists.Filter(losses, func(l loss) bool { return l.Handler == "" })
+	for _, l := range slices.Concat(handlers, others) { // the excerpt starts with the handlers
 		now := s.file.Definition(l.Name)
 		if now.Name == "" {
 			gone = append(gone, l.Name)
 		} else {
 			replaced = append(replaced, l.Handler)
+		}
+		if l.by == s.ID {
+			names = maxNames
 		}
 		paths = append(paths, l.path)
 		limit := min(len(lines)+linesPerLoss, maxExcerptLines)
@@ -132,13 +148,13 @@ func describeLosses(s appSources, losses []loss) (text, excerpt string) {
 		}
 	}
 	if replaced != nil {
-		text += " This app now has the course's version of " + nameList(replaced) + "."
+		text += " This app now has the course's version of " + nameList(replaced, names) + "."
 	}
 	if gone != nil {
-		text += " This app no longer has " + nameList(gone) + "."
+		text += " This app no longer has " + nameList(gone, names) + "."
 	}
 	if paths != nil {
-		text += " Your code is in " + nameList(paths) + "."
+		text += " Your code is in " + nameList(paths, names) + "."
 	}
 	if lines != nil {
 		excerpt = "\nSome of your lines:\n    " + strings.Join(lines, "\n    ")

@@ -2,6 +2,7 @@ package merge
 
 import (
 	"go/ast"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -91,11 +92,15 @@ func IsRenamed(from, to *Source, name string) bool {
 	})
 }
 
-// withoutPrints returns the text of a node without its Println statements, which change no data.
+var printStatement = regexp.MustCompile(`^(Call\(\s*)?(ops|fmt)\.Print(ln|f)?\b`)
+
+// withoutPrints returns the text of a node without statements such as ops.Println("*x") and
+// Call(fmt.Printf, "%v", "*x"), which change no data.
 func withoutPrints(text string, node ast.Node) string {
 	own := text[offset(node.Pos()):offset(node.End())]
 	for n := range ast.Preorder(node) {
-		if call, ok := n.(*ast.CallExpr); ok && nameOf(call) == "Println" {
+		call, ok := n.(*ast.CallExpr)
+		if ok && printStatement.MatchString(text[offset(call.Pos()):offset(call.End())]) {
 			own = strings.Replace(own, text[offset(call.Pos()):offset(call.End())]+",", "", 1)
 		}
 	}

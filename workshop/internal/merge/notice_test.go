@@ -128,6 +128,12 @@ func TestDeletedPrintGetsNoNotice(t *testing.T) {
 		l.Pass(1, withoutPrint(l.Answer(1)))
 		check(l)
 	})
+	inMediumSuite(t, "through Call", func(l *learner.Learner) {
+		const call = `Call(fmt.Println, "DEBUG")`
+		l.Pass(0, withStatement(l.Answer(0), "CreateUser", call))
+		l.Pass(1, strings.ReplaceAll(l.Answer(1), call+",", ""))
+		check(l)
+	})
 	inMediumSuite(t, "with a blank variable, while a type is renamed", func(l *learner.Learner) {
 		l.Pass(0, l.Answer(0)+"var _ = `DEBUG`\n\ntype Old struct{ X int }\n")
 		l.Pass(1, l.Solution(1)+"type New struct{ X int }\n")
@@ -189,4 +195,14 @@ func TestUnmergedRevisionIsInItsVerdict(t *testing.T) {
 		l.Has(2, true, "*revised")
 		l.Says("create-user", "^$")
 	})
+}
+
+// TestEqualHelperDoesNotHideALoss deletes a helper whose body equals that of a later one.
+func TestEqualHelperDoesNotHideALoss(t *testing.T) {
+	t.Parallel()
+	l := learner.New(t)
+	l.Pass(0, l.Answer(0)+"func first() int { return 1 }\n")
+	l.Pass(1, l.Answer(1)+"func second() int { return 1 }\n")
+	l.Pass(0, l.Solution(0))
+	l.Says("create-list", "no longer has `first`\\.")
 }
