@@ -62,7 +62,7 @@ func (s *exerciseScreen) runStep(command string) {
 // stopNodesAction returns the key binding that accepts the offer of the course summary.
 func (s *exerciseScreen) stopNodesAction() *action {
 	return &action{
-		id: "summary.stop", keys: []string{"s"}, in: scope.Summary, short: "stop the nodes", rank: 1,
+		id: "summary.stop", keys: []string{"S"}, in: scope.Summary, short: "stop the nodes", rank: 1,
 		long: "in the course summary: stop the nodes, and keep their data",
 		do: func() tea.Cmd {
 			s.ui.over = nil

@@ -227,7 +227,7 @@ func (w *workshopUI) goHome(at int, search string) {
 func (w *workshopUI) openSummary() tea.Cmd {
 	recap, kind, stopHint := ending.Recall(w.Folder.Dir), scope.Notes, ""
 	if s := w.exercise; s != nil && s.exercise.InEnding && recap.Running && ending.AtHome(s.conn.commands) {
-		kind, stopHint = kind|scope.Summary, "Press `s` to stop them, or `esc` to return to your app."
+		kind, stopHint = kind|scope.Summary, "Press `S` to stop them, or `esc` to return to your app."
 	}
 	md, text := w.ui.markdown(), w.Course.Summary(w.Progress, recap, stopHint)
 	lines := func(width int) []string { return md.Render(text, width) }

@@ -142,16 +142,16 @@ func TestEndingOnCluster(t *testing.T) {
 	w.expect("n", "n to run: cluster start "+leader)
 	says(outcome)
 	w.expect("n", "its copies have caught up", "!offline", "n for the course summary")
-	w.expect("nn", "─ Course summary ─", "You have passed 1 of", leader+" led "+name, "Press s to")
+	w.expect("nn", "─ Course summary ─", "You have passed 1 of", leader+" led "+name, "Press S")
 	says(outcome)
 	if pids := d.pids(); slices.Min(pids) == 0 {
 		t.Errorf("the summary has stopped nodes: %v", pids)
 	}
-	w.expect("s", "The cluster is stopped", "n for the course summary", "!cannot read", "✓ passed")
+	w.expect("SS", "The cluster is stopped", "n for the course summary", "!cannot read", "✓ passed")
 	if pids := d.pids(); slices.Max(pids) != 0 {
 		t.Errorf("nodes are still running: %v", pids)
 	}
-	w.expect("n", "Course summary", "!still running")
+	w.expect("n", "Course summary", "!running nodes")
 	w.expect("q", "!Course summary")
 	w.expect("8cluster up\r", "[ ] tickets", "!The cluster is stopped")
 }

@@ -79,15 +79,17 @@ func (s *Snapshot) CompareAfterKill(later *Snapshot) string {
 			name, noun, count, page = old.name(), "item", itemCountField, itemsField
 		}
 		now, shown := later.reads[old.entry], len(elements(old.field(page)))
-		samePage := now != nil && now.from == old.from && now.before == old.before
-		if samePage && !slices.EqualFunc(old.values, now.values, value.Equal) {
+		if now == nil || now.from != old.from || now.before != old.before {
+			return "The data was not compared, because the app has turned to another page of it."
+		}
+		if !slices.EqualFunc(old.values, now.values, value.Equal) {
 			return fmt.Sprintf("%s differs from the last read before the kill (%s then, %d now). "+
 				"Any write in between counts as a difference.", name, plural.Count(old.count(count), noun), now.count(count))
 		}
-		if !samePage || shown < old.count(count) {
+		if shown < old.count(count) {
 			rest = " The other pages were not compared."
 		}
-		if samePage && old.pstate == lists {
+		if old.pstate == lists {
 			equalLists, equalItems = equalLists+1, equalItems+shown
 		}
 	}

@@ -53,10 +53,10 @@ func TestCompareAfterKill(t *testing.T) {
 		for i := range 120 { d.Append(ctx, AddTodo{big, NewUUID(), fmt.Sprint("item", i)}) }`)
 	const rest = ". The other pages were not compared."
 	compare("2 lists and 51 items"+rest, nothing)
-	compare("1 list and 1 item"+rest, act(bob, "70 items", "", ""))
+	compare("not compared, because", act(bob, "70 items", "", ""))
 	compare("(120 items then, 121 now)", func() { l.enter(`append AddTodo{big, NewUUID(), "hidden"}`) })
 
 	l.enter(`for range 12 { d.Append(ctx, CreateList{NewUUID(), "alice", "more"}) }`)
 	compare("12 lists and 51 items"+rest, nothing)
-	compare("2 lists and 51 items"+rest, act(alice, "lists not shown", "", ""))
+	compare("not compared, because", act(alice, "lists not shown", "", ""))
 }

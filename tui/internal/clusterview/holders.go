@@ -41,7 +41,7 @@ func (v *View) Holders(module string, task int, what string) (h Holders) {
 	}
 	boxes := v.boxes()
 	for _, b := range boxes {
-		p := process{sign: sign{" ", draw.Muted}, note: "has no copy"}
+		p := process{sign: sign{" ", draw.Muted}, note: "no copy of " + what}
 		i := slices.IndexFunc(replicas, func(r status.Replica) bool { return r.Node == b.Name })
 		switch {
 		case i < 0 && len(boxes) > fewNodes:

@@ -58,7 +58,7 @@ func (c *Course) Summary(p *grading.Progress, recap Recap, stopHint string) stri
 		b.WriteString("In the failover, " + punctuation.ReplaceAllString(recap.Saw, `\$0`) + "\n\n")
 	}
 	if recap.Running {
-		fmt.Fprintf(&b, "Your nodes are still running. Stopping them keeps their data. %s\n\n", stopHint)
+		fmt.Fprintf(&b, "Your cluster has running nodes. Stopping them keeps their data. %s\n\n", stopHint)
 	}
 	b.WriteString(c.nextSteps(p, firstSkipped, recap.Exists && recap.Saw == ""))
 	b.WriteString("\n## Chapters\n\n| chapter | passed | skipped |\n|---|---|---|\n")

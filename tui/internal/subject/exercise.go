@@ -141,6 +141,8 @@ func (x *Exercise) Status() string {
 		return a.Summary() + draw.Muted.Render(" · start file")
 	case unsolvedStart || a.Status() == "":
 		return verdictview.StatusSign(stored).String()
+	case x.InEnding && stored == workshop.Passed && a.Status() != workshop.Passed: // the ending stops nodes on purpose
+		return draw.Muted.Render("passed earlier")
 	case stored == workshop.Passed && a.Status() != workshop.Passed:
 		return a.Summary() + draw.Muted.Render(" · passed earlier")
 	}
