@@ -46,6 +46,7 @@ func (s *exerciseScreen) continueEnding() tea.Cmd {
 	s.exercise.InEnding = true
 	s.turnTo(pane.App) // which starts the prompt
 	if d.step.Command != "" && !ending.Outdated(w.Folder.Dir, s.conn.view.Snapshot) {
+		d.guide.Accept(s.app.view.Selected())
 		s.runStep(d.step.Command)
 	}
 	return nil

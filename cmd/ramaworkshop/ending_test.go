@@ -118,7 +118,7 @@ func TestEndingOnCluster(t *testing.T) {
 	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "passport"}`)
 	w.expect("", "[ ] passport", "n to run: cluster kill")
 	leader, _ := offeredKill(t, w.text())
-	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "n to run: cluster start "+leader)
+	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "the same data", "n to run: cluster start "+leader)
 	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "tickets"}`)
 	w.expect("", "[ ] tickets", "✓ passed")
 	const outcome = "had a copy, and took over. Writes are replicated before they are acknowledged, " +

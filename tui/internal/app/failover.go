@@ -79,7 +79,9 @@ func (s *Snapshot) CompareAfterKill(later *Snapshot) string {
 			name, noun, count, page = old.name(), "item", itemCountField, itemsField
 		}
 		now, shown := later.reads[old.entry], len(elements(old.field(page)))
-		if now == nil || now.from != old.from || now.before != old.before {
+		sameSize := now != nil && now.count(count) == old.count(count) // the last page also moves if the list shrinks
+		turned := sameSize && (now.from != old.from || now.before != old.before)
+		if now == nil || turned {
 			return "The data was not compared, because the app has turned to another page of it."
 		}
 		if !slices.EqualFunc(old.values, now.values, value.Equal) {

@@ -55,6 +55,8 @@ func TestCompareAfterKill(t *testing.T) {
 	compare("2 lists and 51 items"+rest, nothing)
 	compare("not compared, because", act(bob, "70 items", "", ""))
 	compare("(120 items then, 121 now)", func() { l.enter(`append AddTodo{big, NewUUID(), "hidden"}`) })
+	l.act(bob, "21 items", "", "") // to the last page
+	compare("(121 items then, 120 now)", act(bob, "hidden", "delete", ""))
 
 	l.enter(`for range 12 { d.Append(ctx, CreateList{NewUUID(), "alice", "more"}) }`)
 	compare("12 lists and 51 items"+rest, nothing)

@@ -131,7 +131,7 @@ func (s *state) beforeKill() Step {
 		return Step{Text: fmt.Sprintf("Waiting for the app, whose state is %q.", s.module.State), Waiting: true}
 	case s.module.Now().Replication < factor:
 		return Step{
-			Text:    "Each task of your app is on one node only, and stops with that node. Give it three copies (replicas).",
+			Text:    "Losing a node can stop your app. Give each of its tasks three copies (replicas), on different nodes.",
 			Command: fmt.Sprintf("scale --module %s --replication-factor %d", app.Module, factor),
 		}
 	case slices.ContainsFunc(s.groups, isBehind):

@@ -235,6 +235,19 @@ func TestUnwatchedKill(t *testing.T) {
 	}
 }
 
+func TestListSelectedAfterTheLastRead(t *testing.T) {
+	one, _ := tripReads(t)
+	var g Guide
+	s := healthy(during(*one, killTime-1, killTime-1))
+	s.list = app.List{Name: `"other"`, Task: 1}
+	g.next(s)
+	g.Accept(app.List{Name: `"trip"`})
+	failOver(s)
+	if step := g.next(s); !strings.HasPrefix(step.Text, `node2 led "trip"`) {
+		t.Errorf("got %+v", step)
+	}
+}
+
 func TestSecondFailover(t *testing.T) {
 	one, two := tripReads(t)
 	var g Guide

@@ -49,6 +49,13 @@ func (g *Guide) remember(s *state) {
 	g.reads = append(g.reads[max(0, len(g.reads)-maxReads):], &read{s.data, s.list})
 }
 
+// Accept records the list that is selected when the learner accepts a step, which can be later than the last read.
+func (g *Guide) Accept(list app.List) {
+	if len(g.reads) > 0 {
+		g.reads[len(g.reads)-1].list = list
+	}
+}
+
 // readsAround returns the last read before a time, and the first one after it. Either can be nil.
 func (g *Guide) readsAround(t time.Time) (before, after *read) {
 	for _, r := range g.reads {

@@ -101,7 +101,7 @@ func withoutPrints(text string, node ast.Node) string {
 	for n := range ast.Preorder(node) {
 		call, ok := n.(*ast.CallExpr)
 		if ok && printStatement.MatchString(text[offset(call.Pos()):offset(call.End())]) {
-			own = strings.Replace(own, text[offset(call.Pos()):offset(call.End())]+",", "", 1)
+			own = strings.Replace(own, text[offset(call.Pos()):offset(call.End())], "", 1)
 		}
 	}
 	return own

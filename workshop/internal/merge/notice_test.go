@@ -128,6 +128,14 @@ func TestDeletedPrintGetsNoNotice(t *testing.T) {
 		l.Pass(1, withoutPrint(l.Answer(1)))
 		check(l)
 	})
+	inMediumSuite(t, "as the last argument, without a comma", func(l *learner.Learner) {
+		answer := l.Answer(0)
+		whole, _ := learner.Clause(answer, "CreateUser")
+		l.Pass(0, strings.Replace(answer, whole, strings.TrimSuffix(whole, ")")+debug+")", 1))
+		l.Has(1, true, "DEBUG")
+		l.Pass(0, answer)
+		check(l)
+	})
 	inMediumSuite(t, "through Call", func(l *learner.Learner) {
 		const call = `Call(fmt.Println, "DEBUG")`
 		l.Pass(0, withStatement(l.Answer(0), "CreateUser", call))
