@@ -190,6 +190,19 @@ func TestPlainEndingOnCluster(t *testing.T) {
 			`.*Stopped the cluster.*The cluster is stopped.*>$`)
 }
 
+// TestSummaryCountsOnlyPassedWork also checks that the summary claims no cluster that the learner has not had.
+func TestSummaryCountsOnlyPassedWork(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	d := skipCore(t)
+	d.typePlain("open fib\nnext\n", `passed 0 of \d+ exercises\. Next steps`)
+	for _, id := range []string{"create-user", "add-todo"} {
+		e := d.folder.Catalog.Find(id)
+		d.runCommands(e, e.Solution, "ramaworkshop check "+id)
+	}
+	d.typePlain("open fib\nnext\n", `passed 2 of \d+ exercises\. You built 2 handlers of a to-do backend\. Next steps`)
+}
+
 // TestSummaryLeadsOn runs the commands of the course summary's numbered steps.
 func TestSummaryLeadsOn(t *testing.T) {
 	suite.OnlyMedium(t)
