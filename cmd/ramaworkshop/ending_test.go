@@ -118,7 +118,7 @@ func TestEndingOnCluster(t *testing.T) {
 	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "passport"}`)
 	w.expect("", "[ ] passport", "n to run: cluster kill")
 	leader, _ := offeredKill(t, w.text())
-	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "the same data", "n to run: cluster start "+leader)
+	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "app read the same", "n to run: cluster start "+leader)
 	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "tickets"}`)
 	w.expect("", "[ ] tickets", "✓ passed")
 	const outcome = "had a copy, and took over. Writes are replicated before they are acknowledged, " +
@@ -168,7 +168,7 @@ func TestEndingComparesOnlyTheCluster(t *testing.T) {
 	leader, _ := offeredKill(t, w.text())
 	w.expect("8disconnect\r", "needs this folder's cluster", "load the example", "!has a copy")
 	d.expect("Killed", "cluster", "kill", leader)
-	w.expect("connect\r", leader+` led "Trip"`, "read the same data", "!differs")
+	w.expect("connect\r", leader+` led "Trip"`, "app read the same", "!differs")
 }
 
 func TestPlainEndingOnCluster(t *testing.T) {
