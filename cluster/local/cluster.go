@@ -73,7 +73,7 @@ type clusterFile struct {
 	// identifies their processes even after the directory has been moved.
 	Dir   string  `json:"dir"`
 	Nodes []*Node `json:"nodes"`
-	// Stopped is set from a call of Stop until a node is started.
+	// Stopped is set from a call of Stop until the next call of Up or Start.
 	Stopped bool `json:"stopped,omitempty"`
 }
 

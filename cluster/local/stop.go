@@ -56,7 +56,7 @@ func (c *Cluster) Stop(ctx context.Context) (stopped []string, err error) {
 	return stopped, err
 }
 
-// Stopped reports whether the cluster of a workshop folder was stopped by Stop, and no node has been started since.
+// Stopped reports whether the cluster of a workshop folder was stopped by Stop, and has not been started since.
 func Stopped(folder string) bool {
 	c, err := At(folder)
 	if err != nil || folder == "" {

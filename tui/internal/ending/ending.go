@@ -1,7 +1,7 @@
 // Package ending chooses the steps that end the route core: replicate the to-do app, kill the leader of a list, and
 // restart it. Each step follows from the state of the local cluster and from its history of faults, so it does not
-// matter who ran the previous one, or when. The package reads nothing from the nodes itself: it uses what the views of
-// the cluster and the app have read.
+// matter who ran the previous one. A kill counts only if a Guide has read the app before it. The package reads nothing
+// from the nodes itself: it uses what the views of the cluster and the app have read.
 package ending
 
 import (
