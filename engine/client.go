@@ -237,7 +237,7 @@ func (c *Router) PartitionInfo(
 		return task.Offsets{}, err
 	}
 	f := task.NewFuture()
-	r.sender.Send(&task.Info{Task: partition, Depot: i, Reply: f})
+	r.sender.Send(&task.Info{Task: partition, Depot: i, Reply: f, Overtakes: true})
 	v, err := c.wait(ctx, f)
 	if err != nil {
 		return task.Offsets{}, err

@@ -49,7 +49,7 @@ func (c *Router) Partitions(ctx context.Context, module, name string) ([]Partiti
 	}
 	n := r.prog.Partitions(r.prog.Depots[i].Global)
 	answers, errs := c.fanOut(ctx, r, n, func(t int, to task.Reply) task.Message {
-		return &task.Info{Task: t, Depot: i, Reply: to}
+		return &task.Info{Task: t, Depot: i, Reply: to, Overtakes: true}
 	})
 	out := make([]Partition, n)
 	for t := range out {

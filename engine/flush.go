@@ -123,7 +123,7 @@ type Forwarder interface {
 
 // barrier reports whether every append that this client has sent to a module is stored or refused.
 //
-// A task handles one client's requests in order, so the barrier asks every task a question, three times. The first
+// A task answers a task.Info after the client's earlier appends, so the barrier asks every task three times. The first
 // answers show that the task.Routes have run. A turn answers before it sends, so only the second answers show that the
 // routed appends are on their way to their partitions. The third questions follow them there.
 func (c *Router) barrier(ctx context.Context, module string) bool {

@@ -10,11 +10,22 @@ import (
 // requestBytes is the approximate memory overhead of a decoded request, beyond its encoded size.
 const requestBytes = 256
 
-// inbox limits the total size of the client requests that are queued for one task thread.
+// An inboxID identifies one queue of a task thread. Each has its own limit, so that a client's reads do not wait for
+// another client's appends.
+type inboxID struct {
+	thread int
+	queue  task.Queue
+}
+
+// inboxShares divides a thread's memory for requests among its queues, in eighths. Reads and queries are small.
+var inboxShares = map[task.Queue]int{task.AppendQueue: 6, task.ReadQueue: 1, task.QueryQueue: 1}
+
+// inbox limits the total size of the client requests that wait in one queue of a task thread.
 //
 // To do so, it must know how far the thread has got, but tracking every request would be expensive. Instead, it puts an
 // occasional marker in the queue. When the thread reaches a marker, all requests before it count as handled.
 type inbox struct {
+	queue task.Queue
 	limit int64
 	// received is the total size of all requests so far, in bytes. handled is the part of that total that the thread
 	// has processed.
@@ -25,8 +36,8 @@ type inbox struct {
 	disabled bool
 }
 
-func newInbox(limit int) *inbox {
-	i := &inbox{limit: int64(limit)}
+func newInbox(queue task.Queue, limit int) *inbox {
+	i := &inbox{queue: queue, limit: int64(limit)}
 	i.progress.L = &i.mu
 	return i
 }
@@ -38,7 +49,7 @@ func newInbox(limit int) *inbox {
 func (i *inbox) add(size, taskID int, deliver func(task.Message)) {
 	total, step := i.received.Add(int64(size)), i.limit/4
 	if total/step != (total-int64(size))/step {
-		deliver(&task.Measure{Task: taskID, Report: func(task.Stats) { i.markHandled(total) }})
+		deliver(&task.Measure{Task: taskID, Queue: i.queue, Report: func(task.Stats) { i.markHandled(total) }})
 	}
 	if total-i.handled.Load() <= i.limit {
 		return

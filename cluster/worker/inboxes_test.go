@@ -9,7 +9,7 @@ import (
 
 func TestInboxAppliesBackpressure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		in, markers, added := newInbox(1000), make(chan task.Message, 100), 0
+		in, markers, added := newInbox(task.AppendQueue, 1000), make(chan task.Message, 100), 0
 		go func() {
 			for range 50 {
 				in.add(100, 0, func(m task.Message) { markers <- m })

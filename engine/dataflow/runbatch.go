@@ -116,7 +116,8 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 	for i := range b.rounds {
 		for more := true; more; {
 			var err error
-			if more, err = x.alone.Run(x, i, outer, func(Place) bool { return true }); err != nil {
+			more, err = x.alone.Run(x, i, outer, func(Place) bool { return true }, func() bool { return false })
+			if err != nil {
 				return err
 			}
 		}
@@ -280,14 +281,16 @@ const maxGroupsPerEvent = 10_000
 // reports whether Run must be called again.
 //
 // Each part of a round has a Place, such as "every task" or "task 0 only". Run skips the parts for which runsHere
-// returns false.
-func (r *Rows) Run(x *Exec, round int, outer []any, runsHere func(Place) bool) (more bool, err error) {
+// returns false. It also stops between two groups if enough returns true.
+func (r *Rows) Run(
+	x *Exec, round int, outer []any, runsHere func(Place) bool, enough func() bool,
+) (more bool, err error) {
 	for pieces := r.b.rounds[round]; r.nextPiece < len(pieces); r.nextPiece++ {
 		p := pieces[r.nextPiece]
 		if !runsHere(p.at) {
 			continue
 		}
-		more, err := r.run(x, p, outer)
+		more, err := r.run(x, p, outer, enough)
 		if more || err != nil {
 			return more, err
 		}
@@ -301,24 +304,29 @@ func (r *Rows) Run(x *Exec, round int, outer []any, runsHere func(Place) bool) (
 	return false, nil
 }
 
-func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
+// nextGroups calls next, the Next method of a buffer, for the groups or join keys of one event.
+func nextGroups[E any](next func(limit int, emit E) (bool, error), enough func() bool, emit E) (more bool, err error) {
+	return batch.InPortions(maxGroupsPerEvent, enough, func(limit int) (bool, error) { return next(limit, emit) })
+}
+
+func (r *Rows) run(x *Exec, p *piece, outer []any, enough func() bool) (more bool, err error) {
 	run := func(row []any) error { return x.runRow(p.prog, outer, row) }
 	switch buf := p.input; {
 	case buf == nil:
 		return false, run(nil)
 	case buf.Kind == batch.Join:
 		if j := r.joined[buf.n]; j != nil {
-			return j.Next(maxGroupsPerEvent, run)
+			return nextGroups(j.Next, enough, run)
 		}
 		return false, nil
 	case buf.Kind == batch.Partial:
 		var row []any
-		return r.groups(buf)[0].Next(maxGroupsPerEvent, func(keys, parts []any) error {
+		return nextGroups(r.groups(buf)[0].Next, enough, func(keys, parts []any) error {
 			row = append(append(row[:0], keys...), value.NewList(parts...))
 			return run(row)
 		})
 	default:
-		return r.finishTotal(x, buf, outer, run)
+		return r.finishTotal(x, buf, outer, enough, run)
 	}
 }
 
@@ -343,12 +351,14 @@ func (x *Exec) runRow(p *prog, outer, row []any) error {
 	return nil
 }
 
-// finishTotal writes the final aggregates in buf to PStates, and then emits the result rows. It handles
-// maxGroupsPerEvent groups at a time, so call it again while more is true.
+// finishTotal writes the final aggregates in buf to PStates, and then emits the result rows. It handles at
+// most maxGroupsPerEvent groups at a time, so call it again while more is true.
 //
 // The results of several aggregations are combined. For example, a total of 9 and a GroupBy with the rows [a 4] and [b
 // 5] give [9 a 4] and [9 b 5]. Only one aggregation can have several rows, and its values come last.
-func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []any) error) (more bool, err error) {
+func (r *Rows) finishTotal(
+	x *Exec, buf *buffer, outer []any, enough func() bool, emit func(row []any) error,
+) (more bool, err error) {
 	gs := r.groups(buf)
 	pass := 0
 	for i, t := range buf.tables {
@@ -356,7 +366,7 @@ func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []an
 			if pass++; pass <= r.writesDone {
 				continue
 			}
-			more, err := gs[i].Next(maxGroupsPerEvent, func(keys, parts []any) error { return w.run(x, keys, parts, outer) })
+			more, err := nextGroups(gs[i].Next, enough, func(keys, parts []any) error { return w.run(x, keys, parts, outer) })
 			if more || err != nil {
 				return more, err
 			}
@@ -391,7 +401,7 @@ func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []an
 		}
 		return false, r.emitGroup(multiRow, row, nil, vals, emit)
 	}
-	return groups.Next(maxGroupsPerEvent, func(keys, accs []any) error {
+	return nextGroups(groups.Next, enough, func(keys, accs []any) error {
 		if len(multiRow.outputCalls) == 0 { // the results were written to a PState, so emit only the keys
 			return emit(append(row, keys...))
 		}

@@ -3,7 +3,6 @@ package sched
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
 
@@ -136,7 +135,7 @@ func (w *threadLoop) forsake(e *task.Estate) bool {
 	left := w.in
 	w.in, w.emptied = nil, true
 	w.mu.Unlock()
-	for _, m := range append(slices.Clone(w.runs), left...) {
+	for _, m := range append(w.turnMessages(), left...) {
 		e.Add(m)
 	}
 	return true

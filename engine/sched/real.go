@@ -75,6 +75,7 @@ func (r *Real) Start(env *task.Env) (Pool, error) {
 		env.Stamp = func() int64 { return r.Now() * nanosPerMilli }
 	}
 	env.Began, env.InlineQueries, env.TurnBytes = r.NowMillis(), true, turnBytes
+	env.EndsTurn = func(began int64) bool { return env.Nanos()-began > int64(turnTime) }
 	g := &realPool{clock: r, env: env, began: env.Began - env.Nanos()/nanosPerMilli}
 	env.Post = g.push
 	g.away, g.cancel = context.WithCancel(context.Background())
@@ -117,6 +118,10 @@ const nanosPerMilli = int64(time.Millisecond)
 
 // turnBytes limits the records that one turn stores, so that a backlog does not become one huge write.
 const turnBytes = 4 << 20
+
+// turnTime is how long a turn keeps beginning events. A read waits about this long for a busy thread. A shorter time
+// would make a backlog slower, because each turn needs a commit.
+const turnTime = 20 * time.Millisecond
 
 // now is the time that passes, for the threads.
 func (g *realPool) now() int64 { return g.began + g.env.Nanos()/nanosPerMilli }
@@ -199,7 +204,7 @@ func (g *realPool) last(last func(left []task.Message, th *task.Thread)) error {
 		if closed { // Stop after Leave: the thread's batch is back in Pebble's pool, and may have another owner
 			continue
 		}
-		last(left, w.th)
+		last(append(w.th.TakeQueued(), left...), w.th)
 		if g.onHold() {
 			w.th.Discard()
 		} else if err := closeThread(g.env, w.th); err != nil && first == nil {
@@ -236,9 +241,16 @@ type threadLoop struct {
 
 	stats lastStats
 
-	// fate decides whether what a turn does counts, and runs has its messages.
-	fate atomic.Int32
-	runs []task.Message
+	// fate decides whether what a turn does counts, and runs has its new messages. queued has the messages that
+	// earlier turns have left to it.
+	fate   atomic.Int32
+	runs   []task.Message
+	queued task.Queued
+}
+
+// turnMessages returns the messages that the running turn may handle, oldest first.
+func (w *threadLoop) turnMessages() []task.Message {
+	return append(slices.Concat(w.queued[:]...), w.runs...)
 }
 
 // The fates of a turn.
@@ -387,16 +399,11 @@ func (w *threadLoop) loop() {
 // runTurn runs and commits one turn, and clears ms. It returns false if the turn was forsaken.
 func (w *threadLoop) runTurn(now int64, ms []task.Message) bool {
 	w.th.SetClock(now, w.g.clock.NowMillis())
-	w.runs = ms
+	w.runs, w.queued = ms, w.th.Queued()
 	w.fate.Store(open)
 	batch := w.th.Run(now, ms)
 	if !w.fate.CompareAndSwap(open, counts) {
 		return false
-	}
-	if rest := ms[w.th.Handled():]; len(rest) > 0 {
-		w.mu.Lock()
-		w.in = slices.Insert(w.in, 0, rest...)
-		w.mu.Unlock()
 	}
 	sends := commitTurn(w.g.env, w.th, batch, task.Reply.Answer)
 	w.deliver(sends)

@@ -31,7 +31,7 @@ func (w *threadLoop) requestStats() <-chan struct{} {
 	defer t.mu.Unlock()
 	if t.pending == nil {
 		t.pending = make(chan struct{})
-		defer w.push(&task.Measure{Task: w.th.ID, Report: t.report})
+		defer w.push(&task.Measure{Task: w.th.ID, Report: t.report, Queue: task.ReadQueue})
 	}
 	return t.pending
 }
@@ -65,7 +65,7 @@ func (g *realPool) Stats(timeout time.Duration) []task.Stats {
 		out[i] = w.stats.last
 		w.stats.mu.Unlock()
 		w.mu.Lock()
-		out[i].Waiting = len(w.in)
+		out[i].Waiting += len(w.in)
 		w.mu.Unlock()
 		out[i].Thread, out[i].Late = w.th.ID, late
 		if late {

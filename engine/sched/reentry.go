@@ -77,7 +77,7 @@ func (r *Real) callerBlocks(done <-chan struct{}) bool {
 		return ok && reply.Done() == done
 	}
 	// If the module is being updated or closed, the messages that remain are passed on only after every turn has ended.
-	blocked, stopped := slices.ContainsFunc(own.runs, isRequest), false
+	blocked, stopped := slices.ContainsFunc(own.turnMessages(), isRequest), false
 	for _, w := range own.g.here {
 		w.mu.Lock()
 		if w == own || w.stopped {

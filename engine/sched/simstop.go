@@ -60,6 +60,9 @@ func (g *simPool) end(reason error, onUnhandled func(m task.Message), beforeClos
 	g.sim.asyncs = slices.DeleteFunc(g.sim.asyncs, func(a simAsync) bool { return a.g == g })
 	g.sim.groups = slices.DeleteFunc(g.sim.groups, func(o *simPool) bool { return o == g })
 	for _, t := range g.threads {
+		for _, m := range t.th.TakeQueued() {
+			onUnhandled(m)
+		}
 		for l := range t.lanes {
 			for _, m := range t.queues[l] {
 				onUnhandled(m.m)

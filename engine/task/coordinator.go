@@ -290,7 +290,10 @@ func (f *flow) pack(root Root, from int, b *dataflow.Block, put, task int, row [
 // the thread can send them.
 const maxUnsent = 10_000
 
-func (h *host) shouldYield() bool { return h.flow.packedRows+len(h.p.hops) >= maxUnsent }
+// shouldYield reports whether a microbatch must leave its next record to another event.
+func (h *host) shouldYield() bool {
+	return h.flow.packedRows+len(h.p.hops) >= maxUnsent || h.th.turnIsOver()
+}
 
 // Round is the message that starts a round of a Batch on one task. A Batch runs in numbered rounds, and each round ends
 // when all of its rows have been consumed or buffered.
@@ -335,7 +338,8 @@ func (m *Round) run(t *Task) {
 	topo.event(m.From, m.Root, m.ID, m.Cause, at, func(x *dataflow.Exec, h *host) error {
 		return x.Within(h, at, func() error {
 			rows := h.rowsOf(m.Block)
-			more, err := rows.Run(x, m.Round, m.Outer, func(p dataflow.Place) bool { return runsOnTask(p, t.ID, m.Root) })
+			runsHere := func(p dataflow.Place) bool { return runsOnTask(p, t.ID, m.Root) }
+			more, err := rows.Run(x, m.Round, m.Outer, runsHere, t.th.turnIsOver)
 			if more && err == nil {
 				next := *m
 				next.From, next.ID = t.ID, t.th.newID()

@@ -300,7 +300,7 @@ func (s *stream) pulled(m *Pulled) {
 	}
 	w := src.away
 	s.t.traceFrom(src.Depot, w.partition, m.Traced)
-	for _, r := range m.Records {
+	for n, r := range m.Records {
 		s.dropped(m.Slot, w.next, r.Offset)
 		w.next = r.Offset + 1
 		for len(w.skip) > 0 && r.Offset >= w.skip[0].To {
@@ -308,6 +308,11 @@ func (s *stream) pulled(m *Pulled) {
 		}
 		if len(w.skip) == 0 || r.Offset < w.skip[0].From {
 			s.begin(m.Slot, 0, r, nil, 0)
+		}
+		if n+1 < len(m.Records) && s.t.th.turnIsOver() {
+			m.Records, m.Traced = m.Records[n+1:], nil
+			s.t.th.enqueue(m)
+			return
 		}
 	}
 	s.dropped(m.Slot, w.next, m.Next)

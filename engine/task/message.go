@@ -10,8 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// Message is what a task gets. Messages between two tasks arrive in the order in which they
-// were sent. What a kind of them is and does stands beside its type, in the methods of the interfaces below;
+// Message is what a task gets. Messages between two tasks arrive in the order in which they were sent, and those of one
+// queue (see QueueOf) also run in that order.
+// What a kind of them is and does stands beside its type, in the methods of the interfaces below;
 // everyKind, in the tests, lists all kinds.
 type Message interface {
 	// Dest is the task that it is for.
@@ -96,6 +97,8 @@ type Append struct {
 	// guessed is set by Program.Distrust. stored is set in an Estate if an earlier attempt has stored the record in the
 	// partition Task.
 	guessed, stored bool
+	// own is set if a topology of the depot's own module appends the record.
+	own bool
 
 	wait waiting // of the task that runs it
 	// after is the event of a traced record that appends this one. It travels when that is another module's.
@@ -169,6 +172,9 @@ type Read struct {
 type Info struct {
 	Task, Depot int
 	Reply       Reply
+	// Overtakes lets a busy thread answer before it has stored the earlier appends. It does not travel. Without it, the
+	// answer proves that those appends have been handled, which clients rely on when they close.
+	Overtakes bool
 }
 
 // Offsets are the first offset of a partition, and the one behind the last.

@@ -216,7 +216,7 @@ func (m *microbatch) emitRecords(e *Each) {
 		if e.Part > 0 {
 			s = &m.shares[s.siblings[e.Part-1]]
 		}
-		rs, next, err := s.read(e.Root.Key.Offset, e.At)
+		rs, next, err := s.read(e.Root.Key.Offset, e.At, s.pace.limit(h.th, maxEventRecords))
 		if err != nil {
 			return err
 		}
@@ -239,6 +239,7 @@ func (m *microbatch) emitRecords(e *Each) {
 			}
 			return fail
 		}
+		s.pace.update(n, n < len(rs))
 		if n < len(rs) {
 			next = rs[n].Offset
 		}

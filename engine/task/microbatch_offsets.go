@@ -28,6 +28,7 @@ type sourceCursor struct {
 	first, end int64
 	// ticks counts the ticks that no microbatch has consumed.
 	ticks int
+	pace  pace
 }
 
 // recordSource is a partition of a local or mirrored depot, from which a microbatch reads.
@@ -146,7 +147,7 @@ func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 
 // read returns a chunk of the given microbatch's records, starting at offset. Pass the result next as the offset to
 // continue reading. After the last chunk, next is 0.
-func (s *sourceCursor) read(id, offset int64) (rs []depot.Record, next int64, err error) {
+func (s *sourceCursor) read(id, offset, most int64) (rs []depot.Record, next int64, err error) {
 	from, to := s.offsetRange(id)
 	if s.bisecting {
 		from, to = max(from, s.first), min(to, s.end)
@@ -158,7 +159,7 @@ func (s *sourceCursor) read(id, offset int64) (rs []depot.Record, next int64, er
 		return []depot.Record{{}}, 0, nil
 	}
 	end := to
-	if to, err = s.depot.Upto(from, min(to, from+maxEventRecords), maxEventBytes); err != nil {
+	if to, err = s.depot.Upto(from, min(to, from+most), maxEventBytes); err != nil {
 		return nil, 0, err
 	}
 	if to < end {

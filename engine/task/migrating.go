@@ -1,6 +1,7 @@
 package task
 
 import (
+	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -28,6 +29,20 @@ func (th *Thread) sliceGap() int64 {
 		return 0
 	}
 	return sliceMillis
+}
+
+// slice runs one slice of a migration, through migrate. The slice is smaller than sliceRows, or empty, if the work that
+// began at the given time has taken long enough for one turn.
+func (th *Thread) slice(began int64, migrate func(rows int) error) error {
+	if th.env.EndsTurn == nil {
+		return migrate(sliceRows)
+	}
+	enough := func() bool { return th.env.EndsTurn(began) }
+	if enough() {
+		return nil
+	}
+	_, err := batch.InPortions(sliceRows, enough, func(rows int) (bool, error) { return true, migrate(rows) })
+	return err
 }
 
 // migrateTimer begins a turn for the migrations of a topology's PStates.
@@ -83,7 +98,7 @@ func (s *stream) migrate() {
 		}
 		g.did, g.due = true, s.t.th.now+s.t.th.sliceGap()
 		s.t.writing("", 0)
-		if err := p.Migrate(sliceRows); err != nil {
+		if err := s.t.th.slice(s.t.th.counting.eventsEnd, p.Migrate); err != nil {
 			g.due = s.t.th.now + brokenMillis
 		}
 		return
@@ -133,7 +148,7 @@ func (m *microbatch) migrate(b *storage.Batch) {
 	p := m.migrating()
 	if m.moves.now && p != nil && !m.hasUnappliedWrites() && !m.t.th.retiring {
 		m.t.writing("", 0)
-		m.moves.stuck = p.Migrate(sliceRows) != nil
+		m.moves.stuck = m.t.th.slice(m.t.th.counting.eventsEnd, p.Migrate) != nil
 		p.Flush(b)
 		m.moves.did = p
 	}
@@ -177,7 +192,7 @@ func (t *Task) rewrite() {
 			continue
 		}
 		t.th.depots = append(t.th.depots, d)
-		if d.Rewrite(t.th.batch, sliceRows) != nil {
+		if t.th.slice(t.th.nanos(), func(rows int) error { return d.Rewrite(t.th.batch, rows) }) != nil {
 			next = t.th.now + brokenMillis
 		}
 		break

@@ -192,6 +192,7 @@ func (h *host) DepotAppend(
 		a.Reply = h.later(at, "DepotAppend", m)
 	}
 	if d.Mirror == nil {
+		a.own = true
 		if h.traced != nil {
 			a.after = &trace.Link{Record: h.traced.of, Span: h.traced.ID}
 		}

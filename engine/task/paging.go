@@ -234,7 +234,11 @@ func (t *Task) selectOn(more *morePages) {
 	})
 	if err == nil && !last {
 		th.reads.clients[more.n] = more
-		th.timers.add(th.now, more)
+		if th.backlogged { // one page per turn would be far less than the clients' share
+			th.enqueue(more)
+		} else {
+			th.timers.add(th.now, more)
+		}
 		return
 	}
 	more.read.Close()

@@ -239,7 +239,12 @@ func (q *query) send(m Message) {
 	th := q.t.th
 	switch m.(type) {
 	case *Hop, *Round, *Packet, *Page, *Done:
-		if th.env.InlineQueries && len(th.near) < maxInlineEvents && th.tasks[m.Dest()] != nil {
+		isInline := th.env.InlineQueries && th.tasks[m.Dest()] != nil
+		if isInline && th.backlogged {
+			th.enqueue(m)
+			return
+		}
+		if isInline && len(th.near) < maxInlineEvents {
 			th.near = append(th.near, m)
 			return
 		}

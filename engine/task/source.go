@@ -97,6 +97,7 @@ type source struct {
 	failing map[int64]*failing
 	// hole is the record that cannot be read, one of failing; nil without one.
 	hole *failing
+	pace pace
 }
 
 // own keeps the append of a record until its next attempt begins.
@@ -175,16 +176,16 @@ func (s *stream) catchUp(m *wakeUp) {
 		s.books.Jump(i, first)
 		s.touch()
 	}
-	to := min(src.next+int64(s.room()), src.depot.End())
-	if to > src.next {
-		rs, err := src.depot.Records(src.next, to)
+	to := min(src.next+src.pace.limit(s.t.th, int64(s.room())), src.depot.End())
+	if from := src.next; to > from {
+		rs, err := src.depot.Records(from, to)
 		if err != nil {
 			to = holeAt(err, src.next)
 		}
 		if to > src.next {
 			src.readAgain()
 		}
-		for _, r := range rs {
+		for n, r := range rs {
 			s.dropped(i, src.next, r.Offset)
 			if s.books.Done(i, r.Offset) {
 				continue
@@ -199,7 +200,13 @@ func (s *stream) catchUp(m *wakeUp) {
 				src.blocked = true
 				return
 			}
+			if n+1 < len(rs) && s.t.th.turnIsOver() {
+				src.pace.update(n+1, true)
+				s.more(src)
+				return
+			}
 		}
+		src.pace.update(int(to-from), false)
 		s.dropped(i, src.next, to)
 		src.next = to
 		if err != nil {

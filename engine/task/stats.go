@@ -7,7 +7,7 @@ import (
 )
 
 // Collecting statistics is cheap. The counters need no locks, because other goroutines ask the thread for a report
-// instead of reading them. In each turn, the thread reads the clock only three times, plus once for each task that has
+// instead of reading them. In each turn, they read the clock only three times, plus once for each task that has
 // events.
 
 // Stats are a thread's counters since it started.
@@ -18,7 +18,7 @@ type Stats struct {
 	// step took.
 	Ran    Histogram `json:"ran"`
 	Stored Histogram `json:"stored"`
-	// Waiting is the number of messages in the inbox.
+	// Waiting is the number of messages in the inbox and in the queues.
 	Waiting int `json:"waiting"`
 	// Late is true if the thread did not respond in time. In that case, the counters come from its previous report.
 	Late bool `json:"late,omitempty"`
@@ -226,7 +226,7 @@ func (th *Thread) Stats() Stats {
 	out := Stats{
 		Thread: th.ID, Turns: th.counting.turns, Ran: th.counting.ran, Stored: th.counting.stored,
 		Depots: make([]DepotStats, len(p.Depots)), Topologies: make([]TopologyStats, p.topologies()),
-		Lags: []SourceLag{},
+		Lags: []SourceLag{}, Waiting: th.queues.len(),
 	}
 	for _, t := range th.tasks {
 		if t == nil {
@@ -255,6 +255,8 @@ func (th *Thread) Stats() Stats {
 type Measure struct {
 	Task   int
 	Report func(Stats)
+	// Queue is where the message waits on a busy thread. The report follows the earlier messages of that queue.
+	Queue Queue
 }
 
 // Dest implements Message.

@@ -200,6 +200,10 @@ func (s *stream) run(
 			}
 		}
 	}
+	th.limit.streamEvents++
+	if s.failed != nil {
+		th.limit.lostEvents++
+	}
 	if h.traced != nil {
 		h.traced.ends(th)
 		h.traced = nil
@@ -287,7 +291,10 @@ func (s *stream) settle(storageErr error) {
 	s.t.scheduleRerun()
 	s.catchUpNext()
 	s.expect()
-	s.carried = s.books.Pending()
+	// An append is not throttled because of the records that began while it was queued.
+	if pending := s.books.Pending(); pending < s.carried || !s.t.th.queues.has(AppendQueue) {
+		s.carried = pending
+	}
 	clear(s.events)
 	clear(s.hops)
 	clear(s.ended)

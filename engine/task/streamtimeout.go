@@ -1,22 +1,28 @@
 package task
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
 
 // streamTimeoutTimer is the timer that checks a stream topology for records that have timed out.
-type streamTimeoutTimer struct{ task, stream int }
+type streamTimeoutTimer struct {
+	task, stream int
+	// queuedAt is when the timer was queued, or 0 if it was not. It replaces the current time, because the reports that
+	// have arrived since then are queued after the timer.
+	queuedAt int64
+}
 
 // Dest implements Message.
 func (m *streamTimeoutTimer) Dest() int { return m.task }
 
-func (m *streamTimeoutTimer) run(t *Task) { t.streams[m.stream].expire() }
+func (m *streamTimeoutTimer) run(t *Task) { t.streams[m.stream].expire(cmp.Or(m.queuedAt, t.th.now)) }
 
-// expire fails the records that have exceeded the topology's timeout.
-func (s *stream) expire() {
+// expire fails the records that had exceeded the topology's timeout at the given time.
+func (s *stream) expire(at int64) {
 	s.deadline = 0
-	s.failRecords(s.t.th.now-s.opt.TimeoutMillis, CauseTimeout, fmt.Sprintf("%v: its events did not finish within "+
+	s.failRecords(at-s.opt.TimeoutMillis, CauseTimeout, fmt.Sprintf("%v: its events did not finish within "+
 		"%v", ErrTimeout,
 		time.Duration(s.opt.TimeoutMillis)*time.Millisecond))
 }
@@ -43,6 +49,6 @@ func (s *stream) expect() {
 	at := t.Began + s.opt.TimeoutMillis
 	if s.deadline == 0 || at < s.deadline {
 		s.deadline = at
-		s.t.th.timers.add(at, &streamTimeoutTimer{s.t.ID, s.index})
+		s.t.th.timers.add(at, &streamTimeoutTimer{task: s.t.ID, stream: s.index})
 	}
 }

@@ -54,8 +54,11 @@ type Env struct {
 	Post func(m Message)
 	// InlineQueries lets an event of a query run in the same turn as the event that caused it. The scheduler sets it.
 	InlineQueries bool
-	// TurnBytes is the size of a turn's batch from which the turn takes no more messages; 0 means no limit. The scheduler
-	// sets it.
+	// EndsTurn reports whether work that began at the given time, by Nanos, has taken long enough for one turn. If it is
+	// nil, a turn runs all its messages. The scheduler sets it.
+	EndsTurn func(began int64) bool
+	// TurnBytes is the size of a turn's batch from which the turn takes no more messages; 0 means no limit. It requires
+	// EndsTurn. The scheduler sets it.
 	TurnBytes int
 	// Began is when the module was started, in milliseconds since 1970. The scheduler sets it.
 	Began int64
@@ -119,9 +122,15 @@ type Thread struct {
 	followers map[*depot.Partition][]*Follow
 	host      host
 	cost      *cost.Event // the running event, nil without Env.Cost
-	// msgs are those of the running turn.
-	msgs  []Message
-	doing doing
+	// msgs are the messages that the running turn has handled.
+	msgs   []Message
+	limit  turnLimit
+	queues queues
+	// backlogged is set if the previous turn left work over, and servedClients if the latest turn was one for clients.
+	backlogged, servedClients bool
+	// nextWorkQueue and nextClientQueue are the indexes in workQueues and clientQueues at which serve starts next.
+	nextWorkQueue, nextClientQueue int
+	doing                          doing
 	// stopped is why storage has stopped: nothing runs any more.
 	stopped error
 	// retiring says that nothing begins any more, but what is left of what has begun.
@@ -273,33 +282,21 @@ func (t *Task) open() error {
 func (t *Task) microbatch(i int) *microbatch { return t.batches[i-len(t.streams)] }
 
 // Run runs one turn: the events of msgs and of the timers that are due at now, in milliseconds.
-// It returns the writes of the turn, which the caller applies before it calls Finish.
+// It returns the writes of the turn, which the caller applies before it calls Finish. The thread keeps the messages
+// for which the turn had no time, and NextTimer then asks for another turn.
 func (th *Thread) Run(now int64, msgs []Message) *storage.Batch {
-	th.now, th.msgs = now, msgs
+	th.now = now
 	th.turn++
 	if th.stopped != nil {
-		th.refuseAll(msgs)
+		th.msgs = append(th.TakeQueued(), msgs...)
+		th.refuseAll(th.msgs)
 		return th.batch
 	}
 	if th.env.Nanos != nil {
 		th.turnBegan = th.env.Nanos()
 		th.counting.step.Store(th.turnBegan)
 	}
-	for _, m := range th.timers.due(now) {
-		th.event(m)
-	}
-	for i, m := range msgs {
-		if limit := th.env.TurnBytes; limit > 0 && i > 0 && th.batch.Size() > limit {
-			th.msgs = msgs[:i]
-			break
-		}
-		th.event(m)
-	}
-	for i := 0; i < len(th.near); i++ {
-		th.event(th.near[i])
-	}
-	clear(th.near)
-	th.near = th.near[:0]
+	th.runEvents(msgs)
 	th.ranAll()
 	for _, s := range th.active {
 		s.flush(th.batch)
@@ -310,12 +307,14 @@ func (th *Thread) Run(now int64, msgs []Message) *storage.Batch {
 	return th.batch
 }
 
-// Handled returns how many of its messages the last Run has handled. The caller passes the others to the next turn.
-// It is valid until Finish.
-func (th *Thread) Handled() int { return len(th.msgs) }
-
-// NextTimer returns when the next timer is due, in milliseconds; ok is false without one.
-func (th *Thread) NextTimer() (at int64, ok bool) { return th.timers.next() }
+// NextTimer returns when the thread needs its next turn even if no message arrives, in milliseconds; ok is false if it
+// needs none.
+func (th *Thread) NextTimer() (at int64, ok bool) {
+	if th.hasLeftovers() {
+		return th.now, true
+	}
+	return th.timers.next()
+}
 
 // Finish ends a turn whose writes were applied, or, with an error, were not. It returns the
 // messages that may leave now, and gives the answers to out.
@@ -341,7 +340,9 @@ func (th *Thread) Finish(err error, out func(r Reply, v any, err error)) []Messa
 		out(a.to, a.v, a.err)
 		th.answers[i] = answer{}
 	}
-	th.answers, th.msgs = th.answers[:0], nil
+	clear(th.msgs)
+	th.answers, th.msgs = th.answers[:0], th.msgs[:0]
+	th.queues.dropTaken()
 	sends := th.sends
 	th.sends = nil
 	return sends
@@ -390,5 +391,7 @@ func (th *Thread) event(m Message) {
 		th.turnTo(t)
 	}
 	t.events++
+	th.limit.events++
+	th.msgs = append(th.msgs, m)
 	m.run(t)
 }

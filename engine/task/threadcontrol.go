@@ -5,7 +5,7 @@ import "slices"
 // Idle reports whether the thread has no work in progress. A thread can be idle while failed records are waiting for a
 // retry.
 func (th *Thread) Idle() bool {
-	if len(th.reads.clients) > 0 || len(th.reads.events) > 0 {
+	if len(th.reads.clients) > 0 || len(th.reads.events) > 0 || th.hasLeftovers() {
 		return false
 	}
 	for _, t := range th.tasks {
@@ -79,7 +79,7 @@ func (th *Thread) HasUnprocessed() bool {
 
 // HasDeadline reports whether the thread has a pending timer that a client may be waiting for. Background timers are
 // ignored.
-func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
+func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 || th.hasLeftovers() }
 
 // Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
 func (th *Thread) Crash() {
@@ -87,7 +87,7 @@ func (th *Thread) Crash() {
 	for _, a := range th.answers {
 		a.to.Answer(nil, ErrCrashed)
 	}
-	for _, m := range th.sends {
+	for _, m := range append(th.sends, th.TakeQueued()...) {
 		Refuse(m, ErrCrashed)
 	}
 	th.Abort(ErrCrashed)

@@ -42,6 +42,8 @@ func Faults(seed int64) sched.Faults {
 	case 5:
 		f.Clock = 0.05
 	}
+	// The period is prime to that of the faults, so that each of them also occurs in whole turns.
+	f.CutTurn = []float64{0, 0.5, 0, 0.1, 0.9}[seed%5]
 	return f
 }
 

@@ -1,0 +1,146 @@
+package task
+
+// A Queue holds one kind of the messages that a turn has left over. The messages of a queue keep their order, but they
+// can overtake those of other queues.
+type Queue int
+
+// The queues. The exported ones receive most requests of clients.
+const (
+	AppendQueue     Queue = iota // appends, and the requests that must follow the appends before them
+	ReadQueue                    // selects, depot reads, proxies and requests for status
+	QueryQueue                   // queries and their events
+	timerQueue                   // retries, sources that catch up, ticks and migrations
+	streamQueue                  // the events of stream topologies' records that have begun
+	microbatchQueue              // the phases and events of microbatches
+	numQueues
+)
+
+var (
+	clientQueues = []Queue{ReadQueue, QueryQueue}
+	workQueues   = []Queue{timerQueue, streamQueue, microbatchQueue, AppendQueue}
+)
+
+// QueueOf returns the queue in which m waits.
+func (p *Program) QueueOf(m Message) Queue {
+	switch m := m.(type) {
+	case *Select, *morePages, *Read, *Follow, *Watch, *Unwatch, *Locate, *Preview, *ExportDepot, *ExportPState,
+		*Failing, *Skip, *Progress, *Migrations:
+		return ReadQueue
+	case *Info:
+		if m.Overtakes {
+			return ReadQueue
+		}
+	case *Measure:
+		return m.Queue
+	case *Ask, *queryTimer:
+		return QueryQueue
+	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *migrateTimer, *rewriteTimer:
+		return timerQueue
+	case *streamTimeoutTimer, *Broken:
+		return streamQueue
+	case *Phase, *Ready, *Processed, *Pause, *runnerTimer, *notifyTimer, *applyTimer:
+		return microbatchQueue
+	case *Append:
+		if m.own { // a record that has begun may be waiting for it
+			return streamQueue
+		}
+	case *Route:
+		return p.QueueOf(m.Message)
+	case *Done:
+		return p.topologyQueue(m.Root.Topology)
+	case *Pulled:
+		return p.topologyQueue(m.Topology)
+	case rooted:
+		return p.topologyQueue(m.root().Topology)
+	}
+	return AppendQueue
+}
+
+func (p *Program) topologyQueue(topology int) Queue {
+	switch {
+	case topology < len(p.Streams):
+		return streamQueue
+	case topology < len(p.Streams)+len(p.Microbatches):
+		return microbatchQueue
+	}
+	return QueryQueue
+}
+
+// Queued holds the messages of each of a thread's queues.
+type Queued [numQueues][]Message
+
+// queues are the queues of a thread. A turn only appends to them and counts what it takes, so a copy of waiting stays
+// valid until the turn finishes.
+type queues struct {
+	waiting Queued
+	taken   [numQueues]int
+}
+
+func (qs *queues) len() (n int) {
+	for q := range qs.waiting {
+		n += len(qs.waiting[q]) - qs.taken[q]
+	}
+	return n
+}
+
+func (qs *queues) has(q Queue) bool { return qs.taken[q] < len(qs.waiting[q]) }
+
+func (qs *queues) take(q Queue) Message {
+	qs.taken[q]++
+	return qs.waiting[q][qs.taken[q]-1]
+}
+
+// dropTaken removes the messages that the turn has taken.
+func (qs *queues) dropTaken() {
+	for q, n := range qs.taken {
+		if n > 0 {
+			clear(qs.waiting[q][:n])
+			qs.waiting[q], qs.taken[q] = qs.waiting[q][n:], 0
+		}
+	}
+}
+
+func (th *Thread) enqueue(m Message) {
+	if timer, ok := m.(*streamTimeoutTimer); ok {
+		timer.queuedAt = th.now
+	}
+	q := th.env.Program.QueueOf(m)
+	th.queues.waiting[q] = append(th.queues.waiting[q], m)
+}
+
+// canServe reports whether q has a message that may run. A draining thread leaves its queued appends to its successor,
+// so that it can finish the records that have begun.
+func (th *Thread) canServe(q Queue) bool {
+	return th.queues.has(q) && !(q == AppendQueue && th.retiring)
+}
+
+// hasLeftovers reports whether a queue has a message that may run.
+func (th *Thread) hasLeftovers() bool {
+	for q := range numQueues {
+		if th.canServe(q) {
+			return true
+		}
+	}
+	return false
+}
+
+// Queued returns the messages that earlier turns have left over. Call it between turns. Other goroutines may read the
+// result until the next call of Finish.
+func (th *Thread) Queued() Queued { return th.queues.waiting }
+
+// TakeQueued removes and returns the messages that earlier turns have left over. They are older than all messages that
+// the thread has not been given yet. Call it before Handoff or Abort.
+func (th *Thread) TakeQueued() (left []Message) {
+	for q := range numQueues {
+		for th.queues.has(q) {
+			m := th.queues.take(q)
+			if _, begun := m.(*morePages); begun { // Handoff ends such a select
+				th.timers.add(th.now, m)
+			} else {
+				left = append(left, m)
+			}
+		}
+	}
+	th.queues = queues{}
+	return left
+}

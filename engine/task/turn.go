@@ -1,0 +1,107 @@
+package task
+
+// This file decides which events a turn runs, and when the turn ends.
+//
+// Normally a turn runs its due timers and then its messages, in order. If it reaches its limit first, the rest waits in
+// the queues of queues.go. Until the thread has caught up, it then alternates between two kinds of turns: one for its
+// clients' reads and queries, and one for all other work. A turn for clients seldom has anything to store, so its
+// answers do not wait for the disk.
+
+// turnLimit holds the state that decides whether the running turn has done enough.
+type turnLimit struct {
+	events  int  // the events that the turn has begun
+	reached bool // the turn begins no further event
+	// streamEvents counts the turn's events of stream topologies, and lostEvents those of them that have failed, or
+	// that were skipped because their streaming batch had failed.
+	streamEvents, lostEvents int
+	// mayLose is how many events the turn may lose without ending. It is normally 0, so that a failure spares the records
+	// that are still waiting. It doubles while turn after turn fails, or else each failure would need its own commit.
+	mayLose int
+}
+
+// next returns the state for the turn after this one.
+func (l turnLimit) next() turnLimit {
+	if l.streamEvents == 0 {
+		return turnLimit{mayLose: l.mayLose}
+	}
+	return turnLimit{mayLose: 2 * l.lostEvents}
+}
+
+// turnIsOver reports whether the turn must leave its remaining work to a later turn. Every turn runs at least one
+// event.
+func (th *Thread) turnIsOver() bool {
+	l, env := &th.limit, th.env
+	if !l.reached && l.events > 0 && env.EndsTurn != nil {
+		isLarge := env.TurnBytes > 0 && th.batch.Size() > env.TurnBytes
+		l.reached = isLarge || l.lostEvents > l.mayLose || env.EndsTurn(th.turnBegan)
+	}
+	return l.reached
+}
+
+// runEvents runs the events of one turn. msgs are the messages that have arrived since the previous turn.
+func (th *Thread) runEvents(msgs []Message) {
+	th.backlogged = th.limit.reached || th.queues.len() > 0
+	th.limit = th.limit.next()
+	for _, m := range th.timers.due(th.now) {
+		th.runOrQueue(m)
+	}
+	for _, m := range msgs {
+		th.runOrQueue(m)
+	}
+	for i := 0; i < len(th.near); i++ {
+		th.runOrQueue(th.near[i])
+	}
+	clear(th.near)
+	th.near = th.near[:0]
+	if !th.backlogged {
+		th.servedClients = false
+		return
+	}
+	th.servedClients = !th.servedClients && (th.canServe(ReadQueue) || th.canServe(QueryQueue))
+	if !th.servedClients {
+		th.serve(workQueues, &th.nextWorkQueue)
+	}
+	th.serve(clientQueues, &th.nextClientQueue)
+}
+
+func (th *Thread) runOrQueue(m Message) {
+	if th.backlogged || th.turnIsOver() {
+		th.enqueue(m)
+	} else {
+		th.event(m)
+	}
+}
+
+// serve runs the messages of some queues until the turn is over. It starts with group[*next], and leaves *next at the
+// queue after the last one that it has served, so that no queue can starve another.
+func (th *Thread) serve(group []Queue, next *int) {
+	for range group {
+		q := group[*next]
+		if th.limit.reached || th.canServe(q) && th.turnIsOver() {
+			return
+		}
+		*next = (*next + 1) % len(group)
+		for more := th.canServe(q); more; more = th.canServe(q) && !th.turnIsOver() {
+			th.event(th.queues.take(q))
+		}
+	}
+}
+
+// A pace limits how many records a source reads from its depot for one event. It keeps a slow topology from reading a
+// thousand records in each turn, only to process ten of them.
+type pace struct{ records int64 }
+
+// limit returns how many records to read, which is never more than most.
+func (p *pace) limit(th *Thread, most int64) int64 {
+	if th.env.EndsTurn == nil {
+		return most
+	}
+	return min(most, p.records+1)
+}
+
+// update notes how many records an event has processed, and whether the end of the turn kept it from processing more.
+func (p *pace) update(processed int, stopped bool) {
+	if n := 2 * int64(processed); stopped || n > p.records {
+		p.records = n
+	}
+}
