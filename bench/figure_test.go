@@ -18,7 +18,7 @@ import (
 // (Figure.AtMost). All other targets are relative to a baseline.
 var userWaitFigures = []string{
 	"save-verdict", "save-all", "cost-report", "cold-check", "explore-todo", "first-paint", "redeploy", "review",
-	"live", "live-cluster", "review-inputs",
+	"live", "live-cluster", "review-inputs", "backlog-stream", "backlog-microbatch", "backlog-query",
 }
 
 // TestEveryFigureHasABaseline checks that every benchmark result is compared with a baseline. Only userWaitFigures may

@@ -77,7 +77,7 @@ func rotate(ctx context.Context, systems []*todoSetup) error {
 func withPostgres(f *Figure, clients, flight int) *todoSetup {
 	p := findPostgres()
 	if p == nil {
-		f.skipPeer("PostgreSQL skipped (not installed)")
+		f.skipPeer(noPostgres)
 		return nil
 	}
 	return &todoSetup{name: "PostgreSQL", system: p, clients: clients, flight: flight}
@@ -86,6 +86,9 @@ func withPostgres(f *Figure, clients, flight int) *todoSetup {
 func (f *Figure) note(format string, args ...any) {
 	f.Note += sep(f.Note) + fmt.Sprintf(format, args...)
 }
+
+// noPostgres is the note of a figure that could not be compared with PostgreSQL.
+const noPostgres = "PostgreSQL skipped (not installed)"
 
 // noRedis is the note of a figure that could not be compared with Redis.
 const noRedis = "Redis skipped (redis-server not found in PATH)"
