@@ -180,7 +180,7 @@ func (o *Opened) ModuleMetadata(ctx context.Context, module string) ([]byte, err
 	return o.modules.ModuleMetadata(ctx, module)
 }
 
-// Busy returns the module's blocked task threads: those that have spent longer than LongTurn on their current messages.
+// Busy returns the module's events that have been running for longer than LongTurn.
 func (o *Opened) Busy(ctx context.Context, module string) ([]task.Busy, error) {
 	return o.modules.Busy(ctx, module)
 }

@@ -91,12 +91,11 @@ func (c *Cluster) requestOnce(ctx context.Context, place *Place, worker int, gre
 // responseTimeout is how long to wait for a worker's response before trying another worker.
 const responseTimeout = 5 * time.Second
 
-// A turn is one round of message handling on a task thread. If a turn lasts longer than LongTurn, the thread is
-// reported as blocked.
+// LongTurn is how long an event must run before Busy reports it.
 const LongTurn = 500 * time.Millisecond
 
-// Busy returns the module's blocked task threads. A thread counts as blocked if its current turn (one round of message
-// handling) has lasted longer than LongTurn.
+// Busy returns the module's events that have been running for longer than LongTurn. Use [task.Busy.Blocked] to tell
+// whether one of them blocks its thread.
 func (c *Cluster) Busy(ctx context.Context, module string) ([]task.Busy, error) {
 	place, err := c.locator.Place(ctx, module, 0)
 	if err != nil {

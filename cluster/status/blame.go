@@ -67,7 +67,7 @@ func Waiting(all []Failing) (waiting, failing []Failing) {
 // assignBlame sets the Blame (probable cause) of each failure in h.
 func (h *Health) assignBlame(in *meta.Instance) {
 	h.blocked = map[int]bool{}
-	for _, b := range h.Busy {
+	for _, b := range slices.Concat(h.Busy, h.advancing) {
 		h.blocked[in.Layout().WorkerOfTask(b.Task)] = true
 	}
 	for i := range h.Failing {

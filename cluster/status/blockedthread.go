@@ -7,7 +7,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // unblockAdvice returns advice for the operator on how to unblock the given task threads by deploying a fix.
@@ -29,30 +28,31 @@ func unblockAdvice(blocked []task.Busy) string {
 }
 
 // setBusy records the threads that were too busy to answer, from probes at the start and the end of a request. A thread
-// that has moved on to another event in between is only working through a backlog.
+// that is not blocked at the end is only slow.
 func (h *Health) setBusy(layout placement.Layout, first, last []task.Busy) {
+	seen := map[int]bool{} // by thread
 	for _, b := range slices.Concat(last, first) {
-		sameThread := func(other task.Busy) bool { return layout.ThreadOf(other.Task) == layout.ThreadOf(b.Task) }
 		hasAnswered := h.unanswered != nil && !h.unanswered[b.Task]
-		if hasAnswered || slices.ContainsFunc(h.Busy, sameThread) {
+		if hasAnswered || seen[layout.ThreadOf(b.Task)] {
 			continue
 		}
-		h.Busy = append(h.Busy, b)
-		if !slices.Contains(first, b) || !slices.Contains(last, b) {
+		seen[layout.ThreadOf(b.Task)] = true
+		// Workers of v0.11.0 report no duration, so their events are equal only if they have lasted for the whole request.
+		if b.For == 0 && slices.Contains(first, b) {
+			b.For = Answers
+		}
+		if b.Blocked() && slices.ContainsFunc(last, func(other task.Busy) bool { return other.Task == b.Task }) {
+			h.Busy = append(h.Busy, b)
+		} else {
 			h.advancing = append(h.advancing, b)
 		}
 	}
 }
 
-// stuck returns the busy threads that have stayed in one event.
-func (h *Health) stuck() []task.Busy {
-	return lists.Filter(h.Busy, func(b task.Busy) bool { return !slices.Contains(h.advancing, b) })
-}
-
 // BlockedThreads returns the problem of a module whose given task threads are blocked. There must be at least one.
 func BlockedThreads(m *meta.Module, busy []task.Busy) Problem {
 	cause := "a Go function that has not returned"
-	if slices.ContainsFunc(busy, func(b task.Busy) bool { return b.Depot == "" }) { // its event can cover many records
+	if slices.ContainsFunc(busy, func(b task.Busy) bool { return b.Depot == "" }) {
 		cause = "slow code, or by " + cause
 	}
 	p := Problem{

@@ -22,7 +22,7 @@ type Health struct {
 	// Missing lists the workers that did not report the status of all their tasks.
 	Missing []Missing `json:"missing"`
 
-	blocked map[int]bool // the numbers of the workers that have a blocked task thread (see Busy)
+	blocked map[int]bool // the numbers of the workers that have a thread in Busy or advancing
 	// leaderReports holds the report of each worker's leading replica. It is nil for a module without replicas.
 	// queriedWorkers is the value of Instance.Workers at the time of the request.
 	leaderReports  map[int]*telemetry.Group
@@ -31,7 +31,7 @@ type Health struct {
 	request
 	// unanswered has the tasks that were asked, but did not answer. It is nil if no task could be asked.
 	unanswered map[int]bool
-	// advancing has the elements of Busy whose threads are making progress.
+	// advancing has the events of the threads that were too slow to answer, but are not blocked.
 	advancing []task.Busy
 	// abandoned is set if an impatient request has stopped waiting.
 	abandoned bool

@@ -19,8 +19,8 @@ func (h *Health) topologyProblems(m *meta.Module) (all []Problem) {
 	if h.reported != nil {
 		return h.reported
 	}
-	if stuck := h.stuck(); len(stuck) > 0 {
-		all = append(all, BlockedThreads(m, stuck))
+	if len(h.Busy) > 0 {
+		all = append(all, BlockedThreads(m, h.Busy))
 	}
 	for _, g := range h.Migrations {
 		if g.Error != "" {

@@ -141,7 +141,7 @@ var (
 		"events.", workerLabels...)
 	workerStores = desc("worker_store_seconds", "Time that a task thread took to store the writes from one group of "+
 		"events.", workerLabels...)
-	threadLate = desc("thread_stuck", "Whether the task thread is blocked by a long-running group of events.",
+	threadLate = desc("thread_stuck", "Whether the task thread is blocked by an event that does not end.",
 		threadLabels...)
 	threadRan = desc("thread_run_seconds_total", "Total time that the task thread spent running dataflow "+
 		"code.", threadLabels...)
@@ -209,7 +209,7 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 	sendHistogram(workerStores, &all.Stored, self)
 	for _, t := range w.Threads {
 		id := strconv.Itoa(t.Thread)
-		send(gauge, threadLate, boolToFloat(t.Late), id)
+		send(gauge, threadLate, boolToFloat(t.Blocked()), id)
 		send(counter, threadRan, t.Ran.Sum.Seconds(), id)
 		send(counter, threadStored, t.Stored.Sum.Seconds(), id)
 		send(gauge, threadWaiting, float64(t.Waiting), id)

@@ -131,12 +131,6 @@ func moduleTroubles(module string, changes []Change) (out []Trouble) {
 	return out
 }
 
-// blockedThreshold is how long an event may run before a Go function is assumed to be blocking the thread.
-const blockedThreshold = 10 * time.Second
-
-// Blocked reports whether a thread has been in one event for so long that a Go function must be blocking the thread.
-func Blocked(t task.Stats) bool { return t.Late && !t.Storing && t.For >= blockedThreshold }
-
 // hotTask finds a task that does much more work than the module's other tasks. It returns the task's number and its
 // share of the run time, or (-1, 0) if there is no such task. The task must stand out in both run time and number of
 // events, so one slow event is not enough.

@@ -12,6 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // explainAfter is how long a command waits before it explains the delay.
@@ -63,9 +65,10 @@ func (r *targetFlags) delayReason(ctx context.Context, c *client.Opened, module 
 			out = append(out, r.describeDownWorker(m, m.Now(), n))
 		}
 	}
-	if busy, err := c.Busy(ctx, module); err == nil && len(busy) > 0 {
+	busy, err := c.Busy(ctx, module)
+	if blocked := lists.Filter(busy, task.Busy.Blocked); err == nil && len(blocked) > 0 {
 		var text strings.Builder
-		printProblem(&text, "", status.BlockedThreads(m, busy))
+		printProblem(&text, "", status.BlockedThreads(m, blocked))
 		out = append(out, strings.TrimSpace(text.String()))
 	}
 	return strings.Join(out, "\n")

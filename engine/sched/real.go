@@ -204,7 +204,7 @@ func (g *realPool) last(last func(left []task.Message, th *task.Thread)) error {
 		if closed { // Stop after Leave: the thread's batch is back in Pebble's pool, and may have another owner
 			continue
 		}
-		last(append(w.th.TakeQueued(), left...), w.th)
+		last(left, w.th)
 		if g.onHold() {
 			w.th.Discard()
 		} else if err := closeThread(g.env, w.th); err != nil && first == nil {
@@ -313,6 +313,7 @@ func (w *threadLoop) take(spare []task.Message) (ms []task.Message, ok bool) {
 	for {
 		w.mu.Lock()
 		if w.stopped {
+			w.in = append(w.th.TakeQueued(), w.in...)
 			w.mu.Unlock()
 			return nil, false
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// The watchdog prints a warning if a thread runs dataflow code for this long in a single turn.
+// The watchdog prints a warning if a thread is still blocked when its event has run for this long.
 const stuck = 10 * time.Second
 
 // ErrEndless is the error from Pool.Leave if dataflow is stuck in a call to a Go function. The only way to stop such a
@@ -50,7 +50,7 @@ func (g *realPool) lookForStuck() {
 	}
 }
 
-// Busy returns the events that have blocked their threads for longer than threshold. The call itself can take up to
+// Busy returns the events that have been running for longer than threshold. The call itself can take up to
 // threshold, because it waits to see whether recently started events finish in time.
 func (g *realPool) Busy(threshold time.Duration) []task.Busy {
 	turns := map[*threadLoop]int{} // each thread's current turn

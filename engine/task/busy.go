@@ -3,12 +3,16 @@ package task
 import (
 	"fmt"
 	"sync/atomic"
+	"time"
 )
 
-// Busy describes the event that is blocking a task thread.
+// BlockedAfter is how long one event must run before its thread counts as blocked.
+const BlockedAfter = 2 * time.Second
+
+// Busy describes the event that a task thread is running.
 type Busy struct {
 	Task int `json:"task"`
-	// Topology is the name of the event's topology. It is "" if a client's read is blocking the thread.
+	// Topology is the name of the event's topology. It is "" if the thread is running a client's read.
 	Topology string `json:"topology,omitempty"`
 	// Depot names the depot of the record that is being processed. It is "" if the record is unknown, as in a
 	// microbatch.
@@ -19,7 +23,14 @@ type Busy struct {
 	// Migration is the migration's ID. Otherwise both are "".
 	Migrating string `json:"migrating,omitempty"`
 	Migration string `json:"migration,omitempty"`
+	// For is how long the event has been running. It is measured from the start of the turn, because a turn begins no
+	// event after its first few milliseconds. Workers of v0.11.0 and earlier leave it 0.
+	For time.Duration `json:"for,omitempty"`
 }
+
+// Blocked reports whether the event has run for so long that its thread counts as blocked. Every view and message uses
+// this definition.
+func (b Busy) Blocked() bool { return b.For >= BlockedAfter }
 
 func (b Busy) String() string {
 	s := fmt.Sprintf("task %d", b.Task)
@@ -78,6 +89,12 @@ func (d *doing) describe(p *Program) Busy {
 
 // Busy describes the event that the thread is running. It is safe to call from any goroutine.
 func (th *Thread) Busy() Busy {
+	b := th.runningEvent()
+	b.For = th.TurnDuration()
+	return b
+}
+
+func (th *Thread) runningEvent() Busy {
 	for i, t := range th.tasks {
 		if t == nil {
 			continue

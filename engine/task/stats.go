@@ -25,8 +25,8 @@ type Stats struct {
 	// Storing tells why the thread is late: true if it is waiting for storage, false if it is running an event. Ignore
 	// it unless Late is set.
 	Storing bool `json:"storing,omitempty"`
-	// The For field is how long a late thread has been blocked. This time is already included in the Ran or Stored
-	// histogram.
+	// The For field is how long a late thread has been running or storing its turn.
+	// This time is already included in the Ran or Stored histogram.
 	For time.Duration `json:"for,omitempty"`
 	// Doing describes the event that is making the thread late. It is nil if the thread is on time or is waiting for
 	// storage.
@@ -40,6 +40,9 @@ type Stats struct {
 	// mirrored depots are always listed. Workers of earlier releases leave Lags nil.
 	Lags []SourceLag `json:"lags"`
 }
+
+// Blocked reports whether an event blocks the thread, as defined by Busy.Blocked.
+func (s Stats) Blocked() bool { return s.Late && !s.Storing && Busy{For: s.For}.Blocked() }
 
 // SourceLag shows how far a topology's source has read in one depot partition.
 type SourceLag struct {

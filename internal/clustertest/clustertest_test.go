@@ -355,6 +355,9 @@ func awaitBusy(t *testing.T, part engine.Part, want task.Busy) {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {
 		busy := part.Busy(20 * time.Millisecond)
+		if len(busy) > 0 {
+			want.For = busy[0].For
+		}
 		if len(busy) == 1 && busy[0] == want {
 			return
 		}

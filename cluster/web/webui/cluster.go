@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // maxRows is the maximum number of rows in a list.
@@ -81,7 +82,7 @@ func (a *pageRequest) evidence(m *meta.Module, workers []worker) status.Evidence
 				e.Silent = append(e.Silent, w.Nth)
 			}
 			e.Leaders[w.Nth] = w.Told.Group
-			e.Blocked = e.Blocked || slices.ContainsFunc(w.Told.Threads, telemetry.Blocked)
+			e.Blocked = e.Blocked || slices.ContainsFunc(w.Told.Threads, task.Stats.Blocked)
 		}
 	}
 	if len(e.Silent) > 0 && !isRefresh(a.r) {

@@ -1,0 +1,488 @@
+package rama_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// The tests in this file run the real scheduler in the virtual time of synctest. Only the modules' functions take time
+// there, so the measured waits do not depend on the machine.
+
+const (
+	busyRecords, busyTasks = 600, 4
+	busyCost               = 2 * time.Millisecond
+	// longestBusyWait allows for a few turns. The whole backlog takes twelve times as long.
+	longestBusyWait = 100 * time.Millisecond
+)
+
+// slowWork is a function of a module that takes cost for each record, and remembers the records.
+type slowWork struct {
+	cost time.Duration
+	mu   sync.Mutex
+	seen []int64
+}
+
+func (w *slowWork) do(n int64) int64 {
+	time.Sleep(w.cost)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.seen = append(w.seen, n)
+	return n
+}
+
+func (w *slowWork) calls() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return len(w.seen)
+}
+
+// check fails unless each of the records from 0 to n-1 was seen once, and those of one partition in order.
+func (w *slowWork) check(t *testing.T, n int, ordered bool) {
+	t.Helper()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	last := map[int64]int64{}
+	for _, record := range w.seen {
+		if ordered && record < last[record%busyTasks] {
+			t.Fatalf("record %d was processed after record %d", record, last[record%busyTasks])
+		}
+		last[record%busyTasks] = record
+	}
+	if distinct := len(slices.Compact(slices.Sorted(slices.Values(w.seen)))); len(w.seen) != n || distinct != n {
+		t.Errorf("%d calls for %d different records, want %d of each", len(w.seen), distinct, n)
+	}
+}
+
+func byRemainder(n int64) int64 { return n % busyTasks }
+
+// busyModule has the depot *in for the topologies that declare adds. Its other objects serve the requests whose waits
+// the tests measure.
+func busyModule(declare func(*Setup, *Topologies)) *ModuleDef {
+	return Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", HashBy(byRemainder))
+		setup.DeclareDepot("*other", HashBy(ops.Identity))
+		s := topologies.Stream("other")
+		s.DeclarePState("$$other", MapSchema(Long, Long))
+		s.Source("*other", "*n", LocalTransform("$$other", Key("*n"), TermVal(1)))
+		topologies.Query("everywhere", In(), "*count", AllPartition(), OriginPartition(), aggs.Count().Out("*count"))
+		if declare != nil {
+			declare(setup, topologies)
+		}
+	})
+}
+
+// busyStream returns a busyModule whose stream topology "s" runs body for each record *n of *in.
+func busyStream(o SourceOptions, body ...Stmt) *ModuleDef {
+	o.Depot, o.StartFrom = "*in", Beginning
+	return busyModule(func(_ *Setup, topologies *Topologies) {
+		s := topologies.Stream("s")
+		counts(s)
+		s.SourceWith(o, "*n", body...)
+	})
+}
+
+func busyMicrobatch(body ...Stmt) *ModuleDef {
+	return busyModule(func(_ *Setup, topologies *Topologies) {
+		topologies.Microbatch("mb").Source("*in", "%mb", body...)
+	})
+}
+
+// onBusyThread launches m with a single thread, in virtual time.
+func onBusyThread(t *testing.T, m func() *ModuleDef, test func(t *testing.T, c *Cluster)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		c := NewCluster()
+		defer c.Close()
+		noError(t, c.Launch(t.Context(), m(), Launch{Tasks: busyTasks, Threads: 1}))
+		test(t, c)
+	})
+}
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func appendNumbers(t *testing.T, d *Depot, n int, level Option) (futures []*Future) {
+	for i := range n {
+		futures = append(futures, d.AppendAsync(t.Context(), i, level))
+	}
+	return futures
+}
+
+// awaitAppends returns the errors of the futures that have failed.
+func awaitAppends(t *testing.T, futures []*Future) (errs []error) {
+	for _, f := range futures {
+		if _, err := f.Wait(t.Context()); err != nil {
+			errs = append(errs, err)
+		}
+	}
+	return errs
+}
+
+func errorOf[T any](_ T, err error) error { return err }
+
+// A busyLoad gives a thread busyRecords calls of slowWork.do.
+type busyLoad struct {
+	module func(w *slowWork) *ModuleDef
+	// start begins the load. If it is nil, the records are appended to *in.
+	start func(t *testing.T, c *Cluster, w *slowWork)
+	// unordered is set if the records of a partition can be processed in any order, delaysAppends if the backlog consists
+	// of appends, and delaysQueries if it consists of queries.
+	unordered, delaysAppends, delaysQueries bool
+}
+
+func busyLoads() map[string]busyLoad {
+	work := func(w *slowWork) Stmt { return Call(w.do, "*n") }
+	records := func() Stmt { return Invoke("%mb").Out("*n") }
+	idle := func(*slowWork) *ModuleDef { return busyModule(nil) }
+	// updateTo stores the records, and then updates the module.
+	updateTo := func(next func(w *slowWork) *ModuleDef) func(*testing.T, *Cluster, *slowWork) {
+		return func(t *testing.T, c *Cluster, w *slowWork) {
+			noError(t, errors.Join(awaitAppends(t, appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck))...))
+			noError(t, c.Update(t.Context(), next(w)))
+		}
+	}
+	storing := func(values Schema) *ModuleDef {
+		return busyModule(func(_ *Setup, topologies *Topologies) {
+			s := topologies.Stream("s")
+			s.DeclarePState("$$values", MapSchema(Long, values))
+			s.Source("*in", "*n", LocalTransform("$$values", Key("*n"), TermVal("*n")))
+		})
+	}
+	return map[string]busyLoad{
+		"first events": {
+			module: func(w *slowWork) *ModuleDef { return busyStream(SourceOptions{}, work(w)) }, delaysAppends: true,
+		},
+		"events after a hop": {
+			module: func(w *slowWork) *ModuleDef { return busyStream(SourceOptions{}, GlobalPartition(), work(w)) },
+		},
+		"a source that catches up": {
+			module: idle, start: updateTo(func(w *slowWork) *ModuleDef { return busyStream(SourceOptions{}, work(w)) }),
+		},
+		"a mirror's records": {
+			module: idle,
+			start: func(t *testing.T, c *Cluster, w *slowWork) {
+				noError(t, c.Launch(t.Context(), Module("Source", func(setup *Setup, _ *Topologies) {
+					setup.DeclareDepot("*in", HashBy(byRemainder))
+				}), Launch{Tasks: busyTasks, Threads: 1}))
+				awaitAppends(t, appendNumbers(t, c.Depot("Source", "*in"), busyRecords, FullAck))
+				noError(t, c.Update(t.Context(), busyModule(func(setup *Setup, topologies *Topologies) {
+					setup.MirrorDepot("*far", "Source", "*in")
+					topologies.Stream("s").SourceWith(SourceOptions{Depot: "*far", StartFrom: Beginning}, "*n", work(w))
+				})))
+			},
+		},
+		"a microbatch": {module: func(w *slowWork) *ModuleDef { return busyMicrobatch(records(), work(w)) }},
+		"a microbatch after a hop": {
+			module: func(w *slowWork) *ModuleDef { return busyMicrobatch(records(), GlobalPartition(), work(w)) },
+		},
+		"the groups of a batch block": {
+			module: func(w *slowWork) *ModuleDef {
+				return busyMicrobatch(Batch(records(), GroupBy("*n", aggs.Count().Out("*count")), work(w)))
+			},
+			unordered: true,
+		},
+		"queries": {
+			module: func(w *slowWork) *ModuleDef {
+				return busyModule(func(_ *Setup, topologies *Topologies) {
+					topologies.Query("slow", In("*n"), "*m", Call(w.do, "*n").Out("*m"), OriginPartition())
+				})
+			},
+			start: func(t *testing.T, c *Cluster, _ *slowWork) {
+				for i := range busyRecords {
+					go c.Query("M", "slow").Invoke(t.Context(), i)
+				}
+			},
+			unordered: true, delaysQueries: true,
+		},
+		"a PState's migration": {
+			module:    func(*slowWork) *ModuleDef { return storing(Long) },
+			start:     updateTo(func(w *slowWork) *ModuleDef { return storing(Migrated(Long, "slow", w.do)) }),
+			unordered: true,
+		},
+	}
+}
+
+// busyRequests returns the requests that a thread must answer promptly under the load.
+func busyRequests(ctx context.Context, c *Cluster, load busyLoad) map[string]func() error {
+	requests := map[string]func() error{
+		"select":     func() error { return errorOf(c.PState("M", "$$other").Select(ctx, Key(1))) },
+		"depot read": func() error { return errorOf(c.Depot("M", "*other").Read(ctx, 0, 0, 0)) },
+		"offsets":    func() error { return errorOf(c.Depot("M", "*other").PartitionInfo(ctx, 0)) },
+		"status":     func() error { return errorOf(Engine(c).Failing(ctx, "M", "other")) },
+		"statistics": func() error {
+			part, err := Engine(c).(*engine.Cluster).Part("M")
+			if err == nil && part.Stats(time.Minute)[0].Late {
+				err = errors.New("the thread is late")
+			}
+			return err
+		},
+	}
+	if !load.delaysQueries {
+		requests["query"] = func() error { return errorOf(c.Query("M", "everywhere").Invoke(ctx)) }
+	}
+	if !load.delaysAppends {
+		requests["append"] = func() error { return errorOf(c.Depot("M", "*other").Append(ctx, 1)) }
+	}
+	return requests
+}
+
+func (l busyLoad) run(t *testing.T, cost time.Duration, test func(t *testing.T, c *Cluster, w *slowWork)) {
+	w := &slowWork{cost: cost}
+	onBusyThread(t, func() *ModuleDef { return l.module(w) }, func(t *testing.T, c *Cluster) {
+		if l.start != nil {
+			l.start(t, c, w)
+		} else {
+			appendNumbers(t, c.Depot("M", "*in"), busyRecords, AppendAck)
+		}
+		test(t, c, w)
+		time.Sleep(time.Minute) // virtual time, in which a repeated record would appear
+		w.check(t, busyRecords, !l.unordered)
+	})
+}
+
+func TestBusyThreadAnswers(t *testing.T) {
+	for name, load := range busyLoads() {
+		t.Run(name, func(t *testing.T) {
+			load.run(t, busyCost, func(t *testing.T, c *Cluster, w *slowWork) {
+				var clients sync.WaitGroup
+				for kind, request := range busyRequests(t.Context(), c, load) {
+					clients.Go(func() {
+						for w.calls() < busyRecords {
+							start := time.Now()
+							if err := request(); err != nil || time.Since(start) > longestBusyWait {
+								t.Errorf("%s took %v after %d records: %v", kind, time.Since(start), w.calls(), err)
+								return
+							}
+							time.Sleep(7 * time.Millisecond)
+						}
+					})
+				}
+				clients.Wait()
+				for w.calls() < busyRecords {
+					time.Sleep(time.Second)
+				}
+			})
+		})
+	}
+}
+
+// A thread that works through slow records for minutes is never blocked.
+func TestSlowThreadIsNotBlocked(t *testing.T) {
+	for name, load := range busyLoads() {
+		t.Run(name, func(t *testing.T) {
+			// The whole load must fit into the timeout of a query, which is 30 seconds.
+			load.run(t, 45*time.Millisecond, func(t *testing.T, c *Cluster, w *slowWork) {
+				part, err := Engine(c).(*engine.Cluster).Part("M")
+				noError(t, err)
+				for w.calls() < busyRecords {
+					if busy := part.Busy(200 * time.Millisecond); len(busy) > 0 {
+						t.Fatalf("after %d records, the thread has been busy with %v for %v", w.calls(), busy[0], busy[0].For)
+					}
+					time.Sleep(time.Second)
+				}
+			})
+		})
+	}
+}
+
+func TestOneLongEventBlocksItsThread(t *testing.T) {
+	w := &slowWork{cost: 2 * task.BlockedAfter}
+	onBusyThread(t, func() *ModuleDef { return busyStream(SourceOptions{}, Call(w.do, "*n")) },
+		func(t *testing.T, c *Cluster) {
+			part, err := Engine(c).(*engine.Cluster).Part("M")
+			noError(t, err)
+			appendNumbers(t, c.Depot("M", "*in"), 1, AppendAck)
+			for _, want := range []bool{false, true} {
+				time.Sleep(task.BlockedAfter * 3 / 4)
+				busy, stats := part.Busy(0), part.Stats(0)
+				if len(busy) != 1 || busy[0].Blocked() != want || stats[0].Blocked() != want {
+					t.Errorf("busy: %#v; blocked in the statistics: %v, want %v", busy, stats[0].Blocked(), want)
+				}
+			}
+		})
+}
+
+func TestFloodOfReadsLeavesTimeForWrites(t *testing.T) {
+	slow := func(v any) any {
+		time.Sleep(busyCost)
+		return v
+	}
+	for name, load := range busyLoads() {
+		t.Run(name, func(t *testing.T) {
+			load.run(t, busyCost, func(t *testing.T, c *Cluster, w *slowWork) {
+				// The reads get at most half of the time. A backlog of queries shares that half with them.
+				deadline := time.Now().Add(3 * busyRecords * busyCost)
+				var readers sync.WaitGroup
+				for range 200 {
+					readers.Go(func() {
+						for w.calls() < busyRecords && time.Now().Before(deadline) {
+							if _, err := c.PState("M", "$$other").Select(t.Context(), Key(1), View(slow)); err != nil {
+								t.Error(err)
+								return
+							}
+						}
+					})
+				}
+				time.Sleep(time.Until(deadline))
+				if n := w.calls(); n < busyRecords {
+					t.Errorf("only %d of %d records were processed beside the reads", n, busyRecords)
+				}
+				readers.Wait()
+			})
+		})
+	}
+}
+
+// gated returns body after a statement that makes the record 0 wait for gate, so that the others arrive together.
+func gated(gate chan struct{}, body ...Stmt) []Stmt {
+	return append([]Stmt{If(ops.Eq("*n", 0), Call(func() { <-gate }))}, body...)
+}
+
+func TestFailureSparesTheQueuedRecords(t *testing.T) {
+	const bad = 41
+	synctest.Test(t, func(t *testing.T) {
+		w, gate := &slowWork{cost: busyCost}, make(chan struct{})
+		c := NewCluster()
+		defer c.Close()
+		module := busyStream(SourceOptions{}, gated(gate, If(ops.Eq("*n", bad), Throw("bad")), Call(w.do, "*n"))...)
+		noError(t, c.Launch(t.Context(), module, Launch{Tasks: busyTasks, Threads: 1}))
+		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck)
+		close(gate)
+		// The retries do not wait for the backlog, so an operator soon sees which record keeps failing.
+		time.Sleep(busyRecords * busyCost * 3 / 4)
+		failing, err := Engine(c).Failing(t.Context(), "M", "s")
+		if err != nil || !slices.ContainsFunc(failing, func(f task.FailingRecord) bool { return f.Attempts > 2 }) {
+			t.Errorf("during the backlog, the failing records are %+v (%v)", failing, err)
+		}
+		if errs := awaitAppends(t, futures); len(errs) == 0 || len(errs) > int(longestBusyWait/busyCost) {
+			t.Errorf("%d appends have failed because of one bad record", len(errs))
+		}
+	})
+}
+
+func TestManyFailuresShareTheirCommits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		gate := make(chan struct{})
+		c := NewCluster()
+		defer c.Close()
+		module := busyStream(SourceOptions{}, gated(gate, Throw("bad"))...)
+		noError(t, c.Launch(t.Context(), module, Launch{Tasks: busyTasks, Threads: 1}))
+		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, AppendAck)
+		close(gate)
+		noError(t, errors.Join(awaitAppends(t, futures)...))
+		part, err := Engine(c).(*engine.Cluster).Part("M")
+		noError(t, err)
+		if turns := part.Stats(time.Second)[0].Turns; turns > 20 {
+			t.Errorf("%d turns for %d records that fail", turns, busyRecords)
+		}
+	})
+}
+
+// A burst that one long turn would have accepted is not throttled because it takes many turns. With NoRetry, a
+// throttled record would be lost.
+func TestBurstIsNotThrottledByItsOwnRecords(t *testing.T) {
+	w := &slowWork{cost: busyCost}
+	synctest.Test(t, func(t *testing.T) {
+		gate := make(chan struct{})
+		c := NewCluster()
+		defer c.Close()
+		wait := func(_ context.Context) (int, error) {
+			time.Sleep(5 * time.Second)
+			return 0, nil
+		}
+		module := busyModule(func(setup *Setup, topologies *Topologies) {
+			setup.SetOption("s", "topology.stream.max.executing.per.task", 50)
+			topologies.Stream("s").SourceWith(SourceOptions{Depot: "*in", Retry: NoRetry}, "*n",
+				gated(gate, Call(w.do, "*n"), Async(wait))...)
+		})
+		noError(t, c.Launch(t.Context(), module, Launch{Tasks: busyTasks, Threads: 1}))
+		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck)
+		close(gate)
+		noError(t, errors.Join(awaitAppends(t, futures)...))
+		w.check(t, busyRecords, true)
+	})
+}
+
+// A record does not time out while its last event is waiting on its own thread.
+func TestQueuedEventsDoNotTimeOut(t *testing.T) {
+	w := &slowWork{cost: 200 * time.Millisecond} // two minutes in all, and the timeout is one
+	module := func() *ModuleDef {
+		return busyStream(SourceOptions{}, HashPartition(Call(byRemainder, "*n")), Call(w.do, "*n"))
+	}
+	onBusyThread(t, module, func(t *testing.T, c *Cluster) {
+		noError(t, errors.Join(awaitAppends(t, appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck))...))
+		w.check(t, busyRecords, true)
+	})
+}
+
+// An update finishes the records that have begun, and leaves the queued appends to the new version.
+func TestUpdateDuringBacklog(t *testing.T) {
+	for _, level := range []Option{FullAck, AppendAck} {
+		t.Run(fmt.Sprint(level), func(t *testing.T) {
+			w := &slowWork{cost: 20 * time.Millisecond} // the backlog outlasts the time that an update waits
+			var copies atomic.Int64
+			module := func() *ModuleDef {
+				return busyStream(SourceOptions{}, Call(w.do, "*n"), DepotAppend("*other", "*n"), GlobalPartition(),
+					inc("all"), Call(func() { copies.Add(1) }))
+			}
+			onBusyThread(t, module, func(t *testing.T, c *Cluster) {
+				futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, level)
+				time.Sleep(time.Second)
+				start := time.Now()
+				noError(t, c.Update(t.Context(), module()))
+				if took := time.Since(start); took > time.Second {
+					t.Errorf("the update took %v", took)
+				}
+				noError(t, errors.Join(awaitAppends(t, futures)...))
+				time.Sleep(time.Minute) // virtual time
+				w.check(t, busyRecords, true)
+				if n := total(t, c, busyTasks, "all"); n != busyRecords || copies.Load() != busyRecords {
+					t.Errorf("counted %d records in %d events", n, copies.Load())
+				}
+			})
+		})
+	}
+}
+
+// Close asks each task for its offsets to learn that the appends are stored, so that request must not overtake them.
+func TestCloseDuringBacklog(t *testing.T) {
+	const records = 100
+	w := &slowWork{cost: busyCost}
+	c := NewCluster(OnDisk(t.TempDir()))
+	module := busyStream(SourceOptions{}, Call(w.do, "*n"))
+	noError(t, c.Launch(t.Context(), module, Launch{Tasks: busyTasks, Threads: 1}))
+	appendNumbers(t, c.Depot("M", "*in"), records, FullAck)
+	noError(t, c.Close())
+	w.check(t, records, true)
+}
+
+// A cluster that closes without waiting answers every queued request.
+func TestCloseAnswersQueuedRequests(t *testing.T) {
+	w := &slowWork{cost: busyCost}
+	onBusyThread(t, func() *ModuleDef { return busyStream(SourceOptions{}, Call(w.do, "*n")) },
+		func(t *testing.T, c *Cluster) {
+			futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck)
+			time.Sleep(busyRecords * busyCost / 2)
+			c.Close()
+			if refused := len(awaitAppends(t, futures)); refused == 0 || refused+w.calls() != busyRecords {
+				t.Errorf("%d appends were refused, and %d processed", refused, w.calls())
+			}
+		})
+}
