@@ -355,6 +355,16 @@ func gated(gate chan struct{}, body ...Stmt) []Stmt {
 	return append([]Stmt{If(ops.Eq("*n", 0), Call(func() { <-gate }))}, body...)
 }
 
+// appendTogether appends busyRecords records to a topology that is gated.
+func appendTogether(t *testing.T, c *Cluster, gate chan struct{}, level Option) (futures []*Future) {
+	defer close(gate)
+	for i := range busyRecords {
+		futures = append(futures, c.Depot("M", "*in").AppendAsync(t.Context(), i, level))
+		synctest.Wait()
+	}
+	return futures
+}
+
 func TestFailureSparesTheQueuedRecords(t *testing.T) {
 	const bad = 41
 	synctest.Test(t, func(t *testing.T) {
@@ -363,8 +373,7 @@ func TestFailureSparesTheQueuedRecords(t *testing.T) {
 		defer c.Close()
 		module := busyStream(SourceOptions{}, gated(gate, If(ops.Eq("*n", bad), Throw("bad")), Call(w.do, "*n"))...)
 		noError(t, c.Launch(t.Context(), module, Launch{Tasks: busyTasks, Threads: 1}))
-		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck)
-		close(gate)
+		futures := appendTogether(t, c, gate, FullAck)
 		// The retries do not wait for the backlog, so an operator soon sees which record keeps failing.
 		time.Sleep(busyRecords * busyCost * 3 / 4)
 		failing, err := Engine(c).Failing(t.Context(), "M", "s")
@@ -384,8 +393,7 @@ func TestManyFailuresShareTheirCommits(t *testing.T) {
 		defer c.Close()
 		module := busyStream(SourceOptions{}, gated(gate, Throw("bad"))...)
 		noError(t, c.Launch(t.Context(), module, Launch{Tasks: busyTasks, Threads: 1}))
-		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, AppendAck)
-		close(gate)
+		futures := appendTogether(t, c, gate, AppendAck)
 		noError(t, errors.Join(awaitAppends(t, futures)...))
 		part, err := Engine(c).(*engine.Cluster).Part("M")
 		noError(t, err)
@@ -413,8 +421,7 @@ func TestBurstIsNotThrottledByItsOwnRecords(t *testing.T) {
 				gated(gate, Call(w.do, "*n"), Async(wait))...)
 		})
 		noError(t, c.Launch(t.Context(), module, Launch{Tasks: busyTasks, Threads: 1}))
-		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck)
-		close(gate)
+		futures := appendTogether(t, c, gate, FullAck)
 		noError(t, errors.Join(awaitAppends(t, futures)...))
 		w.check(t, busyRecords, true)
 	})
@@ -422,13 +429,16 @@ func TestBurstIsNotThrottledByItsOwnRecords(t *testing.T) {
 
 // A record does not time out while its last event is waiting on its own thread.
 func TestQueuedEventsDoNotTimeOut(t *testing.T) {
-	w := &slowWork{cost: 200 * time.Millisecond} // two minutes in all, and the timeout is one
+	w := &slowWork{cost: 300 * time.Millisecond} // three minutes in all, and the timeout is one
 	module := func() *ModuleDef {
 		return busyStream(SourceOptions{}, HashPartition(Call(byRemainder, "*n")), Call(w.do, "*n"))
 	}
 	onBusyThread(t, module, func(t *testing.T, c *Cluster) {
-		noError(t, errors.Join(awaitAppends(t, appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck))...))
-		w.check(t, busyRecords, true)
+		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck)
+		time.Sleep(70 * time.Second) // the next record's event is queued after the timer of the first timeout
+		futures = append(futures, c.Depot("M", "*in").AppendAsync(t.Context(), busyRecords))
+		noError(t, errors.Join(awaitAppends(t, futures)...))
+		w.check(t, busyRecords+1, true)
 	})
 }
 
