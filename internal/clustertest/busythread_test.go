@@ -1,0 +1,113 @@
+package clustertest_test
+
+import (
+	"errors"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// slowModule returns a module that calls work for each record of the depot *d.
+func slowModule(t *testing.T, work func()) *engine.Module {
+	t.Helper()
+	m, err := ramabridge.Module(Module("Slow", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*d", Random)
+		s := topologies.Stream("s")
+		s.DeclarePState("$$counts", MapSchema(String, Long))
+		s.Source("*d", "*x", Call(work))
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// One client's appends fill a worker's memory for requests. Another client's reads are still answered promptly, and the
+// first client's request for offsets still follows its appends. The test runs in virtual time.
+func TestReadsBesideAFullInbox(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const records, recordBytes = 400, 50_000
+		var processed atomic.Int64
+		c, err := clustertest.New(t.TempDir(), 1, func(string) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		c.Memory = worker.MinBudget
+		m := slowModule(t, func() {
+			time.Sleep(10 * time.Millisecond)
+			processed.Add(1)
+		})
+		if err := c.Launch(t.Context(), m, engine.Launch{Tasks: 1}); err != nil {
+			t.Fatal(err)
+		}
+		writer := c.NewClient()
+		defer writer.Close()
+		for range records {
+			if _, err := writer.Append("Slow", "*d", strings.Repeat("x", recordBytes), task.AppendAck); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for processed.Load() < records*3/4 {
+			start := time.Now()
+			_, selectErr := lookUp(t.Context(), c, "Slow", "$$counts", "a")
+			_, infoErr := c.PartitionInfo(t.Context(), "Slow", "*d", 0)
+			if err := errors.Join(selectErr, infoErr); err != nil || time.Since(start) > 100*time.Millisecond {
+				t.Fatalf("after %d records, two reads took %v: %v", processed.Load(), time.Since(start), err)
+			}
+		}
+		if _, err := writer.PartitionInfo(t.Context(), "Slow", "*d", 0); err != nil || processed.Load() != records {
+			t.Errorf("the writer's request was answered after %d of its %d records: %v", processed.Load(), records, err)
+		}
+	})
+}
+
+// A thread that blocks in the middle of a backlog passes on the appends that it has queued.
+func TestLeaveEndlessDuringBacklog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const records, blocksAt = 100, 50
+		calls, release := 0, make(chan struct{})
+		c, err := engine.New(engine.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		defer close(release)
+		m := slowModule(t, func() {
+			if calls++; calls > blocksAt {
+				<-release
+			}
+			time.Sleep(time.Second / 10)
+		})
+		if err := c.Launch(t.Context(), m, engine.Launch{Tasks: 1}); err != nil {
+			t.Fatal(err)
+		}
+		var waits []engine.Pending
+		for range records {
+			p, err := c.Append("Slow", "*d", "x", task.FullAck)
+			if err != nil {
+				t.Fatal(err)
+			}
+			waits = append(waits, p)
+		}
+		time.Sleep(6 * time.Second)
+		if err := c.Leave(t.Context(), "Slow", false); !errors.Is(err, sched.ErrEndless) {
+			t.Errorf("Leave returned %v", err)
+		}
+		for i, w := range waits {
+			if _, err := w.Wait(t.Context()); i < blocksAt && err != nil || i >= blocksAt && !errors.Is(err, task.ErrMoved) {
+				t.Errorf("append %d: %v", i, err)
+			}
+		}
+	})
+}
