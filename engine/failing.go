@@ -147,8 +147,12 @@ func (c *Router) FailingOn(
 		return &task.Failing{Task: tasks[i], Stream: s, Reply: to}
 	})
 	for _, v := range answers {
-		some, _ := v.([]task.FailingRecord)
-		out = append(out, some...)
+		switch some := v.(type) {
+		case task.FailingRecords:
+			out = append(out, some...)
+		case []task.FailingRecord:
+			out = append(out, some...)
+		}
 	}
 	return out, errs, nil
 }

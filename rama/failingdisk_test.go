@@ -192,6 +192,10 @@ func TestUnreadableRecords(t *testing.T) {
 		if corrupt.Offset < 1 || corrupt.Offset >= n || corrupt.Why.Cause != task.CauseUnread {
 			t.Fatalf("%s waits at %+v", module, corrupt)
 		}
+		if isMirror := module == "Other"; (corrupt.Why.Mirror == "M") != isMirror ||
+			strings.Contains(corrupt.Why.Text, "skipped") == isMirror {
+			t.Errorf("%s fails with %v", module, corrupt.Why)
+		}
 		count(corrupt.Offset)
 		records, skipped := int64(n+1), int64(0)
 		if module == "M" {

@@ -85,5 +85,5 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 func isThrown(err error) bool {
 	f, ok := errors.AsType[*task.Failure](err)
 	causes := []task.Cause{task.CauseThrown, task.CausePanic, task.CauseSchema, task.CausePath}
-	return ok && slices.Contains(causes, f.Cause)
+	return ok && f.Mirror == "" && slices.Contains(causes, f.Cause)
 }

@@ -58,19 +58,7 @@ var answerKinds = [...]answerKind{
 			w.fail(err)
 		}
 	}),
-	answerOf(func(w *wire, v *[]FailingRecord) {
-		each(w, v, func(in *wire, r *FailingRecord) {
-			in.text(&r.Topology)
-			in.text(&r.Depot)
-			in.text(&r.Source)
-			integer(in, &r.Partition)
-			in.long(&r.Offset)
-			integer(in, &r.Attempts)
-			in.long(&r.NextMillis)
-			in.flag(&r.GivenUp)
-			in.failure(&r.Why)
-		})
-	}),
+	answerOf(func(w *wire, v *[]FailingRecord) { each(w, v, (*wire).failingRecord) }),
 	answerOf(func(w *wire, v *[]Migrating) {
 		each(w, v, func(in *wire, m *Migrating) {
 			in.text(&m.Object)
@@ -104,6 +92,24 @@ var answerKinds = [...]answerKind{
 		integer(w, &v.Task)
 		w.value(&v.Key)
 	}),
+	answerOf(func(w *wire, v *FailingRecords) {
+		each(w, (*[]FailingRecord)(v), func(in *wire, r *FailingRecord) {
+			in.failingRecord(r)
+			integer(in, &r.BatchFailures)
+		})
+	}),
+}
+
+func (w *wire) failingRecord(r *FailingRecord) {
+	w.text(&r.Topology)
+	w.text(&r.Depot)
+	w.text(&r.Source)
+	integer(w, &r.Partition)
+	w.long(&r.Offset)
+	integer(w, &r.Attempts)
+	w.long(&r.NextMillis)
+	w.flag(&r.GivenUp)
+	w.failure(&r.Why)
 }
 
 const errorAnswer = -1

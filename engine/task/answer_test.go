@@ -31,6 +31,8 @@ func TestAnswersTravel(t *testing.T) {
 		Progressed{Decided: 3, Records: 9, Tries: 1, Why: why, Sources: []SourceProgress{{"*d", "s", 1, 2, 3, 4}}},
 		pstate.Preview{Elems: []pstate.PreviewElem{{Key: "k", Value: int64(3), Cut: true}, {}}, More: true},
 		NewEpoch{1 << 63, 20},
+		Located{2, "k"},
+		FailingRecords{{Attempts: 3, BatchFailures: 2, Why: &Failure{At: "main.go:3:1", Mirror: "Users"}}},
 	} {
 		if i >= len(answerKinds) || v != nil && !answerKinds[i].matches(v) {
 			t.Errorf("%T is not the type of answer number %d", v, i)
@@ -131,6 +133,31 @@ func TestAppendOutcome(t *testing.T) {
 			if kept, known := AppendOutcome(err); [2]bool{kept, known} != c.want {
 				t.Errorf("%v: kept %v, known %v", err, kept, known)
 			}
+		}
+	}
+}
+
+// TestMirrorKeepsTheWireFormat checks that an earlier release, which has no Failure.Mirror, finds the module in At.
+func TestMirrorKeepsTheWireFormat(t *testing.T) {
+	for at, want := range map[string]string{"m.go:1": "m.go:1 (mirrored module Users)", "": "(mirrored module Users)"} {
+		f := &Failure{At: at, Text: "slow", Cause: CauseTimeout, Mirror: "Users"}
+		got, _ := EncodeAnswer(nil, nil, f)
+		old, _ := EncodeAnswer(nil, nil, &Failure{At: want, Text: "slow", Cause: CauseTimeout})
+		if string(got) != string(old) {
+			t.Errorf("got %q, want %q", got, old)
+		}
+		if _, decoded, _ := DecodeAnswer(got); !reflect.DeepEqual(decoded, f) {
+			t.Errorf("got %#v, want %#v", decoded, f)
+		}
+	}
+}
+
+func TestOldClientGetsOldFailingRecords(t *testing.T) {
+	for version, want := range map[int]bool{9: true, CatalogVersion: false} {
+		m := &Failing{}
+		new(Program).Received(m, version)
+		if m.oldClient != want {
+			t.Errorf("version %d: got %v, want %v", version, m.oldClient, want)
 		}
 	}
 }

@@ -110,6 +110,9 @@ func (p *Program) Reroute(m Message) (Message, error) {
 
 // Received prepares a message from a remote client that supports the given CatalogVersion.
 func (p *Program) Received(m Message, version int) {
+	if f, ok := m.(*Failing); ok {
+		f.oldClient = version < batchFailuresVersion
+	}
 	if version < redirectsVersion {
 		p.Distrust(m)
 	} else if r, ok := m.(*Route); ok {

@@ -21,7 +21,11 @@ import (
 //   - Version 7 has no new fields. It signals that the worker accepts FindAppend (Program.FindsAppends).
 //   - Version 8 has no new fields. It signals that both sides understand Located (Program.Redirects).
 //   - Version 9 added Source.Handlers.
-const CatalogVersion = 9
+//   - Version 10 has no new fields. It signals that the client understands FailingRecords.
+const CatalogVersion = 10
+
+// batchFailuresVersion is the first CatalogVersion whose clients understand FailingRecords.
+const batchFailuresVersion = 10
 
 // redirectsVersion is the first CatalogVersion whose clients and workers understand Located.
 const redirectsVersion = 8

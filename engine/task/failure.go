@@ -2,12 +2,14 @@ package task
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
+	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
 // Failure is why an event failed, as data: it travels between tasks and to clients.
@@ -21,6 +23,8 @@ type Failure struct {
 	Cause Cause
 	// Schema is set when Cause is CauseSchema.
 	Schema *pstate.SchemaError
+	// Mirror is the mirrored module whose data was unavailable, or "". If it is set, the record is not at fault.
+	Mirror string
 
 	// info does not reach other processes, because the wire format has no field for it. See wire.error for an exception.
 	info errcode.Info
@@ -70,13 +74,36 @@ var (
 
 func (f *Failure) Error() string {
 	s := f.Text
-	if f.At != "" {
-		s = f.At + ": " + s
+	if place := f.place(); place != "" {
+		s = place + ": " + s
 	}
 	if f.Topology != "" {
 		s = "topology " + f.Topology + ": " + s
 	}
 	return s
+}
+
+// mirrorPrefix precedes Failure.Mirror in the result of place. It is part of the wire format, and must not change.
+const mirrorPrefix = "(mirrored module "
+
+// place returns At and Mirror, as in "main.go:9:3 (mirrored module Users)". The wire format has them in one field, so
+// that earlier releases print the module and still recognize the Cause.
+func (f *Failure) place() string {
+	if f.Mirror == "" {
+		return f.At
+	}
+	return strings.TrimSpace(f.At + " " + mirrorPrefix + f.Mirror + ")")
+}
+
+// setPlace is the inverse of place.
+func (f *Failure) setPlace(place string) {
+	at, module, _ := strings.Cut(place, mirrorPrefix)
+	f.At, f.Mirror = strings.TrimSuffix(at, " "), strings.TrimSuffix(module, ")")
+}
+
+// Reason returns the text of Error without the topology.
+func (f *Failure) Reason() string {
+	return (&Failure{At: f.At, Mirror: f.Mirror, Text: f.Text}).Error()
 }
 
 // Is reports whether the failure has a cause that an error stands for.
@@ -101,11 +128,16 @@ func (f *Failure) As(target any) bool {
 // failureOf turns the error of an event into data.
 func failureOf(topology string, err error) *Failure {
 	var f *Failure
+	mirror, _ := errors.AsType[mirrorError](err)
 	if errors.As(err, &f) {
+		if mirror.module != "" && f.Mirror == "" { // otherwise the mirrored module was waiting for a third one
+			f = new(*f)
+			f.Mirror = mirror.module
+		}
 		return f
 	}
 	at, err := dataflow.Apart(err)
-	f = &Failure{Topology: topology, At: string(at), info: errcode.Of(err)}
+	f = &Failure{Topology: topology, At: string(at), Mirror: mirror.module, info: errcode.Of(err)}
 	f.info.Value = redact.String(f.info.Value)
 	f.Text = redact.String(err.Error())
 	var pe *path.Error
@@ -116,6 +148,8 @@ func failureOf(topology string, err error) *Failure {
 		f.Cause = CauseThrown
 	case errors.Is(err, dataflow.ErrPanic):
 		f.Cause = CausePanic
+	case errors.As(err, new(pstate.MigrationError)), errors.Is(err, storage.ErrCorrupt):
+		f.Cause = CauseUnread
 	case errors.As(err, &pe):
 		f.Cause = CausePath
 	case errors.Is(err, pstate.ErrNotOne):

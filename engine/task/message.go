@@ -235,7 +235,13 @@ func (m *Done) Dest() int { return m.Root.Task }
 func (m *Done) from() int                     { return m.From }
 func (m *Done) breaks(outside, far bool) bool { return outside || far }
 
-func (m *Done) run(t *Task) { t.parts[m.Root.Topology].done(m) }
+func (m *Done) run(t *Task) {
+	if m.Root.Start == 0 && m.Fail != nil { // see reportSilence
+		t.th.noteSilence(m.Fail)
+		return
+	}
+	t.parts[m.Root.Topology].done(m)
+}
 
 func (m *Done) fields(w *wire) {
 	w.root(&m.Root)

@@ -72,7 +72,7 @@ func (h *bisection) setTaskRange(p *Phase, counts []int64) {
 // nothing if a journal is being recorded, because the journal already shows the failing record.
 func (r *runner) maybeBisect() {
 	if r.eventFailures >= failuresBeforeReport && r.records > 0 && !r.bisection.active && !r.bisection.finished &&
-		r.m.t.th.env.Journal == nil {
+		r.m.t.th.env.Journal == nil && r.lastFailure.Mirror == "" {
 		r.bisection.begin(r.records)
 		r.nextAttemptAt = 0
 		r.schedule(0)
@@ -90,7 +90,7 @@ func (r *runner) endBisectionAttempt(failed bool) {
 // microbatch fail.
 func (r *runner) withCulprit(failure *Failure) *Failure {
 	// Add nothing if the text already names the culprit, or if the culprit is unknown ("").
-	if strings.Contains(failure.Text, r.bisection.culprit) {
+	if strings.Contains(failure.Text, r.bisection.culprit) || failure.Mirror != "" {
 		return failure
 	}
 	out := *failure

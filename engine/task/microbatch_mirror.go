@@ -130,7 +130,7 @@ func (m *microbatch) pulled(p *Pulled) {
 	f.fetching = false
 	if p.Fail != nil {
 		if p.Fail.Cause == CauseUnread {
-			f.readErr = p.Fail
+			f.readErr = failureOf("", mirrorError{p.Fail, th.env.Program.Depots[m.shares[p.Slot].Depot].Mirror.Module})
 			m.came()
 		}
 		th.timers.add(th.now+pullMillis, &pull{m.t.ID, m.index, p.Slot})

@@ -35,7 +35,7 @@ func (r *runner) checkDeadline() {
 		}
 		r.resetDeadline()
 	default:
-		r.failAttempt(&Failure{Topology: r.m.Name, Cause: CauseTimeout, Text: fmt.Sprintf(
+		r.failAttempt(&Failure{Topology: r.m.Name, Cause: CauseTimeout, Mirror: th.silentMirror(r.m.Name), Text: fmt.Sprintf(
 			"the attempt made no progress for %v: an event is still running, or an event or its acknowledgment was lost",
 			time.Duration(r.m.opt.Timeout)*time.Millisecond)})
 		// If the module runs in a single process, no message can be lost. Repeated timeouts then mean that the

@@ -21,7 +21,7 @@ func (e *Env) peer(module string) (*Program, Sender, error) {
 			return p, g, nil
 		}
 	}
-	return nil, nil, fmt.Errorf("the mirrored module %q is not running", module)
+	return nil, nil, mirrorError{fmt.Errorf("the mirrored module %q is not running", module), module}
 }
 
 // depotNamed returns the number of a depot of the module itself, -1 for none.
@@ -127,7 +127,7 @@ func (h *host) HopToKey(
 		h.countCall(at, why.Key)
 	}
 	ask := &Locate{Key: why.Key, Reply: &located{h.th.env, hop, found}}
-	h.p.hops = append(h.p.hops, &Away{of.Module, of.Object, h.t.ID, ask})
+	h.sendAway(of.Module, of.Object, ask)
 	return nil
 }
 
@@ -160,7 +160,7 @@ func (e *Env) failed(root Root, from int, at dataflow.Pos, why error) {
 }
 
 func goneError(name, module string) error {
-	return fmt.Errorf("%s no longer exists in module %s", name, module)
+	return mirrorError{fmt.Errorf("%s no longer exists in module %s", name, module), module}
 }
 
 // TaskGlobal implements dataflow.Host.
@@ -205,7 +205,7 @@ func (h *host) DepotAppend(
 	if a.Task = partition; h.traced != nil {
 		a.after = h.traced.leaves(h.th, string(at), a.By, d.Mirror, partition)
 	}
-	h.p.hops = append(h.p.hops, &Away{d.Mirror.Module, d.Mirror.Object, h.t.ID, a})
+	h.sendAway(d.Mirror.Module, d.Mirror.Object, a)
 	return nil
 }
 
@@ -232,7 +232,7 @@ func (h *host) SelectMirror(
 	answer := h.later(at, "the mirror "+o.Name, m)
 	answer.page.Rest = rest
 	s := &Select{Task: partition, Path: p, Reply: answer}
-	h.p.hops = append(h.p.hops, &Away{of.Module, of.Object, h.t.ID, s})
+	h.sendAway(of.Module, of.Object, s)
 	return nil
 }
 
@@ -310,6 +310,9 @@ func (m *Away) Deliver(env *Env, send func(g Sender, msg Message)) {
 	if err != nil {
 		Refuse(m.Message, err)
 		return
+	}
+	if r, ok := (*m.reply()).(*mirrorReply); ok {
+		r.call.pending.Store(true)
 	}
 	send(g, m.Message)
 }

@@ -441,9 +441,9 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 		h.p.hops = append(h.p.hops, ask)
 	// Ask the module that owns the query to route it, because only that module can compute the starting task.
 	case p.QueryRouted(i):
-		h.p.hops = append(h.p.hops, &Away{o.Mirror, object, h.t.ID, &Route{Message: ask}})
+		h.sendAway(o.Mirror, object, &Route{Message: ask})
 	default:
-		h.p.hops = append(h.p.hops, &Away{o.Mirror, object, h.t.ID, ask})
+		h.sendAway(o.Mirror, object, ask)
 	}
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// CauseUnread means that a record cannot be read from disk.
+// CauseUnread means that a stored record or value cannot be read.
 const CauseUnread Cause = "unread"
 
 // unreadOr converts a depot.ReadError to a Failure with CauseUnread. It returns other errors
@@ -28,10 +28,12 @@ func unreadOr(err error) error {
 // An unreadable record blocks all later records in its partition. Clients that are waiting for those later records
 // receive an error.
 func (s *stream) unread(src *source, offset int64, err error) {
-	failure := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf(
-		"cannot read the record at offset %d; later records in its partition are stored, but they will not be "+
-			"processed until this record becomes readable or is skipped: %v",
-		offset, err)}
+	failure, until := &Failure{Topology: s.prog.Name, Cause: CauseUnread}, "becomes readable or is skipped"
+	if src.away != nil { // the repair belongs in the module that stores the record
+		failure.Mirror, until = s.t.th.env.Program.Depots[src.Depot].Mirror.Module, "becomes readable"
+	}
+	failure.Text = fmt.Sprintf("cannot read the record at offset %d; later records in its partition are stored, but "+
+		"they will not be processed until this record %s: %v", offset, until, err)
 	f := s.failedAgain(src, offset, failure)
 	src.hole = f
 	if src.away != nil {

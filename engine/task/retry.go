@@ -20,6 +20,7 @@ const (
 type failing struct {
 	offset   int64
 	attempts int
+	inBatch  int   // the attempts that failed only because of another record in their batch
 	next     int64 // when it is tried again, 0 while it runs or when it is given up
 	givenUp  bool
 	why      *Failure // of the last attempt
@@ -34,6 +35,9 @@ type FailingRecord struct {
 	Offset    int64
 	// Attempts is how many have failed.
 	Attempts int
+	// BatchFailures counts the Attempts that failed only because of another record in their batch. Workers of v0.11.0
+	// and earlier report 0.
+	BatchFailures int
 	// NextMillis is when the next one begins; 0 while one runs, and when GivenUp.
 	NextMillis int64
 	// GivenUp says that it was tried as often as topology.max.retries allows: it waits to be skipped.
@@ -42,11 +46,17 @@ type FailingRecord struct {
 	Why *Failure
 }
 
-// Failing asks for the records that fail in a topology on a task. The answer is a []FailingRecord.
+// Failing asks for the records that fail in a topology on a task. The answer is a FailingRecords. If the client or the
+// worker runs v0.11.0 or earlier, it is a []FailingRecord, whose encoding lacks BatchFailures.
 type Failing struct {
 	Task, Stream int
 	Reply        Reply
+
+	oldClient bool // see Program.Received
 }
+
+// FailingRecords is the answer to Failing.
+type FailingRecords []FailingRecord
 
 // Skip counts a failing record as processed. The answer is nil.
 type Skip struct {
@@ -143,6 +153,9 @@ func (s *stream) failedAgain(src *source, offset int64, why *Failure) *failing {
 	}
 	f.attempts++
 	f.why = why
+	if why.Cause == CauseBatch {
+		f.inBatch++
+	}
 	defer s.tellFailed(src, f)
 	if s.opt.MaxRetries >= 0 && f.attempts > s.opt.MaxRetries {
 		f.next, f.givenUp = 0, true
@@ -291,10 +304,15 @@ func (t *Task) failing(m *Failing) {
 			out = append(out, FailingRecord{
 				Topology: s.prog.Name, Depot: t.th.env.Program.Depots[src.Depot].Name, Source: src.ID, Partition: s.partition(src),
 				Offset: o, Attempts: f.attempts, NextMillis: t.th.dayAt(f.next), GivenUp: f.givenUp, Why: f.why,
+				BatchFailures: f.inBatch,
 			})
 		}
 	}
-	t.th.answer(m.Reply, out, nil)
+	if m.oldClient {
+		t.th.answer(m.Reply, out, nil)
+		return
+	}
+	t.th.answer(m.Reply, FailingRecords(out), nil)
 }
 
 // skip counts a failing record as processed, also while an attempt runs.

@@ -304,9 +304,9 @@ func (s *stream) settle(storageErr error) {
 
 // besides is why the other records of a batch fail when one does.
 func (s *stream) besides(f *Failure) *Failure {
-	return &Failure{Topology: s.prog.Name, At: f.At, Cause: CauseBatch, info: f.ErrorInfo(), Text: fmt.Sprintf(
-		"this statement failed on another record in the same batch, so all writes of the batch were rolled back: %s",
-		f.Text)}
+	return &Failure{Topology: s.prog.Name, At: f.At, Cause: CauseBatch, Mirror: f.Mirror, info: f.ErrorInfo(),
+		Text: "this statement failed on another record in the same batch, so all writes of the batch were rolled back: " +
+			f.Text}
 }
 
 // report takes what an event of a tree reports. A tree that is complete makes progress, which

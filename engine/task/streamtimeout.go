@@ -35,7 +35,11 @@ func (s *stream) failRecords(cutoff int64, cause Cause, text string) {
 	s.touch()
 	for t := s.books.Oldest(); t != nil && t.Began <= cutoff && t.Turn != s.t.th.turn; t = s.books.Oldest() {
 		s.books.Close(t.Key)
-		t.Fail = &Failure{Topology: s.prog.Name, At: string(s.sources[t.Key.Source].At), Cause: cause, Text: text}
+		failure := &Failure{Topology: s.prog.Name, At: string(s.sources[t.Key.Source].At), Cause: cause, Text: text}
+		if cause == CauseTimeout {
+			failure.Mirror = s.t.th.silentMirror(s.prog.Name)
+		}
+		t.Fail = failure
 		s.ended = append(s.ended, t)
 	}
 }

@@ -120,6 +120,7 @@ type Thread struct {
 	room    batch.Room
 	// followers wait for the next records of a depot's partition.
 	followers map[*depot.Partition][]*Follow
+	mirrors   mirrorWatch
 	host      host
 	cost      *cost.Event // the running event, nil without Env.Cost
 	// msgs are the messages that the running turn has handled.

@@ -280,7 +280,11 @@ func (w *wire) slots(root Root, vs *[]any) {
 func (w *wire) failure(f **Failure) {
 	optional(w, f, func(w *wire, f *Failure) {
 		w.text(&f.Topology)
-		w.text(&f.At)
+		place := f.place()
+		w.text(&place)
+		if w.reads {
+			f.setPlace(place)
+		}
 		w.text(&f.Text)
 		w.text((*string)(&f.Cause))
 		optional(w, &f.Schema, func(w *wire, s *pstate.SchemaError) {

@@ -1,0 +1,153 @@
+package task
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"sync/atomic"
+)
+
+// This file records in Failure.Mirror that an event has failed because of a mirrored module. Either a request to that
+// module returns an error, or the event's record times out while the module does not respond.
+
+// mirrorError marks an error for which a mirrored module is responsible.
+type mirrorError struct {
+	error
+	module string
+}
+
+func (e mirrorError) Unwrap() error { return e.error }
+
+// A mirrorCall is a request to a mirrored module that an event waits for.
+type mirrorCall struct {
+	module   string
+	topology int
+	began    int64
+	// pending is set from the delivery of the request until its answer. A request whose batch fails is never delivered.
+	pending atomic.Bool
+}
+
+// mirrorReply passes the answer to a mirrorCall on to the waiting event.
+type mirrorReply struct {
+	call     *mirrorCall
+	to       Reply
+	isSelect bool
+}
+
+// Answer implements Reply.
+func (r *mirrorReply) Answer(v any, err error) {
+	r.call.pending.Store(false)
+	if err != nil && !r.rejects(err) {
+		err = mirrorError{err, r.call.module}
+	}
+	r.to.Answer(v, err)
+}
+
+// rejects reports whether err can be the record's fault: the select's path is invalid, or the other module's dataflow
+// has failed on the query's arguments or on the appended value.
+func (r *mirrorReply) rejects(err error) bool {
+	f, ok := errors.AsType[*Failure](err)
+	if r.isSelect || !ok {
+		return errors.Is(err, ErrInvalidRead)
+	}
+	return slices.Contains([]Cause{"", CauseThrown, CausePanic, CauseSchema, CausePath, CauseNotOne}, f.Cause)
+}
+
+// mirrorWatch is what a thread knows about mirrored modules that do not respond.
+type mirrorWatch struct {
+	calls []*mirrorCall // a mirrorTimer is set unless this is empty
+	// silent has the latest report of an unanswered call for each topology. A query's call has the key "", because any
+	// topology may be waiting for that query.
+	silent map[string]silence
+}
+
+type silence struct {
+	module  string
+	expires int64
+}
+
+const (
+	// A thread reports the calls that have been pending for silenceMillis, and repeats that at the same interval.
+	silenceMillis = 500
+	// A report expires after silenceExpiryMillis, so that none has to be withdrawn.
+	silenceExpiryMillis = 4 * silenceMillis
+)
+
+// sendAway sends m to an object of a mirrored module, once the event's batch is durable.
+func (h *host) sendAway(module, object string, m Message) {
+	h.p.hops = append(h.p.hops, &Away{module, object, h.t.ID, m})
+	reply := m.(asking).reply()
+	if *reply == nil {
+		return
+	}
+	call := &mirrorCall{module: module, topology: h.p.index, began: h.th.now}
+	_, isSelect := m.(*Select)
+	*reply = &mirrorReply{call, *reply, isSelect}
+	if h.th.env.Nanos == nil { // a timer would change the schedule of a simulation
+		return
+	}
+	if len(h.th.mirrors.calls) == 0 {
+		h.th.timers.addIdle(h.th.now+silenceMillis, &mirrorTimer{h.t.ID})
+	}
+	h.th.mirrors.calls = append(h.th.mirrors.calls, call)
+}
+
+// mirrorTimer is the timer that reports a thread's unanswered calls.
+type mirrorTimer struct{ task int }
+
+// Dest implements Message.
+func (m *mirrorTimer) Dest() int { return m.task }
+
+func (m *mirrorTimer) run(t *Task) {
+	th := t.th
+	isOld := func(c *mirrorCall) bool { return c.began <= th.now-silenceMillis }
+	th.mirrors.calls = slices.DeleteFunc(th.mirrors.calls, func(c *mirrorCall) bool {
+		return isOld(c) && !c.pending.Load()
+	})
+	reported := map[int]bool{}
+	for _, c := range th.mirrors.calls {
+		if isOld(c) && !reported[c.topology] && !th.retiring {
+			reported[c.topology] = true
+			t.reportSilence(c)
+		}
+	}
+	if len(th.mirrors.calls) > 0 {
+		th.timers.addIdle(th.now+silenceMillis, m)
+	}
+}
+
+// reportSilence notifies every thread that can time out a record, which need not be the thread that made the call. The
+// report is a Done for topology 0 without a Root.Start, because workers of v0.11.0 and earlier ignore such a message.
+func (t *Task) reportSilence(c *mirrorCall) {
+	p := t.th.env.Program
+	report := &Failure{Mirror: c.module}
+	if c.topology < len(p.Streams)+len(p.Microbatches) {
+		report.Topology = p.Topology(c.topology).Name
+	}
+	threads := p.Threads
+	if len(p.Streams) == 0 {
+		threads = 1 // only task 0 times out a microbatch, or accepts a Done for one
+	}
+	for first := range threads { // thread n runs task n
+		t.th.sends = append(t.th.sends, &Done{Root: Root{Task: first}, From: t.ID, Fail: report})
+	}
+}
+
+// noteSilence stores a report from reportSilence.
+func (th *Thread) noteSilence(report *Failure) {
+	if th.mirrors.silent == nil {
+		th.mirrors.silent = map[string]silence{}
+	}
+	th.mirrors.silent[report.Topology] = silence{report.Mirror, th.now + silenceExpiryMillis}
+}
+
+// silentMirror returns the mirrored module that is not responding to a topology, or "".
+func (th *Thread) silentMirror(topology string) string {
+	current := func(key string) string {
+		if s := th.mirrors.silent[key]; th.now < s.expires {
+			return s.module
+		}
+		return ""
+	}
+	return cmp.Or(current(topology), current(""))
+}
