@@ -186,8 +186,11 @@ func newDeploy(f *flags) *cobra.Command {
 
 // canAsk reports whether a user can see a question and answer it.
 func canAsk() bool {
-	return isScreen(os.Stdin) && isScreen(os.Stdout) && isScreen(os.Stderr) && inForeground(os.Stdin)
+	return hasOperator() && isScreen(os.Stdout)
 }
+
+// hasOperator reports whether a user sees standard error and can press a key. Standard output may be piped.
+func hasOperator() bool { return isScreen(os.Stdin) && isScreen(os.Stderr) && inForeground(os.Stdin) }
 
 // readModuleSource reads the source of a user's module, or returns the source of a system module.
 func readModuleSource(f *flags, source, system, module string) (*bundle.Source, error) {

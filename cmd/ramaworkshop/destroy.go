@@ -37,7 +37,7 @@ destroyed.`,
 				return err
 			}
 			defer c.Close()
-			if !yes && canAsk() {
+			if !yes && hasOperator() {
 				if err := r.offerToCancel(cmd.Context(), c, args[0]); err != nil {
 					return err
 				}

@@ -66,6 +66,7 @@ func TestDestroyOnATerminal(t *testing.T) {
 	run(destroy+"s", "", 2, "not found, so nothing was deleted")
 	run(destroy+"s --yes", "", 2, "not found, so nothing was deleted")
 	run("exec "+destroy, "\x03", 130, "module Ledger was not destroyed")
+	run(destroy+" | cat", "no\n", 0, "module Ledger was not destroyed")
 
 	// An enter that was typed before the countdown does not end it.
 	tty, output, wait := startInTerminal(t, l.shellCommand("read first; exec "+destroy))
@@ -81,7 +82,9 @@ func TestDestroyOnATerminal(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(l.dir, "ledger.go"), []byte(ledger), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, script := range []string{destroy + " --yes", "set -m; " + destroy + " & wait $!"} {
+	for _, script := range []string{
+		destroy + " --yes", "set -m; " + destroy + " & wait $!", destroy + " </dev/null", destroy + " 2>&1 | cat",
+	} {
 		l.expectShell("ramaworkshop deploy --action launch --source ledger.go --tasks 1", 0)
 		run(script, "", 0, "Destroyed")
 	}
