@@ -10,11 +10,24 @@ import (
 )
 
 // A problemLog holds the problems that a node has found, and logs when each starts and ends. A problem starts when two
-// checks in a row have found it, so that a record which succeeds on a retry causes no alert. The zero value is empty.
+// checks in a row have found it, so that a failover or a short delay causes no alert. The zero value is empty.
 type problemLog struct {
-	mu sync.Mutex
-	// started has the problems of each checked module. The value is false for one that only the latest check has found.
-	started map[string]map[problemID]bool
+	mu      sync.Mutex
+	modules map[string]map[problemID]problemState
+}
+
+type problemState struct {
+	started bool  // false if only the latest check has found the problem
+	tasks   []int // see status.Health.TasksOf
+}
+
+// A checkResult is the result of one check of a module.
+type checkResult struct {
+	found []status.Problem
+	// complete is set if all of the node's tasks have answered. Otherwise, answered reports whether the given ones have.
+	complete bool
+	answered func(tasks []int) bool
+	tasksOf  func(status.Problem) []int
 }
 
 // A problemID identifies a problem of a module from one check to the next.
@@ -31,47 +44,48 @@ func (id problemID) logger(log *slog.Logger, module string) *slog.Logger {
 	return log
 }
 
-// update records the result of a check, and reports whether the problems have changed. If the check was not complete,
-// the problems of topologies and migrations are not known to have ended, and stay.
-func (l *problemLog) update(log *slog.Logger, module string, found []status.Problem, complete bool) (changed bool) {
+// update records the result of a check, and reports whether the problems have changed. The problem of a topology or a
+// migration stays until the tasks that have reported it answer again.
+func (l *problemLog) update(log *slog.Logger, module string, c checkResult) (changed bool) {
 	l.mu.Lock()
-	before := l.started[module]
+	before := l.modules[module]
 	l.mu.Unlock() // a log on a stalled disk must not block the metrics
-	now := map[problemID]bool{}
-	for _, p := range found {
+	now := map[problemID]problemState{}
+	for _, p := range c.found {
 		id := problemID{p.Kind, p.Topology, p.Object}
-		started, foundBefore := before[id]
-		now[id] = foundBefore
-		if foundBefore && !started {
+		was, foundBefore := before[id]
+		now[id] = problemState{foundBefore, c.tasksOf(p)}
+		if foundBefore && !was.started {
 			id.logger(log, module).Warn("problem started", "problem", value.Escape(p.Brief()))
 		}
 	}
 	_, lacksWorker := now[problemID{kind: status.WorkerUnavailable}]
-	for id, started := range before {
+	for id, was := range before {
+		answered := c.complete || was.tasks != nil && c.answered(was.tasks)
 		switch {
-		case !started || now[id]:
+		case !was.started || now[id].started:
 		// A microbatch needs every worker, so the loss of one hides whether it would still fail.
-		case !complete && id.topology+id.object != "", lacksWorker && id.kind == status.MicrobatchFailing:
-			now[id] = true
+		case !answered && id.topology+id.object != "", lacksWorker && id.kind == status.MicrobatchFailing:
+			now[id] = was
 		default:
 			id.logger(log, module).Info("problem ended")
 		}
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.started == nil {
-		l.started = map[string]map[problemID]bool{}
+	if l.modules == nil {
+		l.modules = map[string]map[problemID]problemState{}
 	}
-	l.started[module] = now
-	return !maps.Equal(before, now)
+	l.modules[module] = now
+	return !maps.EqualFunc(before, now, func(a, b problemState) bool { return a.started == b.started })
 }
 
 // remove ends the problems of a module that no longer exists.
 func (l *problemLog) remove(log *slog.Logger, module string) {
-	l.update(log, module, nil, true)
+	l.update(log, module, checkResult{complete: true})
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	delete(l.started, module)
+	delete(l.modules, module)
 }
 
 // counts returns the number of problems for each checked module and each kind.
@@ -79,13 +93,13 @@ func (l *problemLog) counts() map[string]map[string]int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	out := map[string]map[string]int{}
-	for module, problems := range l.started {
+	for module, problems := range l.modules {
 		out[module] = map[string]int{}
 		for _, kind := range status.Kinds {
 			out[module][string(kind)] = 0
 		}
-		for id, started := range problems {
-			if started {
+		for id, p := range problems {
+			if p.started {
 				out[module][string(id.kind)]++
 			}
 		}

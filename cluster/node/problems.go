@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -26,12 +25,14 @@ const (
 
 // A checkSchedule decides when a module is checked for problems.
 type checkSchedule struct {
-	// metadata and logBytes describe the cluster state and the logs of the module's workers at the latest check. A
-	// worker logs its failing records and blocked threads, and most other problems start with new metadata.
+	// metadata and alerts describe the cluster state and the alerts of the module's workers at the latest check. A
+	// worker sends alerts for its failing records and blocked threads, and most other problems start with new metadata.
 	metadata string
-	logBytes int64
-	// Unless the metadata changes, the next check runs between earliest and latest, as soon as the logs have changed.
+	alerts   int64
+	// Unless the metadata changes, the next check runs between earliest and latest, as soon as there is a new alert.
 	earliest, latest time.Time
+	// destroyed is the number of the operation that destroyed the previous module of this name, or 0.
+	destroyed uint64
 }
 
 // watchProblems keeps n.problems up to date. It finds the problems that the metadata shows, and those that this node's
@@ -48,24 +49,19 @@ func (n *Node) watchProblems(ctx context.Context) {
 		if v.displayState == nil {
 			continue
 		}
-		for name := range schedules {
-			if v.displayState.Modules[name] == nil {
-				delete(schedules, name)
-				n.problems.remove(n.log, name)
-			}
-		}
+		n.updateSchedules(schedules, v.displayState)
 		metadata := fmt.Sprint(v.version(), v.digest, v.lostNodes)
 		var checks sync.WaitGroup
 		slots := make(chan struct{}, maxChecks)
 		for name, m := range v.displayState.Modules {
-			if schedules[name] == nil {
-				schedules[name] = &checkSchedule{}
+			s, alerts, now := schedules[name], int64(0), time.Now()
+			if m.Now() != nil {
+				alerts = n.workers.Alerts(m.Now().Number)
 			}
-			s, logBytes, now := schedules[name], n.logBytes(m), time.Now()
-			if due := metadata != s.metadata || now.After(s.latest) || now.After(s.earliest) && logBytes != s.logBytes; !due {
+			if due := metadata != s.metadata || now.After(s.latest) || now.After(s.earliest) && alerts != s.alerts; !due {
 				continue
 			}
-			s.metadata, s.logBytes = metadata, logBytes
+			s.metadata, s.alerts = metadata, alerts
 			slots <- struct{}{}
 			checks.Go(func() {
 				defer func() { <-slots }()
@@ -76,20 +72,26 @@ func (n *Node) watchProblems(ctx context.Context) {
 	}
 }
 
-// logBytes returns the total size of the logs of a module's workers on this node.
-func (n *Node) logBytes(m *meta.Module) (total int64) {
-	if m.Now() == nil {
-		return 0
-	}
-	for number, w := range m.Now().Workers {
-		if w.Node != n.cfg.Name {
-			continue
-		}
-		if log, err := os.Stat(n.logPath(m.Name, number)); err == nil {
-			total += log.Size()
+// updateSchedules adds the schedules of new modules, and forgets the destroyed modules and their problems. It reads the
+// operation log, because a module can be destroyed and launched again between two calls.
+func (n *Node) updateSchedules(schedules map[string]*checkSchedule, state *meta.State) {
+	destroyed := map[string]uint64{}
+	for _, o := range state.Log {
+		if o.What == "destroy" && o.Ended != nil && o.Failed == "" {
+			destroyed[o.Module] = o.Number
 		}
 	}
-	return total
+	for name, s := range schedules {
+		if state.Modules[name] == nil || destroyed[name] > s.destroyed {
+			delete(schedules, name)
+			n.problems.remove(n.log, name)
+		}
+	}
+	for name := range state.Modules {
+		if schedules[name] == nil {
+			schedules[name] = &checkSchedule{destroyed: destroyed[name]}
+		}
+	}
 }
 
 // checkModule looks for a module's problems, and schedules the next check.
@@ -113,12 +115,17 @@ func (n *Node) checkModule(ctx context.Context, m *meta.Module, s *checkSchedule
 		return
 	}
 	found := h.Evidence(m, false).Problems(m, h)
+	result := checkResult{
+		found: found, complete: complete,
+		tasksOf:  func(p status.Problem) []int { return h.TasksOf(m, p) },
+		answered: func(tasks []int) bool { return h != nil && h.Answered(m, tasks) },
+	}
 	s.earliest = start
-	if changed := n.problems.update(n.log, m.Name, found, complete); !changed {
+	if changed := n.problems.update(n.log, m.Name, result); !changed {
 		s.earliest = start.Add(min(maxPause, pausePerCheck*time.Since(start)))
 	}
 	s.latest = s.earliest
-	if len(found) == 0 && complete && !migrating { // a worker does not log that its migration has stopped
+	if len(found) == 0 && complete && !migrating { // a worker sends no alert when its migration stops
 		s.latest = start.Add(idleCheckInterval)
 	}
 }

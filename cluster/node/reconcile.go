@@ -161,6 +161,9 @@ func (f *reconciler) updateSupervisor() {
 			Log: f.logPath(m.Name, number), Run: i == m.Now(), Leave: i.Leaving,
 			End: m.State == meta.Destroying, Command: f.nativeCommand(i.Deployment),
 		}
+		if i.Replicated() {
+			want.Leader = i.Workers[number].Incarnation
+		}
 		if copiesData {
 			now := m.Now()
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}

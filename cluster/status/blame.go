@@ -17,11 +17,16 @@ const (
 	BlameRecord Blame = "record"
 	// BlameWorker means that a worker was lost or does not answer. The record is processed when the worker is back.
 	BlameWorker Blame = "worker"
+	// BlameMirror means that a mirrored module is unavailable, or that its data cannot be read.
+	BlameMirror Blame = "mirror"
 	// BlameBatch means that another record of the same streaming batch failed.
 	BlameBatch Blame = "batch"
 	// BlameUnknown means that the record may or may not be at fault, for example after a timeout.
 	BlameUnknown Blame = "unknown"
 )
+
+// waits reports whether the failure is known to be no fault of the topology or its records.
+func (b Blame) waits() bool { return b == BlameWorker || b == BlameMirror }
 
 // blame decides what is probably at fault for a failure, such as the record itself or a lost worker. h.Missing and
 // h.Busy must already be set.
@@ -29,6 +34,8 @@ func (h *Health) blame(f *task.Failure) Blame {
 	switch {
 	case f == nil:
 		return BlameUnknown
+	case f.Mirror != "":
+		return BlameMirror
 	case f.Cause == task.CauseDied:
 		return BlameWorker
 	case f.Cause == task.CauseBatch:
@@ -49,13 +56,29 @@ func (h *Health) absentWorkers() []Missing {
 
 // Skippable reports whether the UI may offer to skip the record.
 func (f Failing) Skippable() bool {
-	return f.Blame != BlameWorker && (f.Blame != BlameBatch || f.GivenUp)
+	return f.persists() && !f.Blame.waits() && (f.Blame != BlameBatch || f.GivenUp)
 }
 
-// Waiting splits failing records into those that are only waiting for a worker, and all others.
+// maxBatchFailures is how often a record can fail with its batch before that is a problem. It takes about a minute.
+const maxBatchFailures = 10
+
+// persists reports whether a record needs an operator, because a retry has not helped or will not happen.
+func (f Failing) persists() bool {
+	return f.GivenUp || f.batchFailures >= maxBatchFailures || isLasting(f.failure, f.Attempts-f.batchFailures)
+}
+
+// isLasting reports whether a record or a microbatch is unlikely to succeed by itself, given its failed attempts and
+// its latest failure. One failed attempt is normal, for example when a worker restarts. The exception is a request that
+// has waited in vain for a mirrored module, which takes 30 seconds or more by default.
+func isLasting(latest *task.Failure, attempts int) bool {
+	waitedForMirror := latest != nil && latest.Mirror != "" && (latest.Cause == "" || latest.Cause == task.CauseTimeout)
+	return attempts > 1 || waitedForMirror
+}
+
+// Waiting splits failing records into those that are only waiting for a worker or a mirrored module, and all others.
 func Waiting(all []Failing) (waiting, failing []Failing) {
 	for _, f := range all {
-		if f.Blame == BlameWorker {
+		if f.Blame.waits() {
 			waiting = append(waiting, f)
 		} else {
 			failing = append(failing, f)
@@ -71,11 +94,19 @@ func (h *Health) assignBlame(in *meta.Instance) {
 		h.blocked[in.Layout().WorkerOfTask(b.Task)] = true
 	}
 	for i := range h.Failing {
-		h.Failing[i].Blame = h.blame(h.Failing[i].failure)
+		f := &h.Failing[i]
+		f.Blame, f.Mirror = h.blame(f.failure), mirrorOf(f.failure)
 	}
 	for i := range h.Microbatches {
 		if b := &h.Microbatches[i]; b.Failed > 0 {
-			b.Blame = h.blame(b.failure)
+			b.Blame, b.Mirror = h.blame(b.failure), mirrorOf(b.failure)
 		}
 	}
+}
+
+func mirrorOf(f *task.Failure) string {
+	if f == nil {
+		return ""
+	}
+	return f.Mirror
 }

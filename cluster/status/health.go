@@ -81,8 +81,10 @@ type Failing struct {
 	GivenUp   bool       `json:"given_up"`
 	Why       string     `json:"why"`
 	Blame     Blame      `json:"blame"`
+	Mirror    string     `json:"mirror,omitempty"` // the module that BlameMirror refers to
 
-	failure *task.Failure
+	failure       *task.Failure
+	batchFailures int // see task.FailingRecord
 }
 
 // Microbatch is the status of a microbatch topology.
@@ -93,6 +95,7 @@ type Microbatch struct {
 	Failed   int    `json:"failed"`  // failed attempts of the current microbatch
 	Why      string `json:"why,omitempty"`
 	Blame    Blame  `json:"blame,omitempty"`
+	Mirror   string `json:"mirror,omitempty"` // the module that BlameMirror refers to
 
 	failure *task.Failure
 }

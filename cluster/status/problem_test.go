@@ -49,7 +49,7 @@ func TestCombinedFaults(t *testing.T) {
 			h.Failing = append(h.Failing, failingRecord(2, task.Failure{Cause: task.CauseBatch}), failingRecord(3, thrown))
 		}},
 		{MicrobatchFailing, func(_ *meta.Module, h *Health) {
-			h.Microbatches[0].Failed, h.Microbatches[0].failure = 1, &thrown
+			h.Microbatches[0].Failed, h.Microbatches[0].failure = 2, &thrown
 		}},
 		{TopologyPaused, func(_ *meta.Module, h *Health) { h.Microbatches[0].Paused = true }},
 	}
@@ -103,7 +103,7 @@ func TestProblemTexts(t *testing.T) {
 			h.Failing = []Failing{failingRecord(0, task.Failure{Cause: task.CauseTimeout})}
 		},
 		"updated 3 hours ago": func(_ *meta.Module, h *Health) {
-			h.Microbatches, h.updated = []Microbatch{{Failed: 1}}, time.Now().Add(-3*time.Hour)
+			h.Microbatches, h.updated = []Microbatch{{Failed: 2}}, time.Now().Add(-3*time.Hour)
 		},
 	} {
 		m, h := twoWorkers(), Health{}
@@ -111,6 +111,91 @@ func TestProblemTexts(t *testing.T) {
 		if got := problemsOf(m, h); len(got) != 1 || len(got[0].Remedies) == 0 || !strings.Contains(fmt.Sprint(got), want) {
 			t.Errorf("got %v, want one problem with %q", got, want)
 		}
+	}
+}
+
+func TestFirstFailureIsNoProblem(t *testing.T) {
+	thrown, batch := &task.Failure{At: "m.go:1", Cause: task.CauseThrown}, &task.Failure{Cause: task.CauseBatch}
+	for name, c := range map[string]struct {
+		record         Failing
+		problem, skips bool
+	}{
+		"first attempt":       {Failing{Attempts: 1, failure: thrown}, false, false},
+		"retry":               {Failing{Attempts: 2, failure: thrown}, true, true},
+		"no retries":          {Failing{Attempts: 1, GivenUp: true, failure: thrown}, true, true},
+		"first after a batch": {Failing{Attempts: 3, batchFailures: 2, failure: thrown}, false, false},
+		"batch after a first": {Failing{Attempts: 2, batchFailures: 1, failure: batch}, false, false},
+		"batch after a retry": {Failing{Attempts: 3, batchFailures: 1, failure: batch}, true, false},
+		"starved by batches":  {Failing{Attempts: 10, batchFailures: 10, failure: batch}, true, false},
+		"crash of a mirror":   {Failing{Attempts: 1, failure: &task.Failure{Cause: task.CauseDied, Mirror: "U"}}, false, false},
+	} {
+		h := Health{Failing: []Failing{c.record}}
+		got := problemsOf(twoWorkers(), h)
+		skips := strings.Contains(fmt.Sprint(got), "skip")
+		if (len(got) > 0) != c.problem || skips != c.skips || h.Failing[0].Skippable() != c.skips {
+			t.Errorf("%s: got %v, want a problem: %v, with a skip: %v", name, got, c.problem, c.skips)
+		}
+	}
+	if got := problemsOf(twoWorkers(), Health{Microbatches: []Microbatch{{Failed: 1, failure: thrown}}}); len(got) > 0 {
+		t.Errorf("the first attempt of a microbatch: got %v", got)
+	}
+}
+
+func TestMirrorIsBlamed(t *testing.T) {
+	for _, cause := range []task.Cause{"", task.CauseTimeout, task.CauseUnread, task.CausePanic, task.CauseBatch} {
+		for _, givenUp := range []bool{false, true} {
+			f := task.Failure{At: "m.go:1", Cause: cause, Mirror: "Users"}
+			h := Health{Failing: []Failing{failingRecord(0, f)}, Microbatches: []Microbatch{{Failed: 2, failure: &f}}}
+			h.Failing[0].GivenUp = givenUp
+			got := problemsOf(twoWorkers(), h)
+			if len(got) != 2 || h.Failing[0].Skippable() || h.Failing[0].Mirror != "Users" {
+				t.Fatalf("%q: got %v for %+v", cause, got, h.Failing)
+			}
+			for _, p := range got {
+				discards := slices.ContainsFunc(p.Remedies, func(r Remedy) bool { return r.Discards != "" })
+				if p.Kind != TopologyWaiting || !strings.Contains(p.Text, "module Users") || discards {
+					t.Errorf("%q: got %v", cause, p)
+				}
+			}
+		}
+	}
+}
+
+// TestCrashLoopKeepsItsKind follows a replica through a crash and a restart, while another one leads.
+func TestCrashLoopKeepsItsKind(t *testing.T) {
+	for reason, want := range map[string]Kind{
+		"exit status 2 (the replica has crashed repeatedly as the leader)": WorkerUnavailable,
+		"exit status 2 (the replica has crashed repeatedly)":               ReplicaUnavailable,
+	} {
+		for _, state := range []meta.WorkerState{meta.Down, meta.Starting, meta.Serving} {
+			runs := worker(meta.Serving, "")
+			m := &meta.Module{Name: "M", State: meta.Running, Instances: []*meta.Instance{{
+				Tasks: 1, Threads: 1, Replication: 3, Workers: []meta.Worker{runs}, Replicas: [][]meta.Replica{{
+					{ID: 1, Worker: runs, Leads: meta.Leadership{Term: 2, State: meta.Serving}},
+					{ID: 2, Worker: runs}, {ID: 3, Worker: worker(state, reason)},
+				}},
+			}}}
+			got := Evidence{}.Problems(m, nil)
+			if len(got) != 1 || got[0].Kind != want || !strings.Contains(got[0].Brief(), reason) {
+				t.Errorf("%s, %s: got %v, want %s", state, reason, got, want)
+			}
+		}
+	}
+}
+
+func TestTasksOfAProblem(t *testing.T) {
+	m := twoWorkers()
+	h := Health{
+		Failing:      []Failing{{Topology: "s", Partition: 3, Attempts: 2}, {Topology: "s", Partition: 0, Attempts: 1}},
+		Microbatches: []Microbatch{{Topology: "mb"}}, unanswered: map[int]bool{0: true},
+	}
+	stream, batch := h.TasksOf(m, Problem{Topology: "s"}), h.TasksOf(m, Problem{Topology: "mb"})
+	if !slices.Equal(stream, []int{1}) || !h.Answered(m, stream) || h.Answered(m, batch) {
+		t.Errorf("got the tasks %v and %v, want [1], which has answered, and [0], which has not", stream, batch)
+	}
+	m.Now().Workers[1].State = meta.Down
+	if h.Answered(m, stream) {
+		t.Error("a task that was not asked has answered")
 	}
 }
 

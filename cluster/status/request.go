@@ -265,7 +265,7 @@ func (h *Health) collect(ctx context.Context, c *client.Opened, m *meta.Module, 
 	for _, records := range failing {
 		for _, r := range records {
 			f := Failing{Topology: r.Topology, Depot: r.Depot, Source: r.Source, Partition: r.Partition, Offset: r.Offset,
-				Attempts: r.Attempts, GivenUp: r.GivenUp, failure: r.Why}
+				Attempts: r.Attempts, GivenUp: r.GivenUp, failure: r.Why, batchFailures: r.BatchFailures}
 			if r.NextMillis > 0 && !r.GivenUp {
 				next := time.UnixMilli(r.NextMillis)
 				f.Next = &next

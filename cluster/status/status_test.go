@@ -83,7 +83,7 @@ func TestBlame(t *testing.T) {
 		{task.Failure{Cause: task.CauseBatch}, [3]Blame{BlameBatch, BlameBatch, BlameBatch}},
 	} {
 		for i, h := range []Health{{}, {Missing: silent}, {Missing: silent, Busy: blocked}} {
-			h.Failing, h.Microbatches = []Failing{{failure: &c.failure}}, []Microbatch{{Failed: 1, failure: &c.failure}}
+			h.Failing, h.Microbatches = []Failing{{Attempts: 2, failure: &c.failure}}, []Microbatch{{Failed: 1, failure: &c.failure}}
 			h.assignBlame(in)
 			f := h.Failing[0]
 			if f.Blame != c.want[i] || h.Microbatches[0].Blame != c.want[i] ||

@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,20 +32,25 @@ func (h *Health) topologyProblems(m *meta.Module) (all []Problem) {
 	workerIsMissing := len(h.absentWorkers()) > 0
 	for _, records := range groupBy(h.Failing, func(f Failing) string { return f.Topology }) {
 		waiting, failing := Waiting(records)
-		if len(failing) > 0 {
+		if slices.ContainsFunc(failing, Failing.persists) {
 			all = append(all, h.failingRecords(m, failing))
 		}
-		// One failed attempt is normal when a worker restarts or hands over.
-		waiting = lists.Filter(waiting, func(f Failing) bool { return f.Attempts > 1 || f.GivenUp })
-		if len(waiting) > 0 && !workerIsMissing {
+		waiting = lists.Filter(waiting, Failing.persists)
+		if at := slices.IndexFunc(waiting, func(f Failing) bool { return f.Blame == BlameMirror }); at >= 0 {
+			f := waiting[at]
+			all = append(all, waitingForMirror(m, f.Topology, f.Mirror, describeErrors(waiting), anyGivenUp(waiting)))
+		} else if len(waiting) > 0 && !workerIsMissing {
 			all = append(all, waitingTopology(m, waiting[0].Topology, describeErrors(waiting), anyGivenUp(waiting)))
 		}
 	}
 	for _, b := range h.Microbatches {
 		switch {
-		case b.Failed > 0 && b.Blame != BlameWorker:
+		case !isLasting(b.failure, b.Failed):
+		case b.Blame == BlameMirror:
+			all = append(all, waitingForMirror(m, b.Topology, b.Mirror, []string{errorText(b.failure, b.Why)}, false))
+		case b.Blame != BlameWorker:
 			all = append(all, h.failingMicrobatch(m, b))
-		case b.Failed > 1 && !workerIsMissing:
+		case !workerIsMissing:
 			all = append(all, waitingTopology(m, b.Topology, []string{errorText(b.failure, b.Why)}, false))
 		}
 		if b.Paused {
@@ -88,7 +94,7 @@ func (h *Health) failingRecords(m *meta.Module, records []Failing) Problem {
 		fate = givenUp + " "
 	}
 	p.Remedies = []Remedy{h.codeRemedy(m, fate)}
-	at := slices.IndexFunc(records, func(f Failing) bool { return f.Blame == BlameRecord })
+	at := slices.IndexFunc(records, func(f Failing) bool { return f.Blame == BlameRecord && f.Skippable() })
 	skip := "If a record is invalid, you can skip it instead."
 	if at < 0 {
 		at = slices.IndexFunc(records, Failing.Skippable)
@@ -138,7 +144,47 @@ func waitingTopology(m *meta.Module, topology string, details []string, hasGiven
 	}
 }
 
-// describeWaiting describes the records and microbatches that have failed only because a worker is unavailable.
+func waitingForMirror(m *meta.Module, topology, mirror string, details []string, hasGivenUp bool) Problem {
+	p := Problem{
+		Kind: TopologyWaiting, Topology: topology, Details: details,
+		Text: fmt.Sprintf("Topology %s is waiting for the mirrored module %s.", topology, mirror),
+		Remedies: []Remedy{{
+			Text: "The records are stored, and will be retried. Check that module.", Command: command("status", mirror),
+		}},
+	}
+	if hasGivenUp {
+		p.Remedies[0].Text = "Check that module first."
+		p.Remedies = append(p.Remedies, Remedy{Text: givenUp, Command: updateCommand(m)})
+	}
+	return p
+}
+
+// TasksOf returns the tasks whose answers show a problem of a topology. For other problems, it returns nil.
+func (h *Health) TasksOf(m *meta.Module, p Problem) []int {
+	if p.Topology == "" {
+		return nil
+	}
+	if slices.ContainsFunc(h.Microbatches, func(b Microbatch) bool { return b.Topology == p.Topology }) {
+		return []int{0}
+	}
+	tasks := map[int]bool{}
+	for _, f := range h.Failing {
+		if f.Topology == p.Topology && f.persists() {
+			tasks[f.Partition%m.Now().Tasks] = true // a mirrored depot can have more partitions
+		}
+	}
+	return slices.Sorted(maps.Keys(tasks))
+}
+
+// Answered reports whether all the given tasks have reported their status. There must be at least one.
+func (h *Health) Answered(m *meta.Module, tasks []int) bool {
+	i := m.Now()
+	isUnknown := func(t int) bool { return h.unanswered[t] || !h.asks(i.Workers[i.Layout().WorkerOfTask(t)]) }
+	return h.Silent == "" && !h.superseded && !slices.ContainsFunc(tasks, isUnknown)
+}
+
+// describeWaiting describes the records and microbatches that have failed only because a worker or a mirrored module
+// is unavailable.
 func (h *Health) describeWaiting() (out []string) {
 	if waiting, _ := Waiting(h.Failing); len(waiting) > 0 {
 		out = append(out, fmt.Sprint("stored records that are waiting for a retry: ", len(waiting)))
@@ -239,7 +285,7 @@ func errorText(f *task.Failure, fallback string) string {
 	if f == nil {
 		return shorten(fallback)
 	}
-	return shorten((&task.Failure{At: f.At, Text: f.Text}).Error())
+	return shorten(f.Reason())
 }
 
 // shorten omits the middle of a long error. Its start names the statement, and its end often names the record.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
-	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // workerProblems returns at most one problem for all faults of a module's workers, replicas and nodes, because they
@@ -19,16 +18,18 @@ func (e Evidence) workerProblems(m *meta.Module, h *Health) []Problem {
 	var unavailable, damaged, reasons []string
 	for n, w := range i.Workers {
 		c, name := e.workerCondition(i, n), Named(n, NodeOf(i, n))
+		leadersCrash := slices.ContainsFunc(i.Processes(n), supervisor.CrashesAsLeader)
 		switch {
 		case c == Damaged:
 			damaged = append(damaged, name+" "+Predicate(c))
+		case leadersCrash && c != CannotStart: // the same problem during an election and between two elections
+			unavailable = append(unavailable, Named(n, "")+" has crashed repeatedly")
+			p.Remedies = append(p.Remedies, crashRemedy(m))
 		case hasFailed(m, w, c):
 			unavailable = append(unavailable, name+" "+Predicate(c))
 		case supervisor.KeepsCrashing(w):
 			unavailable = append(unavailable, name+" has crashed repeatedly")
-			p.Remedies = append(p.Remedies, Remedy{
-				Text: "See the worker's log. If the code is at fault, deploy a fix.", Command: updateCommand(m),
-			})
+			p.Remedies = append(p.Remedies, crashRemedy(m))
 		default:
 			continue
 		}
@@ -41,15 +42,23 @@ func (e Evidence) workerProblems(m *meta.Module, h *Health) []Problem {
 		}
 	}
 	groups := e.Groups(m, i)
+	replicas := PlainReplicaFaults(groups, true)
 	for _, g := range groups {
-		for _, r := range lists.Filter(g.Replicas, Replica.Failed) {
+		for _, r := range g.Replicas {
+			if !r.Failed() && !supervisor.ReplicaKeepsCrashing(r.Reason) {
+				continue
+			}
+			name := "replica of " + Named(g.Worker, r.Node)
+			if !r.Failed() { // it is between two crashes
+				replicas = append(replicas, "the "+name+" has crashed repeatedly")
+				p.Remedies = append(p.Remedies, crashRemedy(m))
+			}
 			p.Nodes = append(p.Nodes, r.Node)
 			if r.Reason != "" && r.Condition != Condition(meta.Lost) {
-				reasons = append(reasons, "replica of "+Named(g.Worker, r.Node)+": "+r.Reason)
+				reasons = append(reasons, name+": "+r.Reason)
 			}
 		}
 	}
-	replicas := PlainReplicaFaults(groups, true)
 	faults := slices.Concat(i.Impaired.Faults(), unavailable, damaged, replicas)
 	switch {
 	case len(faults) == 0:
@@ -74,6 +83,10 @@ func (e Evidence) workerProblems(m *meta.Module, h *Health) []Problem {
 	}
 	p.Remedies = harmlessFirst(e.withRecovery(m, p.Remedies))
 	return []Problem{p}
+}
+
+func crashRemedy(m *meta.Module) Remedy {
+	return Remedy{Text: "See the worker's log. If the code is at fault, deploy a fix.", Command: updateCommand(m)}
 }
 
 // withRecovery adds the remedies that apply to the module or the cluster as a whole.

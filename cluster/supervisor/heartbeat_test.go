@@ -175,3 +175,23 @@ func (stallingWriter) Write(b []byte) (int, error) {
 	time.Sleep(time.Hour)
 	return len(b), nil
 }
+
+func TestAlerts(t *testing.T) {
+	pongs := strings.Repeat("pong\n", 3*pongsPerAlert)
+	for name, c := range map[string]struct {
+		output string
+		want   int64
+	}{
+		"idle":            {"alert\n" + pongs + "printed by the module\n", 1},
+		"failing":         {"alert\n" + pongs + "alert\n", 2},
+		"earlier release": {pongs, 3},
+	} {
+		s, _ := setupSupervisor(t)
+		w := newWorker(s, Want{})
+		s.workers[Key{Instance: 1}] = w
+		w.readOutput(strings.NewReader(c.output), &logFile{}, newHeartbeat())
+		if got, other := s.Alerts(1), s.Alerts(2); got != c.want || other != 0 {
+			t.Errorf("%s: got %d alerts, and %d for another instance; want %d and 0", name, got, other, c.want)
+		}
+	}
+}

@@ -56,6 +56,8 @@ type Spec struct {
 	// Heartbeat asks the worker to print "pong" at startup, to show that it can answer pings. The Supervisor sets this
 	// field itself.
 	Heartbeat bool `json:"heartbeat,omitempty"`
+	// Alerts asks the worker to print "alert" lines. The Supervisor sets this field itself.
+	Alerts bool `json:"alerts,omitempty"`
 }
 
 // Before describes a module instance as it was before a scaling operation.
@@ -80,6 +82,8 @@ type Want struct {
 	Leave bool
 	// End kills the worker immediately, because its work is no longer needed.
 	End bool
+	// Leader changes whenever the replica's group has a new leader. It is 0 for a worker without replicas.
+	Leader uint64
 }
 
 // Key identifies one of the workers that run on a node.
@@ -238,6 +242,9 @@ func (s *Supervisor) Set(wants []Want) {
 			// The worker is shutting down but is needed again. Cut the shutdown short, so that the worker can restart.
 			w.signal(w.skipGrace)
 		}
+		if want.Leader != w.leader {
+			w.leader, w.leaderSince = want.Leader, time.Now()
+		}
 		if want.Run {
 			w.signal(w.mayRun)
 		}
@@ -271,6 +278,18 @@ func (s *Supervisor) Status() map[Key]Status {
 		out[k] = w.status
 	}
 	return out
+}
+
+// Alerts returns a number that grows whenever a worker of a module instance may have a new problem.
+func (s *Supervisor) Alerts(instance uint64) (total int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for k, w := range s.workers {
+		if k.Instance == instance {
+			total += w.alerts.Load()
+		}
+	}
+	return total
 }
 
 // Processes returns the number of times that worker k was started, and the worker's most recent processes, oldest

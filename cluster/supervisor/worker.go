@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
@@ -25,10 +26,13 @@ type worker struct {
 	status     Status
 	stopped    bool   // the worker has stopped permanently
 	exitReason string // the exit reason, if the shutdown was not clean
-	// recentCrashes counts the unexpected exits of the worker's processes. The count is reset once a process has stayed
-	// up for Config.LongestPause. crashReason is the reason for the last crash.
-	recentCrashes int
-	crashReason   string
+	// recentCrashes counts the unexpected exits of the worker's processes, and leaderCrashes those of processes that
+	// have led their replica group. See resetCrashesWhenStable. crashReason is the reason for the last crash.
+	recentCrashes, leaderCrashes int
+	crashReason                  string
+	// leader is the latest Want.Leader, and leaderSince is when it last changed. Supervisor.mu guards both.
+	leader      uint64
+	leaderSince time.Time
 	// startCount is the number of processes that have been started for the worker. history describes the most recent
 	// ones.
 	startCount int
@@ -45,6 +49,8 @@ type worker struct {
 	froze bool
 	// warnings limits the rate at which the worker's warnings are copied to the node's log.
 	warnings RateLimit
+	// alerts counts the "alert" lines of the worker's processes.
+	alerts atomic.Int64
 
 	// Each of these channels is closed to give the worker a command:
 	//  - mayRun: take over from the worker that is being replaced.
@@ -122,8 +128,8 @@ func (w *worker) run() {
 			w.logger().Warn("worker exited unexpectedly", "reason", reason, "restart delay", pause)
 		}
 		w.updateStatus(func(s *Status) {
-			w.recentCrashes, w.crashReason = w.recentCrashes+1, reason
-			s.State, s.Reason, s.Address, s.PID, s.Leads = meta.Down, reason, "", 0, meta.Leadership{}
+			w.countCrash(reason)
+			s.State, s.Reason, s.Address, s.PID, s.Leads = meta.Down, w.crashReason, "", 0, meta.Leadership{}
 			s.Refuses, s.Damaged = w.exitKeyword == "failed", w.exitKeyword == "damaged"
 		})
 		select {
@@ -157,7 +163,7 @@ const cleanExit = "the process exited with status 0"
 // runProcess runs one process, and returns its exit reason.
 func (w *worker) runProcess(log *logFile) (reason string) {
 	spec := w.want.Spec
-	spec.Heartbeat, w.froze, w.exitKeyword = true, false, ""
+	spec.Heartbeat, spec.Alerts, w.froze, w.exitKeyword = true, true, false, ""
 	command, err := w.commandLine()
 	if err != nil {
 		log.mark("cannot start: %v", err)
@@ -249,18 +255,58 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	return err.Error()
 }
 
-// resetCrashesWhenStable resets the crash count once the process has run for longer than the maximum restart delay.
+// These suffixes end the Reason of a replica that keeps crashing, whether it is down, starting or serving. They are
+// stored in the cluster's metadata, so they must not change.
+const (
+	replicaCrashes = " (the replica has crashed repeatedly)"
+	leaderCrashes  = " (the replica has crashed repeatedly as the leader)"
+)
+
+// CrashesAsLeader reports whether a replica has crashed repeatedly after it became the leader, and its worker has not
+// yet been stable for long.
+func CrashesAsLeader(r meta.Replica) bool { return strings.HasSuffix(r.Reason, leaderCrashes) }
+
+// ReplicaKeepsCrashing reports whether a replica's Reason says that it has crashed repeatedly, in any role.
+func ReplicaKeepsCrashing(reason string) bool {
+	return strings.HasSuffix(reason, replicaCrashes) || strings.HasSuffix(reason, leaderCrashes)
+}
+
+// countCrash records an unexpected exit. The caller must hold Supervisor.mu.
+func (w *worker) countCrash(reason string) {
+	w.recentCrashes++
+	if w.status.Led > 0 {
+		w.leaderCrashes++
+	} else if time.Since(w.leaderSince) >= w.s.cfg.LongestPause { // the worker is stable without this replica
+		w.leaderCrashes = 0
+	}
+	switch {
+	case w.leaderCrashes > 1:
+		reason += leaderCrashes
+	case w.recentCrashes > 1 && w.want.Spec.Replica != 0:
+		reason += replicaCrashes
+	}
+	w.crashReason = reason
+}
+
+// resetCrashesWhenStable resets the crash count once the process has run for longer than the maximum restart delay. A
+// replica's group must also have kept its leader for that long, because the replicas take turns at crashing.
 func (w *worker) resetCrashesWhenStable(exited <-chan struct{}) {
 	if w.recentCrashes == 0 {
 		return
 	}
-	select {
-	case <-exited:
-		return
-	case <-time.After(w.s.cfg.LongestPause):
+	for left := w.s.cfg.LongestPause; left > 0; {
+		select {
+		case <-exited:
+			return
+		case <-time.After(left):
+		}
+		w.s.mu.Lock()
+		left = w.s.cfg.LongestPause - time.Since(w.leaderSince)
+		w.s.mu.Unlock()
 	}
 	w.updateStatus(func(s *Status) {
-		if w.recentCrashes = 0; s.State == meta.Serving {
+		w.recentCrashes, w.leaderCrashes = 0, 0
+		if s.State == meta.Serving {
 			s.Reason = w.servingReason()
 		}
 	})
@@ -344,11 +390,15 @@ func (w *worker) killWhenDue(cmd *exec.Cmd, exited <-chan struct{}) {
 // maxStatusLine limits the length of a status line, because its text is stored in the cluster's metadata.
 const maxStatusLine = 8 << 10
 
+// Workers of v0.11.0 and earlier print no "alert", so every pongsPerAlert-th heartbeat counts as one.
+const pongsPerAlert = 10
+
 // readOutput reads a process's standard output. It returns the failure reason that the process reported, if any.
 func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (failure string) {
 	lines := bufio.NewReaderSize(out, maxStatusLine)
 	redacted := w.s.secrets.Writer(log)
 	defer redacted.Flush()
+	pongs, sendsAlerts := 0, false
 	for ready, midLine := false, false; ; {
 		beat.notReading.Store(false)
 		line, err := lines.ReadSlice('\n')
@@ -359,7 +409,14 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (failu
 		case tooLong || midLine: // too long to be a status line
 		case word == "pong" && rest == "":
 			beat.gotPong.Store(true)
+			pongs++
+			if !sendsAlerts && pongs%pongsPerAlert == 0 {
+				w.alerts.Add(1)
+			}
 			line = nil
+		case word == "alert" && rest == "":
+			w.alerts.Add(1)
+			sendsAlerts, line = true, nil
 		case word == "":
 			line = nil
 		case word == "warn" && rest != "":

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
@@ -36,6 +37,8 @@ const (
 type failureLog struct {
 	now   func() time.Time
 	lines chan string
+	// retryFailed is set by every failure that can start a problem, whether or not it is logged. See sendAlerts.
+	retryFailed atomic.Bool
 
 	mu     sync.Mutex
 	logged map[string]bool
@@ -56,11 +59,14 @@ func newFailureLog(now func() time.Time) *failureLog {
 
 // add logs a failure, subject to the rate limit. It must not block on output, because it runs on task threads.
 func (l *failureLog) add(f task.FailedAttempt) {
+	if f.Attempt > 1 || f.Final || f.Why.Mirror != "" {
+		l.retryFailed.Store(true)
+	}
 	subject := fmt.Sprintf("topology %s, depot %s, partition %d, offset %d", f.Topology, f.Depot, f.Partition, f.Offset)
 	if f.Microbatch > 0 {
 		subject = fmt.Sprintf("topology %s, microbatch %d", f.Topology, f.Microbatch)
 	}
-	reason := (&task.Failure{At: f.Why.At, Text: f.Why.Text}).Error()
+	reason := f.Why.Reason()
 	if len(reason) > maxFailureBytes {
 		reason = strings.ToValidUTF8(reason[:maxFailureBytes], "") + "…"
 	}

@@ -48,6 +48,9 @@ func Main(ctx context.Context, load Loader, stdin io.Reader, stdout, log io.Writ
 	if err = json.Unmarshal(first, &p.spec); p.spec.Heartbeat {
 		fmt.Fprintln(stdout, "pong")
 	}
+	if p.spec.Alerts {
+		fmt.Fprintln(stdout, "alert")
+	}
 	go func() {
 		for {
 			order, err := lines.ReadString('\n')
@@ -79,6 +82,7 @@ type process struct {
 	serverTLS *tls.Config // nil without certificates
 	clientTLS *tls.Config
 	node      *api.Client
+	failures  *failureLog
 	// identity holds the IDs of the worker's cluster and store.
 	identity client.Identity
 }
@@ -126,9 +130,9 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 		Dial:  client.Dial(p.clientTLS),
 		Print: func(text string) { io.WriteString(p.log, text) }, Report: func(err error) { fmt.Fprintln(p.log, err) },
 	}
-	failures := newFailureLog(time.Now)
-	go failures.write(ctx, out)
-	cfg.Failed = failures.add
+	p.failures = newFailureLog(time.Now)
+	go p.failures.write(ctx, out)
+	cfg.Failed = p.failures.add
 	if p.spec.Worker == 0 {
 		cfg.SaveMetadata = p.saveMetadata
 	}
@@ -162,8 +166,17 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	} else if err != nil {
 		return err
 	}
-	defer p.sendTraces(ctx, w.Part(), cfg.Report)()
+	defer p.observe(ctx, w.Part(), cfg.Report, out)()
 	return p.serve(ctx, w, out)
+}
+
+// observe sends the traces and alerts of a running worker, until stop is called.
+func (p *process) observe(ctx context.Context, part engine.Part, report func(error), out io.Writer) (stop func()) {
+	stopTraces, stopAlerts := p.sendTraces(ctx, part, report), p.sendAlerts(part.Busy, out)
+	return func() {
+		stopAlerts()
+		stopTraces()
+	}
 }
 
 // awaitTakeover tells the supervisor that this worker is ready to replace the old workers, and returns the supervisor's

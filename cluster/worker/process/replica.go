@@ -43,7 +43,7 @@ func (p *process) runReplica(
 			fmt.Fprintf(out, "leads %s\n", b)
 		},
 		Health:  func(h meta.Health) { reportHealth(out, h) },
-		Started: func(started *worker.Worker) func() { return p.sendTraces(ctx, started.Part(), w.Report) },
+		Started: func(started *worker.Worker) func() { return p.observe(ctx, started.Part(), w.Report, out) },
 	}
 	switch {
 	case p.isRestoring(): // a restore has no previous instance to wait for
