@@ -26,6 +26,7 @@ const metersSource = `package meters
 
 import (
 	"errors"
+	"sync"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -44,10 +45,25 @@ func hang(k string) {
 	}
 }
 
+var tried sync.Map
+
+func failOnce(k string) error {
+	if _, again := tried.LoadOrStore(k, true); !again {
+		return errors.New("try again")
+	}
+	return nil
+}
+
+func crashSoon(int) any {
+	go func() { time.Sleep(4 * time.Second); panic("refresh failed") }()
+	return nil
+}
+
 func convert(k string) (string, error) { return k, nil /*migration*/ }
 
 var Meters = Module("Meters", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*in", HashBy("k"))
+	/*setup*/
 	s := topologies.Stream("ingest")
 	s.DeclarePState("$$last", MapSchema(String, String /*schema*/))
 	s.Source("*in", Keys("*k"), /*stream*/ LocalTransform("$$last", Key("*k"), TermVal("*k")))
@@ -64,14 +80,21 @@ type meters struct {
 	source string
 }
 
+// startMeters launches the module with a worker on each node.
 func startMeters(t *testing.T, flags ...string) meters {
+	return startMetersWith(t, append([]string{"--tasks=4", "--threads=3", "--workers=3"}, flags...)...)
+}
+
+func startMetersWith(t *testing.T, flags ...string) meters {
 	m := meters{newLearner(t), filepath.Join(t.TempDir(), "meters.go")}
 	m.startCluster(3)
 	m.write()
-	m.expect("is running", append([]string{
-		"deploy", "--action=launch", "--source", m.source, "--tasks=4", "--threads=3", "--workers=3",
-	}, flags...)...)
+	m.launch(flags...)
 	return m
+}
+
+func (m meters) launch(flags ...string) {
+	m.expect("is running", append([]string{"deploy", "--action=launch", "--source", m.source}, flags...)...)
 }
 
 // write saves the source with some replacements, which are given as pairs.
@@ -104,13 +127,14 @@ func (m meters) output(args ...string) string {
 	return out
 }
 
-func (m meters) problems() []status.Problem {
-	var s status.Module
-	if out := m.output("status", "Meters", "--json"); json.Unmarshal([]byte(out), &s) != nil {
+func (m meters) status(module string) (s status.Module) {
+	if out := m.output("status", module, "--json"); json.Unmarshal([]byte(out), &s) != nil {
 		m.Fatalf("status prints %s", out)
 	}
-	return s.Problems
+	return s
 }
+
+func (m meters) problems() []status.Problem { return m.status("Meters").Problems }
 
 // gauges returns the lines of all nodes' metrics that count a problem.
 func (m meters) gauges() (text string) {
@@ -174,22 +198,86 @@ func (m meters) await(name string, view func() string, pattern string) {
 
 const anyProblem = `\d problem|Not checked|not be checked`
 
-// TestProblemsInEveryView plants faults on real nodes. Each view must report each fault, the printed remedy must repair
-// it, and the reports must then clear.
+// A fault is a row of the table of faults.
+type fault struct {
+	name string
+	kind status.Kind
+	text string
+	// broken and fixed are replacements in the source. keys are appended to the broken module.
+	broken, fixed, keys []string
+	remedy              int
+	// plant and repair, if set, run after the update to broken, and instead of the remedy's command.
+	plant  func()
+	repair func(status.Problem)
+}
+
+// check plants a fault. Each view must report it, the printed remedy must repair it, and the reports must then clear.
+func (m meters) check(f fault) {
+	t := m.T
+	t.Log(f.name)
+	line := " module=Meters kind=" + string(f.kind)
+	started, ended := len(m.logged(`problem started"`+line)), len(m.logged(`problem ended"`+line))
+	if f.broken != nil {
+		m.update(f.broken...)
+	}
+	if f.plant != nil {
+		f.plant()
+	}
+	if f.keys != nil {
+		m.store(f.keys)
+	}
+	views := m.views()
+	inspector := openWindow(t, "ramaworkshop", "inspect", "--dir", m.dir)
+	for name, view := range views {
+		m.await(name, view, `(?s)(is \w+, with|has) \d problem.*`+regexp.QuoteMeta(f.text))
+	}
+	inspector.expect("", f.text)
+	inspector.expect("3", "lead conductor", ", with ", f.text)
+	m.await("/api/modules", func() string { return m.get("/api/modules") }, `"kind": ?"`+string(f.kind))
+	m.await("the gauge", m.gauges, fmt.Sprintf(`\{kind=%q,module="Meters"\} 1`, f.kind))
+	started = len(m.logged(`problem started"`+line)) - started
+
+	var p status.Problem
+	m.await("status --json", func() string {
+		p = append(m.problems(), status.Problem{})[0]
+		return string(p.Kind)
+	}, string(f.kind))
+	remedy := p.Remedies[f.remedy]
+	if (remedy.Discards != "") != (f.remedy > 0) || started < 1 || started > 3 {
+		t.Errorf("%s was logged %d times by 3 nodes, and has the remedies %v", f.name, started, p.Remedies)
+	}
+	m.write(f.fixed...)
+	if at := slices.Index(remedy.Command, "PATH"); at >= 0 {
+		remedy.Command[at] = m.source
+	}
+	if f.repair != nil {
+		f.repair(p)
+	} else {
+		m.expect("", remedy.Command[1:]...)
+	}
+
+	for name, view := range views {
+		m.await(name, view, "!"+anyProblem)
+	}
+	inspector.expect("", "Meters is running", "!problem")
+	inspector.expect("1", "sampled at", "!problem")
+	inspector.press("q")
+	m.await("the gauge", m.gauges, "^$")
+	if n := len(m.logged(`problem ended"`+line)) - ended; n < started {
+		t.Errorf("%s started on %d nodes, but ended on %d", f.name, started, n)
+	}
+}
+
+var rejects = []string{"/*stream*/", `Call(reject, "*k"),`}
+
+// TestProblemsInEveryView runs the table of faults on real nodes. Faults that need another cluster are in
+// problemcauses_test.go.
 func TestProblemsInEveryView(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
 	m := startMeters(t)
-	rejects := []string{"/*stream*/", `Call(reject, "*k"),`}
 	migrates := []string{"String /*schema*/", `Migrated(String, "m", convert)`}
-	for _, f := range []struct {
-		name string
-		kind status.Kind
-		text string
-		// broken and fixed are replacements in the source. keys are appended to the broken module.
-		broken, fixed, keys []string
-		remedy              int
-	}{
+	for _, f := range []fault{
 		{
 			name: "poison record in a stream", kind: status.RecordsFailing, text: "1 record is failing in ingest",
 			broken: rejects, keys: []string{"!poison"}, remedy: 1,
@@ -210,59 +298,16 @@ func TestProblemsInEveryView(t *testing.T) {
 			name: "stopped migration", kind: status.MigrationStopped, text: "The migration of $$last has stopped",
 			broken: append([]string{"nil /*migration*/", "reject(k)"}, migrates...), fixed: migrates,
 		},
-		{name: "dead node", kind: status.WorkerUnavailable, text: "on node3 is lost"},
+		{
+			name: "dead node", kind: status.WorkerUnavailable, text: "on node3 is lost",
+			plant: func() { m.expect("Killed", "cluster", "kill", "node3") },
+			repair: func(p status.Problem) {
+				matchesAll(t, p.Remedies[0].Text, "^Start or reconnect node node3")
+				m.expect("", "cluster", "start", "node3")
+			},
+		},
 	} {
-		t.Log(f.name)
-		line := " module=Meters kind=" + string(f.kind)
-		started, ended := len(m.logged(`problem started"`+line)), len(m.logged(`problem ended"`+line))
-		if f.broken == nil {
-			m.expect("Killed", "cluster", "kill", "node3")
-		} else {
-			m.update(f.broken...)
-		}
-		if f.keys != nil {
-			m.store(f.keys)
-		}
-		views := m.views()
-		inspector := openWindow(t, "ramaworkshop", "inspect", "--dir", m.dir)
-		for name, view := range views {
-			m.await(name, view, `(?s)(is \w+, with|has) \d problem.*`+regexp.QuoteMeta(f.text))
-		}
-		inspector.expect("", f.text)
-		inspector.expect("3", "lead conductor", ", with ", f.text)
-		m.await("/api/modules", func() string { return m.get("/api/modules") }, `"kind": ?"`+string(f.kind))
-		m.await("the gauge", m.gauges, fmt.Sprintf(`\{kind=%q,module="Meters"\} 1`, f.kind))
-		started = len(m.logged(`problem started"`+line)) - started
-
-		var p status.Problem
-		m.await("status --json", func() string {
-			p = append(m.problems(), status.Problem{})[0]
-			return string(p.Kind)
-		}, string(f.kind))
-		remedy := p.Remedies[f.remedy]
-		if (remedy.Discards != "") != (f.remedy > 0) || started < 1 || started > 3 {
-			t.Errorf("%s was logged %d times by 3 nodes, and has the remedies %v", f.name, started, p.Remedies)
-		}
-		m.write(f.fixed...)
-		if at := slices.Index(remedy.Command, "PATH"); at >= 0 {
-			remedy.Command[at] = m.source
-		}
-		if strings.HasPrefix(remedy.Text, "Start or reconnect node node3") {
-			m.expect("", "cluster", "start", "node3")
-		} else {
-			m.expect("", remedy.Command[1:]...)
-		}
-
-		for name, view := range views {
-			m.await(name, view, "!"+anyProblem)
-		}
-		inspector.expect("", "Meters is running", "!problem")
-		inspector.expect("1", "sampled at", "!problem")
-		inspector.press("q")
-		m.await("the gauge", m.gauges, "^$")
-		if n := len(m.logged(`problem ended"`+line)) - ended; n < started {
-			t.Errorf("%s started on %d nodes, but ended on %d", f.name, started, n)
-		}
+		m.check(f)
 	}
 	for _, k := range []string{"!a", "!b", "!c", "!d", "!e", "!hang"} {
 		for _, pstate := range []string{"$$last", "$$seen"} {
