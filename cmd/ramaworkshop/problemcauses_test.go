@@ -118,6 +118,26 @@ func TestProblemOfAMirroredModule(t *testing.T) {
 	neverDiscards(status.Problem{})
 }
 
+// TestProblemOfAMirroredDepot restarts a worker during a microbatch, whose records it must then fetch again.
+func TestProblemOfAMirroredDepot(t *testing.T) {
+	suite.OnlyLong(t)
+	m := startMetersWith(t, "--tasks=1")
+	users := meters{m.learner, filepath.Join(t.TempDir(), "users.go")}
+	users.write(`Module("Meters"`, `Module("Users"`)
+	users.launch("--tasks=1")
+	m.update("/*setup*/", `setup.MirrorDepot("*users", "Users", "*in")`, `mb.Source("*in"`, `mb.Source("*users"`,
+		"/*microbatch*/", `Call(reject, "*k"),`)
+	m.expect("", "set-option", "Meters", "totals", "topology.microbatch.phase.timeout.seconds", "3")
+	m.expect("", "append", "Users", "*in", `{"k": "!a"}`)
+	problems := func() string { return fmt.Sprint(m.problems()) }
+	m.await("status", problems, "totals is blocked.*Filter")
+
+	defer syscall.Kill(m.signalWorker("Users", syscall.SIGSTOP), syscall.SIGCONT)
+	m.signalWorker("Meters", syscall.SIGKILL)
+	m.await("status", problems, "totals is waiting for the mirrored module Users")
+	matchesAll(t, problems(), "!Filter")
+}
+
 func TestNoProblemAfterFirstFailures(t *testing.T) {
 	suite.OnlyLong(t)
 	m := startMeters(t)

@@ -102,7 +102,7 @@ func TestPrintFrozenWorker(t *testing.T) {
 	matchesAll(t, text(), `^Bank is degraded, with 1 problem\n\n! Worker 1 on n2 is not responding`, `1 +n2 +not responding`, `ids +stream +unknown`,
 		`waiting for a retry: 1`, `money is waiting`, `!skip|Filter|no leader`)
 	m.Failing = append(m.Failing, status.Failing{Topology: "ids", Depot: "d", Offset: 4, Blame: status.BlameBatch},
-		status.Failing{Topology: "ids", Depot: "d", Offset: 5, Blame: status.BlameRecord, Why: "bad\x1b\nBank is running"})
+		status.Failing{Topology: "ids", Depot: "d", Offset: 5, Attempts: 2, Blame: status.BlameRecord, Why: "bad\x1b\nBank is running"})
 	matchesAll(t, text(), `2 records are failing in ids`, `skip-record Bank ids d 0 5`, `bad\\x1b\n +Bank is running`)
 }
 

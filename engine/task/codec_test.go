@@ -127,6 +127,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&applyTimer{p: &Phase{}}, "", ""},
 		{&runnerTimer{}, "", ""},
 		{&queryTimer{}, "", ""},
+		{&mirrorTimer{}, "", ""},
 	}
 }
 

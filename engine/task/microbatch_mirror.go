@@ -116,9 +116,13 @@ func (m *microbatch) pull(n int) {
 	}
 	f.fetching = true
 	of := th.env.Program.Depots[s.Depot].Mirror
-	th.sends = append(th.sends, &Away{of.Module, of.Object, m.t.ID, &Follow{
+	follow := &Follow{
 		Task: f.partition, From: f.next, Epoch: f.epoch, Reply: &pullReply{th.env, m.t.ID, m.index, n, th.start},
-	}})
+	}
+	if f.next < s.to { // after a restart, the retry of a microbatch waits for these records
+		m.watchCall(of.Module, follow)
+	}
+	th.sends = append(th.sends, &Away{of.Module, of.Object, m.t.ID, follow})
 }
 
 // pulled buffers the records that a mirrored depot has sent in reply to m.pull.

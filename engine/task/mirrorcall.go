@@ -18,7 +18,7 @@ type mirrorError struct {
 
 func (e mirrorError) Unwrap() error { return e.error }
 
-// A mirrorCall is a request to a mirrored module that an event waits for.
+// A mirrorCall is a request to a mirrored module that a topology waits for.
 type mirrorCall struct {
 	module   string
 	topology int
@@ -27,7 +27,7 @@ type mirrorCall struct {
 	pending atomic.Bool
 }
 
-// mirrorReply passes the answer to a mirrorCall on to the waiting event.
+// mirrorReply passes the answer to a mirrorCall on to its recipient.
 type mirrorReply struct {
 	call     *mirrorCall
 	to       Reply
@@ -76,20 +76,25 @@ const (
 // sendAway sends m to an object of a mirrored module, once the event's batch is durable.
 func (h *host) sendAway(module, object string, m Message) {
 	h.p.hops = append(h.p.hops, &Away{module, object, h.t.ID, m})
-	reply := m.(asking).reply()
+	h.p.watchCall(module, m)
+}
+
+// watchCall makes the topology blame a mirrored module if the request m fails or gets no answer.
+func (p *topologyBase) watchCall(module string, m Message) {
+	th, reply := p.t.th, m.(asking).reply()
 	if *reply == nil {
 		return
 	}
-	call := &mirrorCall{module: module, topology: h.p.index, began: h.th.now}
+	call := &mirrorCall{module: module, topology: p.index, began: th.now}
 	_, isSelect := m.(*Select)
 	*reply = &mirrorReply{call, *reply, isSelect}
-	if h.th.env.Nanos == nil { // a timer would change the schedule of a simulation
+	if th.env.Nanos == nil { // a timer would change the schedule of a simulation
 		return
 	}
-	if len(h.th.mirrors.calls) == 0 {
-		h.th.timers.addIdle(h.th.now+silenceMillis, &mirrorTimer{h.t.ID})
+	if len(th.mirrors.calls) == 0 {
+		th.timers.addIdle(th.now+silenceMillis, &mirrorTimer{p.t.ID})
 	}
-	h.th.mirrors.calls = append(h.th.mirrors.calls, call)
+	th.mirrors.calls = append(th.mirrors.calls, call)
 }
 
 // mirrorTimer is the timer that reports a thread's unanswered calls.

@@ -101,7 +101,7 @@ func TestReplicaTables(t *testing.T) {
 func TestNoSkipButtonForLostWorker(t *testing.T) {
 	p := &task.Program{Streams: []task.Stream{{Topology: task.Topology{Name: "ids"}}}}
 	render := func(blame status.Blame, busy ...task.Busy) string {
-		h := status.Health{Busy: busy, Failing: []status.Failing{{Topology: "ids", Blame: blame}}, Missing: []status.Missing{{Worker: 1, Node: "b"}}}
+		h := status.Health{Busy: busy, Failing: []status.Failing{{Topology: "ids", Attempts: 2, Blame: blame}}, Missing: []status.Missing{{Worker: 1, Node: "b"}}}
 		w := httptest.NewRecorder()
 		Cluster{pages: templates}.write(w, http.StatusOK, "topology", view{Module: "Bank", Body: topologyBody{
 			topology: topologies(p, &h, nil)[0], Charts: charts{Missing: true},

@@ -86,7 +86,7 @@ func TestEveryTroubledModuleFits(t *testing.T) {
 	for _, name := range names {
 		s.State.Modules[name] = healthy().State.Modules["Words"]
 		s.State.Modules[name].Name = name
-		s.Health[name] = status.Health{Microbatches: []status.Microbatch{{Topology: "t\x1b", Failed: 1, Why: "no"}}}
+		s.Health[name] = status.Health{Microbatches: []status.Microbatch{{Topology: "t\x1b", Failed: 2, Why: "no"}}}
 	}
 	v := View{}
 	v.Update(s)
