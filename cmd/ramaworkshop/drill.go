@@ -226,7 +226,7 @@ func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where s
 		return fmt.Sprint("task ", busiest), nil
 	case poisonRecord:
 		err = d.awaitStatus(ctx, what, func(s status.Module) bool {
-			if len(s.Failing) != 1 || s.Failing[0].Blame != status.BlameRecord {
+			if len(s.Failing) != 1 || s.Failing[0].Blame != status.BlameRecord || len(s.Problems) == 0 {
 				return false
 			}
 			where = fmt.Sprint("task ", s.Failing[0].Partition)

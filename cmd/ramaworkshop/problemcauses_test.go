@@ -129,7 +129,7 @@ func TestProblemOfAMirroredDepot(t *testing.T) {
 		"/*microbatch*/", `Call(reject, "*k"),`)
 	m.expect("", "set-option", "Meters", "totals", "topology.microbatch.phase.timeout.seconds", "3")
 	m.expect("", "append", "Users", "*in", `{"k": "!a"}`)
-	problems := func() string { return fmt.Sprint(m.problems()) }
+	problems := func() string { return fmt.Sprintf("%q", m.problems()) }
 	m.await("status", problems, "totals is blocked.*Filter")
 
 	defer syscall.Kill(m.signalWorker("Users", syscall.SIGSTOP), syscall.SIGCONT)
