@@ -166,6 +166,33 @@ func TestNoProblemAfterFirstFailures(t *testing.T) {
 	m.await("the gauges", m.gauges, "records_failing")
 }
 
+// A poison record is reported while its task works through a backlog of ten minutes, and is the only problem.
+func TestProblemOnABusyTask(t *testing.T) {
+	suite.OnlyLong(t)
+	m := startMetersWith(t, "--tasks=1")
+	m.update("/*stream*/", `Call(reject, "*k"), Call(hang, "!hang"),`, "time.Hour", "300 * time.Millisecond")
+	keys := []string{"a", "!poison"}
+	for i := range 2000 {
+		keys = append(keys, fmt.Sprint("k", i))
+	}
+	var appends sync.WaitGroup
+	t.Cleanup(appends.Wait) // the append waits until the test ends
+	file := m.recordsFile(keys)
+	appends.Go(func() { m.output("append", "Meters", "*in", "--file", file, "--ack=stored") })
+	m.await("the gauges", m.gauges, `^.*records_failing.*\n$`)
+	for name, view := range m.views() {
+		m.await(name, view, "1 record is failing in ingest")
+		matchesAll(t, view(), "!blocked|degraded")
+	}
+	matchesAll(t, m.get("/metrics"), `!thread_stuck\{.*\} 1`)
+	m.expect("skipped", m.problems()[0].Remedies[1].Command[1:]...)
+	m.await("the gauges", m.gauges, "^$")
+	if s := m.status("Meters"); s.Condition != "running" || len(s.Busy) > 0 {
+		t.Errorf("the module is %s, and the blocked threads are %v", s.Condition, s.Busy)
+	}
+	m.expect("Destroyed", "destroy", "Meters")
+}
+
 func TestProblemEndsWhileAnotherTaskIsBlocked(t *testing.T) {
 	suite.OnlyLong(t)
 	m := startMetersWith(t, "--tasks=2", "--threads=2", "--workers=1")

@@ -111,6 +111,11 @@ func (m meters) update(replacements ...string) {
 
 // store appends a record for each key, without waiting for the topologies.
 func (m meters) store(keys []string) {
+	m.expect("", "append", "Meters", "*in", "--file", m.recordsFile(keys), "--ack=stored")
+}
+
+// recordsFile returns the name of a new file with a record for each key.
+func (m meters) recordsFile(keys []string) string {
 	var records []byte
 	for _, k := range keys {
 		records = fmt.Appendf(records, `{"k": %q}`+"\n", k)
@@ -119,7 +124,7 @@ func (m meters) store(keys []string) {
 	if err := os.WriteFile(file, records, 0o600); err != nil {
 		m.Fatal(err)
 	}
-	m.expect("", "append", "Meters", "*in", "--file", file, "--ack=stored")
+	return file
 }
 
 func (m meters) output(args ...string) string {
@@ -338,8 +343,8 @@ func TestProblemsWithoutLeader(t *testing.T) {
 	}
 }
 
-// TestHealthyModuleHasNoProblem watches a module under load and during updates. Its slow records share a turn that is
-// longer than the timeouts of a page and of a status request.
+// TestHealthyModuleHasNoProblem watches a module under load and during updates. Its slow records are a backlog that
+// outlasts the timeouts of a page and of a status request.
 func TestHealthyModuleHasNoProblem(t *testing.T) {
 	suite.OnlyMedium(t)
 	for _, factor := range []string{"1", "3"} {
@@ -360,7 +365,7 @@ func TestHealthyModuleHasNoProblem(t *testing.T) {
 			watcher.Go(func() {
 				for ctx.Err() == nil {
 					for _, view := range m.views() {
-						matchesAll(t, view(), `!\d problem`)
+						matchesAll(t, view(), `!\d problem|blocked`)
 					}
 				}
 			})

@@ -34,7 +34,7 @@ func (p *Program) QueueOf(m Message) Queue {
 		return m.Queue
 	case *Ask, *queryTimer:
 		return QueryQueue
-	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *migrateTimer, *rewriteTimer:
+	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *migrateTimer, *rewriteTimer, *mirrorTimer:
 		return timerQueue
 	case *streamTimeoutTimer, *Broken:
 		return streamQueue
