@@ -16,8 +16,9 @@ import (
 const (
 	// recordCost is how long each write of a backlog keeps a processor busy.
 	recordCost = 2 * time.Millisecond
-	// readPause separates two reads, so that the reader itself is no significant load.
-	readPause = 10 * time.Millisecond
+	// The pauses between reads cycle through this many whole milliseconds, from 0. With a fixed pause, each read would
+	// arrive at the same point of a turn, and the longest wait would be missed.
+	readPauses = 20
 	// maxReadMillis is the target for the longest wait: about the longest delay that a person does not notice.
 	maxReadMillis = 100
 
@@ -120,7 +121,7 @@ func (r *backlogRounds) readUntil(written <-chan struct{}, read func() (int64, e
 		select {
 		case <-written:
 			final = true
-		case <-time.After(readPause):
+		case <-time.After(time.Duration(len(r.waits)%readPauses) * time.Millisecond):
 		}
 		start := time.Now()
 		count, err := read()
