@@ -496,3 +496,40 @@ func TestCloseAnswersQueuedRequests(t *testing.T) {
 			}
 		})
 }
+
+// An event that has run before an update is not repeated because its report was waiting behind the backlog.
+func TestUpdateDuringBacklogOfHops(t *testing.T) {
+	w := &slowWork{cost: 20 * time.Millisecond}
+	module := func() *ModuleDef { return busyStream(SourceOptions{}, GlobalPartition(), Call(w.do, "*n")) }
+	onBusyThread(t, module, func(t *testing.T, c *Cluster) {
+		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck)
+		time.Sleep(time.Second)
+		noError(t, c.Update(t.Context(), module()))
+		noError(t, errors.Join(awaitAppends(t, futures)...))
+		if repeated := w.calls() - busyRecords; repeated < 0 || repeated > 2 { // those of the last turn can be repeated
+			t.Errorf("%d calls for %d records", w.calls(), busyRecords)
+		}
+	})
+}
+
+// A microbatch reads ever larger portions, also where a migration has dropped most records.
+func TestMicrobatchPassesDroppedRecordsQuickly(t *testing.T) {
+	module := func(options ...Option) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random, append(options, Global)...)
+			if len(options) > 0 {
+				topologies.Microbatch("mb").SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "%mb", Invoke("%mb"))
+			}
+		})
+	}
+	onBusyThread(t, func() *ModuleDef { return module() }, func(t *testing.T, c *Cluster) {
+		awaitAppends(t, appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck))
+		noError(t, c.Update(t.Context(), module(DepotMigration("drop", func(any) any { return Tombstone }))))
+		time.Sleep(5 * time.Second) // virtual time
+		part, err := Engine(c).(*engine.Cluster).Part("M")
+		noError(t, err)
+		if s := part.Stats(time.Second)[0]; s.Turns > busyRecords/10 || s.Topologies[0].Behind > 0 {
+			t.Errorf("after %d turns, %d records remain", s.Turns, s.Topologies[0].Behind)
+		}
+	})
+}

@@ -78,6 +78,7 @@ func TestFailureNamesMirror(t *testing.T) {
 				topologies.Stream("stream").Source("*in", "*k", body...)
 				topologies.Microbatch("batch").Source("*in", "%batch", append([]Stmt{Invoke("%batch").Out("*k")}, body...)...)
 				if f.fault == "blocked" {
+					setup.SetOption("nested", "topology.query.timeout.millis", 1500)
 					setup.SetOption("stream", "topology.stream.timeout.seconds", 2)
 					setup.SetOption("batch", "topology.microbatch.phase.timeout.seconds", 2)
 				}

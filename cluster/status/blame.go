@@ -68,11 +68,15 @@ func (f Failing) persists() bool {
 }
 
 // isLasting reports whether a record or a microbatch is unlikely to succeed by itself, given its failed attempts and
-// its latest failure. One failed attempt is normal, for example when a worker restarts. The exception is a request that
-// has waited in vain for a mirrored module, which takes 30 seconds or more by default.
+// its latest failure. One failed attempt is normal, for example when a worker restarts. There are two exceptions. An
+// attempt to reach an unavailable mirrored module can take 30 seconds or more. And a retry that cannot read its record
+// does not count as an attempt.
 func isLasting(latest *task.Failure, attempts int) bool {
-	waitedForMirror := latest != nil && latest.Mirror != "" && (latest.Cause == "" || latest.Cause == task.CauseTimeout)
-	return attempts > 1 || waitedForMirror
+	if attempts > 1 || latest == nil {
+		return attempts > 1
+	}
+	mirrorIsUnavailable := latest.Mirror != "" && (latest.Cause == "" || latest.Cause == task.CauseTimeout)
+	return mirrorIsUnavailable || latest.Cause == task.CauseUnread
 }
 
 // Waiting splits failing records into those that are only waiting for a worker or a mirrored module, and all others.

@@ -322,7 +322,7 @@ func (w *worker) servingReason() string {
 		return fmt.Sprintf("%s; its node will restart it after %v", Unresponsive, w.s.cfg.FreezeLimit)
 	case w.health.Reason != "" || w.recentCrashes == 0:
 		return w.health.Reason
-	case w.crashReason == w.freezeReason():
+	case strings.HasPrefix(w.crashReason, w.freezeReason()):
 		return "restarted: " + w.crashReason
 	case w.recentCrashes == 1:
 		return "restarted after an unexpected exit: " + w.crashReason

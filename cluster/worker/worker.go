@@ -78,7 +78,7 @@ type Worker struct {
 	release func()
 
 	results *task.Results
-	inboxes map[inboxID]*inbox // one for each local thread
+	inboxes map[inboxID]*inbox // for the queues of the local threads
 
 	mu      sync.Mutex
 	clients map[*remote.Conn]bool

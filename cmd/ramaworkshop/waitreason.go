@@ -66,7 +66,9 @@ func (r *targetFlags) delayReason(ctx context.Context, c *client.Opened, module 
 		}
 	}
 	busy, err := c.Busy(ctx, module)
-	if blocked := lists.Filter(busy, task.Busy.Blocked); err == nil && len(blocked) > 0 {
+	// Workers of v0.11.0 and earlier report no duration.
+	blocked := lists.Filter(busy, func(b task.Busy) bool { return b.Blocked() || b.For == 0 })
+	if err == nil && len(blocked) > 0 {
 		var text strings.Builder
 		printProblem(&text, "", status.BlockedThreads(m, blocked))
 		out = append(out, strings.TrimSpace(text.String()))

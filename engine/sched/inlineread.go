@@ -13,8 +13,8 @@ func (w *threadLoop) borrow(m task.Message) bool {
 	defer w.awake.Unlock()
 	now := w.g.now()
 	w.mu.Lock()
-	// Run the read on this goroutine only if the thread is idle. A busy thread may still have an earlier message from
-	// this client in its inbox, and the read must not overtake it.
+	// Run the read on this goroutine only if the thread is idle. Otherwise, the thread decides whether the read may
+	// overtake the messages in its inbox.
 	ok = w.waiting && !w.held && w.th.IsBrief(read, now)
 	w.lent = ok
 	w.mu.Unlock()

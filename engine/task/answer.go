@@ -206,6 +206,9 @@ func (w *wire) error(err *error) {
 	if f != nil && slices.Contains(names, any(subindexed)) {
 		f.info.Code = errcode.SubindexedValue
 	}
+	if f != nil {
+		f.unreadable = slices.Contains(names, any(unreadableName))
+	}
 	switch {
 	case f != nil && f.Error() == text:
 		*err = f

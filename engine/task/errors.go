@@ -64,6 +64,8 @@ var wireErrors = [...]struct {
 	{"stored", ErrStored},
 	{"migration", ErrMigration},
 	{invalidReadName, ErrInvalidRead},
+	{unreadableName, errUnreadable},
+	{"partitioner", errPartitioner},
 }
 
 // ErrClosed is returned by calls on a closed cluster.

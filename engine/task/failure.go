@@ -28,6 +28,8 @@ type Failure struct {
 
 	// info does not reach other processes, because the wire format has no field for it. See wire.error for an exception.
 	info errcode.Info
+	// unreadable is set if stored data could not be read. It reaches clients, but not the module's other workers.
+	unreadable bool
 }
 
 // ErrorInfo implements errcode.Coded.
@@ -113,7 +115,8 @@ func (f *Failure) Is(target error) bool {
 		f.Cause == CauseNotOne && target == pstate.ErrNotOne ||
 		f.Cause == CauseThrottled && target == ErrThrottled ||
 		f.Cause == CauseTimeout && target == ErrTimeout ||
-		f.Cause == CauseDied && target == ErrCrashed
+		f.Cause == CauseDied && target == ErrCrashed ||
+		f.unreadable && target == errUnreadable
 }
 
 // As finds the schema error in a failure.
@@ -140,6 +143,7 @@ func failureOf(topology string, err error) *Failure {
 	f = &Failure{Topology: topology, At: string(at), Mirror: mirror.module, info: errcode.Of(err)}
 	f.info.Value = redact.String(f.info.Value)
 	f.Text = redact.String(err.Error())
+	f.unreadable = errors.As(err, new(pstate.MigrationError)) || errors.Is(err, storage.ErrCorrupt)
 	var pe *path.Error
 	switch {
 	case errors.As(err, &f.Schema):
@@ -148,8 +152,6 @@ func failureOf(topology string, err error) *Failure {
 		f.Cause = CauseThrown
 	case errors.Is(err, dataflow.ErrPanic):
 		f.Cause = CausePanic
-	case errors.As(err, new(pstate.MigrationError)), errors.Is(err, storage.ErrCorrupt):
-		f.Cause = CauseUnread
 	case errors.As(err, &pe):
 		f.Cause = CausePath
 	case errors.Is(err, pstate.ErrNotOne):

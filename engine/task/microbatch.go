@@ -216,7 +216,8 @@ func (m *microbatch) emitRecords(e *Each) {
 		if e.Part > 0 {
 			s = &m.shares[s.siblings[e.Part-1]]
 		}
-		rs, next, err := s.read(e.Root.Key.Offset, e.At, s.pace.limit(h.th, maxEventRecords))
+		limit := s.pace.limit(h.th, maxEventRecords)
+		rs, next, err := s.read(e.Root.Key.Offset, e.At, limit)
 		if err != nil {
 			return err
 		}
@@ -239,9 +240,11 @@ func (m *microbatch) emitRecords(e *Each) {
 			}
 			return fail
 		}
-		s.pace.update(n, n < len(rs))
 		if n < len(rs) {
 			next = rs[n].Offset
+			s.pace.update(next-rs[0].Offset, true)
+		} else if next > 0 {
+			s.pace.update(limit, false)
 		}
 		part := e.Part
 		if next == 0 && part < len(m.shares[e.Source].siblings) {

@@ -71,8 +71,12 @@ func (h *bisection) setTaskRange(p *Phase, counts []int64) {
 // maybeBisect starts a search for the failing record if the microbatch's dataflow has failed repeatedly. It does
 // nothing if a journal is being recorded, because the journal already shows the failing record.
 func (r *runner) maybeBisect() {
+	// No record causes the failure of a mirror. A simulation searches anyway, so that its schedule stays the same.
+	if r.lastFailure.Mirror != "" && r.m.t.th.env.Nanos != nil {
+		return
+	}
 	if r.eventFailures >= failuresBeforeReport && r.records > 0 && !r.bisection.active && !r.bisection.finished &&
-		r.m.t.th.env.Journal == nil && r.lastFailure.Mirror == "" {
+		r.m.t.th.env.Journal == nil {
 		r.bisection.begin(r.records)
 		r.nextAttemptAt = 0
 		r.schedule(0)

@@ -1,7 +1,6 @@
 package task
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"sync/atomic"
@@ -17,6 +16,19 @@ type mirrorError struct {
 }
 
 func (e mirrorError) Unwrap() error { return e.error }
+
+// These errors tell a module that mirrors this one whether its record is at fault. errUnreadable matches a Failure to
+// read stored data, and errPartitioner matches a partitionerError.
+var errUnreadable, errPartitioner = errors.New("unreadable data"), errors.New("the partitioner has failed")
+
+// unreadableName is the name of errUnreadable in the wire format.
+const unreadableName = "unreadable"
+
+// partitionerError marks an error of a partitioner, and keeps its message.
+type partitionerError struct{ error }
+
+func (e partitionerError) Unwrap() error      { return e.error }
+func (partitionerError) Is(target error) bool { return target == errPartitioner }
 
 // A mirrorCall is a request to a mirrored module that a topology waits for.
 type mirrorCall struct {
@@ -43,12 +55,12 @@ func (r *mirrorReply) Answer(v any, err error) {
 	r.to.Answer(v, err)
 }
 
-// rejects reports whether err can be the record's fault: the select's path is invalid, or the other module's dataflow
-// has failed on the query's arguments or on the appended value.
+// rejects reports whether err can be the record's fault: the select's path is invalid, or the other module's
+// partitioner or dataflow has failed on a key, on the query's arguments or on the appended value.
 func (r *mirrorReply) rejects(err error) bool {
 	f, ok := errors.AsType[*Failure](err)
-	if r.isSelect || !ok {
-		return errors.Is(err, ErrInvalidRead)
+	if r.isSelect || !ok || f.unreadable {
+		return errors.Is(err, ErrInvalidRead) || errors.Is(err, errPartitioner)
 	}
 	return slices.Contains([]Cause{"", CauseThrown, CausePanic, CauseSchema, CausePath, CauseNotOne}, f.Cause)
 }
@@ -56,8 +68,7 @@ func (r *mirrorReply) rejects(err error) bool {
 // mirrorWatch is what a thread knows about mirrored modules that do not respond.
 type mirrorWatch struct {
 	calls []*mirrorCall // a mirrorTimer is set unless this is empty
-	// silent has the latest report of an unanswered call for each topology. A query's call has the key "", because any
-	// topology may be waiting for that query.
+	// silent has the latest report of an unanswered call for each topology.
 	silent map[string]silence
 }
 
@@ -125,10 +136,7 @@ func (m *mirrorTimer) run(t *Task) {
 // report is a Done for topology 0 without a Root.Start, because workers of v0.11.0 and earlier ignore such a message.
 func (t *Task) reportSilence(c *mirrorCall) {
 	p := t.th.env.Program
-	report := &Failure{Mirror: c.module}
-	if c.topology < len(p.Streams)+len(p.Microbatches) {
-		report.Topology = p.Topology(c.topology).Name
-	}
+	report := &Failure{Topology: p.Topology(c.topology).Name, Mirror: c.module}
 	threads := p.Threads
 	if len(p.Streams) == 0 {
 		threads = 1 // only task 0 times out a microbatch, or accepts a Done for one
@@ -148,11 +156,8 @@ func (th *Thread) noteSilence(report *Failure) {
 
 // silentMirror returns the mirrored module that is not responding to a topology, or "".
 func (th *Thread) silentMirror(topology string) string {
-	current := func(key string) string {
-		if s := th.mirrors.silent[key]; th.now < s.expires {
-			return s.module
-		}
-		return ""
+	if s := th.mirrors.silent[topology]; th.now < s.expires {
+		return s.module
 	}
-	return cmp.Or(current(topology), current(""))
+	return ""
 }

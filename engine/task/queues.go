@@ -11,6 +11,7 @@ const (
 	QueryQueue                   // queries and their events
 	timerQueue                   // retries, sources that catch up, ticks and migrations
 	streamQueue                  // the events of stream topologies' records that have begun
+	reportQueue                  // the reports that such events have finished, or were lost
 	microbatchQueue              // the phases and events of microbatches
 	numQueues
 )
@@ -36,8 +37,10 @@ func (p *Program) QueueOf(m Message) Queue {
 		return QueryQueue
 	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *migrateTimer, *rewriteTimer, *mirrorTimer:
 		return timerQueue
-	case *streamTimeoutTimer, *Broken:
+	case *streamTimeoutTimer:
 		return streamQueue
+	case *Broken:
+		return reportQueue
 	case *Phase, *Ready, *Processed, *Pause, *runnerTimer, *notifyTimer, *applyTimer:
 		return microbatchQueue
 	case *Append:
@@ -47,6 +50,9 @@ func (p *Program) QueueOf(m Message) Queue {
 	case *Route:
 		return p.QueueOf(m.Message)
 	case *Done:
+		if m.Root.Topology < len(p.Streams) {
+			return reportQueue
+		}
 		return p.topologyQueue(m.Root.Topology)
 	case *Pulled:
 		return p.topologyQueue(m.Topology)
@@ -74,6 +80,9 @@ type Queued [numQueues][]Message
 type queues struct {
 	waiting Queued
 	taken   [numQueues]int
+	// mustStore counts the messages of the AppendQueue up to the last append that has no Reply. Nobody would resend such
+	// an append to the thread's successor.
+	mustStore int
 }
 
 func (qs *queues) len() (n int) {
@@ -87,6 +96,9 @@ func (qs *queues) has(q Queue) bool { return qs.taken[q] < len(qs.waiting[q]) }
 
 func (qs *queues) take(q Queue) Message {
 	qs.taken[q]++
+	if q == AppendQueue && qs.mustStore > 0 {
+		qs.mustStore--
+	}
 	return qs.waiting[q][qs.taken[q]-1]
 }
 
@@ -104,14 +116,18 @@ func (th *Thread) enqueue(m Message) {
 	if timer, ok := m.(*streamTimeoutTimer); ok {
 		timer.queuedAt = th.now
 	}
-	q := th.env.Program.QueueOf(m)
-	th.queues.waiting[q] = append(th.queues.waiting[q], m)
+	q, qs := th.env.Program.QueueOf(m), &th.queues
+	qs.waiting[q] = append(qs.waiting[q], m)
+	if q == AppendQueue && Stores(m) && ReplyOf(m) == nil {
+		qs.mustStore = len(qs.waiting[q]) - qs.taken[q]
+	}
 }
 
 // canServe reports whether q has a message that may run. A draining thread leaves its queued appends to its successor,
 // so that it can finish the records that have begun.
 func (th *Thread) canServe(q Queue) bool {
-	return th.queues.has(q) && !(q == AppendQueue && th.retiring)
+	leavesAppends := th.retiring && th.queues.mustStore == 0
+	return th.queues.has(q) && !(q == AppendQueue && leavesAppends)
 }
 
 // hasLeftovers reports whether a queue has a message that may run.

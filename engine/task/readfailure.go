@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// CauseUnread means that a stored record or value cannot be read.
+// CauseUnread means that a record cannot be read from disk.
 const CauseUnread Cause = "unread"
 
 // unreadOr converts a depot.ReadError to a Failure with CauseUnread. It returns other errors

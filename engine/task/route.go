@@ -45,6 +45,7 @@ func (m *Route) breaks(outside, _ bool) bool { return outside }
 func (m *Route) run(t *Task) {
 	g := m.Message.(routable)
 	if err := t.th.guard(func() error { return g.guide(t, m.Key) }); err != nil {
+		err = partitionerError{err}
 		if Stores(g) {
 			err = fmt.Errorf("%w: %w", ErrNotStored, err)
 		}
@@ -112,6 +113,9 @@ func (m *Locate) run(t *Task) {
 		to, err = p.PStates[m.PState].TaskOf(p.Tasks, m.Key)
 		return err
 	})
+	if err != nil {
+		err = partitionerError{err}
+	}
 	t.th.answer(m.Reply, int64(to), err)
 }
 

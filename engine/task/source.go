@@ -134,7 +134,9 @@ func (m *wakeUp) run(t *Task) { t.streams[m.stream].catchUp(m) }
 // offer gives a source the record that was just appended.
 func (s *stream) offer(i int, r depot.Record, w *waiting, cause int64) {
 	src := &s.sources[i]
-	late := s.t.th.retiring && w.reply == nil
+	// A draining thread begins a record only if a caller waits for it. During a backlog, that must be one of its events.
+	_, forEvent := w.reply.(*back)
+	late := s.t.th.retiring && (w.reply == nil || s.t.th.backlogged && !forEvent)
 	if src.next == r.Offset && !src.blocked && s.books.Pending() < s.opt.MaxExecuting && !late {
 		src.next++
 		s.begin(i, src.epoch, r, w, cause)
@@ -201,12 +203,12 @@ func (s *stream) catchUp(m *wakeUp) {
 				return
 			}
 			if n+1 < len(rs) && s.t.th.turnIsOver() {
-				src.pace.update(n+1, true)
+				src.pace.update(src.next-from, true)
 				s.more(src)
 				return
 			}
 		}
-		src.pace.update(int(to-from), false)
+		src.pace.update(to-from, false)
 		s.dropped(i, src.next, to)
 		src.next = to
 		if err != nil {

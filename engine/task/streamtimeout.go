@@ -9,7 +9,7 @@ import (
 // streamTimeoutTimer is the timer that checks a stream topology for records that have timed out.
 type streamTimeoutTimer struct {
 	task, stream int
-	// queuedAt is when the timer was queued, or 0 if it was not. It replaces the current time, because the reports that
+	// queuedAt is when the timer was queued, or 0 if it was not. It replaces the current time, because the events that
 	// have arrived since then are queued after the timer.
 	queuedAt int64
 }

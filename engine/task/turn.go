@@ -28,7 +28,7 @@ func (l turnLimit) next() turnLimit {
 }
 
 // turnIsOver reports whether the turn must leave its remaining work to a later turn. Every turn runs at least one
-// event.
+// event. Once the result is true, it stays true, and the next turn treats the thread as backlogged.
 func (th *Thread) turnIsOver() bool {
 	l, env := &th.limit, th.env
 	if !l.reached && l.events > 0 && env.EndsTurn != nil {
@@ -59,6 +59,10 @@ func (th *Thread) runEvents(msgs []Message) {
 	}
 	th.servedClients = !th.servedClients && (th.canServe(ReadQueue) || th.canServe(QueryQueue))
 	if !th.servedClients {
+		// Reports take almost no time, and a record that waits for one could time out, or be repeated after an update.
+		for th.canServe(reportQueue) {
+			th.event(th.queues.take(reportQueue))
+		}
 		th.serve(workQueues, &th.nextWorkQueue)
 	}
 	th.serve(clientQueues, &th.nextClientQueue)
@@ -77,12 +81,15 @@ func (th *Thread) runOrQueue(m Message) {
 func (th *Thread) serve(group []Queue, next *int) {
 	for range group {
 		q := group[*next]
-		if th.limit.reached || th.canServe(q) && th.turnIsOver() {
+		if th.canServe(q) && th.turnIsOver() {
 			return
 		}
 		*next = (*next + 1) % len(group)
-		for more := th.canServe(q); more; more = th.canServe(q) && !th.turnIsOver() {
+		for th.canServe(q) {
 			th.event(th.queues.take(q))
+			if th.turnIsOver() {
+				return
+			}
 		}
 	}
 }
@@ -99,9 +106,9 @@ func (p *pace) limit(th *Thread, most int64) int64 {
 	return min(most, p.records+1)
 }
 
-// update notes how many records an event has processed, and whether the end of the turn kept it from processing more.
-func (p *pace) update(processed int, stopped bool) {
-	if n := 2 * int64(processed); stopped || n > p.records {
+// update notes how many offsets an event has passed, and whether it had to stop before the last record that it had read.
+func (p *pace) update(offsets int64, stopped bool) {
+	if n := 2 * offsets; stopped || n > p.records {
 		p.records = n
 	}
 }

@@ -111,3 +111,69 @@ func TestLeaveEndlessDuringBacklog(t *testing.T) {
 		}
 	})
 }
+
+func launchModule(t *testing.T, c *clustertest.Cluster, def *ModuleDef, tasks int) *engine.Module {
+	t.Helper()
+	m, err := ramabridge.Module(def)
+	if err == nil {
+		err = c.Launch(t.Context(), m, engine.Launch{Tasks: tasks})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// Nobody resends what another module has appended with NoAck, so a worker stores it before an update, even behind a
+// long backlog of a client's appends.
+func TestUpdateKeepsQueuedNoAckAppends(t *testing.T) {
+	for _, clientRecords := range []int{0, 1000} {
+		synctest.Test(t, func(t *testing.T) {
+			const records = 100
+			c, err := clustertest.New(t.TempDir(), 1, func(string) {})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer c.Close()
+			var processed atomic.Int64
+			slow := slowModule(t, func() {
+				time.Sleep(10 * time.Millisecond)
+				processed.Add(1)
+			})
+			if err := c.Launch(t.Context(), slow, engine.Launch{Tasks: 1}); err != nil {
+				t.Fatal(err)
+			}
+			launchModule(t, c, Module("Feed", func(setup *Setup, topologies *Topologies) {
+				setup.DeclareDepot("*in", Random)
+				setup.MirrorDepot("*d", "Slow", "*d")
+				topologies.Stream("s").Source("*in", "*x", HashPartitionOf("*d", "*x"), DepotAppend("*d", "*x", NoAck))
+			}), 1)
+			var waits []engine.Pending
+			send := func(module, depot string, n int) {
+				for range n {
+					p, err := c.Append(module, depot, "x", task.FullAck)
+					if err != nil {
+						t.Fatal(err)
+					}
+					waits = append(waits, p)
+				}
+				time.Sleep(100 * time.Millisecond)
+			}
+			send("Slow", "*d", clientRecords)
+			send("Feed", "*in", records)
+			if err := c.Update(t.Context(), slow, nil); err != nil {
+				t.Fatal(err)
+			}
+			for _, w := range waits {
+				if _, err := w.Wait(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+			}
+			time.Sleep(time.Minute) // virtual time
+			offsets, err := c.PartitionInfo(t.Context(), "Slow", "*d", 0)
+			if want := int64(records + clientRecords); err != nil || offsets.End != want || processed.Load() != want {
+				t.Errorf("of %d records, %d were stored and %d processed: %v", want, offsets.End, processed.Load(), err)
+			}
+		})
+	}
+}

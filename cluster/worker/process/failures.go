@@ -59,7 +59,8 @@ func newFailureLog(now func() time.Time) *failureLog {
 
 // add logs a failure, subject to the rate limit. It must not block on output, because it runs on task threads.
 func (l *failureLog) add(f task.FailedAttempt) {
-	if f.Attempt > 1 || f.Final || f.Why.Mirror != "" {
+	lacksData := f.Why.Mirror != "" || f.Why.Cause == task.CauseUnread
+	if f.Attempt > 1 || f.Final || lacksData {
 		l.retryFailed.Store(true)
 	}
 	subject := fmt.Sprintf("topology %s, depot %s, partition %d, offset %d", f.Topology, f.Depot, f.Partition, f.Offset)
