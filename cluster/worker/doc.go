@@ -12,7 +12,7 @@
 //     200 MB. The oldest rows are overwritten.
 //   - 1/8 for the intermediate rows of batch blocks. Further rows spill to disk.
 //   - 1/8 for the input of each source of a microbatch. Further records wait for the next microbatch.
-//   - 1/16 for client requests that wait for a task thread, divided among appends, reads and queries. When a
+//   - 1/16 for client requests that wait for a task thread, divided as in inboxShares. When a
 //     request's part is full, the worker stops reading from the sender.
 //   - 1/4 for one large result, or 256 MB from a budget of 640 MB. A larger request fails.
 //   - 1/16 for all other large results. Further selects wait.

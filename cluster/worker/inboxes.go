@@ -18,7 +18,7 @@ type inboxID struct {
 }
 
 // inboxShares divides a thread's memory for requests among its queues, in eighths. Reads and queries are small.
-var inboxShares = map[task.Queue]int{task.AppendQueue: 6, task.ReadQueue: 1, task.QueryQueue: 1}
+var inboxShares = map[task.Queue]int{task.AppendQueue: 4, task.MirrorQueue: 2, task.ReadQueue: 1, task.QueryQueue: 1}
 
 // inbox limits the total size of the client requests that wait in one queue of a task thread.
 //

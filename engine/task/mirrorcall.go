@@ -133,16 +133,16 @@ func (m *mirrorTimer) run(t *Task) {
 }
 
 // reportSilence notifies every thread that can time out a record, which need not be the thread that made the call. The
-// report is a Done for topology 0 without a Root.Start, because workers of v0.11.0 and earlier ignore such a message.
+// report is a Done without a Root.Start, because workers of v0.11.0 and earlier ignore such a message.
 func (t *Task) reportSilence(c *mirrorCall) {
 	p := t.th.env.Program
 	report := &Failure{Topology: p.Topology(c.topology).Name, Mirror: c.module}
 	threads := p.Threads
-	if len(p.Streams) == 0 {
+	if p.topologyQueue(c.topology) == microbatchQueue {
 		threads = 1 // only task 0 times out a microbatch, or accepts a Done for one
 	}
 	for first := range threads { // thread n runs task n
-		t.th.sends = append(t.th.sends, &Done{Root: Root{Task: first}, From: t.ID, Fail: report})
+		t.th.sends = append(t.th.sends, &Done{Root: Root{Task: first, Topology: c.topology}, From: t.ID, Fail: report})
 	}
 }
 

@@ -6,19 +6,21 @@ type Queue int
 
 // The queues. The exported ones receive most requests of clients.
 const (
-	AppendQueue     Queue = iota // appends, and the requests that must follow the appends before them
+	AppendQueue     Queue = iota // clients' appends, and the requests that must follow the appends before them
+	MirrorQueue                  // the appends of other modules' topologies
 	ReadQueue                    // selects, depot reads, proxies and requests for status
 	QueryQueue                   // queries and their events
 	timerQueue                   // retries, sources that catch up, ticks and migrations
 	streamQueue                  // the events of stream topologies' records that have begun
 	reportQueue                  // the reports that such events have finished, or were lost
+	ownAppendQueue               // the appends of this module's topologies
 	microbatchQueue              // the phases and events of microbatches
 	numQueues
 )
 
 var (
 	clientQueues = []Queue{ReadQueue, QueryQueue}
-	workQueues   = []Queue{timerQueue, streamQueue, microbatchQueue, AppendQueue}
+	workQueues   = []Queue{timerQueue, streamQueue, microbatchQueue, ownAppendQueue, MirrorQueue, AppendQueue}
 )
 
 // QueueOf returns the queue in which m waits.
@@ -44,8 +46,11 @@ func (p *Program) QueueOf(m Message) Queue {
 	case *Phase, *Ready, *Processed, *Pause, *runnerTimer, *notifyTimer, *applyTimer:
 		return microbatchQueue
 	case *Append:
-		if m.own { // a record that has begun may be waiting for it
-			return streamQueue
+		if m.own {
+			return ownAppendQueue
+		}
+		if m.By != "" {
+			return MirrorQueue
 		}
 	case *Route:
 		return p.QueueOf(m.Message)
@@ -80,9 +85,6 @@ type Queued [numQueues][]Message
 type queues struct {
 	waiting Queued
 	taken   [numQueues]int
-	// mustStore counts the messages of the AppendQueue up to the last append that has no Reply. Nobody would resend such
-	// an append to the thread's successor.
-	mustStore int
 }
 
 func (qs *queues) len() (n int) {
@@ -94,11 +96,12 @@ func (qs *queues) len() (n int) {
 
 func (qs *queues) has(q Queue) bool { return qs.taken[q] < len(qs.waiting[q]) }
 
+func (qs *queues) hasAppends() bool {
+	return qs.has(AppendQueue) || qs.has(MirrorQueue) || qs.has(ownAppendQueue)
+}
+
 func (qs *queues) take(q Queue) Message {
 	qs.taken[q]++
-	if q == AppendQueue && qs.mustStore > 0 {
-		qs.mustStore--
-	}
 	return qs.waiting[q][qs.taken[q]-1]
 }
 
@@ -116,18 +119,14 @@ func (th *Thread) enqueue(m Message) {
 	if timer, ok := m.(*streamTimeoutTimer); ok {
 		timer.queuedAt = th.now
 	}
-	q, qs := th.env.Program.QueueOf(m), &th.queues
-	qs.waiting[q] = append(qs.waiting[q], m)
-	if q == AppendQueue && Stores(m) && ReplyOf(m) == nil {
-		qs.mustStore = len(qs.waiting[q]) - qs.taken[q]
-	}
+	q := th.env.Program.QueueOf(m)
+	th.queues.waiting[q] = append(th.queues.waiting[q], m)
 }
 
-// canServe reports whether q has a message that may run. A draining thread leaves its queued appends to its successor,
-// so that it can finish the records that have begun.
+// canServe reports whether q has a message that may run. A draining thread leaves the queued appends of clients to its
+// successor, so that it can finish the records that have begun. It stores those of topologies, which nobody may resend.
 func (th *Thread) canServe(q Queue) bool {
-	leavesAppends := th.retiring && th.queues.mustStore == 0
-	return th.queues.has(q) && !(q == AppendQueue && leavesAppends)
+	return th.queues.has(q) && !(q == AppendQueue && th.retiring)
 }
 
 // hasLeftovers reports whether a queue has a message that may run.

@@ -292,7 +292,7 @@ func (s *stream) settle(storageErr error) {
 	s.catchUpNext()
 	s.expect()
 	// An append is not throttled because of the records that began while it was queued.
-	if pending := s.books.Pending(); pending < s.carried || !s.t.th.queues.has(AppendQueue) {
+	if pending := s.books.Pending(); pending < s.carried || !s.t.th.queues.hasAppends() {
 		s.carried = pending
 	}
 	clear(s.events)

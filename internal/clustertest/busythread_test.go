@@ -177,3 +177,45 @@ func TestUpdateKeepsQueuedNoAckAppends(t *testing.T) {
 		})
 	}
 }
+
+// A record's NoAck append to its own module survives an update or a restart, even if another topology has a backlog that
+// outlasts the time that the worker waits.
+func TestShutdownKeepsOwnNoAckAppends(t *testing.T) {
+	for _, restarts := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			const records = 100
+			c, err := clustertest.New(t.TempDir(), 1, func(string) {})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer c.Close()
+			m := launchModule(t, c, Module("M", func(setup *Setup, topologies *Topologies) {
+				for _, depot := range []string{"*slow", "*in", "*out"} {
+					setup.DeclareDepot(depot, Random)
+				}
+				topologies.Stream("slow").Source("*slow", "*x", AllPartition(), Call(func() { time.Sleep(time.Second / 10) }))
+				topologies.Stream("copy").Source("*in", "*x", DepotAppend("*out", "*x", NoAck))
+			}), 1)
+			for _, depot := range []string{"*slow", "*in"} {
+				for range records {
+					if _, err := c.Append("M", depot, "x", task.AppendAck); err != nil {
+						t.Fatal(err)
+					}
+				}
+				time.Sleep(time.Second)
+			}
+			if restarts {
+				err = c.Restart(t.Context(), "M", 0)
+			} else {
+				err = c.Update(t.Context(), m, nil)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Minute) // virtual time
+			if offsets, err := c.PartitionInfo(t.Context(), "M", "*out", 0); err != nil || offsets.End != records {
+				t.Errorf("%d of %d copies were stored: %v", offsets.End, records, err)
+			}
+		})
+	}
+}
