@@ -142,8 +142,8 @@ type busyLoad struct {
 	module func(w *slowWork) *ModuleDef
 	// start begins the load. If it is nil, the records are appended to *in.
 	start func(t *testing.T, c *Cluster, w *slowWork)
-	// unordered is set if the records of a partition can be processed in any order, delaysAppends if the backlog consists
-	// of appends, and delaysQueries if it consists of queries.
+	// unordered is set if the records of a partition can be processed in any order, delaysAppends if appends wait for
+	// the backlog, and delaysQueries if queries do.
 	unordered, delaysAppends, delaysQueries bool
 }
 
@@ -170,7 +170,8 @@ func busyLoads() map[string]busyLoad {
 			module: func(w *slowWork) *ModuleDef { return busyStream(SourceOptions{}, work(w)) }, delaysAppends: true,
 		},
 		"events after a hop": {
-			module: func(w *slowWork) *ModuleDef { return busyStream(SourceOptions{}, GlobalPartition(), work(w)) },
+			module:        func(w *slowWork) *ModuleDef { return busyStream(SourceOptions{}, GlobalPartition(), work(w)) },
+			delaysAppends: true,
 		},
 		"a source that catches up": {
 			module: idle, start: updateTo(func(w *slowWork) *ModuleDef { return busyStream(SourceOptions{}, work(w)) }),
@@ -209,7 +210,7 @@ func busyLoads() map[string]busyLoad {
 					go c.Query("M", "slow").Invoke(t.Context(), i)
 				}
 			},
-			unordered: true, delaysQueries: true,
+			unordered: true, delaysAppends: true, delaysQueries: true,
 		},
 		"a PState's migration": {
 			module:    func(*slowWork) *ModuleDef { return storing(Long) },
@@ -532,4 +533,44 @@ func TestMicrobatchPassesDroppedRecordsQuickly(t *testing.T) {
 			t.Errorf("after %d turns, %d records remain", s.Turns, s.Topologies[0].Behind)
 		}
 	})
+}
+
+// A client that waits for each group of appends to be stored is slowed down to the pace of the records' later events.
+// Its records then neither time out nor run twice in an update.
+func TestBacklogOfEventsSlowsDownAppends(t *testing.T) {
+	const group = 20
+	for name, later := range map[string]Stmt{
+		"hop": GlobalPartition(), "append": DepotAppend("*next", "*n"), "query": InvokeQuery("slow", "*n"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := &slowWork{cost: 50 * time.Millisecond}
+			module := func() *ModuleDef {
+				return busyModule(func(setup *Setup, topologies *Topologies) {
+					setup.DeclareDepot("*next", Random)
+					topologies.Stream("next").Source("*next", "*n", Call(w.do, "*n"))
+					topologies.Query("slow", In("*n"), "*m", Call(w.do, "*n").Out("*m"), OriginPartition())
+					topologies.Stream("s").Source("*in", "*n", later, If(name == "hop", Call(w.do, "*n")))
+				})
+			}
+			onBusyThread(t, module, func(t *testing.T, c *Cluster) {
+				for sent := 0; sent < busyRecords; {
+					var futures []*Future
+					for range group {
+						futures = append(futures, c.Depot("M", "*in").AppendAsync(t.Context(), sent, AppendAck))
+						sent++
+					}
+					noError(t, errors.Join(awaitAppends(t, futures)...))
+					// After the update, a source can be catching up, which does not slow down appends.
+					if lag := sent - w.calls(); lag > 2*group && sent <= busyRecords/2 {
+						t.Fatalf("%d of %d stored records are unfinished", lag, sent)
+					}
+					if sent == busyRecords/2 {
+						noError(t, c.Update(t.Context(), module()))
+					}
+				}
+				time.Sleep(time.Minute) // virtual time
+				w.check(t, busyRecords, name != "query")
+			})
+		})
+	}
 }

@@ -60,7 +60,10 @@ func (p *Program) QueueOf(m Message) Queue {
 		}
 		return p.topologyQueue(m.Root.Topology)
 	case *Pulled:
-		return p.topologyQueue(m.Topology)
+		if m.Topology < len(p.Streams) {
+			return timerQueue
+		}
+		return microbatchQueue
 	case rooted:
 		return p.topologyQueue(m.root().Topology)
 	}
@@ -84,7 +87,9 @@ type Queued [numQueues][]Message
 // valid until the turn finishes.
 type queues struct {
 	waiting Queued
-	taken   [numQueues]int
+	// turns has the turn in which each waiting message was queued.
+	turns [numQueues][]uint64
+	taken [numQueues]int
 }
 
 func (qs *queues) len() (n int) {
@@ -95,6 +100,9 @@ func (qs *queues) len() (n int) {
 }
 
 func (qs *queues) has(q Queue) bool { return qs.taken[q] < len(qs.waiting[q]) }
+
+// oldest returns the turn in which the first message of q was queued. q must not be empty.
+func (qs *queues) oldest(q Queue) uint64 { return qs.turns[q][qs.taken[q]] }
 
 func (qs *queues) hasAppends() bool {
 	return qs.has(AppendQueue) || qs.has(MirrorQueue) || qs.has(ownAppendQueue)
@@ -110,7 +118,7 @@ func (qs *queues) dropTaken() {
 	for q, n := range qs.taken {
 		if n > 0 {
 			clear(qs.waiting[q][:n])
-			qs.waiting[q], qs.taken[q] = qs.waiting[q][n:], 0
+			qs.waiting[q], qs.turns[q], qs.taken[q] = qs.waiting[q][n:], qs.turns[q][n:], 0
 		}
 	}
 }
@@ -121,12 +129,28 @@ func (th *Thread) enqueue(m Message) {
 	}
 	q := th.env.Program.QueueOf(m)
 	th.queues.waiting[q] = append(th.queues.waiting[q], m)
+	th.queues.turns[q] = append(th.queues.turns[q], th.turn)
 }
 
-// canServe reports whether q has a message that may run. A draining thread leaves the queued appends of clients to its
-// successor, so that it can finish the records that have begun. It stores those of topologies, which nobody may resend.
+// canServe reports whether q has a message that may run.
 func (th *Thread) canServe(q Queue) bool {
-	return th.queues.has(q) && !(q == AppendQueue && th.retiring)
+	qs := &th.queues
+	if q != AppendQueue && q != MirrorQueue || !qs.has(q) {
+		return qs.has(q)
+	}
+	// A draining thread leaves the appends of clients to its successor, so that it can finish the records that have
+	// begun. It stores those of topologies, which nobody may resend.
+	if th.retiring {
+		return q == MirrorQueue
+	}
+	// An append waits for the older work of records that have begun. That slows down its sender, who would otherwise
+	// begin more records than can finish before their timeout, or before an update.
+	for _, begun := range [...]Queue{streamQueue, ownAppendQueue, QueryQueue} {
+		if qs.has(begun) && qs.oldest(begun) <= qs.oldest(q) {
+			return false
+		}
+	}
+	return true
 }
 
 // hasLeftovers reports whether a queue has a message that may run.
