@@ -34,7 +34,8 @@ type Partition struct {
 
 // read reads what the pane can show of one of a module's tasks. Narrow values get a box, which divides its lines among
 // all objects. A lane lists one PState after the other, so the reading ends with the first that does not fit.
-func (l Lanes) read(ctx context.Context, r *browse.Reader, task, tasks int) TaskSample {
+// read calls answered after each request that succeeds.
+func (l Lanes) read(ctx context.Context, r *browse.Reader, task, tasks int, answered func()) TaskSample {
 	s := TaskSample{Partitions: map[string]Partition{}}
 	objects := lists.Filter(r.Objects, func(o browse.Object) bool { return !o.Private })
 	boxWidth, boxLines := stepper.BoxSize(tasks, len(objects), l.Width, l.Height)
@@ -54,6 +55,9 @@ func (l Lanes) read(ctx context.Context, r *browse.Reader, task, tasks int) Task
 			p.Page, p.Err = r.Head(ctx, o, task, max(minEntries, 2*boxLines/len(objects)))
 		default:
 			p.Page, p.Err = r.Head(ctx, o, task, max(0, room))
+		}
+		if wasRead := o.IsDepot || !isFull && !l.OnlyDepots; wasRead && p.Err == nil {
+			answered()
 		}
 		if boxLines > 0 && slices.ContainsFunc(p.Elements, isTooWide) {
 			boxLines = 0

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -174,6 +175,9 @@ type Sampler struct {
 	program asyncRequest[*task.Program]
 	health  asyncRequest[*status.Health]
 	tasks   []asyncRequest[TaskSample]
+	// answers has the time of each task's latest answer. A sample takes several requests, so a slow task can answer some
+	// of them long before its sample is complete.
+	answers [maxTasks]atomic.Pointer[time.Time]
 }
 
 // NewSampler returns a Sampler for a module. If module is "", it stays with the one that was deployed last.
@@ -230,7 +234,8 @@ func (l *Sampler) Sample(ctx context.Context, lanes Lanes) (Sample, error) {
 		if lanes == (Lanes{}) {
 			l.tasks[i].last.IsOld = true
 		} else {
-			l.tasks[i].start(&l.inFlight, func() (TaskSample, error) { return lanes.read(ctx, r, i, p.Tasks), nil })
+			answered := func() { l.answers[i].Store(new(time.Now())) }
+			l.tasks[i].start(&l.inFlight, func() (TaskSample, error) { return lanes.read(ctx, r, i, p.Tasks, answered), nil })
 		}
 	}
 	waitCtx, cancel := context.WithTimeout(ctx, responseTimeout)
@@ -245,6 +250,9 @@ func (l *Sampler) Sample(ctx context.Context, lanes Lanes) (Sample, error) {
 		s.Tasks = append(s.Tasks, l.tasks[i].last)
 		if !responded {
 			s.Tasks[i].Silent = time.Since(l.tasks[i].began)
+			if at := l.answers[i].Load(); at != nil {
+				s.Tasks[i].Silent = min(s.Tasks[i].Silent, time.Since(*at))
+			}
 		}
 	}
 	return s, nil

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
@@ -119,7 +120,7 @@ func TestSampler(t *testing.T) {
 	if got := s.Tasks[0].Partitions["*large"].Size; err != nil || got != 0 {
 		t.Fatalf("hidden lanes have read %d records: %v", got, err)
 	}
-	all := Lanes{Width: 78, Height: 16}.read(t.Context(), s.Reader, 0, 4).Partitions
+	all := Lanes{Width: 78, Height: 16}.read(t.Context(), s.Reader, 0, 4, func() {}).Partitions
 	in, squares, large := all["*in"], all["$$squares"], all["*large"]
 	got := fmt.Sprint(len(all), in.Size, len(in.Elements), len(squares.Elements), squares.MoreAfter, large.Elements[4].Key)
 	if want := "3 62 5 8 true 5"; got != want {
@@ -151,7 +152,7 @@ func TestLanesSkipHiddenPStates(t *testing.T) {
 		for _, p := range m.PStates {
 			p.Tasks[0] = entries
 		}
-		s := Lanes{Width: 78, Height: 16}.read(t.Context(), browse.OfJournal(m), 0, 8)
+		s := Lanes{Width: 78, Height: 16}.read(t.Context(), browse.OfJournal(m), 0, 8, func() {})
 		for _, name := range m.Objects() {
 			switch p := s.Partitions[name]; {
 			case !p.Exists:
@@ -166,4 +167,52 @@ func TestLanesSkipHiddenPStates(t *testing.T) {
 			t.Errorf("with %d entries each: got %q, want %q", size, got, want)
 		}
 	}
+}
+
+// A task with slow records needs seconds for the requests of one sample, but it is never silent for a second.
+func TestSlowTaskIsNotSilent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := rama.NewCluster()
+		defer c.Close()
+		err := c.Launch(t.Context(), rama.Module("Slow", func(setup *rama.Setup, topologies *rama.Topologies) {
+			setup.DeclareDepot("*in", rama.Random)
+			s := topologies.Stream("s")
+			for i := range 8 {
+				s.DeclarePState(fmt.Sprint("$$p", i), rama.MapSchema(rama.Long, rama.Long))
+			}
+			s.Source("*in", "*n", rama.Call(func() { time.Sleep(200 * time.Millisecond) }))
+		}), rama.Launch{Tasks: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for n := range 100 {
+			c.Depot("Slow", "*in").AppendAsync(t.Context(), n)
+		}
+		host := ramabridge.Client(c).(*engine.Cluster)
+		part, err := host.Part("Slow")
+		if err != nil {
+			t.Fatal(err)
+		}
+		state := &meta.State{Modules: map[string]*meta.Module{"Slow": {Name: "Slow", Instances: []*meta.Instance{{Tasks: 1}}}}}
+		l := &Sampler{
+			c:           host.Router,
+			readProgram: func(string) (*task.Program, error) { return part.Program, nil },
+			readState:   func(context.Context) (*meta.State, error) { return state, nil },
+			readHealth:  func(context.Context, *meta.Module) status.Health { return status.Health{} },
+		}
+		defer l.inFlight.Wait()
+		incomplete := 0
+		for range 20 {
+			s, err := l.Sample(t.Context(), Lanes{Width: 120, Height: 36})
+			if err != nil || s.Tasks[0].Silent >= time.Second {
+				t.Fatalf("the sample is %+v: %v", s.Tasks, err)
+			}
+			if l.tasks[0].pending != nil && time.Since(l.tasks[0].began) >= time.Second {
+				incomplete++
+			}
+		}
+		if incomplete == 0 {
+			t.Error("no sample took a second, so the test proves nothing")
+		}
+	})
 }
