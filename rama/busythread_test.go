@@ -574,3 +574,28 @@ func TestBacklogOfEventsSlowsDownAppends(t *testing.T) {
 		})
 	}
 }
+
+// Close stores what a topology has appended with NoAck, because its source records count as processed.
+func TestCloseKeepsQueuedNoAckAppends(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir, w := t.TempDir(), &slowWork{cost: busyCost}
+		open := func() *Cluster {
+			c := NewCluster(OnDisk(dir))
+			noError(t, c.Launch(t.Context(), busyModule(func(setup *Setup, topologies *Topologies) {
+				setup.DeclareDepot("*copies", Random)
+				topologies.Stream("copy").Source("*in", "*n", DepotAppend("*copies", "*n", NoAck))
+				topologies.Stream("slow").Source("*copies", "*n", Call(w.do, "*n"))
+			}), Launch{Tasks: busyTasks, Threads: 1}))
+			return c
+		}
+		c := open()
+		noError(t, errors.Join(awaitAppends(t, appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck))...))
+		noError(t, c.Close())
+		if w.calls() == busyRecords {
+			t.Fatal("no copy was queued, so the test proves nothing")
+		}
+		defer open().Close()
+		time.Sleep(time.Minute) // virtual time
+		w.check(t, busyRecords, true)
+	})
+}

@@ -118,7 +118,9 @@ func (g *realPool) Leave(ctx context.Context, alone bool) (*task.Estate, error) 
 			}
 		}
 	}
-	return e, errors.Join(err, g.last(handoffTo(e)))
+	return e, errors.Join(err, g.last(func(left []task.Message, th *task.Thread) {
+		handoffTo(e)(th.StoreUnanswered(left), th)
+	}))
 }
 
 // forsake gives up a turn that does not end: nothing of it is stored, so its messages can run elsewhere. It returns

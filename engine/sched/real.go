@@ -166,7 +166,7 @@ func (g *realPool) push(m task.Message) {
 func (g *realPool) Stop(why error) error {
 	g.why = why
 	return g.end(func(left []task.Message, th *task.Thread) {
-		for _, m := range left {
+		for _, m := range th.StoreUnanswered(left) {
 			task.Refuse(m, why)
 		}
 		th.Abort(why)

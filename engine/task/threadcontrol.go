@@ -69,6 +69,20 @@ func (th *Thread) Inspect(m Message) {
 // turning draining off, send the thread a Resume message.
 func (th *Thread) SetDraining(on bool) { th.retiring = on }
 
+// StoreUnanswered takes the messages that a stopped thread has not handled, and returns them without the NoAck appends
+// of topologies, which nobody would resend. It adds those records to the batch that Close returns, unprocessed.
+func (th *Thread) StoreUnanswered(left []Message) []Message {
+	th.retiring = true
+	return slices.DeleteFunc(left, func(m Message) bool {
+		a, ok := m.(*Append)
+		if !ok || a.By == "" || a.Reply != nil || th.stopped != nil {
+			return false
+		}
+		a.run(th.tasks[a.Task])
+		return true
+	})
+}
+
 // HasUnprocessed reports whether any stream topology on this thread has records that are in progress or waiting for a
 // retry.
 func (th *Thread) HasUnprocessed() bool {

@@ -219,3 +219,35 @@ func TestShutdownKeepsOwnNoAckAppends(t *testing.T) {
 		})
 	}
 }
+
+// An update stores the NoAck appends that are queued behind more FullAck appends than it has time for.
+func TestUpdateKeepsNoAckAppendsBehindSlowOnes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const records = 100
+		c, err := clustertest.New(t.TempDir(), 1, func(string) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		m := launchModule(t, c, Module("M", func(setup *Setup, topologies *Topologies) {
+			for _, depot := range []string{"*slow", "*in", "*out"} {
+				setup.DeclareDepot(depot, Random)
+			}
+			topologies.Stream("slow").Source("*slow", "*x", Call(func() { time.Sleep(time.Second / 10) }))
+			topologies.Stream("copy").Source("*in", "*x", DepotAppend("*slow", "*x", FullAck), DepotAppend("*out", "*x", NoAck))
+		}), 1)
+		for range records {
+			if _, err := c.Append("M", "*in", "x", task.AppendAck); err != nil {
+				t.Fatal(err)
+			}
+		}
+		time.Sleep(5 * time.Second)
+		if err := c.Update(t.Context(), m, nil); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Minute) // virtual time
+		if offsets, err := c.PartitionInfo(t.Context(), "M", "*out", 0); err != nil || offsets.End < records {
+			t.Errorf("%d of %d copies were stored: %v", offsets.End, records, err)
+		}
+	})
+}
