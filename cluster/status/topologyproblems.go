@@ -285,7 +285,7 @@ func errorText(f *task.Failure, fallback string) string {
 	if f == nil {
 		return shorten(fallback)
 	}
-	return shorten(f.Reason())
+	return shorten(task.ReasonOf(f))
 }
 
 // shorten omits the middle of a long error. Its start names the statement, and its end often names the record.

@@ -103,8 +103,8 @@ func (f *Failure) setPlace(place string) {
 	f.At, f.Mirror = strings.TrimSuffix(at, " "), strings.TrimSuffix(module, ")")
 }
 
-// Reason returns the text of Error without the topology.
-func (f *Failure) Reason() string {
+// ReasonOf returns the text of f.Error without the topology.
+func ReasonOf(f *Failure) string {
 	return (&Failure{At: f.At, Mirror: f.Mirror, Text: f.Text}).Error()
 }
 

@@ -67,7 +67,7 @@ func (l *failureLog) add(f task.FailedAttempt) {
 	if f.Microbatch > 0 {
 		subject = fmt.Sprintf("topology %s, microbatch %d", f.Topology, f.Microbatch)
 	}
-	reason := f.Why.Reason()
+	reason := task.ReasonOf(f.Why)
 	if len(reason) > maxFailureBytes {
 		reason = strings.ToValidUTF8(reason[:maxFailureBytes], "") + "…"
 	}
