@@ -106,7 +106,7 @@ func (p *pace) limit(th *Thread, most int64) int64 {
 	return min(most, p.records+1)
 }
 
-// update notes how many offsets an event has passed, and whether it had to stop before the last record that it had read.
+// update notes how many offsets an event has passed, and whether it stopped before the last record that it had read.
 func (p *pace) update(offsets int64, stopped bool) {
 	if n := 2 * offsets; stopped || n > p.records {
 		p.records = n
