@@ -213,7 +213,7 @@ func (w *wire) error(err *error) {
 	case f != nil && f.Error() == text:
 		*err = f
 		if slices.Contains(names, any(invalidReadName)) {
-			*err = invalidRead{f}
+			*err = markedError{f, ErrInvalidRead}
 		}
 		return
 	case s != nil:

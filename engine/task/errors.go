@@ -68,6 +68,15 @@ var wireErrors = [...]struct {
 	{"partitioner", errPartitioner},
 }
 
+// markedError makes an error also match mark, and keeps its message.
+type markedError struct {
+	error
+	mark error
+}
+
+func (e markedError) Unwrap() error        { return e.error }
+func (e markedError) Is(target error) bool { return target == e.mark }
+
 // ErrClosed is returned by calls on a closed cluster.
 var ErrClosed = errors.New("the cluster is closed")
 

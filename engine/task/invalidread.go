@@ -15,12 +15,6 @@ var ErrInvalidRead = errors.New("invalid read")
 // invalidReadName is the name of ErrInvalidRead in the wire format.
 const invalidReadName = "invalid read"
 
-// invalidRead makes an error match ErrInvalidRead, and keeps its message.
-type invalidRead struct{ error }
-
-func (e invalidRead) Unwrap() error      { return e.error }
-func (invalidRead) Is(target error) bool { return target == ErrInvalidRead }
-
 // selectFailure returns the answer to a select that failed with err.
 func selectFailure(err error) error {
 	f := failureOf("", err)
@@ -30,12 +24,12 @@ func selectFailure(err error) error {
 	}
 	switch f.info.Code {
 	case errcode.SubindexedValue, errcode.WrongType, errcode.OutOfRange, errcode.NoTerminal:
-		return invalidRead{f}
+		return markedError{f, ErrInvalidRead}
 	}
 	var pathErr *path.Error
 	rejected := errors.As(err, &pathErr) && pathErr.Rejected
 	if rejected || errors.Is(err, ErrInvalidRead) {
-		return invalidRead{f}
+		return markedError{f, ErrInvalidRead}
 	}
 	return f
 }

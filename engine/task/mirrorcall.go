@@ -18,17 +18,11 @@ type mirrorError struct {
 func (e mirrorError) Unwrap() error { return e.error }
 
 // These errors tell a module that mirrors this one whether its record is at fault. errUnreadable matches a Failure to
-// read stored data, and errPartitioner matches a partitionerError.
+// read stored data, and errPartitioner matches the error of a partitioner.
 var errUnreadable, errPartitioner = errors.New("unreadable data"), errors.New("the partitioner has failed")
 
 // unreadableName is the name of errUnreadable in the wire format.
 const unreadableName = "unreadable"
-
-// partitionerError marks an error of a partitioner, and keeps its message.
-type partitionerError struct{ error }
-
-func (e partitionerError) Unwrap() error      { return e.error }
-func (partitionerError) Is(target error) bool { return target == errPartitioner }
 
 // A mirrorCall is a request to a mirrored module that a topology waits for.
 type mirrorCall struct {

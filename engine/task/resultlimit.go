@@ -184,8 +184,8 @@ func (r *result) updateSize() error {
 }
 
 func (r *result) tooLarge() error {
-	return invalidRead{fmt.Errorf("the result exceeds the worker's limit of %d MB for one response: %s%s",
-		r.pool.Largest>>20, r.pagingHint, r.pool.Raise)}
+	return markedError{fmt.Errorf("the result exceeds the worker's limit of %d MB for one response: %s%s",
+		r.pool.Largest>>20, r.pagingHint, r.pool.Raise), ErrInvalidRead}
 }
 
 // drain encodes the values in vs, and clears each slot so that the value can be garbage-collected. It does the same for

@@ -45,7 +45,7 @@ func (m *Route) breaks(outside, _ bool) bool { return outside }
 func (m *Route) run(t *Task) {
 	g := m.Message.(routable)
 	if err := t.th.guard(func() error { return g.guide(t, m.Key) }); err != nil {
-		err = partitionerError{err}
+		err = markedError{err, errPartitioner}
 		if Stores(g) {
 			err = fmt.Errorf("%w: %w", ErrNotStored, err)
 		}
@@ -114,7 +114,7 @@ func (m *Locate) run(t *Task) {
 		return err
 	})
 	if err != nil {
-		err = partitionerError{err}
+		err = markedError{err, errPartitioner}
 	}
 	t.th.answer(m.Reply, int64(to), err)
 }
