@@ -2,6 +2,7 @@ package sched
 
 import (
 	"context"
+	"math"
 	"runtime"
 	"slices"
 	"sync"
@@ -95,7 +96,9 @@ func (r *Real) Start(env *task.Env) (Pool, error) {
 		g.running.Add(1)
 		go w.loop()
 	}
-	g.watch = time.AfterFunc(stuck, g.lookForStuck)
+	// lookForStuck reads g.watch, so the timer must not be due until that field is set.
+	g.watch = time.AfterFunc(math.MaxInt64, g.lookForStuck)
+	g.watch.Reset(stuck)
 	return g, nil
 }
 
