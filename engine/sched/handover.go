@@ -3,6 +3,7 @@ package sched
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -60,7 +61,9 @@ func (g *realPool) Retire(ctx context.Context) (*task.Estate, error) {
 		return nil, err
 	}
 	e := task.NewEstate(g.env)
-	return e, g.end(handoffTo(e))
+	g.halt()
+	g.running.Wait()
+	return e, g.last(handoffTo(e))
 }
 
 // drain lets what began be finished, for a while. When ctx ends first, everything goes on.
@@ -118,9 +121,26 @@ func (g *realPool) Leave(ctx context.Context, alone bool) (*task.Estate, error) 
 			}
 		}
 	}
-	return e, errors.Join(err, g.last(func(left []task.Message, th *task.Thread) {
-		handoffTo(e)(th.StoreUnanswered(left), th)
-	}))
+	g.storeAppends()
+	return e, errors.Join(err, g.last(handoffTo(e)))
+}
+
+// storeAppends lets the stopped threads store the appends that must not wait for a successor. It takes two rounds,
+// because a depot's migration can forward an append to another thread.
+func (g *realPool) storeAppends() {
+	for _, w := range slices.Repeat(g.here, 2) {
+		if g.onHold() || w.fate.Load() == forsaken {
+			continue
+		}
+		var appends []task.Message
+		w.mu.Lock()
+		appends, w.in = task.AppendsToStore(w.in)
+		w.mu.Unlock()
+		if len(appends) > 0 {
+			w.th.SetStopped()
+			w.runTurn(g.now(), appends)
+		}
+	}
 }
 
 // forsake gives up a turn that does not end: nothing of it is stored, so its messages can run elsewhere. It returns

@@ -168,19 +168,15 @@ func (g *realPool) push(m task.Message) {
 // Stop implements Pool.
 func (g *realPool) Stop(why error) error {
 	g.why = why
-	return g.end(func(left []task.Message, th *task.Thread) {
-		for _, m := range th.StoreUnanswered(left) {
+	g.halt()
+	g.running.Wait()
+	g.storeAppends()
+	return g.last(func(left []task.Message, th *task.Thread) {
+		for _, m := range left {
 			task.Refuse(m, why)
 		}
 		th.Abort(why)
 	})
-}
-
-// end stops the workers, waits for them, and does what is left to do for each and its messages.
-func (g *realPool) end(last func(left []task.Message, th *task.Thread)) error {
-	g.halt()
-	g.running.Wait()
-	return g.last(last)
 }
 
 // halt tells the workers to stop.

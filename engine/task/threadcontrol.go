@@ -69,18 +69,30 @@ func (th *Thread) Inspect(m Message) {
 // turning draining off, send the thread a Resume message.
 func (th *Thread) SetDraining(on bool) { th.retiring = on }
 
-// StoreUnanswered takes the messages that a stopped thread has not handled, and returns them without the NoAck appends
-// of topologies, which nobody would resend. It adds those records to the batch that Close returns, unprocessed.
-func (th *Thread) StoreUnanswered(left []Message) []Message {
-	th.retiring = true
-	return slices.DeleteFunc(left, func(m Message) bool {
-		a, ok := m.(*Append)
-		if !ok || a.By == "" || a.Reply != nil || th.stopped != nil {
-			return false
+// SetStopped prepares a stopped thread for its last turns. They store the appends from AppendsToStore, but run no timer
+// and begin no record.
+func (th *Thread) SetStopped() { th.retiring, th.onlyStores = true, true }
+
+// AppendsToStore divides the messages that a stopped thread has not handled. It must store the NoAck appends of
+// topologies, which nobody would resend. It must also store what other modules have appended to the same partitions
+// before them, because a resent append would lose its place.
+func AppendsToStore(left []Message) (appends, rest []Message) {
+	type partition struct{ task, depot int }
+	lastNoAck := map[partition]int{}
+	for i, m := range left {
+		if a, ok := m.(*Append); ok && a.By != "" && a.Reply == nil {
+			lastNoAck[partition{a.Task, a.Depot}] = i
 		}
-		a.run(th.tasks[a.Task])
-		return true
-	})
+	}
+	for i, m := range left {
+		a, ok := m.(*Append)
+		if ok && a.By != "" && (a.Reply == nil || !a.own && i < lastNoAck[partition{a.Task, a.Depot}]) {
+			appends = append(appends, m)
+		} else {
+			rest = append(rest, m)
+		}
+	}
+	return appends, rest
 }
 
 // HasUnprocessed reports whether any stream topology on this thread has records that are in progress or waiting for a
