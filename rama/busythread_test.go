@@ -599,3 +599,35 @@ func TestCloseKeepsQueuedNoAckAppends(t *testing.T) {
 		w.check(t, busyRecords, true)
 	})
 }
+
+// Close does not store another module's queued FullAck appends, because that module will retry them.
+func TestCloseDoesNotDoubleQueuedMirrorAppends(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir, w := t.TempDir(), &slowWork{cost: busyCost}
+		open := func() *Cluster {
+			c := NewCluster(OnDisk(dir))
+			launched(t, c, busyStream(SourceOptions{}, Call(w.do, "*n")), 1)
+			launched(t, c, Module("Sender", func(setup *Setup, topologies *Topologies) { // it stops after M
+				setup.DeclareDepot("*in", Random)
+				setup.MirrorDepot("*target", "M", "*in")
+				topologies.Stream("s").Source("*in", "*n", HashPartitionOf("*target", "key"),
+					If(ops.Eq("*n", busyRecords-1), DepotAppend("*target", "*n", NoAck)),
+					If(ops.Not(ops.Eq("*n", busyRecords-1)), DepotAppend("*target", "*n", FullAck)))
+			}), 1)
+			return c
+		}
+		c := open()
+		noError(t, errors.Join(awaitAppends(t, appendNumbers(t, c.Depot("Sender", "*in"), busyRecords, AppendAck))...))
+		time.Sleep(busyCost) // virtual time
+		noError(t, c.Close())
+		if w.calls() >= busyRecords/2 {
+			t.Fatal("few appends were queued, so the test proves nothing")
+		}
+		defer open().Close()
+		time.Sleep(time.Minute)
+		// The appends of the last turn can be stored twice, if Sender stops before it receives their acknowledgments.
+		if n := w.calls(); n < busyRecords || n > busyRecords+busyRecords/10 {
+			t.Errorf("%d records were processed for %d appends", n, busyRecords)
+		}
+	})
+}

@@ -121,20 +121,20 @@ func (g *realPool) Leave(ctx context.Context, alone bool) (*task.Estate, error) 
 			}
 		}
 	}
-	g.storeAppends()
+	g.storeAppends(true)
 	return e, errors.Join(err, g.last(handoffTo(e)))
 }
 
-// storeAppends lets the stopped threads store the appends that must not wait for a successor. It takes two rounds,
-// because a depot's migration can forward an append to another thread.
-func (g *realPool) storeAppends() {
+// storeAppends lets the stopped threads store the appends from task.AppendsToStore. It takes two rounds, because a
+// depot's migration can forward an append to another thread.
+func (g *realPool) storeAppends(hasSuccessor bool) {
 	for _, w := range slices.Repeat(g.here, 2) {
 		if g.onHold() || w.fate.Load() == forsaken {
 			continue
 		}
 		var appends []task.Message
 		w.mu.Lock()
-		appends, w.in = task.AppendsToStore(w.in)
+		appends, w.in = task.AppendsToStore(w.in, hasSuccessor)
 		w.mu.Unlock()
 		if len(appends) > 0 {
 			w.th.SetStopped()

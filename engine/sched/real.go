@@ -170,7 +170,7 @@ func (g *realPool) Stop(why error) error {
 	g.why = why
 	g.halt()
 	g.running.Wait()
-	g.storeAppends()
+	g.storeAppends(false)
 	return g.last(func(left []task.Message, th *task.Thread) {
 		for _, m := range left {
 			task.Refuse(m, why)

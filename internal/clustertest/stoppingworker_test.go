@@ -55,21 +55,28 @@ func appendBacklog(t *testing.T, c *clustertest.Cluster, module string, first in
 
 // Another module's appends keep their order when a busy worker stops, whichever of them wait for an acknowledgment.
 func TestStoppingWorkerKeepsTheOrderOfMixedAppends(t *testing.T) {
-	levels := map[string]func(n int64) int{ // 0 is FullAck, 1 is AppendAck and 2 is NoAck
-		"NoAck last":          func(n int64) int { return 2 * int(n/(backlogRecords-1)) },
-		"NoAck in the middle": func(n int64) int { return map[int64]int{69: 1, 70: 2}[n] },
-		"alternating":         func(n int64) int { return []int{0, 0, 1, 0, 0, 2, 0}[n%7] },
+	last := func(n int64) int { return map[int64]int{backlogRecords - 1: 2}[n] }
+	cases := map[string]mixedAppends{
+		"NoAck last":          {last, backlogRecords},
+		"NoAck in the middle": {func(n int64) int { return map[int64]int{69: 1, 70: 2}[n] }, backlogRecords},
+		"alternating":         {func(n int64) int { return []int{0, 0, 1, 0, 0, 2, 0}[n%7] }, backlogRecords},
+		"not throttled":       {last, 10},
 	}
-	for name, level := range levels {
+	for name, appends := range cases {
 		for _, restarts := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, restart %v", name, restarts), func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) { checkOrderOfMixedAppends(t, level, restarts) })
+				synctest.Test(t, func(t *testing.T) { appends.checkOrder(t, restarts) })
 			})
 		}
 	}
 }
 
-func checkOrderOfMixedAppends(t *testing.T, level func(n int64) int, restarts bool) {
+type mixedAppends struct {
+	level      func(n int64) int // 0 is FullAck, 1 is AppendAck and 2 is NoAck
+	maxPending int
+}
+
+func (a mixedAppends) checkOrder(t *testing.T, restarts bool) {
 	c, err := clustertest.New(t.TempDir(), 1, func(string) {})
 	if err != nil {
 		t.Fatal(err)
@@ -78,13 +85,14 @@ func checkOrderOfMixedAppends(t *testing.T, level func(n int64) int, restarts bo
 	var processed, acknowledged recordLog
 	slow := launchModule(t, c, Module("Slow", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*d", Random)
+		setup.SetOption("*d", "depot.max.pending.streaming.per.partition", a.maxPending)
 		topologies.Stream("s").Source("*d", "*n", Call(func() { time.Sleep(recordCost) }), Call(processed.add, "*n"))
 	}), 1)
 	launchModule(t, c, Module("Feed", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		setup.MirrorDepot("*d", "Slow", "*d")
 		topologies.Stream("s").Source("*in", "*n",
-			Call(level, "*n").Out("*level"),
+			Call(a.level, "*n").Out("*level"),
 			HashPartitionOf("*d", "key"),
 			If(ops.Eq("*level", 0), DepotAppend("*d", "*n", FullAck)),
 			If(ops.Eq("*level", 1), DepotAppend("*d", "*n", AppendAck)),
