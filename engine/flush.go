@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -11,13 +12,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// This file waits for the asynchronous appends when a client closes, and reports those that may be lost.
+// This file waits for the asynchronous appends when a client closes or updates a module, and reports those that may be
+// lost.
 
 const (
-	// flushTimeout is how long a closing client waits for the next answer.
+	// flushTimeout is how long a closing or updating client waits for the next answer.
 	flushTimeout = 30 * time.Second
 	// barrierRetryDelay is the pause before a failed barrier is repeated.
 	barrierRetryDelay = 100 * time.Millisecond
+	// barrierRounds is how often a barrier asks each task. See Router.barrier for the reason.
+	barrierRounds = 3
 )
 
 // ErrUndelivered is returned by Close if records may be lost, and their callers have not been told.
@@ -134,7 +138,7 @@ func (c *Router) barrier(ctx context.Context, module string) bool {
 	if f, ok := r.sender.(Forwarder); ok && f.ForwardsAppends() {
 		return false // a question could overtake an append that travels between two workers
 	}
-	for range 3 {
+	for range barrierRounds {
 		if c.askPartitions(ctx, r) != nil {
 			return false
 		}
@@ -146,6 +150,45 @@ func (c *Router) barrier(ctx context.Context, module string) bool {
 	}
 	now, err := c.await(ctx, module)
 	return err == nil && now.sender == r.sender
+}
+
+// awaitAppends waits until the module r, which runs in this process, has handled this client's earlier appends. A busy
+// thread would leave them to the next version, which may not accept them. Like flush, it gives up if no append is
+// answered for flushTimeout, because an update can end a deadlock. It returns only the error of ctx.
+func (c *Router) awaitAppends(ctx context.Context, r *running) error {
+	b := c.backlogs.of(r.prog.Name)
+	b.mu.Lock()
+	unanswered := b.appends
+	b.mu.Unlock()
+	if unanswered == 0 || !c.sched.RealTime() { // a request would change the schedule of a simulation
+		return nil
+	}
+	rounds := 1
+	if slices.ContainsFunc(r.prog.Depots, func(d task.Depot) bool { return d.Migration != nil }) {
+		rounds = barrierRounds // its appends need a task.Route
+	}
+	asking, stop := context.WithCancel(ctx)
+	defer stop()
+	go func() {
+		defer stop()
+		for range rounds {
+			if c.askPartitions(asking, r) != nil {
+				return
+			}
+		}
+	}()
+	for {
+		b.mu.Lock()
+		changed := b.watch()
+		b.mu.Unlock()
+		select {
+		case <-changed:
+		case <-asking.Done():
+			return ctx.Err()
+		case <-time.After(flushTimeout):
+			return nil
+		}
+	}
 }
 
 // askPartitions sends a request to each task that has a partition of a depot, and waits for the answers.

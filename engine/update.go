@@ -89,6 +89,9 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string, awaite
 
 // replace carries out a planned update. The batch b holds its deletions.
 func (c *Cluster) replace(ctx context.Context, old *running, u *evolution, data *updateData, b *storage.Batch) error {
+	if err := c.awaitAppends(ctx, old); err != nil {
+		return err
+	}
 	env, err := c.env(ctx, u.prog)
 	if err != nil {
 		return err

@@ -443,7 +443,69 @@ func TestQueuedEventsDoNotTimeOut(t *testing.T) {
 	})
 }
 
-// An update finishes the records that have begun, and leaves the queued appends to the new version.
+// updateBeforeBacklog appends busyRecords numbers, most of them while an update is waiting for the first ones. It returns
+// their futures, and how long the update took.
+func updateBeforeBacklog(t *testing.T, c *Cluster, m *ModuleDef, level Option) ([]*Future, time.Duration) {
+	const early = 50
+	in, start, updated := c.Depot("M", "*in"), time.Now(), make(chan error)
+	futures := appendNumbers(t, in, early, level)
+	go func() { updated <- c.Update(t.Context(), m) }()
+	time.Sleep(longestBusyWait) // virtual time
+	for i := early; i < busyRecords; i++ {
+		futures = append(futures, in.AppendAsync(t.Context(), i, level))
+	}
+	noError(t, <-updated)
+	return futures, time.Since(start)
+}
+
+// The old version processes the records that were appended before Update, and keeps answering reads meanwhile.
+func TestUpdateWaitsForEarlierAppends(t *testing.T) {
+	migrations := map[string][]Option{"direct": nil, "routed": {DepotMigration("same", func(n int64) int64 { return n })}}
+	for name, options := range migrations {
+		for _, level := range []Option{FullAck, AppendAck, NoAck} {
+			t.Run(fmt.Sprint(name, level), func(t *testing.T) {
+				old, updated := &slowWork{cost: 20 * time.Millisecond}, &slowWork{}
+				module := func(w *slowWork, options ...Option) *ModuleDef {
+					return busyModule(func(setup *Setup, topologies *Topologies) {
+						setup.DeclareDepot("*work", HashBy(byRemainder), options...)
+						topologies.Stream("s").Source("*work", "*n", Call(w.do, "*n"))
+					})
+				}
+				onBusyThread(t, func() *ModuleDef { return module(old) }, func(t *testing.T, c *Cluster) {
+					noError(t, c.Update(t.Context(), module(old, options...)))
+					appendNumbers(t, c.Depot("M", "*work"), busyRecords, level)
+					done := make(chan error)
+					go func() { done <- c.Update(t.Context(), module(updated, options...)) }()
+					time.Sleep(time.Second)
+					start := time.Now()
+					_, err := c.PState("M", "$$other").SelectOne(t.Context(), Key(1))
+					if waited := time.Since(start); err != nil || waited > longestBusyWait {
+						t.Errorf("a read took %v: %v", waited, err)
+					}
+					noError(t, <-done)
+					old.check(t, busyRecords, true)
+				})
+			})
+		}
+	}
+}
+
+func TestCanceledUpdateStopsWaitingForAppends(t *testing.T) {
+	w := &slowWork{cost: busyCost}
+	module := func() *ModuleDef { return busyStream(SourceOptions{}, Call(w.do, "*n")) }
+	onBusyThread(t, module, func(t *testing.T, c *Cluster) {
+		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck)
+		ctx, cancel := context.WithTimeout(t.Context(), longestBusyWait)
+		defer cancel()
+		if err := c.Update(ctx, module()); !errors.Is(err, context.DeadlineExceeded) || w.calls() == busyRecords {
+			t.Errorf("after %d records, got %v", w.calls(), err)
+		}
+		noError(t, errors.Join(awaitAppends(t, futures)...))
+		w.check(t, busyRecords, true)
+	})
+}
+
+// An update finishes the records that have begun, and leaves the later appends to the new version.
 func TestUpdateDuringBacklog(t *testing.T) {
 	for _, level := range []Option{FullAck, AppendAck} {
 		t.Run(fmt.Sprint(level), func(t *testing.T) {
@@ -454,11 +516,8 @@ func TestUpdateDuringBacklog(t *testing.T) {
 					inc("all"), Call(func() { copies.Add(1) }))
 			}
 			onBusyThread(t, module, func(t *testing.T, c *Cluster) {
-				futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, level)
-				time.Sleep(time.Second)
-				start := time.Now()
-				noError(t, c.Update(t.Context(), module()))
-				if took := time.Since(start); took > time.Second {
+				futures, took := updateBeforeBacklog(t, c, module(), level)
+				if took > 2*time.Second {
 					t.Errorf("the update took %v", took)
 				}
 				noError(t, errors.Join(awaitAppends(t, futures)...))
@@ -503,9 +562,7 @@ func TestUpdateDuringBacklogOfHops(t *testing.T) {
 	w := &slowWork{cost: 20 * time.Millisecond}
 	module := func() *ModuleDef { return busyStream(SourceOptions{}, GlobalPartition(), Call(w.do, "*n")) }
 	onBusyThread(t, module, func(t *testing.T, c *Cluster) {
-		futures := appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck)
-		time.Sleep(time.Second)
-		noError(t, c.Update(t.Context(), module()))
+		futures, _ := updateBeforeBacklog(t, c, module(), FullAck)
 		noError(t, errors.Join(awaitAppends(t, futures)...))
 		if repeated := w.calls() - busyRecords; repeated < 0 || repeated > 2 { // those of the last turn can be repeated
 			t.Errorf("%d calls for %d records", w.calls(), busyRecords)

@@ -188,11 +188,34 @@ func TestTopologyCallsItsModuleDuringUpdate(t *testing.T) {
 			result <- err
 		})), Call(func() {}))
 		must(t, c.Launch(t.Context(), m, Launch{Tasks: 2, Threads: 2}))
-		c.Depot("M", "*front").AppendAsync(t.Context(), 1, NoAck)
+		go c.Depot("M", "*front").Append(t.Context(), 1) // Update would first wait for an AppendAsync
 		synctest.Wait()
 		must(t, c.Update(t.Context(), m))
 		if err := <-result; !errors.Is(err, sched.ErrBlocksThread) {
 			t.Errorf("Append returns %v", err)
+		}
+	})
+}
+
+// An update ends a deadlock between two threads, although they never answer the appends that it waits for.
+func TestUpdateEndsADeadlockOfTwoThreads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, results := NewCluster(), make(chan error, 2)
+		defer c.Close()
+		appendTo := func(depot string) Stmt {
+			return Call(sync.OnceFunc(func() {
+				time.Sleep(time.Second) // virtual
+				_, err := c.Depot("M", depot).Append(context.Background(), 1)
+				results <- err
+			}))
+		}
+		must(t, c.Launch(t.Context(), twoSided("M", appendTo("*back"), appendTo("*front")), Launch{Tasks: 2, Threads: 2}))
+		c.Depot("M", "*front").AppendAsync(t.Context(), 1)
+		c.Depot("M", "*back").AppendAsync(t.Context(), 1)
+		synctest.Wait()
+		must(t, c.Update(t.Context(), twoSided("M", Call(func() {}), Call(func() {}))))
+		if err := errors.Join(<-results, <-results); !errors.Is(err, sched.ErrBlocksThread) {
+			t.Errorf("the appends return %v", err)
 		}
 	})
 }
