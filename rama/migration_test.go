@@ -68,9 +68,11 @@ func TestMigration(t *testing.T) {
 		if err := c.Launch(t.Context(), old, Launch{Tasks: 2, Threads: 2}); err != nil {
 			t.Fatal(err)
 		}
+		var futures []*Future
 		for i := range n {
-			c.Depot("M", "*in").AppendAsync(t.Context(), M{"k": fmt.Sprint("k", i), "v": i})
+			futures = append(futures, c.Depot("M", "*in").AppendAsync(t.Context(), M{"k": fmt.Sprint("k", i), "v": i}))
 		}
+		noError(t, errors.Join(awaitAppends(t, futures)...))
 		append1(t, c, M{"k": "followed", "v": 7})
 		s := &seen{}
 		x := follow(t, c, s, Key("followed"))

@@ -2,6 +2,7 @@ package rama_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -96,12 +97,7 @@ func TestMigrationOfWhatIsMirrored(t *testing.T) {
 		}
 		const n = 300
 		launched(t, c, source(""), 4)
-		for i := range n {
-			c.Depot("S", "*d").AppendAsync(t.Context(), i)
-		}
-		if _, err := c.Depot("S", "*d").Append(t.Context(), n); err != nil {
-			t.Fatal(err)
-		}
+		noError(t, errors.Join(awaitAppends(t, appendNumbers(t, c.Depot("S", "*d"), n+1, FullAck))...))
 		update(t, c, source("a", DepotMigration("even", func(v any) any {
 			switch n, ok := v.(int64); {
 			case !ok:
