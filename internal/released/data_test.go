@@ -175,10 +175,11 @@ func checkResumes(t *testing.T, c *Cluster) {
 			t.Fatal(err)
 		}
 		for _, m := range ms {
-			if m.Err != "" {
+			// The stored error of the stuck version stays until the task has continued that migration.
+			if m.Err != "" && !strings.HasSuffix(m.Err, "half way") {
 				t.Fatalf("%+v", m)
 			}
-			if m.Done < m.Tasks {
+			if m.Err != "" || m.Done < m.Tasks {
 				return false
 			}
 		}
