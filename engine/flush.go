@@ -16,7 +16,7 @@ import (
 // lost.
 
 const (
-	// flushTimeout is how long a closing or updating client waits for the next answer.
+	// flushTimeout is how long a closing client waits for the next answer, and an update for the earlier appends.
 	flushTimeout = 30 * time.Second
 	// barrierRetryDelay is the pause before a failed barrier is repeated.
 	barrierRetryDelay = 100 * time.Millisecond
@@ -153,8 +153,8 @@ func (c *Router) barrier(ctx context.Context, module string) bool {
 }
 
 // awaitAppends waits until the module r, which runs in this process, has handled this client's earlier appends. A busy
-// thread would leave them to the next version, which may not accept them. Like flush, it gives up if no append is
-// answered for flushTimeout, because an update can end a deadlock. It returns only the error of ctx.
+// thread would leave them to the next version, which may not accept them. It gives up after flushTimeout,
+// because an update can end a deadlock. It returns only the error of ctx.
 func (c *Router) awaitAppends(ctx context.Context, r *running) error {
 	b := c.backlogs.of(r.prog.Name)
 	b.mu.Lock()
@@ -167,28 +167,14 @@ func (c *Router) awaitAppends(ctx context.Context, r *running) error {
 	if slices.ContainsFunc(r.prog.Depots, func(d task.Depot) bool { return d.Migration != nil }) {
 		rounds = barrierRounds // its appends need a task.Route
 	}
-	asking, stop := context.WithCancel(ctx)
+	asking, stop := context.WithTimeout(ctx, flushTimeout)
 	defer stop()
-	go func() {
-		defer stop()
-		for range rounds {
-			if c.askPartitions(asking, r) != nil {
-				return
-			}
-		}
-	}()
-	for {
-		b.mu.Lock()
-		changed := b.watch()
-		b.mu.Unlock()
-		select {
-		case <-changed:
-		case <-asking.Done():
-			return ctx.Err()
-		case <-time.After(flushTimeout):
-			return nil
+	for range rounds {
+		if c.askPartitions(asking, r) != nil {
+			break
 		}
 	}
+	return ctx.Err()
 }
 
 // askPartitions sends a request to each task that has a partition of a depot, and waits for the answers.

@@ -22,6 +22,12 @@ import (
 //
 // If the module replaces a migration that is still running, Update first waits for it, while the old version serves.
 func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
+	// This wait must not hold c.mu, because a queued record's function can launch or update another module.
+	if old, err := c.hosted(m.Name); err == nil {
+		if err := c.awaitAppends(ctx, old); err != nil {
+			return fmt.Errorf("update %s: %w", m.Name, err)
+		}
+	}
 	var awaited *task.Program
 	for { // another update can start a migration during the wait
 		wait, err := c.tryUpdate(ctx, m, del, awaited)
@@ -89,9 +95,6 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string, awaite
 
 // replace carries out a planned update. The batch b holds its deletions.
 func (c *Cluster) replace(ctx context.Context, old *running, u *evolution, data *updateData, b *storage.Batch) error {
-	if err := c.awaitAppends(ctx, old); err != nil {
-		return err
-	}
 	env, err := c.env(ctx, u.prog)
 	if err != nil {
 		return err

@@ -197,6 +197,25 @@ func TestTopologyCallsItsModuleDuringUpdate(t *testing.T) {
 	})
 }
 
+// A queued record can launch a module while an update waits for that record.
+func TestQueuedRecordLaunchesDuringUpdate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, result := NewCluster(), make(chan error, 1)
+		defer c.Close()
+		slow := Call(func() { time.Sleep(4 * time.Second) }) // virtual
+		launches := Call(func() {
+			result <- c.Launch(t.Context(), twoSided("Other", Call(func() {}), Call(func() {})), Launch{Tasks: 2})
+		})
+		m := twoSided("M", slow, launches)
+		must(t, c.Launch(t.Context(), m, Launch{Tasks: 2, Threads: 1}))
+		c.Depot("M", "*front").AppendAsync(t.Context(), 1)
+		synctest.Wait()
+		c.Depot("M", "*back").AppendAsync(t.Context(), 1)
+		must(t, c.Update(t.Context(), m))
+		must(t, <-result)
+	})
+}
+
 // An update ends a deadlock between two threads, although they never answer the appends that it waits for.
 func TestUpdateEndsADeadlockOfTwoThreads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
