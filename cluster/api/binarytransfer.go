@@ -41,7 +41,7 @@ var transfers = []grpc.StreamDesc{
 }
 
 func transfer(name string, serve func(Service, grpc.ServerStream, *BinaryQuery) error) grpc.StreamDesc {
-	return grpc.StreamDesc{StreamName: name, ClientStreams: true, ServerStreams: true,
+	return grpc.StreamDesc{StreamName: MethodName(name), ClientStreams: true, ServerStreams: true,
 		Handler: func(srv any, s grpc.ServerStream) error {
 			g, q := srv.(*authorizedService), &BinaryQuery{}
 			if err := g.authorize(s.Context(), name); err != nil {
@@ -104,7 +104,8 @@ func (c *Client) beginTransfer(ctx context.Context, name string, b meta.Binary) 
 	if err != nil {
 		return nil, false, err
 	}
-	s, err := c.Conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/"+service+"/"+name)
+	desc := &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}
+	s, err := c.Conn.NewStream(ctx, desc, "/"+service+"/"+MethodName(name))
 	if err != nil {
 		return nil, false, c.explain(ctx, err)
 	}

@@ -42,6 +42,10 @@ const (
 
 	callTimeout     = 30 * time.Second // the timeout of a call whose context has no deadline
 	longPollTimeout = 20 * time.Second // how long a node waits for a newer state before it responds
+
+	// pingInterval is the interval between keepalive pings on an idle connection. pingTimeout is how long to wait for
+	// the reply.
+	pingInterval, pingTimeout = 10 * time.Second, 5 * time.Second
 )
 
 // Dial returns a client for the node at the given address. It does not connect yet, so the first request reports any
@@ -55,7 +59,8 @@ func Dial(address string, tlsConfig *tls.Config, opts ...grpc.DialOption) (*Clie
 	conn, err := grpc.NewClient("passthrough:///"+address, append(append(opts, netfault.Self().DialOptions()...),
 		grpc.WithTransportCredentials(creds), grpc.WithNoProxy(), grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: pauses, MinConnectTimeout: 5 * time.Second}),
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: pingInterval, Timeout: pingTimeout}),
+		grpc.WithPerRPCCredentials(announceRelease{}),
 		grpc.WithDefaultCallOptions(grpc.CallContentSubtype(Codec), grpc.MaxCallRecvMsgSize(MaxMessage),
 			grpc.MaxCallSendMsgSize(MaxMessage)))...)
 	if err != nil {
@@ -85,7 +90,7 @@ func call[A any](ctx context.Context, c *Client, name string, q any, opts ...grp
 		defer cancel()
 	}
 	var a responseEnvelope[A]
-	if err := c.Conn.Invoke(ctx, "/"+service+"/"+name, q, &a, opts...); err != nil {
+	if err := c.Conn.Invoke(ctx, "/"+service+"/"+MethodName(name), q, &a, opts...); err != nil {
 		return a.Value, c.explain(ctx, err)
 	}
 	if a.Refused != nil {

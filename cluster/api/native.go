@@ -8,32 +8,21 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
-
-// Protocol is the compatibility version for compiled modules. A node runs a module's binary only if the node and the
-// binary have the same Protocol. The version covers the supervisor's protocol, this API, the requests of package
-// inspect, and the messages between workers.
-//
-// Increase the number before the dot when a change breaks binaries built with the previous release.
-var Protocol = fmt.Sprintf("1.%d", task.WireVersion)
 
 // Unfit explains why the node cannot run the deployment, or returns "" if it can. The explanation is meant to follow
 // the node's name, as in "NODE does not accept compiled modules".
 func (n Node) Unfit(d meta.Deployment) string {
 	switch b := d.Binary; {
-	case d.Plain():
-	case n.Protocol == "":
-		return "runs ramaworkshop " + n.Version + ", which supports neither settings nor compiled modules: upgrade that node"
 	case b == nil:
 	case !n.AllowNative:
 		return "does not accept compiled modules: restart that node with --allow-native"
 	case b.Platform != n.Platform:
 		return fmt.Sprintf("runs on %s, but the binary was built for %s", n.Platform, b.Platform)
-	case b.Protocol != n.Protocol:
-		return fmt.Sprintf("runs ramaworkshop %s (protocol %s), but the binary was built against an incompatible release "+
-			"(protocol %s): require the node's release in go.mod, and deploy the module again", n.Version, n.Protocol,
-			b.Protocol)
+	case b.OtherProtocol():
+		return fmt.Sprintf("runs ramaworkshop %v, but the module was compiled with %v: require the node's release in "+
+			"go.mod, and deploy the module again", protocol.Parse(n.Protocol, n.Version), b.Version())
 	}
 	return ""
 }

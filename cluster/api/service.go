@@ -11,10 +11,12 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/encoding"
+	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/status"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
 // Service is the API that a node implements.
@@ -47,8 +49,6 @@ type Service interface {
 	Drain(ctx context.Context, q *Drainage) (Empty, error)
 	// Remove asks the leader to remove a node that is not running.
 	Remove(ctx context.Context, q *Removal) (Empty, error)
-	// Leave does nothing. It exists because conductors of earlier releases call it when they shut down.
-	Leave(ctx context.Context, q *Leaver) (Empty, error)
 
 	// SecretFile returns the path of the node's secret file. A caller without a certificate authenticates by proving
 	// that it can read this file (see Proof).
@@ -124,14 +124,11 @@ type Node struct {
 	Voter bool `json:"voter,omitempty"`
 	// Drained is set for a node that takes no new workers.
 	Drained bool `json:"drained,omitempty"`
-	// Platform is the node's GOOS/GOARCH, and Protocol is the node's protocol version. Both are empty for nodes of
-	// earlier releases.
+	// Platform is the node's GOOS/GOARCH, and Protocol is its protocol number. Both are empty for a missing node.
 	Platform string `json:"platform,omitempty"`
 	Protocol string `json:"protocol,omitempty"`
 	// AllowNative is set if the node is allowed to run compiled modules.
 	AllowNative bool `json:"allow_native,omitempty"`
-	// Revision is the meta.Revision of the node's release.
-	Revision int `json:"revision,omitempty"`
 	meta.Impairment
 }
 
@@ -214,12 +211,6 @@ type Vouched struct {
 	Why  string `json:"why,omitempty"` // the reason if Free is false
 }
 
-// Leaver identifies a conductor that is shutting down.
-type Leaver struct {
-	ID   string `json:"id"`
-	Hops int    `json:"hops,omitempty"`
-}
-
 // Empty is the response of a call that returns no data.
 type Empty struct{}
 
@@ -274,6 +265,20 @@ type Surveyed struct {
 
 const service = "ramaworkshop.Node"
 
+// streamWindow is the size of gRPC's flow control window. A fixed size disables gRPC's bandwidth estimation.
+const streamWindow = 4 << 20
+
+// ServerOptions returns the options for the gRPC server of a node.
+func ServerOptions() []grpc.ServerOption {
+	return append(netfault.Self().ServerOptions(),
+		// Without this policy, gRPC closes a connection on which a Client sends pings.
+		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: pingInterval / 2, PermitWithoutStream: true}),
+		grpc.KeepaliveParams(keepalive.ServerParameters{Time: pingInterval, Timeout: pingTimeout}),
+		grpc.StaticStreamWindowSize(streamWindow), grpc.StaticConnWindowSize(streamWindow),
+		grpc.MaxRecvMsgSize(MaxMessage), grpc.MaxSendMsgSize(MaxMessage), grpc.UnknownServiceHandler(refuseUnknown),
+	)
+}
+
 // Register serves a node's API on a gRPC server. The function authorize is called for each request, and rejects the
 // request by returning an error. For example, it can allow only nodes to call a certain method.
 func Register(s *grpc.Server, node Service, authorize func(ctx context.Context, method string) error) {
@@ -282,9 +287,9 @@ func Register(s *grpc.Server, node Service, authorize func(ctx context.Context, 
 		method("State", Service.State), method("Nodes", Service.Nodes), method("Do", Service.Do),
 		method("Source", Service.Source), method("Log", Service.Log), method("Vouch", Service.Vouch),
 		method("Worker", Service.Worker), method("Conducts", Service.Conducts), method("Profile", Service.Profile),
-		method("Leave", Service.Leave), method("Survey", Service.Survey), method("Drain", Service.Drain),
+		method("Survey", Service.Survey), method("Drain", Service.Drain),
 		method("Remove", Service.Remove), method("SecretFile", Service.SecretFile), method("Ship", Service.Ship),
-		method("Inspect", Service.Inspect), method("MissingSecrets", Service.MissingSecrets),
+		method("Inspect", Service.Inspect), method("MissingSecrets", Service.MissingSecrets), unnumberedState(),
 	}, Streams: transfers}, g)
 }
 
@@ -301,8 +306,8 @@ type responseEnvelope[A any] struct {
 }
 
 func method[Q, A any](name string, call func(Service, context.Context, *Q) (A, error)) grpc.MethodDesc {
-	return grpc.MethodDesc{MethodName: name, Handler: func(srv any, ctx context.Context, decode func(any) error,
-		_ grpc.UnaryServerInterceptor) (any, error) {
+	return grpc.MethodDesc{MethodName: MethodName(name), Handler: func(srv any, ctx context.Context,
+		decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
 		q := new(Q)
 		if err := decode(q); err != nil {
 			return nil, status.Errorf(codes.InvalidArgument, "cannot decode the request: %v", err)

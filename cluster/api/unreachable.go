@@ -27,9 +27,6 @@ var (
 	ErrNoTLS = errors.New("the node does not use TLS")
 )
 
-// ErrUnsupported means that the node runs an earlier release that does not implement the method.
-var ErrUnsupported = errors.New("this request is not supported by the node's release of ramaworkshop: upgrade the node")
-
 // unreachableError describes a failure to connect to a node. For errors.Is, it matches ErrUnreachable and, optionally,
 // a more specific sentinel error such as ErrNoTLS.
 type unreachableError struct {
@@ -74,13 +71,13 @@ func (c *Client) explain(ctx context.Context, err error) error {
 		return fmt.Errorf("the node at %s did not respond in time: %w", c.address, context.Cause(ctx))
 	case s.Code() == codes.Aborted:
 		return &temporaryError{text}
+	case RefusesProtocol(err):
+		return fmt.Errorf("node at %s: %w", c.address, protocolError(s))
 	case has("unexpected HTTP status"), has("unexpected content-type"):
 		return unreachable(nil, wrongPort)
 	case s.Code() == codes.Unimplemented && has("unknown service"):
-		// The address belongs to a gRPC server that is not a node, such as a worker.
+		// The address belongs to a gRPC server that is not a node.
 		return unreachable(nil, wrongPort)
-	case s.Code() == codes.Unimplemented:
-		return fmt.Errorf("node at %s: %w", c.address, ErrUnsupported)
 	case s.Code() != codes.Unavailable:
 		return fmt.Errorf("node at %s: %s", c.address, text)
 	case has("refused"):

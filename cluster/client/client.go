@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 // Map locates the workers of modules.
@@ -178,6 +179,6 @@ func backOff(ctx context.Context, n int) {
 
 // isPermanent reports whether err is permanent, so that looking up the module again cannot help.
 func isPermanent(err error) bool {
-	return errors.Is(err, engine.ErrModuleNotFound) ||
+	return errors.Is(err, engine.ErrModuleNotFound) || errors.Is(err, protocol.ErrMismatch) ||
 		errors.Is(err, link.ErrRefused) && !errors.Is(err, link.ErrWrongPeer)
 }

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 // failoverTiming holds the intervals and timeouts with which a client monitors the nodes.
@@ -35,7 +36,7 @@ var defaultTiming = failoverTiming{
 }
 
 // failover routes a client's API calls to a working node. It prefers the home node, whose address was passed to Open.
-// It switches nodes if the current node is unreachable or stalls.
+// It switches nodes if the current node is unreachable, stalls or has another protocol number.
 //
 // It also tries to switch if the current node knows no Raft leader. Such a node may be partitioned, and its worker
 // addresses may be stale.
@@ -64,6 +65,8 @@ type failover struct {
 	// unreachable lists the addresses that were probed during a total outage. It is reset to nil as soon as any node
 	// responds.
 	unreachable []string
+	// refusal is the protocol.ErrMismatch of one of those addresses, or nil.
+	refusal error
 }
 
 // knownNode records a node's address and when the node last appeared in the node list.
@@ -175,14 +178,14 @@ func (a *failover) route(
 		case status.Code(err) == codes.Aborted:
 			a.needsProbe.Store(true)
 			return err
-		case status.Code(err) != codes.Unavailable:
+		case status.Code(err) != codes.Unavailable && !api.RefusesProtocol(err):
 			return err
 		}
 		tried := a.failOver(ctx, n)
 		switch failures++; {
 		case n.ctx.Err() != nil && failures <= len(tried):
 			// Retry on the new node. Retries are limited in case the nodes look healthy but fail every call.
-		case len(tried) > 1 && a.outage() != nil:
+		case len(tried) > 1 && a.outage() != nil && !api.RefusesProtocol(err):
 			return status.Errorf(codes.Unavailable, "all other known nodes are also unreachable (tried %s)",
 				strings.Join(tried, ", "))
 		default:
@@ -306,12 +309,15 @@ func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 	probes, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var answered atomic.Bool
+	var refusal atomic.Pointer[error]
 	var probing sync.WaitGroup
 	for _, address := range addresses {
 		probing.Go(func() {
 			err := a.probe(probes, address)
 			if err == nil || api.Later(err) {
 				answered.Store(true)
+			} else if errors.Is(err, protocol.ErrMismatch) {
+				refusal.Store(&err)
 			}
 			if err == nil && address != from.address {
 				a.switchTo(from, address)
@@ -325,7 +331,10 @@ func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 	if answered.Load() {
 		a.unreachable = nil
 	} else if ctx.Err() == nil {
-		a.unreachable = addresses
+		a.unreachable, a.refusal = addresses, nil
+		if err := refusal.Load(); err != nil {
+			a.refusal = *err
+		}
 	}
 	return addresses
 }
@@ -336,6 +345,9 @@ func (a *failover) outage() error {
 	defer a.mu.Unlock()
 	if a.unreachable == nil {
 		return nil
+	}
+	if a.refusal != nil {
+		return a.refusal
 	}
 	return fmt.Errorf("%w (tried %s): check that the nodes are running and reachable from this "+
 		"machine", api.ErrUnreachable,

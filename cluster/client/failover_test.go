@@ -11,9 +11,13 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/tap"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -39,14 +43,20 @@ type fakeNode struct {
 	// stallsOnCommand makes the node stall when it gets a command.
 	stallsOnCommand atomic.Bool
 	commands        chan string
+	// otherProtocol makes the node refuse every call.
+	otherProtocol atomic.Bool
 }
 
 // start runs a node on a new port.
 func (c *fakeCluster) start(name string) *fakeNode {
 	l := suite.Listen(c.t)
-	n := &fakeNode{
-		Server: grpc.NewServer(), cluster: c, name: name, address: l.Addr().String(), commands: make(chan string, 99),
-	}
+	n := &fakeNode{cluster: c, name: name, address: l.Addr().String(), commands: make(chan string, 99)}
+	n.Server = grpc.NewServer(grpc.InTapHandle(func(ctx context.Context, _ *tap.Info) (context.Context, error) {
+		if n.otherProtocol.Load() {
+			return nil, status.Error(codes.FailedPrecondition, "another release")
+		}
+		return ctx, nil
+	}))
 	api.Register(n.Server, n, func(context.Context, string) error { return nil })
 	go n.Serve(l)
 	c.t.Cleanup(n.Stop)
@@ -204,5 +214,23 @@ func TestFailsOverWithinTheCluster(t *testing.T) {
 	n3.Stop()
 	if seen, err := o.Node().StateNow(t.Context(), api.StateQuery{}); !errors.Is(err, api.ErrUnreachable) {
 		t.Errorf("with only a node of another cluster left: %+v, %v", seen, err)
+	}
+}
+
+// TestNodeWithAnotherProtocol restarts the nodes with another release, one at a time. The client must use those that
+// remain, and then fail without waiting.
+func TestNodeWithAnotherProtocol(t *testing.T) {
+	t.Parallel()
+	c := &fakeCluster{t: t}
+	home, other := c.start("n1"), c.start("n2")
+	o := c.openClient(home, time.Minute)
+	home.otherProtocol.Store(true)
+	if seen, err := o.Node().StateNow(t.Context(), api.StateQuery{}); err != nil || seen.Leader != other.name {
+		t.Errorf("got %+v, %v, want the answer of %s", seen, err, other.name)
+	}
+	other.otherProtocol.Store(true)
+	if _, err := o.ProgramContext(t.Context(), "M"); !errors.Is(err, protocol.ErrMismatch) ||
+		strings.Contains(err.Error(), "cannot locate") {
+		t.Errorf("got %v, want the node's refusal", err)
 	}
 }

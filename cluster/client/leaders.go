@@ -3,14 +3,12 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
-	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -129,7 +127,7 @@ func (l *leaderMap) track(module string, place *Place) {
 func (l *leaderMap) watchReplicas(t *trackedModule, version uint64) {
 	for n := 0; l.ctx.Err() == nil; n++ {
 		place, err := l.Map.Place(l.ctx, t.name, version)
-		if errors.Is(err, engine.ErrModuleNotFound) || err == nil && place.Replicas == nil {
+		if isPermanent(err) || err == nil && place.Replicas == nil {
 			break
 		} else if err != nil {
 			backOff(l.ctx, n)

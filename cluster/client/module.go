@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 // module is the client's state for one remote module. While the module is unavailable, messages are queued in order.
@@ -173,7 +174,10 @@ func (m *module) connectLoop(prev *routeTable) {
 			}
 		}
 		_, assumed := m.c.assumed.Load(m.name)
-		if missing := errors.Is(err, engine.ErrModuleNotFound); isPermanent(err) && !(missing && assumed) {
+		missing := errors.Is(err, engine.ErrModuleNotFound)
+		// A mirror outwaits the restore or the update that brings its module back.
+		expected := assumed && (missing || errors.Is(err, protocol.ErrMismatch))
+		if isPermanent(err) && !expected {
 			if !missing {
 				err = fmt.Errorf("module %s: %w", m.name, err)
 			}

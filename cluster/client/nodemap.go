@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 // Nodes locates the workers of modules by reading the cluster state through a node's API. It implements the Map
@@ -39,6 +40,10 @@ func (n Nodes) Place(ctx context.Context, module string, knownVersion uint64) (*
 		if m.State == meta.Failed || m.State == meta.Destroying {
 			return nil, notFoundError{errors.New(strings.TrimSuffix(
 				fmt.Sprintf("module %s is not running (state: %s): %s", module, m.State, m.Reason), ": "))}
+		}
+		if m.Now() != nil && m.Next() == nil && m.Now().Binary.OtherProtocol() {
+			return nil, fmt.Errorf(`it was compiled with ramaworkshop %v and the nodes run %v, but %w: "ramaworkshop `+
+				`status %s" shows how to update it`, m.Now().Binary.Version(), protocol.Own, protocol.ErrMismatch, module)
 		}
 		if p := placeOf(m, q.After<<api.ObservedBits|uint64(observed)); p != nil {
 			p.Identity = Identity{Cluster: seen.State.Cluster, Store: m.Now().StoreID}

@@ -300,7 +300,7 @@ func TestNewerCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	newer := bytes.Replace(mustEncode(t, meta.Command{Do: launchAction(2)}),
-		[]byte(`"format":1`), []byte(`"format":99`), 1)
+		[]byte(`"format":4`), []byte(`"format":99`), 1)
 	a.raft.Apply(newer, 0)
 	a.raft.Apply(mustEncode(t, meta.Command{Do: launchAction(3)}), 0)
 	suite.Eventually(t, "it says why it has stopped", func() bool { return errors.Is(a.Err(), meta.ErrFormat) })

@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/grpc"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -44,10 +45,10 @@ type streams struct {
 }
 
 var (
-	raftStream = grpc.StreamDesc{StreamName: "Connect", ServerStreams: true, ClientStreams: true,
+	raftStream = grpc.StreamDesc{StreamName: api.MethodName("Connect"), ServerStreams: true, ClientStreams: true,
 		Handler: func(srv any, s grpc.ServerStream) error { return srv.(*Service).serveRaft(s) }}
 	// logStream carries a copy of a node's Raft state to a restored node.
-	logStream = grpc.StreamDesc{StreamName: "Log", ServerStreams: true, ClientStreams: true,
+	logStream = grpc.StreamDesc{StreamName: api.MethodName("Log"), ServerStreams: true, ClientStreams: true,
 		Handler: func(srv any, s grpc.ServerStream) error { return srv.(*Service).serveLog(s) }}
 )
 

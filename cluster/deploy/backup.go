@@ -43,7 +43,7 @@ func (c *Cluster) backUp(ctx context.Context, module, dir string, shared bool) (
 		return nil, err
 	}
 	var summary *backup.Summary
-	if manifest.Args, err = withMetadata(i.Args, nil, nil); err == nil {
+	if manifest.Args, err = variableOnly(i.Args); err == nil {
 		manifest.Source, err = c.Node().Source(ctx, api.SourceQuery{Hash: i.Source})
 	}
 	copied := false
@@ -81,13 +81,11 @@ func (c *Cluster) ID(ctx context.Context) (string, error) {
 	return seen.State.Cluster, nil
 }
 
-// withMetadata takes a meta.Args in JSON, and returns a copy with new After and Pending fields. It also clears
-// Delete and Restore, which applied only to the previous deployment.
-func withMetadata(encoded json.RawMessage, metadata []byte, pending map[string][]byte) (json.RawMessage, error) {
+// variableOnly takes a meta.Args in JSON, and returns it without the fields that applied only to that deployment.
+func variableOnly(encoded json.RawMessage) (json.RawMessage, error) {
 	var args meta.Args
 	if err := json.Unmarshal(encoded, &args); err != nil {
 		return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
-	args.After, args.Delete, args.Restore, args.Pending = metadata, nil, 0, pending
-	return json.Marshal(args)
+	return json.Marshal(meta.Args{Module: args.Module})
 }

@@ -25,6 +25,9 @@ type Code struct {
 	Settings Changes
 }
 
+// given reports whether c has code, and not only settings.
+func (c *Code) given() bool { return c.Source != nil || c.Executable != "" }
+
 // checkedModule is a module that has passed its checks and is ready to be deployed.
 type checkedModule struct {
 	*inspect.Result
@@ -84,7 +87,7 @@ func (c *Cluster) checkSource(s *bundle.Source, variable string, plan planner) (
 	if err != nil {
 		return nil, err
 	}
-	result, err := check.Run(c.Router, m)
+	result, err := check.Run(c.Opened, m)
 	return &checkedModule{Result: result, name: m.Name, source: needed.Pack()}, runenv.Built(m, err)
 }
 

@@ -48,11 +48,10 @@ func (c *Cluster) CurrentCode(ctx context.Context, module, tempDir string) (*Cod
 	return code, err
 }
 
-// Platforms returns the distinct GOOS/GOARCH values of the live nodes that can run workers, in sorted order. It ignores
-// nodes that do not report their platform.
+// Platforms returns the distinct GOOS/GOARCH values of the live nodes that can run workers, in sorted order.
 func (c *Cluster) Platforms(ctx context.Context) ([]string, error) {
 	nodes, err := c.Node().Nodes(ctx)
 	return platformsOf(slices.DeleteFunc(nodes, func(n api.Node) bool {
-		return n.Platform == "" || n.State != api.NodeAlive || !slices.Contains(n.Roles, "supervisor")
+		return n.State != api.NodeAlive || !slices.Contains(n.Roles, "supervisor")
 	})), err
 }

@@ -92,7 +92,9 @@ func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*m
 	if errors.Is(err, meta.ErrVersion) { // another operation has replaced the instance since the check
 		return c.Update(ctx, code, toDelete)
 	}
-	if err != nil && updated != nil && updated.State == meta.Running {
+	if err != nil && updated != nil && updated.State == meta.Running && updated.Now().Binary.OtherProtocol() {
+		err = fmt.Errorf("%w\nThe module's data is intact. Fix the problem or retry the update", err)
+	} else if err != nil && updated != nil && updated.State == meta.Running {
 		err = fmt.Errorf("%w\nThe previous version is still running, and its data is intact. Fix the problem or retry the "+
 			"update", err)
 	}
@@ -129,9 +131,7 @@ func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []str
 			}
 			return w.Action != engine.ActionWarn || slices.ContainsFunc(approved, same)
 		})
-		for _, w := range warnings {
-			fmt.Fprintln(c.output(), "Warning:", value.Escape(w.Object+" "+w.Detail))
-		}
+		c.printWarnings(warnings)
 		if c.Proceed == nil || !slices.ContainsFunc(warnings, engine.Change.RisksData) {
 			return u, nil
 		}
@@ -139,6 +139,12 @@ func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []str
 			return nil, fmt.Errorf("update %s: canceled; nothing was changed", u.name)
 		}
 		approved = append(approved, warnings...)
+	}
+}
+
+func (c *Cluster) printWarnings(warnings []engine.Change) {
+	for _, w := range warnings {
+		fmt.Fprintln(c.output(), "Warning:", value.Escape(w.Object+" "+w.Detail))
 	}
 }
 
@@ -159,7 +165,7 @@ func (c *Cluster) prepareUpdate(
 ) (*preparedUpdate, error) {
 	var state *meta.State
 	var check *inspect.Check
-	m, err := c.check(ctx, code, func(module string) (_ *inspect.Check, err error) {
+	m, err := c.checkWithCycles(ctx, code, func(module string) (_ *inspect.Check, err error) {
 		state, check, err = c.planUpdate(ctx, module, code.Settings, toDelete)
 		if err != nil {
 			return nil, err
@@ -179,29 +185,28 @@ func (c *Cluster) prepareUpdate(
 	if err != nil {
 		return nil, err
 	}
-	args, err := json.Marshal(meta.Args{Module: code.Variable, After: check.After, Delete: toDelete})
+	args, err := json.Marshal(meta.Args{Module: code.Variable, After: check.After, Delete: toDelete, Pending: check.Pending})
 	if err != nil {
 		return nil, err
 	}
 	current := state.Modules[m.name]
 	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs, Replaces: current.Now().Number}
 	update.Binary, update.Settings = m.binary, check.Settings
-	if c.rollbackIsSafe(ctx, m, current.Now()) {
-		// Enable rollback by setting update.Back. No migration starts until all new workers have started.
-		var rollbackArgs meta.Args
-		if err := json.Unmarshal(current.Now().Args, &rollbackArgs); err != nil {
-			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)
-		}
-		rollbackArgs.After, rollbackArgs.Delete = check.After, nil
-		if update.Back, err = json.Marshal(rollbackArgs); err != nil {
-			return nil, err
-		}
+	// Enable rollback by setting update.Back. No migration starts until all new workers have started.
+	var rollbackArgs meta.Args
+	if err := json.Unmarshal(current.Now().Args, &rollbackArgs); err != nil {
+		return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)
+	}
+	rollbackArgs.After, rollbackArgs.Delete, rollbackArgs.Pending = check.After, nil, nil
+	if update.Back, err = json.Marshal(rollbackArgs); err != nil {
+		return nil, err
 	}
 	var action meta.Action = update
 	if current.Switched() {
 		action = &meta.Mend{Update: *update}
 	}
 	u := &preparedUpdate{checkedModule: m, state: state, plan: c.plan(ctx, m, current, update.Deployment), action: action}
+	u.plan.addStoppedReaders(state, check)
 	u.mayWait, u.dryRun = awaited.instance != current.Now().Number, dryRun
 	if slices.ContainsFunc(u.plan.Changes, engine.Change.AbandonsMigration) {
 		u.migrations, err = engine.ReadMigrationFacts(m.name, check.After)
@@ -236,7 +241,7 @@ func (c *Cluster) planUpdate(
 }
 
 func (c *Cluster) submitAndWait(ctx context.Context, module string, a meta.Action) (*meta.Module, error) {
-	answer, err := c.submit(ctx, a)
+	answer, err := c.Node().Do(ctx, a)
 	if err != nil {
 		return nil, annotateUnreachable(err, module)
 	}

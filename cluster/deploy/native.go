@@ -140,7 +140,7 @@ func (s *stagedBinary) run(ctx context.Context, q inspect.Request) (*inspect.Res
 	var r inspect.Response
 	// Check the protocol version before reporting decodeErr, because a version mismatch can make decoding fail.
 	decodeErr := json.Unmarshal(result.Response, &r)
-	s.binary.Protocol = r.Protocol
+	s.binary.Protocol, s.binary.Release = r.Protocol, r.Release
 	if reason := node.Unfit(meta.Deployment{Binary: &s.binary}); reason != "" {
 		return nil, fmt.Errorf("node %s %s", node.Name, reason)
 	}

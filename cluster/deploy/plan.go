@@ -123,10 +123,6 @@ func (c *Cluster) plan(ctx context.Context, m *checkedModule, current *meta.Modu
 			p.add(change)
 		}
 	}
-	if m.Secrets == nil {
-		p.add(p.confirmed.Unverified("module "+m.name, "compiled release", "is compiled with a release that checks neither "+
-			"its secrets nor changes of partitioners and other declarations: require the current release in go.mod"))
-	}
 	c.checkNodes(ctx, p, running.Nodes(), next, m.Secrets)
 	return p
 }
@@ -149,7 +145,7 @@ const secretsTimeout = 5 * time.Second
 
 // checkNodes adds the reasons why the named nodes cannot run the new version.
 func (c *Cluster) checkNodes(ctx context.Context, p *Plan, names []string, d meta.Deployment, secrets []string) {
-	if d.Plain() && len(secrets) == 0 {
+	if d.Binary == nil && len(secrets) == 0 {
 		return
 	}
 	nodes, err := c.Node().Nodes(ctx)
@@ -163,7 +159,7 @@ func (c *Cluster) checkNodes(ctx context.Context, p *Plan, names []string, d met
 		if at := slices.IndexFunc(nodes, func(n api.Node) bool { return n.Name == name }); at >= 0 {
 			n = nodes[at]
 		}
-		if reason := n.Unfit(d); n.State == api.NodeMissing && !d.Plain() {
+		if reason := n.Unfit(d); n.State == api.NodeMissing && d.Binary != nil {
 			p.note(engine.ActionRefuse, "node "+name, "is not a member of the cluster")
 		} else if reason != "" {
 			p.note(engine.ActionRefuse, "node "+name, reason)

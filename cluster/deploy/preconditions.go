@@ -9,33 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
-
-// rollbackIsSafe reports whether no worker of the new version m can write before another one fails to start. Workers of
-// releases before revision 1 do not wait for each other. If the result is false, it prints the reason.
-func (c *Cluster) rollbackIsSafe(ctx context.Context, m *checkedModule, i *meta.Instance) bool {
-	reason := ""
-	switch {
-	case len(i.Workers) == 1 && !m.Migrates:
-	case m.Revision == 0:
-		reason = "the module is compiled with an earlier release of ramaworkshop"
-	case m.binary == nil:
-		nodes, err := c.Node().Nodes(ctx)
-		if err != nil {
-			reason = fmt.Sprintf("the releases of the nodes are unknown (%v)", err)
-		}
-		if slices.ContainsFunc(nodes, func(n api.Node) bool {
-			return n.Revision == 0 && n.State != api.NodeMissing && slices.Contains(i.Nodes(), n.Name)
-		}) {
-			reason = "some nodes run an earlier release of ramaworkshop"
-		}
-	}
-	if reason != "" {
-		fmt.Fprintf(c.output(), "Note: this update cannot be rolled back, because %s.\n", reason)
-	}
-	return reason == ""
-}
 
 // awaitSwitchover returns the cluster's state. If the new workers of an earlier operation are starting, it first waits
 // for them for up to restartTimeout. After that, an update may replace them.
@@ -70,7 +44,7 @@ func (c *Cluster) explainWait(ctx context.Context) (stop func()) {
 			return
 		}
 		for _, name := range slices.Sorted(maps.Keys(seen.State.Modules)) {
-			if i := seen.State.Modules[name].Now(); i != nil && !i.Serves() {
+			if i := seen.State.Modules[name].Now(); i != nil && !i.Serves() && !i.Binary.OtherProtocol() {
 				fmt.Fprintf(c.output(), "Module %s has workers that are not running, so the check may wait for them. See "+
 					"\"ramaworkshop status %[1]s\".\n", name)
 			}

@@ -2,7 +2,6 @@ package deploy
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -63,16 +62,6 @@ func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module,
 	}
 }
 
-// submit submits an action. If a conductor does not support the action, submit adds an explanation to the error.
-func (c *Cluster) submit(ctx context.Context, a meta.Action) (meta.Answer, error) {
-	answer, err := c.Node().Do(ctx, a)
-	if errors.Is(err, meta.ErrFormat) {
-		err = errors.New("the lead conductor runs an earlier release of ramaworkshop, which does not support this " +
-			`operation: upgrade all nodes first ("ramaworkshop nodes --json" shows their versions)`)
-	}
-	return answer, err
-}
-
 // Rebuild replaces each of the module's replica groups that has lost its quorum. It waits until the new groups are
 // complete.
 func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, error) {
@@ -89,7 +78,7 @@ func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, err
 func (c *Cluster) changeReplicas(
 	ctx context.Context, module string, a meta.Action, finished func(*meta.Instance) bool,
 ) (*meta.Module, error) {
-	answer, err := c.submit(ctx, a)
+	answer, err := c.Node().Do(ctx, a)
 	if err != nil {
 		return nil, annotateUnreachable(err, module)
 	}

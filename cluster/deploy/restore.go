@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,33 +19,40 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/inspect"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 // Restore launches a module from a backup, and waits until the module runs. The caller must have verified the backup.
 // Non-zero fields of l override the backup's numbers of threads, workers and replicas. The number of tasks cannot be
 // changed.
+//
+// If code has a Source or an Executable, it replaces the backup's code, and is checked like an update.
 func (c *Cluster) Restore(
-	ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, changes Changes,
+	ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, code Code,
 ) (*meta.Module, error) {
 	threads := cmp.Or(l.Threads, b.Threads)
 	action := &meta.Restore{Instance: b.Instance, Options: b.Options, From: b.Cluster, Launch: meta.Launch{
 		Module: b.Module, Source: b.Source, Needs: b.Needs, Tasks: b.Tasks, Threads: threads,
 		Workers: cmp.Or(l.Workers, min(b.Workers, threads)), Replication: cmp.Or(l.Replication, b.Replication),
 	}}
-	m := &checkedModule{}
-	cyclic, pending, err := c.checkRestore(ctx, d, b)
+	var m *checkedModule
+	cyclic, pending, err := c.checkRestore(ctx, d, b, code)
 	action.Pending = slices.Sorted(maps.Keys(pending))
 	if err == nil {
-		action.Settings, err = changes.apply(b.Settings)
+		action.Settings, err = code.Settings.apply(b.Settings)
 	}
-	if err == nil && (len(b.Needs) > 0 || b.Binary != nil || !changes.empty()) {
-		m, err = c.checkCode(ctx, d, b, inspect.Check{Settings: action.Settings, Pending: pending})
+	if err == nil {
+		m, err = c.checkCode(ctx, d, b, code, inspect.Check{Settings: action.Settings, Pending: pending})
+	}
+	if err == nil && code.given() {
+		action.Source, action.Needs = m.source, m.Needs
+		err = c.approveNewCode(m)
 	}
 	if err == nil {
 		err = c.checkOffsets(ctx, b, cyclic)
 	}
 	if err == nil {
-		action.Args, err = withMetadata(b.Args, b.Metadata, pending)
+		action.Args, err = json.Marshal(meta.Args{Module: m.variable, After: b.Metadata, Pending: pending})
 	}
 	if err == nil {
 		action.Binary = m.binary
@@ -52,7 +60,7 @@ func (c *Cluster) Restore(
 	}
 	var launched meta.Answer
 	if err == nil {
-		launched, err = c.submit(ctx, action)
+		launched, err = c.Node().Do(ctx, action)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("restore %s: %w", b.Module, err)
@@ -70,7 +78,7 @@ func (c *Cluster) Restore(
 // cyclic lists the mirrored modules that also depend on this one, so that none could be restored first. pending holds
 // the catalogs of those that are not running yet, which come from their backups.
 func (c *Cluster) checkRestore(
-	ctx context.Context, d *backup.Dir, b *backup.Manifest,
+	ctx context.Context, d *backup.Dir, b *backup.Manifest, code Code,
 ) (cyclic []string, pending map[string][]byte, err error) {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
@@ -90,7 +98,7 @@ func (c *Cluster) checkRestore(
 		m := seen.State.Modules[name]
 		switch missing := m == nil || m.State == meta.Failed || m.State == meta.Destroying; {
 		case inCycle && (missing || m.State == meta.Launching):
-			if pending[name], err = c.restoredCatalog(ctx, d.Sibling(name)); err != nil {
+			if pending[name], err = c.restoredCatalog(ctx, d.Sibling(name), code); err != nil {
 				return nil, nil, fmt.Errorf("the backup of the mirrored module %s: %w", name, err)
 			}
 		case missing:
@@ -102,15 +110,17 @@ func (c *Cluster) checkRestore(
 }
 
 // dependencies returns a module and all that it mirrors, directly or indirectly. For a module that the cluster lacks,
-// it consults the latest backup beside d.
+// it consults the latest backup beside d, unless d is nil.
 func dependencies(s *meta.State, d *backup.Dir, module string) []string {
 	all := []string{module}
 	for n := 0; n < len(all); n++ {
 		var needs []string
 		if m := s.Modules[all[n]]; m != nil && m.Now() != nil {
 			needs = m.Now().Needs
-		} else if b, err := d.Sibling(all[n]).Manifest(""); err == nil {
-			needs = b.Needs
+		} else if d != nil {
+			if b, err := d.Sibling(all[n]).Manifest(""); err == nil {
+				needs = b.Needs
+			}
 		}
 		for _, name := range needs {
 			if !slices.Contains(all, name) {
@@ -121,8 +131,9 @@ func dependencies(s *meta.State, d *backup.Dir, module string) []string {
 	return all
 }
 
-// restoredCatalog returns the catalog that a module will have once its latest backup is restored.
-func (c *Cluster) restoredCatalog(ctx context.Context, d *backup.Dir) ([]byte, error) {
+// restoredCatalog returns the catalog that a module will have once its latest backup is restored. If that backup's
+// code cannot run, the module must be defined in the new code of the module that mirrors it.
+func (c *Cluster) restoredCatalog(ctx context.Context, d *backup.Dir, code Code) ([]byte, error) {
 	b, err := d.Manifest("")
 	if err == nil {
 		err = d.Verify(ctx, b)
@@ -130,8 +141,11 @@ func (c *Cluster) restoredCatalog(ctx context.Context, d *backup.Dir) ([]byte, e
 	if err != nil {
 		return nil, err
 	}
-	m, err := c.checkCode(ctx, d, b, inspect.Check{Settings: b.Settings, Catalog: true})
-	if err != nil {
+	check := inspect.Check{Settings: b.Settings, Catalog: true}
+	m, err := c.checkCode(ctx, d, b, Code{}, check)
+	if errors.Is(err, errNeedsCode) && code.given() {
+		return c.catalogIn(ctx, code, b.Module, b.Args, withBackup(check, b))
+	} else if err != nil {
 		return nil, err
 	}
 	return m.Catalog, nil
@@ -189,28 +203,78 @@ func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest, cyclic [
 	return nil
 }
 
-// checkCode loads the module from a backup, and checks that it can run on this cluster:
+// checkCode loads the module from a backup, or from code if that is given, and checks that it can run on this cluster:
 //   - The settings must be valid.
 //   - Every object that it mirrors from another module must exist.
 //   - No mirrored depot may have been replaced since the backup.
 //
 // For a compiled module, checkCode also uploads the binary to the nodes.
 func (c *Cluster) checkCode(
-	ctx context.Context, d *backup.Dir, b *backup.Manifest, check inspect.Check,
+	ctx context.Context, d *backup.Dir, b *backup.Manifest, code Code, check inspect.Check,
 ) (*checkedModule, error) {
 	var args meta.Args
 	err := json.Unmarshal(b.Args, &args)
 	if err != nil {
 		return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
-	code := &Code{Variable: args.Module}
-	if b.Binary != nil {
+	code.Variable = cmp.Or(code.Variable, args.Module)
+	check = withBackup(check, b)
+	check.NewCode = code.given()
+	switch {
+	case check.NewCode:
+	case b.Binary.OtherProtocol():
+		return nil, CheckProtocol(b)
+	case b.Binary != nil:
 		code.Executable, code.Platform = d.Binaries().Path(*b.Binary), b.Binary.Platform
-	} else if code.Source, err = bundle.Unpack(b.Source); err != nil {
-		return nil, err
+	default:
+		if code.Source, err = bundle.Unpack(b.Source); err != nil {
+			return nil, err
+		}
 	}
+	m, err := c.check(ctx, &code, func(module string) (*inspect.Check, error) {
+		if module != b.Module {
+			return nil, fmt.Errorf("the source defines module %s, but the backup is of module %s", module, b.Module)
+		}
+		return &check, nil
+	})
+	if !check.NewCode && errors.As(err, new(bundle.Problems)) {
+		return nil, fmt.Errorf("%w\n%w. Fix the source, and repeat the command with --source PATH", err, errNeedsCode)
+	}
+	return m, err
+}
+
+var errNeedsCode = errors.New("the backup has all its data, but its code cannot run")
+
+// CheckProtocol returns an error if the backup can be restored only with new code, because of its binary.
+func CheckProtocol(b *backup.Manifest) error {
+	if !b.Binary.OtherProtocol() {
+		return nil
+	}
+	return fmt.Errorf("%w: it was compiled with ramaworkshop %v, and this is %v. Require this release in the module's "+
+		"go.mod, and restore it with --native --source PATH", errNeedsCode, b.Binary.Version(), protocol.Own)
+}
+
+// withBackup returns check with the description of the backup's data.
+func withBackup(check inspect.Check, b *backup.Manifest) inspect.Check {
 	check.Tasks, check.Threads, check.Workers, check.After, check.Restore = b.Tasks, b.Threads, b.Workers, b.Metadata, true
-	return c.check(ctx, code, func(string) (*inspect.Check, error) { return &check, nil })
+	return check
+}
+
+// approveNewCode prints the warnings about the code that replaces a backup's. It refuses what an update would ask
+// about or wait for, and the removal of a subscription, whose backlog cannot be counted.
+func (c *Cluster) approveNewCode(m *checkedModule) error {
+	const advice = "restore the backup with code that lacks this change, and then update the module"
+	if gone := m.Readings.Gone; len(gone) > 0 {
+		return fmt.Errorf("the source removes topology %s or one of its subscriptions: %s", gone[0].Topology, advice)
+	}
+	warnings := slices.DeleteFunc(m.Readings.Changes, func(w engine.Change) bool { return w.Action != engine.ActionWarn })
+	for _, w := range warnings {
+		if w.RisksData() || w.AbandonsMigration() {
+			return fmt.Errorf("%s %s\nOtherwise, %s", w.Object, w.Detail, advice)
+		}
+	}
+	c.printWarnings(warnings)
+	return nil
 }
 
 // failureTimeout is how long Restore waits for the conductors to record that a restore has failed. Without the wait, a

@@ -32,7 +32,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, excluded
 		if err := json.Unmarshal(instance.Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", module, err)
 		}
-		args.Delete = nil
+		args.Delete, args.Pending = nil, nil
 		fetchCtx, cancel := context.WithTimeout(ctx, restartTimeout)
 		args.After, err = c.ModuleMetadata(fetchCtx, module)
 		cancel()
@@ -74,7 +74,8 @@ func (c *Cluster) awaitAllWorkers(ctx context.Context, module string) (*meta.Mod
 		if err == nil {
 			instance = m.Now()
 		}
-		if instance == nil || m.State != meta.Running || instance.Serves() || waitCtx.Err() != nil {
+		mayStart := instance != nil && m.State == meta.Running && !instance.Binary.OtherProtocol()
+		if !mayStart || instance.Serves() || waitCtx.Err() != nil {
 			return m, err
 		}
 		_, err = c.Node().Newer(waitCtx, api.StateQuery{After: seen.State.Version})

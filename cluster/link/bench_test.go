@@ -3,7 +3,6 @@
 package link
 
 import (
-	"context"
 	"encoding/binary"
 	"fmt"
 	"sync"
@@ -39,43 +38,33 @@ func cpu() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// BenchmarkRoundTrips compares round trips of 100-byte messages over gRPC and over plain TCP, within one process. Many
+// BenchmarkRoundTrips measures round trips of 100-byte messages over TCP, within one process. Many
 // goroutines each send a message and wait for its reply.
 //
 // It also tries several values of writerYields. The more often the link's writer lets other goroutines run first, the
 // more messages it can put into one frame.
 func BenchmarkRoundTrips(b *testing.B) {
 	for _, inFlight := range []int{64, 1024} {
-		for _, transport := range []struct {
-			name   string
-			dial   func(context.Context, string) (Conn, error)
-			listen func(*testing.B, *Host) string
-		}{
-			{"grpc", GRPC(plain), func(b *testing.B, h *Host) string { return listen(b, h) }},
-			{"tcp", Network(nil), func(b *testing.B, h *Host) string { return listenBoth(b, h, nil) }},
-		} {
-			for _, n := range []int{0, 1, 2, 3} {
-				b.Run(fmt.Sprintf("%s/flying=%d/yields=%d", transport.name, inFlight, n), func(b *testing.B) {
-					defer func(before int) { writerYields = before }(writerYields)
-					writerYields = n
-					roundTrips(b, inFlight, transport.dial, transport.listen)
-				})
-			}
+		for _, n := range []int{0, 1, 2, 3} {
+			b.Run(fmt.Sprintf("flying=%d/yields=%d", inFlight, n), func(b *testing.B) {
+				defer func(before int) { writerYields = before }(writerYields)
+				writerYields = n
+				roundTrips(b, inFlight)
+			})
 		}
 	}
 }
 
-func roundTrips(b *testing.B, inFlight int, dial func(context.Context, string) (Conn, error),
-	listen func(*testing.B, *Host) string) {
+func roundTrips(b *testing.B, inFlight int) {
 	worker := New(Options{Self: Peer{"worker", 1}, Accept: func(*Link, []byte) (Handler, error) { return echo{}, nil }})
-	client := New(Options{Self: Peer{"client", 1}, Dial: dial})
+	client := New(Options{Self: Peer{"client", 1}, Dial: Network(nil)})
 	defer worker.Close()
 	defer client.Close()
 	answers := make(replyWaiters, inFlight)
 	for i := range answers {
 		answers[i] = make(chan struct{}, 1)
 	}
-	l := client.Dial(listen(b, worker), "worker", nil, answers)
+	l := client.Dial(listen(b, worker, nil), "worker", nil, answers)
 	if err := l.Ready(b.Context()); err != nil {
 		b.Fatal(err)
 	}

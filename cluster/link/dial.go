@@ -74,10 +74,7 @@ func (l *Link) handshake(c Conn) error {
 		return fmt.Errorf("the connection closed during the handshake: %w", err)
 	}
 	w, err := decodeWelcome(b)
-	mismatch := new(versionMismatch)
 	switch {
-	case errors.As(err, &mismatch):
-		return &closeError{ErrProtocol, mismatch.describe(l.host.o.Self)}
 	case err != nil:
 		return &closeError{ErrProtocol, fmt.Sprintf("%s sent an invalid handshake response: %v", l.name(), err)}
 	case w.refusal != nil:

@@ -8,21 +8,20 @@
 // A restarted process has a higher incarnation number and counts as a different peer. The links to the old process end
 // with a call to Handler.Gone.
 //
-// Conn abstracts the transport. Processes use length-prefixed frames over TCP or TLS (Network, Listen), or a gRPC
-// stream if one of them runs an earlier release. Tests use Memory.
+// Conn abstracts the transport. Processes use length-prefixed frames over TCP or TLS (Network, Listen). Tests use
+// Memory.
 //
 // # Wire format
 //
 // The dialer sends a greeting and the listener answers it. After this handshake, both sides send frames:
 //
-//	greeting   "ramalink" version self, link, attempt, expected ID, known incarnation, progress, caller's payload
+//	greeting   "ramalink" version self, release, link, attempt, expected ID, known incarnation, progress, caller's payload
 //	answer     "ramalink" version 0 self, progress; or, for a refusal, "ramalink" version code reason
 //	messages   1 ack number (length bytes)...
 //	part       2 ack number total offset bytes
 //	confirmed  3 ack
 //	end        4 code reason
 //
-// Numbers are varints. Any two releases must be able to report a version mismatch to each other. The format of a
-// refusal must therefore never change. The same applies to the start of a greeting or answer, up to the sender's
-// identity ("self").
+// Numbers are varints, and the version is protocol.Number. The listener refuses a greeting with another version. So that
+// any two releases can report this, neither the format of a refusal nor the greeting up to "release" may change.
 package link

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"time"
-
-	"google.golang.org/grpc/credentials"
 )
 
 // Caller is the process at the other end of an incoming connection.
@@ -45,7 +43,7 @@ func (g *Guard) Serve(c Conn) {
 		return
 	}
 	caller := Caller{Peer: hi.from, Greeting: hi.greeting}
-	if secure, ok := c.(interface{ certificate() *x509.Certificate }); ok {
+	if secure, ok := c.(*tcpConn); ok {
 		caller.Certificate = secure.certificate()
 	}
 	if err = g.Check(caller); err == nil {
@@ -62,13 +60,3 @@ func (g *Guard) Serve(c Conn) {
 }
 
 func afterFunc(d time.Duration, f func()) (stop func() bool) { return time.AfterFunc(d, f).Stop }
-
-// tlsState is embedded in Conn implementations to hold the result of the TLS handshake.
-type tlsState struct{ auth credentials.AuthInfo }
-
-func (a *tlsState) certificate() *x509.Certificate {
-	if t, ok := a.auth.(credentials.TLSInfo); ok && len(t.State.PeerCertificates) > 0 {
-		return t.State.PeerCertificates[0]
-	}
-	return nil
-}

@@ -196,11 +196,11 @@ func (h *Host) Serve(c Conn) {
 		return
 	}
 	hi, err := decodeHello(b)
-	if err != nil {
+	if mismatch := new(versionMismatch); errors.As(err, &mismatch) {
+		h.refuse(c, &closeError{ErrRefused, mismatch.describe(h.o.Self)})
+		return
+	} else if err != nil {
 		text := fmt.Sprintf("%s received an invalid handshake from %s: %v", h.o.Self, c.Remote(), err)
-		if mismatch := new(versionMismatch); errors.As(err, &mismatch) {
-			text = mismatch.describe(h.o.Self)
-		}
 		h.refuse(c, &closeError{ErrProtocol, text})
 		return
 	}

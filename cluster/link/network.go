@@ -6,26 +6,25 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"sync"
 	"time"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the first data that each side of a tcpConn sends. Its length matches the HTTP/2 preface,
-// so that older, gRPC-only releases reject it instead of waiting for more bytes.
+// preface is the first data that each side of a tcpConn sends. It must never change, so that any two releases reach the
+// handshake, which compares their protocol numbers.
 //
 // One frame follows the preface:
 //   - The dialer sends its node's name, for simulating network partitions.
 //   - The listener sends its reason for refusing the connection, if any.
 const preface = "ramalink frames 1\r\n\r\n\r\n\n"
 
+// credentialsOf returns the same TLS handshake that a node's RPC port uses.
 func credentialsOf(tlsConfig *tls.Config) credentials.TransportCredentials {
 	if tlsConfig == nil {
 		return insecure.NewCredentials()
@@ -33,11 +32,9 @@ func credentialsOf(tlsConfig *tls.Config) credentials.TransportCredentials {
 	return credentials.NewTLS(tlsConfig)
 }
 
-// Network returns a dialer for Options.Dial. The dialer connects over TCP, and uses TLS unless tlsConfig is nil. It
-// falls back to gRPC if the peer runs an earlier release.
+// Network returns a dialer for Options.Dial. The dialer connects over TCP, and uses TLS unless tlsConfig is nil.
 func Network(tlsConfig *tls.Config) func(ctx context.Context, addr string) (Conn, error) {
 	creds := credentialsOf(tlsConfig)
-	fallback := GRPC(grpc.WithTransportCredentials(creds))
 	return func(ctx context.Context, addr string) (Conn, error) {
 		dialCtx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 		defer cancel()
@@ -56,9 +53,7 @@ func Network(tlsConfig *tls.Config) func(ctx context.Context, addr string) (Conn
 		case dialCtx.Err() != nil:
 			return nil, fmt.Errorf("%s accepted the connection but did not respond: %w", addr, dialCtx.Err())
 		case err != nil:
-			// Fall back to gRPC, in case the peer runs an earlier release. If err is really a TLS failure, the gRPC
-			// attempt will report that failure too.
-			return fallback(ctx, addr)
+			return nil, fmt.Errorf("%s did not accept a link: %w", addr, err)
 		}
 		return nil, errors.New(refusal)
 	}
@@ -75,10 +70,7 @@ func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr s
 	if err := c.sendPreface(netfault.Self().Agent()); err != nil {
 		return nil, "", err
 	}
-	if _, matched, err := readPreface(c.in); !matched {
-		return nil, "", errors.Join(err, ErrProtocol)
-	}
-	refusal, err = c.receiveText()
+	refusal, err = c.receivePreface()
 	return c, refusal, err
 }
 
@@ -89,74 +81,67 @@ func (c *tcpConn) sendPreface(text string) error {
 	return c.Send([][]byte{[]byte(text + "\n")})
 }
 
-func (c *tcpConn) receiveText() (string, error) {
+// receivePreface reads what sendPreface has sent, and returns the text.
+func (c *tcpConn) receivePreface() (string, error) {
+	for i := range len(preface) { // byte by byte, because another kind of process may send less and then wait
+		b, err := c.in.ReadByte()
+		if err != nil {
+			return "", err
+		}
+		if b != preface[i] {
+			return "", errors.New("the process does not use the link protocol")
+		}
+	}
 	b, err := c.Receive()
 	return string(bytes.TrimSuffix(b, []byte("\n"))), err
 }
 
-// readPreface reads until it has the whole connection preface or finds a mismatch. It returns the bytes read, and
-// whether they equal the preface.
-func readPreface(r io.Reader) (read []byte, matched bool, err error) {
-	read = make([]byte, 0, len(preface))
-	for err == nil && len(read) < len(preface) && string(read) == preface[:len(read)] {
-		var n int
-		n, err = r.Read(read[len(read):cap(read)])
-		read = read[:len(read)+n]
-	}
-	return read, string(read) == preface, err
-}
+// acceptRetryDelay is the pause after a failure to accept a connection, as when the process has too many open files.
+const acceptRetryDelay = time.Second
 
-// Listen accepts connections on l and passes them to server. Peers may use either plain TCP framing (see Network) or
-// gRPC. If the listener fails, Listen calls onError. The returned function closes the listener and all connections.
+// Listen accepts connections on l and passes them to server. If accepting fails, Listen calls onError and retries. The
+// returned function closes the listener and all connections.
 func Listen(l net.Listener, tlsConfig *tls.Config, server Server, onError func(error)) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
-	s := grpc.NewServer(append(ServerOptions(), grpc.Creds(&dispatcher{credentialsOf(tlsConfig), ctx, server}))...)
-	Register(s, server)
-	var serving sync.WaitGroup
-	serving.Go(func() {
-		if err := s.Serve(l); err != nil && ctx.Err() == nil {
-			onError(err)
+	creds := credentialsOf(tlsConfig)
+	var accepting sync.WaitGroup
+	accepting.Go(func() {
+		for ctx.Err() == nil {
+			raw, err := l.Accept()
+			if err == nil {
+				go serveTCP(ctx, creds, raw, server)
+			} else if ctx.Err() == nil {
+				onError(err)
+				select {
+				case <-ctx.Done():
+				case <-time.After(acceptRetryDelay):
+				}
+			}
 		}
 	})
 	return func() {
 		cancel()
-		s.Stop()
-		serving.Wait()
+		l.Close()
+		accepting.Wait()
 	}
 }
 
-// A dispatcher lets this package's own TCP protocol share a port with gRPC. It hooks into the gRPC server's TLS
-// handshake, and takes over each connection whose first bytes are this protocol's preface.
-type dispatcher struct {
-	credentials.TransportCredentials
-	ctx    context.Context
-	server Server
-}
-
-func (d *dispatcher) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	defer context.AfterFunc(d.ctx, func() { raw.Close() })()
-	stream, info, err := d.TransportCredentials.ServerHandshake(raw)
-	if err != nil {
-		return nil, nil, err
-	}
-	read, matched, err := readPreface(stream)
-	if matched {
-		c := newTCPConn(raw, stream)
-		c.auth = info
-		go d.serve(c)
-		return nil, nil, credentials.ErrConnDispatched
-	}
-	return &replayConn{stream, io.MultiReader(bytes.NewReader(read), stream)}, info, err
-}
-
-func (d *dispatcher) serve(c *tcpConn) {
-	defer c.Close()
-	ctx, cancel := context.WithCancel(d.ctx)
+// serveTCP exchanges the prefaces on an incoming connection, and serves it until it fails or ctx ends.
+func serveTCP(ctx context.Context, creds credentials.TransportCredentials, raw net.Conn, server Server) {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	context.AfterFunc(ctx, c.Close)
-	c.keepAlive(keepaliveInterval)
-	agent, err := c.receiveText()
-	if err != nil || c.raw.SetDeadline(time.Time{}) != nil { // clear gRPC's handshake deadline
+	context.AfterFunc(ctx, func() { raw.Close() })
+	timeout := time.AfterFunc(handshakeTimeout, cancel)
+	defer timeout.Stop()
+	stream, auth, err := creds.ServerHandshake(raw)
+	if err != nil {
+		return
+	}
+	c := newTCPConn(raw, stream)
+	defer c.Close()
+	c.auth = auth
+	agent, err := c.receivePreface()
+	if err != nil || !timeout.Stop() {
 		return
 	}
 	connected, err := netfault.Self().Admit(ctx, agent)
@@ -166,15 +151,7 @@ func (d *dispatcher) serve(c *tcpConn) {
 	}
 	context.AfterFunc(connected, c.Close)
 	if c.sendPreface("") == nil {
-		d.server.Serve(c)
+		c.keepAlive(keepaliveInterval)
+		server.Serve(c)
 	}
 }
-
-// replayConn wraps a connection from which some bytes were already read. Read returns those bytes again before any new
-// data.
-type replayConn struct {
-	net.Conn
-	from io.Reader
-}
-
-func (r *replayConn) Read(p []byte) (int, error) { return r.from.Read(p) }

@@ -1,7 +1,6 @@
 package link
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -11,12 +10,10 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"google.golang.org/grpc"
 )
 
-// listenBoth serves s over both transports (plain TCP framing and gRPC) until the test ends, and returns the address.
-func listenBoth(t testing.TB, s Server, tlsConfig *tls.Config) (addr string) {
+// listen serves s until the test ends, and returns the address.
+func listen(t testing.TB, s Server, tlsConfig *tls.Config) (addr string) {
 	t.Helper()
 	at, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -36,53 +33,6 @@ func mutualTLS(t *testing.T) (server, client *tls.Config) {
 	return server, &tls.Config{Certificates: []tls.Certificate{*newCertificate(t, ca)}, RootCAs: pool}
 }
 
-// TestReleasesConnect checks that processes of the current and of an earlier release can connect to each other. Two
-// current processes must use plain TCP framing. Any other pair must use gRPC.
-func TestReleasesConnect(t *testing.T) {
-	if len(preface) != len("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n") {
-		t.Errorf("the preface has %d bytes, unlike that of HTTP/2", len(preface))
-	}
-	secureServer, secureClient := mutualTLS(t)
-	for name, c := range map[string]struct {
-		oldDialer, oldListener bool
-		server, client         *tls.Config
-	}{
-		"current":          {},
-		"old dialer":       {oldDialer: true},
-		"old listener":     {oldListener: true},
-		"TLS":              {false, false, secureServer, secureClient},
-		"TLS old dialer":   {true, false, secureServer, secureClient},
-		"TLS old listener": {false, true, secureServer, secureClient},
-	} {
-		t.Run(name, func(t *testing.T) {
-			var atWorker, atClient recorder
-			atWorker.onMessage = func(l *Link, m []byte) { must(t, l.Send(m)) }
-			worker := newHost(t, Options{Self: Peer{"worker", 1}, Accept: atWorker.accept})
-			addr, dial := listenBoth(t, worker, c.server), Network(c.client)
-			if c.oldListener {
-				addr = listen(t, worker, grpc.Creds(credentialsOf(c.server)))
-			} else if c.oldDialer {
-				dial = GRPC(grpc.WithTransportCredentials(credentialsOf(c.client)))
-			}
-			l := newHost(t, Options{Self: Peer{"client", 1}, Dial: dial}).Dial(addr, "worker", nil, &atClient)
-			long := bytes.Repeat([]byte("0123456789"), 200_000)
-			for _, m := range [][]byte{[]byte("first"), long, nil, []byte("last")} {
-				must(t, l.Send(m))
-			}
-			must(t, l.Room(timeoutCtx(t), 0))
-			must(t, atWorker.link(t).Room(timeoutCtx(t), 0))
-			if want := "first " + string(long) + "  last"; atClient.received() != want {
-				t.Errorf("received %d bytes, want %d", len(atClient.received()), len(want))
-			}
-			l.mu.Lock()
-			defer l.mu.Unlock()
-			if _, direct := l.conn.(*tcpConn); direct == (c.oldDialer || c.oldListener) {
-				t.Errorf("the connection is a %T", l.conn)
-			}
-		})
-	}
-}
-
 type serverFunc func(Conn)
 
 func (f serverFunc) Serve(c Conn) { f(c) }
@@ -91,7 +41,7 @@ func TestListenRequiresCertificate(t *testing.T) {
 	server, client := mutualTLS(t)
 	_, stranger := mutualTLS(t)
 	stranger.RootCAs = client.RootCAs
-	addr := listenBoth(t, serverFunc(func(c Conn) { t.Error("the connection was accepted"); c.Close() }), server)
+	addr := listen(t, serverFunc(func(c Conn) { t.Error("the connection was accepted"); c.Close() }), server)
 	for name, security := range map[string]*tls.Config{
 		"no TLS": nil, "no certificate": {RootCAs: client.RootCAs}, "another authority": stranger,
 	} {
@@ -99,6 +49,26 @@ func TestListenRequiresCertificate(t *testing.T) {
 			c.Close()
 			t.Errorf("%s: connected", name)
 		}
+	}
+}
+
+// A worker's old address may now belong to another kind of server. The dialer must keep retrying until it learns the
+// new address, so the error must not be one that ends the link.
+func TestDialAnotherServer(t *testing.T) {
+	at, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer at.Close()
+	go func() {
+		if c, err := at.Accept(); err == nil {
+			defer c.Close()
+			_, _ = c.Write([]byte("220 mail"))
+			<-t.Context().Done()
+		}
+	}()
+	_, err = Network(nil)(timeoutCtx(t), at.Addr().String())
+	endsLink := errors.Is(err, ErrRefused) || errors.Is(err, ErrProtocol)
+	if err == nil || endsLink || !strings.Contains(err.Error(), "does not use the link protocol") {
+		t.Errorf("dial: %v", err)
 	}
 }
 
@@ -128,7 +98,7 @@ func TestDialFrozenProcess(t *testing.T) {
 	go func() {
 		if c, err := at.Accept(); err == nil {
 			defer c.Close()
-			_, _, _ = readPreface(c)
+			_, _ = newTCPConn(c, c).receivePreface()
 			cancel()
 			<-t.Context().Done()
 		}

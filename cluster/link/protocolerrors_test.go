@@ -4,9 +4,12 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 // newPipe returns both ends of a bare in-memory connection: first the dialer's, then the listener's.
@@ -34,8 +37,11 @@ func rawFrame(kind byte, ns ...uint64) []byte {
 // are not affected.
 func TestGreetingsThatDoNotFit(t *testing.T) {
 	hi := (&hello{from: Peer{"client", 3}, number: 1}).encode()
-	newer := append([]byte(magic), 2)
-	newer = append(appendPeer(newer, Peer{"client", 3}), "what version 2 says"...)
+	older := append(appendPeer(append([]byte(magic), 1), Peer{"client", 3}), 1, 1, 0)
+	newer := appendPeer(append([]byte(magic), protocol.Number+1), Peer{"client", 3})
+	newer = append(appendBytes(newer, []byte("v9.0.0")), "what the next protocol says"...)
+	mismatch := fmt.Sprintf("worker runs ramaworkshop %v and client runs %%s, but these releases are incompatible: "+
+		"rebuild a client with the nodes' release, and run the same release on all nodes", protocol.Own)
 	for _, c := range []struct {
 		greeting []byte
 		answer   string
@@ -43,8 +49,8 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 		{[]byte("GET / HTTP/1.1\r\n\r\n"),
 			`worker received an invalid handshake from a client of w:1: unexpected prefix "GET / HTTP/1.1\r\n"`},
 		{nil, `worker received an invalid handshake from a client of w:1: unexpected prefix ""`},
-		{newer, "client uses version 2 of the link protocol, but worker uses version 1: " +
-			"run the same release of ramaworkshop on both sides"},
+		{older, fmt.Sprintf(mismatch, "v0.12.0 or earlier")},
+		{newer, fmt.Sprintf(mismatch, protocol.Version{Number: protocol.Number + 1, Release: "v9.0.0"})},
 		{hi[:len(hi)-2], "worker received an invalid handshake from a client of w:1: the data is truncated"},
 		{append(hi, 1, 2), "worker received an invalid handshake from a client of w:1: 2 unexpected trailing bytes"},
 		{(&hello{from: Peer{"other", 3}, progress: progress{5, 4}}).encode(),
@@ -197,8 +203,6 @@ func TestAnswersThatDoNotFit(t *testing.T) {
 		{[]byte("220 mail.example ESMTP"), ErrProtocol,
 			`worker (w:1) sent an invalid handshake response: unexpected prefix "220 mail.example"`},
 		{append([]byte(magic), 1), ErrProtocol, "worker (w:1) sent an invalid handshake response: the data is truncated"},
-		{appendPeer(append([]byte(magic), 2, 0), Peer{"worker", 5}), ErrProtocol, "worker uses version 2 of the link " +
-			"protocol, but client uses version 1: run the same release of ramaworkshop on both sides"},
 		{append(append([]byte(magic), 2, 77), "because"...), ErrRefused, "because"},
 		{(&welcome{from: Peer{"other", 1}}).encode(), ErrRefused, "the process at w:1 is other, not worker"},
 		{(&welcome{from: Peer{"worker", 1}, progress: progress{1, 1}}).encode(), ErrProtocol,

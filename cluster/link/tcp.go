@@ -2,6 +2,7 @@ package link
 
 import (
 	"bufio"
+	"crypto/x509"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -10,10 +11,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"google.golang.org/grpc/credentials"
 )
 
 const (
-	// maxFrameSize is the longest frame that a connection accepts. gRPC has the same limit.
+	// maxFrameSize is the longest frame that a connection accepts.
 	maxFrameSize = 4 << 20
 	// An idle connection sends an empty frame every keepaliveInterval. A connection is closed after maxIdleIntervals
 	// consecutive intervals in which it has received nothing. TCP's own keepalive is not sufficient, because it does
@@ -25,7 +28,7 @@ const (
 // A tcpConn implements Conn over TCP. Each frame has a 4-byte length prefix. Send and Receive do their I/O directly on
 // the calling goroutine.
 type tcpConn struct {
-	tlsState
+	auth   credentials.AuthInfo // the result of the TLS handshake, on the listener's side
 	raw    net.Conn
 	stream net.Conn // the raw connection, or a TLS connection that wraps it
 	in     *bufio.Reader
@@ -119,3 +122,11 @@ func (c *tcpConn) Close() {
 }
 
 func (c *tcpConn) Remote() string { return c.raw.RemoteAddr().String() }
+
+// certificate returns the caller's verified certificate, or nil without TLS.
+func (c *tcpConn) certificate() *x509.Certificate {
+	if t, ok := c.auth.(credentials.TLSInfo); ok && len(t.State.PeerCertificates) > 0 {
+		return t.State.PeerCertificates[0]
+	}
+	return nil
+}

@@ -5,10 +5,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-)
 
-// version is the version of the wire format described in the package comment.
-const version = 1
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
+)
 
 const magic = "ramalink"
 
@@ -48,8 +47,8 @@ type welcome struct {
 }
 
 func (h *hello) encode() []byte {
-	b := binary.AppendUvarint([]byte(magic), version)
-	b = appendPeer(b, h.from)
+	b := binary.AppendUvarint([]byte(magic), protocol.Number)
+	b = appendBytes(appendPeer(b, h.from), []byte(protocol.Release))
 	b = binary.AppendUvarint(binary.AppendUvarint(b, h.number), h.attempt)
 	b = appendBytes(b, []byte(h.wantID))
 	known := byte(0)
@@ -81,8 +80,12 @@ func decodeHello(b []byte) (*hello, error) {
 		return nil, err
 	}
 	h := &hello{from: r.peer()}
-	if v != version && !r.truncated {
-		return nil, &versionMismatch{h.from, v}
+	if r.truncated {
+		return nil, errTruncated
+	}
+	version := protocol.Version{Number: int(v), Release: string(r.bytes())}
+	if version.Number != protocol.Number {
+		return nil, &versionMismatch{h.from, version}
 	}
 	h.number, h.attempt, h.wantID = r.number(), r.number(), string(r.bytes())
 	h.peerKnown, h.knownIncarnation = r.byte() != 0, r.number()
@@ -90,24 +93,22 @@ func decodeHello(b []byte) (*hello, error) {
 	return h, r.finish()
 }
 
-// versionMismatch is the error for a peer that uses a different protocol version.
+// versionMismatch is the error for a greeting with another protocol number.
 type versionMismatch struct {
-	peer        Peer
-	peerVersion uint64
+	peer    Peer
+	version protocol.Version
 }
 
 // describe returns an error message that names both the peer and this process.
 func (o *versionMismatch) describe(self Peer) string {
-	return fmt.Sprintf("%s uses version %d of the link protocol, but %s uses version %d: run the same release of "+
-		"ramaworkshop on both sides", o.peer, o.peerVersion, self, version)
+	return fmt.Sprintf("%v: rebuild a client with the nodes' release, and run the same release on all nodes",
+		protocol.Mismatch(self.ID, protocol.Own, o.peer.ID, o.version))
 }
 
-func (o *versionMismatch) Error() string {
-	return fmt.Sprintf("unsupported link protocol version %d", o.peerVersion)
-}
+func (o *versionMismatch) Error() string { return protocol.ErrMismatch.Error() }
 
 func (w *welcome) encode() []byte {
-	b := binary.AppendUvarint([]byte(magic), version)
+	b := binary.AppendUvarint([]byte(magic), protocol.Number)
 	if w.refusal != nil {
 		return append(binary.AppendUvarint(b, codeOf(w.refusal.kind)), w.refusal.text...)
 	}
@@ -115,18 +116,14 @@ func (w *welcome) encode() []byte {
 }
 
 func decodeWelcome(b []byte) (*welcome, error) {
-	r, v, err := readPreamble(b)
+	r, _, err := readPreamble(b) // a listener with another version always refuses
 	if err != nil {
 		return nil, err
 	}
 	if code := r.number(); code != 0 {
 		return &welcome{refusal: &closeError{kindOf(code), string(r.b)}}, r.err()
 	}
-	w := &welcome{from: r.peer()}
-	if v != version && !r.truncated {
-		return nil, &versionMismatch{w.from, v}
-	}
-	w.progress = r.progress()
+	w := &welcome{from: r.peer(), progress: r.progress()}
 	return w, r.finish()
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
@@ -105,6 +106,9 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node)
 	if err := c.refreshStatus(k); err != nil {
 		return nil, err
 	}
+	if err := c.checkProtocol(ctx, k.Nodes); err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(c.path("cut"), 0o755); err != nil {
 		return nil, err
 	}
@@ -154,6 +158,28 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node)
 		}
 	}
 	return started, c.recordRestarts(started)
+}
+
+// requestTimeout limits a request to a node while other nodes are being started.
+const requestTimeout = 2 * time.Second
+
+// checkProtocol returns an error if a running node would refuse the nodes that this program starts.
+func (c *Cluster) checkProtocol(ctx context.Context, nodes []*Node) error {
+	running := preferredNode(nodes, probeTimeout)
+	if running == nil {
+		return nil
+	}
+	client, err := api.Dial(running.RPC, c.TLS)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	if _, err := client.Nodes(ctx); errors.Is(err, protocol.ErrMismatch) {
+		return err
+	}
+	return nil // awaitJoined reports other errors, if they last
 }
 
 // start starts a node as a detached process, which keeps running after this command exits.
@@ -259,7 +285,7 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, started []*sta
 // notJoinedReason returns why a node has not joined the cluster yet, or "" if it has. A node has joined when it sees
 // all the others as alive. If needLeader is set, it must also see a leader.
 func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, needLeader bool) string {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	seen, err := client.Nodes(ctx)
 	if err != nil {

@@ -14,7 +14,8 @@ type Args struct {
 	// Restore is the number of the instance that must load a backup, or 0 for none. It is not a boolean, because later
 	// instances inherit these Args and must not load the backup again.
 	Restore uint64 `json:"restore,omitempty"`
-	// Pending holds the catalogs of the modules in Restore.Pending. Only the instance that loads the backup uses it.
+	// Pending holds the catalogs of mirrored modules that can run only after this one. If Restore is set, they are the
+	// modules in Restore.Pending, and only the instance that loads the backup uses them.
 	Pending map[string][]byte `json:"pending,omitempty"`
 }
 

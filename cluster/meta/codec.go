@@ -4,27 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"slices"
 	"time"
 )
 
-// Format is the lowest format version of an encoded Command or State. The higher versions below are for data that uses
-// newer features. Every release must read older versions and reject newer ones.
-const Format = 1
-
-// formatTokens is the format version of a state that contains access tokens. The separate version makes earlier
-// releases reject the state instead of silently dropping the tokens.
-const formatTokens = Format + 1
-
-// formatReplicas is the format version of a state that contains replicated modules.
-const formatReplicas = Format + 2
-
-// formatDeployments is the format version of a command or state that contains module settings or binaries.
-const formatDeployments = Format + 3
-
-// A command of revision n > 0 has the format version formatRevisions+n, so that a release without that revision rejects
-// the command instead of applying other rules.
-const formatRevisions = formatDeployments
+// format is the format version of an encoded State. A Command has the version format+Command.Revision. The lower
+// versions have the same encoding with fewer fields. Every release must read older versions and reject newer ones.
+const format = 4
 
 type storedCommand struct {
 	Format int             `json:"format"`
@@ -33,31 +18,20 @@ type storedCommand struct {
 	By     string          `json:"by,omitempty"`
 	At     time.Time       `json:"at"`
 	With   json.RawMessage `json:"with"`
-	// Optional, if set, is the real name of the action. Do is then "found", which only advances the state's version,
-	// so that a release without the action keeps running.
+	// Optional is the real name of an action that v0.8.0 to v0.12.0 have stored with the Do "found".
 	Optional string `json:"optional,omitempty"`
 }
 
 // Encode serializes the command. DecodeCommand is its inverse.
 func (c Command) Encode() ([]byte, error) {
-	s := storedCommand{Format: Format, ID: c.ID, By: c.By, At: c.At.UTC()}
-	if d := DeploymentOf(c.Do); d.Binary != nil || d.Settings != nil {
-		s.Format = formatDeployments
-	}
-	if c.Revision > 0 {
-		s.Format = formatRevisions + c.Revision
-	}
+	s := storedCommand{Format: format + c.Revision, ID: c.ID, By: c.By, At: c.At.UTC()}
 	for name, newAction := range actions {
 		if reflect.TypeOf(newAction()) == reflect.TypeOf(c.Do) {
 			s.Do = name
 		}
 	}
-	var with any = c.Do
-	if r, ok := c.Do.(*SetRemoved); ok {
-		s.Do, s.Optional, with = "found", s.Do, r.stored()
-	}
 	var err error
-	if s.With, err = json.Marshal(with); err != nil {
+	if s.With, err = json.Marshal(c.Do); err != nil {
 		return nil, refuse(ErrFormat, "encode command: %v", err)
 	}
 	return json.Marshal(s)
@@ -69,7 +43,7 @@ func DecodeCommand(b []byte) (Command, error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return Command{}, fmt.Errorf("decode command: %w", err)
 	}
-	if err := checkFormat("the command", s.Format, formatRevisions+Revision); err != nil {
+	if err := checkFormat("the command", s.Format, format+Revision); err != nil {
 		return Command{}, err
 	}
 	if actions[s.Optional] != nil {
@@ -77,21 +51,20 @@ func DecodeCommand(b []byte) (Command, error) {
 	}
 	newAction := actions[s.Do]
 	if newAction == nil {
-		return Command{}, refuse(ErrFormat, "this release of ramaworkshop does not support the command %q: run the same "+
-			"release as the other nodes",
-			s.Do)
+		return Command{}, refuse(ErrFormat, "this release of ramaworkshop does not support the command %q: use the "+
+			"release that wrote it, or a newer one", s.Do)
 	}
-	c := Command{ID: s.ID, By: s.By, At: s.At, Do: newAction(), Revision: max(0, s.Format-formatRevisions)}
+	c := Command{ID: s.ID, By: s.By, At: s.At, Do: newAction(), Revision: max(0, s.Format-format)}
 	if err := json.Unmarshal(s.With, c.Do); err != nil {
 		return Command{}, fmt.Errorf("decode command %s: %w", s.Do, err)
 	}
 	return c, nil
 }
 
-func checkFormat(what string, format, newest int) error {
-	if format < 1 || format > newest {
+func checkFormat(what string, found, newest int) error {
+	if found < 1 || found > newest {
 		return refuse(ErrFormat, "%s has format %d, but this release of ramaworkshop supports formats up to %d: use the "+
-			"release that wrote it, or a newer one", what, format, newest)
+			"release that wrote it, or a newer one", what, found, newest)
 	}
 	return nil
 }
@@ -105,20 +78,6 @@ type storedState struct {
 // Encode serializes the state, including the modules' source code. The encoding is deterministic, and DecodeState is
 // its inverse.
 func (s *State) Encode() ([]byte, error) {
-	format := Format
-	if len(s.Tokens) > 0 {
-		format = formatTokens
-	}
-	for _, m := range s.Modules {
-		if slices.ContainsFunc(m.Instances, (*Instance).Replicated) {
-			format = max(format, formatReplicas)
-		}
-		for d := range m.Deployments {
-			if !d.Plain() {
-				format = formatDeployments
-			}
-		}
-	}
 	return json.Marshal(storedState{format, s, s.sources})
 }
 
@@ -128,7 +87,7 @@ func DecodeState(b []byte) (*State, error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return nil, fmt.Errorf("decode cluster state: %w", err)
 	}
-	if err := checkFormat("the cluster state", s.Format, formatDeployments); err != nil {
+	if err := checkFormat("the cluster state", s.Format, format); err != nil {
 		return nil, err
 	}
 	if s.State == nil {

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -30,16 +29,6 @@ type Command struct {
 //   - Update does not wait for a quorum that cannot form, and Mend also replaces workers that hang while they start.
 //   - Restore.Pending takes effect.
 const Revision = 1
-
-// NeedsRevision reports whether the latest Revision changes the outcome of c. If it does not, c can keep revision 0,
-// which earlier releases can apply.
-func (s *State) NeedsRevision(c Command) bool {
-	c.Revision = 0
-	original, _, _ := s.Apply(c)
-	c.Revision = Revision
-	revised, _, _ := s.Apply(c)
-	return !reflect.DeepEqual(original.Modules, revised.Modules)
-}
 
 // Action is the state change that a Command requests. The actions map lists all implementations.
 type Action interface {

@@ -79,7 +79,7 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 		return refuse(ErrNodes, "no node is available to run workers: start a node with the supervisor role (see --roles "+
 			`in "ramaworkshop serve --help"), or undo a drain with "ramaworkshop node drain --undo NAME"`)
 	case i.Replication > 1 && !d.allowReplication:
-		return refuse(ErrNodes, "this client does not support replication: use the same release of ramaworkshop as the nodes")
+		return refuse(ErrNodes, "a replication factor above 1 needs the action LaunchReplicated or ScaleReplicated")
 	}
 	// Exclude this module's current workers from the nodes' load, because the new instance replaces them.
 	l := d.loadOf(nodes, module)
@@ -170,7 +170,7 @@ type Update struct {
 }
 
 // CheckCurrent refuses an update that was checked against another instance than the module's only one. The leader calls
-// it before it commits the update. It is not part of apply, because conductors of earlier releases would disagree.
+// it before it commits the update. It is not part of apply, because existing Raft logs must replay unchanged.
 func (u *Update) CheckCurrent(s *State) error {
 	switch m := s.Modules[u.Module]; {
 	case u.Replaces == 0 || m == nil || m.Now() == nil:
@@ -184,8 +184,7 @@ func (u *Update) CheckCurrent(s *State) error {
 
 func (u *Update) apply(d *draft) (uint64, error) { return u.applyUpdate(d, false) }
 
-// Mend is an Update that can also repair a module whose previous update or scaling is stuck (see Module.Stuck). A
-// conductor of an earlier release does not know this action, and stops if it finds one in the Raft log.
+// Mend is an Update that can also repair a module whose previous update or scaling is stuck (see Module.Stuck).
 type Mend struct{ Update }
 
 func (x *Mend) apply(d *draft) (uint64, error) { return x.applyUpdate(d, true) }

@@ -86,8 +86,7 @@ func (s *State) WithImpairments(all Impairments) *State {
 }
 
 // An impaired node may be unable to report on its own workers. The functions below create Reports on that node's
-// behalf, for the lead conductor to submit. These are ordinary Reports, so conductors of earlier releases can apply
-// them too.
+// behalf, for the lead conductor to submit.
 
 // reportFor returns a Report that puts a worker or replica process into the given state.
 func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState, reason string) *Report {

@@ -3,25 +3,32 @@ package meta
 import (
 	"regexp"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 // Binary identifies the executable of a compiled module. The nodes store the file itself, outside the Raft log.
 type Binary struct {
 	Hash string `json:"hash"` // the SHA-256 of the file
 	Size int64  `json:"size"`
-	// Platform is the binary's GOOS/GOARCH, such as "linux/amd64". Protocol is the protocol version (api.Protocol) of
-	// the release that the binary was built against.
+	// Platform is the binary's GOOS/GOARCH, such as "linux/amd64".
 	Platform string `json:"platform"`
+	// Protocol and Release are the protocol.Version that the binary was built against.
 	Protocol string `json:"protocol"`
+	Release  string `json:"release,omitempty"`
 }
+
+// Version returns the release that the binary was built against.
+func (b *Binary) Version() protocol.Version { return protocol.Parse(b.Protocol, b.Release) }
+
+// OtherProtocol reports whether the binary cannot run in a cluster of this release. It is false for the nil Binary of
+// an interpreted module.
+func (b *Binary) OtherProtocol() bool { return b != nil && b.Version().Number != protocol.Number }
 
 // ValidHash reports whether a string has the form of a SHA-256 in lowercase hexadecimal.
 var ValidHash = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
 // Deployment holds the binary and the settings of a launch or update.
-//
-// Earlier releases do not know these fields, and would silently ignore them. A Command or State that sets them is
-// therefore encoded with a newer format version, which those releases reject.
 type Deployment struct {
 	// Binary identifies the module's executable, or is nil if the module is interpreted. Since the executable holds the
 	// code, the source stored with it has only type declarations.
@@ -31,8 +38,7 @@ type Deployment struct {
 	Settings map[string]string `json:"settings,omitzero"`
 }
 
-// Plain reports whether the deployment has neither a binary nor settings. Even nodes on an old release of ramaworkshop
-// can run a plain deployment.
+// Plain reports whether the deployment has neither a binary nor settings.
 func (d Deployment) Plain() bool { return d.Binary == nil && len(d.Settings) == 0 }
 
 // DeploymentOf returns the binary and settings of an action such as a launch or an update. For an action without a

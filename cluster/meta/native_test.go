@@ -2,28 +2,23 @@ package meta
 
 import (
 	"bytes"
+	"reflect"
 	"testing"
 )
 
-// TestDeploymentFormats checks that a deployment with a binary or settings is encoded in format 4. Earlier releases
-// cannot read that format, so they reject the deployment instead of silently ignoring the new fields.
+// TestDeploymentFormats checks that the binary and the settings of a deployment are stored.
 func TestDeploymentFormats(t *testing.T) {
 	binary := &Binary{Hash: Hash(nil), Size: 1}
-	for _, c := range []struct {
-		d      Deployment
-		format string
-	}{
-		{Deployment{}, "1"}, {Deployment{Binary: binary}, "4"}, {Deployment{Settings: map[string]string{"k": "v"}}, "4"},
-	} {
-		launch := Launch{Module: "m", Source: []byte("s"), Tasks: 1, Nodes: []string{"a"}, Deployment: c.d}
-		update := Update{Module: "m", Deployment: c.d}
-		prefix := []byte(`{"format":` + c.format + ",")
+	for _, d := range []Deployment{{}, {Binary: binary}, {Settings: map[string]string{"k": "v"}}} {
+		launch := Launch{Module: "m", Source: []byte("s"), Tasks: 1, Nodes: []string{"a"}, Deployment: d}
+		update := Update{Module: "m", Deployment: d}
+		prefix := []byte(`{"format":4,`)
 		for _, a := range []Action{&launch, &LaunchReplicated{launch}, &Restore{Launch: launch}, &update, &Mend{update}} {
 			b, err := Command{Do: a}.Encode()
 			if err != nil || !bytes.HasPrefix(b, prefix) {
 				t.Errorf("%T is encoded as %s, %v", a, b, err)
 			}
-			if back, err := DecodeCommand(b); err != nil || DeploymentOf(back.Do).Plain() != c.d.Plain() {
+			if back, err := DecodeCommand(b); err != nil || !reflect.DeepEqual(DeploymentOf(back.Do), d) {
 				t.Errorf("%s is decoded as %+v, %v", b, back.Do, err)
 			}
 		}
@@ -33,7 +28,7 @@ func TestDeploymentFormats(t *testing.T) {
 		}
 		b, _ := s.Encode()
 		if back, err := DecodeState(b); err != nil || !bytes.HasPrefix(b, prefix) ||
-			back.Binaries()[binary.Hash] != (c.d.Binary != nil) {
+			back.Binaries()[binary.Hash] != (d.Binary != nil) {
 			t.Errorf("the state is encoded as %s, %v", b, err)
 		}
 	}

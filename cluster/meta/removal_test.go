@@ -1,33 +1,21 @@
 package meta
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// TestSetRemoved applies encoded commands, both as this release does and as one that does not know them.
 func TestSetRemoved(t *testing.T) {
-	s, earlier := &State{Cluster: "c"}, &State{Cluster: "c"}
+	s := &State{Cluster: "c"}
 	set := func(node string, removed bool) {
 		t.Helper()
 		b, err := Command{Do: &SetRemoved{node, removed}}.Encode()
-		if err != nil || !bytes.Contains(b, []byte(`"format":1,`)) {
-			t.Fatal(string(b), err)
+		if err != nil {
+			t.Fatal(err)
 		}
-		apply := func(s *State, b []byte) *State {
-			c, err := DecodeCommand(b)
-			if err == nil {
-				s, _, err = s.Apply(c)
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-			return s
-		}
-		s, earlier = apply(s, b), apply(earlier, bytes.Replace(b, []byte(`"optional"`), []byte(`"unknown"`), 1))
+		s = applyStored(t, s, b)
 	}
 	set("a", true)
 	set("b", true)
@@ -48,25 +36,30 @@ func TestSetRemoved(t *testing.T) {
 	if err != nil || len(s.Removed) != maxRemoved || s.Removed[0] != fmt.Sprint(maxRemoved) {
 		t.Errorf("removed %q: %v", s.Removed, err)
 	}
-	if earlier.Version != s.Version || earlier.Cluster != "c" || earlier.Removed != nil {
-		t.Errorf("an earlier release has %+v at version %d", earlier, s.Version)
-	}
 }
 
-// A leader of v0.7.0 commits only the fields that it knows.
-func TestRejoinUnderAnEarlierLeader(t *testing.T) {
-	c := Command{Do: &SetRemoved{Node: "a"}}
-	for range 2 { // to the leader, and then into its log
-		b, err := c.Encode()
-		if err == nil {
-			c, err = DecodeCommand(bytes.Replace(b, []byte(`"optional"`), []byte(`"unknown"`), 1))
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
+func applyStored(t *testing.T, s *State, command []byte) *State {
+	t.Helper()
+	c, err := DecodeCommand(command)
+	if err == nil {
+		s, _, err = s.Apply(c)
 	}
-	s, _, err := (&State{Cluster: "c", Removed: []string{"a", "b"}}).Apply(c)
-	if err != nil || s.Cluster != "c" || !slices.Equal(s.Removed, []string{"b"}) {
-		t.Errorf("got %+v, %v", s, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// TestStoredRemovals replays the forms that a removal and a return have in existing Raft logs.
+func TestStoredRemovals(t *testing.T) {
+	for command, want := range map[string]string{
+		`{"format":1,"do":"found","with":{"node":"c","removed":true},"optional":"set-removed"}`:                         "a b c",
+		`{"format":1,"do":"found","with":{"node":"a","removed":false,"cluster":"rejoined:a"},"optional":"set-removed"}`: "b",
+		`{"format":1,"do":"found","with":{"cluster":"rejoined:b"}}`:                                                     "a",
+	} {
+		s := applyStored(t, &State{Cluster: "c", Removed: []string{"a", "b"}}, []byte(command))
+		if s.Cluster != "c" || strings.Join(s.Removed, " ") != want {
+			t.Errorf("%s: got cluster %s without %q, want %q", command, s.Cluster, s.Removed, want)
+		}
 	}
 }

@@ -139,7 +139,7 @@ func TestWorkerFollowsLatestLeader(t *testing.T) {
 	c.do(&Gone{Node: "c"})
 	c.expect(Running, Down)
 	c.expectRefusal(&Update{Module: "m", Source: []byte("y")}, "a majority of the replicas of worker 0")
-	// Earlier releases send reports without a replica ID. Check that such a report is refused.
+	// A report without a replica ID is refused.
 	c.expectRefusal(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0")
 }
 
@@ -252,11 +252,9 @@ func TestObservedReplicas(t *testing.T) {
 	}
 }
 
-// TestStateWithReplicasHasItsOwnFormat checks that a state with replicas gets format version 3. Earlier releases then
-// refuse the state instead of silently dropping the replicas.
-func TestStateWithReplicasHasItsOwnFormat(t *testing.T) {
+func TestReplicasAreStored(t *testing.T) {
 	b, err := newRunningModule(t).s.Encode()
-	if err != nil || !bytes.HasPrefix(b, []byte(`{"format":3,`)) {
+	if err != nil {
 		t.Fatalf("%s, %v", b, err)
 	}
 	s, err := DecodeState(b)
@@ -278,7 +276,7 @@ func TestLeadersAcrossModules(t *testing.T) {
 			if err == nil {
 				s, _, err = s.Apply(c)
 			}
-			if err != nil || bytes.HasPrefix(b, []byte(`{"format":1,`)) != (revision == 0) {
+			if err != nil || bytes.HasPrefix(b, []byte(`{"format":4,`)) != (revision == 0) {
 				t.Fatalf("%s: %v", b, err)
 			}
 			got += s.Modules[name].Now().Workers[0].Node

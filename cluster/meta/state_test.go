@@ -65,31 +65,23 @@ func TestWriteStored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(fmt.Sprintf("testdata/stored/format%d.json", formatTokens), b, 0o644); err != nil {
+	if err := os.WriteFile(fmt.Sprintf("testdata/stored/format%d.json", format), b, 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// TestTokensAreNotLost checks that a state uses format 2 if it has access tokens, and format 1 otherwise. The newer
-// format makes earlier releases reject the state instead of dropping its tokens.
-func TestTokensAreNotLost(t *testing.T) {
-	s := &State{}
-	f := func(want string, a Action) {
-		t.Helper()
-		var err error
-		if s, _, err = s.Apply(Command{Do: a}); err != nil {
-			t.Fatal(err)
-		}
-		b, err := s.Encode()
-		if err != nil || !bytes.HasPrefix(b, []byte(want)) {
-			t.Errorf("the state is %s, %v", b, err)
-		}
-		if again, err := DecodeState(b); err != nil || len(again.Tokens) != len(s.Tokens) {
-			t.Errorf("read again it has %v, %v", again, err)
-		}
+func TestTokensAreStored(t *testing.T) {
+	s, _, err := new(State).Apply(Command{Do: &CreateToken{Hash: Hash([]byte("x")), Name: "x", Role: Read}})
+	if err != nil {
+		t.Fatal(err)
 	}
-	f(`{"format":2,`, &CreateToken{Hash: Hash([]byte("x")), Name: "x", Role: Read})
-	f(`{"format":1,`, &RevokeToken{Token: "x"})
+	b, err := s.Encode()
+	if err == nil {
+		s, err = DecodeState(b)
+	}
+	if err != nil || len(s.Tokens) != 1 {
+		t.Errorf("%s is decoded as %+v, %v", b, s, err)
+	}
 }
 
 func TestNewerFormats(t *testing.T) {

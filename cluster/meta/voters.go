@@ -28,7 +28,7 @@ func (p Position) Behind(o Position) bool {
 
 // Progress is the Raft status of a conductor.
 type Progress struct {
-	// ID is the node's ID, and Voters is the conductor's Raft configuration. Earlier releases report neither.
+	// ID is the node's ID, and Voters is the conductor's Raft configuration.
 	ID     string   `json:"id,omitempty"`
 	Voters []Member `json:"voters,omitempty"`
 	// Member is set if the conductor is a voter.

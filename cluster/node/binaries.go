@@ -88,9 +88,6 @@ func (n *Node) openBinary(b meta.Binary) (*os.File, error) {
 // obtain the binary by starting a node and shipping the binary to it.
 func (n *Node) Ship(ctx context.Context, q *api.Shipment) (api.Empty, error) {
 	if err := n.authorize(ctx, q.Proof); err != nil {
-		if q.Proof == "" {
-			err = fmt.Errorf("%w; the caller sent no proof of that, so upgrade it if it runs an earlier release", err)
-		}
 		return api.Empty{}, err
 	}
 	nodes := n.members.all()
@@ -169,7 +166,7 @@ func (n *Node) ensureBinary(ctx context.Context, b meta.Binary) error {
 	}
 	var reasons []string
 	for _, m := range n.members.all() {
-		if m.Name == n.cfg.Name || !m.running() || m.Protocol == "" {
+		if m.Name == n.cfg.Name || !m.running() {
 			continue
 		}
 		p, err := n.peer(m.RPC)

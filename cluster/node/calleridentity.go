@@ -99,7 +99,7 @@ func (n *Node) checkCluster(ctx context.Context) error {
 }
 
 // nodeOnlyMethods is a space-separated list of the RPC methods and services that only nodes may call.
-const nodeOnlyMethods = "Vouch Leave Survey " + conductor.ServiceName
+const nodeOnlyMethods = "Vouch Survey " + conductor.ServiceName
 
 // authorizeCall rejects calls from nodes of other clusters. With TLS, it also keeps clients from calling
 // nodeOnlyMethods. Without TLS, any local process may call those methods.

@@ -48,7 +48,6 @@ type Config struct {
 	// Encrypt is the gossip encryption key in base64. TLSDir is a directory of certificates, created by package certs.
 	// If Encrypt is empty, the gossip key is read from TLSDir.
 	Encrypt, TLSDir string
-	Version         string
 	Log             *slog.Logger
 	// Worker is the command line that starts a worker process.
 	Worker []string

@@ -8,7 +8,6 @@ import (
 )
 
 // Drain implements api.Service. The node saves the Drained flag on its own disk, and other nodes learn of it by gossip.
-// Using Raft instead would need a new kind of log entry, which conductors of earlier releases could not apply.
 func (n *Node) Drain(_ context.Context, q *api.Drainage) (api.Empty, error) {
 	if q.Name != n.cfg.Name {
 		return api.Empty{}, fmt.Errorf("this address now belongs to node %s, not %s", n.cfg.Name, q.Name)

@@ -21,9 +21,9 @@ import (
 	"github.com/hashicorp/serf/serf"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 // member describes a node as reported by gossip.
@@ -36,15 +36,10 @@ type member struct {
 	Roles    []string
 	Epoch    int64
 	Drained  bool
-	// Replicates is set if the node's release supports replicated modules.
-	Replicates bool
-	State      string // alive, leaving, left or failed
-	// Platform is the node's GOOS/GOARCH, and Protocol is the node's protocol version. AllowNative is set if the node
-	// is allowed to run compiled modules.
-	Platform, Protocol string
-	AllowNative        bool
-	// Revision is the meta.Revision of the node's release.
-	Revision int
+	State    string // alive, leaving, left or failed
+	// Platform is the node's GOOS/GOARCH. AllowNative is set if the node is allowed to run compiled modules.
+	Platform    string
+	AllowNative bool
 }
 
 func (m member) alive() bool       { return m.State == api.NodeAlive }
@@ -84,26 +79,17 @@ const (
 	tagRoles   = "roles"
 	tagCluster = "cluster"
 	tagVersion = "version"
-	tagFormat  = "format"
 	tagLeaving = "leaving" // the node is shutting down gracefully
 	tagEpoch   = "epoch"
 	tagDrained = "drained"
 
-	tagReplicates = "replicates"
-	tagPlatform   = "platform"
-	tagProtocol   = "protocol"
-	tagNative     = "native"
-	tagRevision   = "revision"
+	tagPlatform = "platform"
+	tagProtocol = "protocol"
+	tagNative   = "native"
 )
 
-// epochTag formats a recovery epoch for gossip tags and gRPC headers. Epoch 0 becomes "", for compatibility with
-// releases that send no epoch.
-func epochTag(epoch int64) string {
-	if epoch == 0 {
-		return ""
-	}
-	return strconv.FormatInt(epoch, 10)
-}
+// epochTag formats a recovery epoch for gossip tags and gRPC headers.
+func epochTag(epoch int64) string { return strconv.FormatInt(epoch, 10) }
 
 func flagTag(set bool) string {
 	if set {
@@ -115,10 +101,9 @@ func flagTag(set bool) string {
 func openMembers(c *Config, self identity, rpc string, key []byte, removed func() []string) (*members, error) {
 	m := &members{id: self.ID, name: self.Name, events: make(chan serf.Event, 256), log: c.Log, tags: map[string]string{
 		tagID: self.ID, tagRPC: rpc, tagRoles: strings.Join(c.Roles, ","),
-		tagCluster: self.Cluster, tagVersion: c.Version,
-		tagFormat: strconv.Itoa(meta.Format), tagEpoch: epochTag(self.Epoch), tagDrained: flagTag(self.Drained),
-		tagReplicates: flagTag(true), tagPlatform: platform, tagProtocol: api.Protocol, tagNative: flagTag(c.AllowNative),
-		tagRevision: strconv.Itoa(meta.Revision),
+		tagCluster: self.Cluster, tagVersion: protocol.Release, tagProtocol: api.Protocol,
+		tagEpoch: epochTag(self.Epoch), tagDrained: flagTag(self.Drained),
+		tagPlatform: platform, tagNative: flagTag(c.AllowNative),
 	}}
 	m.foreign, m.removed = map[string]bool{}, removed
 	host, port, err := net.SplitHostPort(c.Bind)
@@ -281,11 +266,10 @@ func (m *members) checkCompatible(name string, tags map[string]string) error {
 			"%s belongs to another cluster and cannot join %s: to move the joining node to a "+
 				"different cluster, start it with an empty data directory (--data)", m.name, name)}
 	}
-	if mine, theirs := m.tags[tagFormat], tags[tagFormat]; mine != theirs {
-		return &joinRefusal{fmt.Sprintf(
-			"%s runs ramaworkshop %s and %s runs %s. These releases are incompatible: run the same "+
-				"release on all nodes",
-			m.name, m.tags[tagVersion], name, tags[tagVersion])}
+	// A node of v0.12.0 or earlier refuses this one in turn, because it misses the tag "format".
+	if theirs := protocol.Parse(tags[tagProtocol], tags[tagVersion]); theirs.Number != protocol.Number {
+		return fmt.Errorf("%w: stop all nodes, and start them with the same release. They keep their data",
+			protocol.Mismatch(m.name, protocol.Own, name, theirs))
 	}
 	return nil
 }
@@ -300,16 +284,11 @@ func decodeTags(meta []byte) map[string]string {
 	return tags
 }
 
-// remove announces the removal of a stopped node. Nodes of earlier releases learn of it in no other way.
-func (m *members) remove(name string) error {
-	if err := m.serf.UserEvent(forgetEvent, []byte(name), false); err != nil {
-		return err
-	}
-	// An error here is harmless. It means that the removal has not reached all nodes yet.
+// remove makes the other nodes drop a stopped node at once. A node that misses this learns of it from the metadata.
+func (m *members) remove(name string) {
 	if err := m.serf.RemoveFailedNodePrune(name); err != nil {
 		m.log.Debug("the removal has not reached all nodes yet", "reason", err)
 	}
-	return nil
 }
 
 // all returns all nodes, including this one, sorted by name. It omits removed nodes, unless they are running.
@@ -331,13 +310,11 @@ func (m *members) all() []member {
 			continue
 		}
 		epoch, _ := strconv.ParseInt(s.Tags[tagEpoch], 10, 64) // 0 if the tag is missing
-		revision, _ := strconv.Atoi(s.Tags[tagRevision])
 		out = append(out, member{
 			Name: s.Name, ID: s.Tags[tagID], RPC: s.Tags[tagRPC], Gossip: netAddress(s.Addr, s.Port),
 			Cluster: s.Tags[tagCluster], Version: s.Tags[tagVersion], Roles: strings.Split(s.Tags[tagRoles], ","),
-			Epoch: epoch, Drained: s.Tags[tagDrained] != "", Replicates: s.Tags[tagReplicates] != "", State: state,
-			Platform: s.Tags[tagPlatform], Protocol: s.Tags[tagProtocol], AllowNative: s.Tags[tagNative] != "",
-			Revision: revision,
+			Epoch: epoch, Drained: s.Tags[tagDrained] != "", State: state,
+			Platform: s.Tags[tagPlatform], AllowNative: s.Tags[tagNative] != "",
 		})
 	}
 	slices.SortFunc(out, func(a, b member) int { return strings.Compare(a.Name, b.Name) })

@@ -206,7 +206,7 @@ func (n *Node) setUnreachable(unreachable bool) {
 }
 
 // pollHealth asks the other nodes for their health. It returns the names of the nodes that it asked, and their answers
-// by name. A node that runs an earlier release answers with an empty api.Health.
+// by name.
 func (n *Node) pollHealth(ctx context.Context) (polled []string, answers map[string]api.Health) {
 	ctx, cancel := context.WithTimeout(ctx, probeInterval)
 	defer cancel()

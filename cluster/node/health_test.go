@@ -88,7 +88,6 @@ func TestUnreachableNodeYieldsOnlyToMajority(t *testing.T) {
 		{"c reaches a", 10, map[string]api.Health{"b": misses("c"), "c": {Reaches: []string{"a", "b"}}}, false},
 		{"c is down", 10, map[string]api.Health{"b": misses()}, false},
 		{"b and c do not reach each other", 10, map[string]api.Health{"b": misses(), "c": misses()}, false},
-		{"b and c run an earlier release", 10, map[string]api.Health{"b": {}, "c": {}}, false},
 	} {
 		var peers peersHealth
 		for range c.count {

@@ -17,11 +17,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
-
-// forgetEvent is the Serf user event that makes all nodes delete their saved address of a removed node. Its payload is
-// the removed node's name.
-const forgetEvent = "forget"
 
 // watchMembers logs nodes that join and leave, and remembers their addresses.
 func (n *Node) watchMembers(ctx context.Context) {
@@ -36,12 +33,10 @@ func (n *Node) watchMembers(ctx context.Context) {
 			return
 		case <-viewChanged:
 			if len(n.removedNodes()) > 0 {
-				n.savePeers("")
+				n.savePeers()
 			}
 		case e := <-n.members.events:
-			removed := ""
-			switch e := e.(type) {
-			case serf.MemberEvent:
+			if e, ok := e.(serf.MemberEvent); ok {
 				level := slog.LevelInfo
 				if e.Type == serf.EventMemberFailed {
 					level = slog.LevelWarn
@@ -51,24 +46,19 @@ func (n *Node) watchMembers(ctx context.Context) {
 						n.log.Log(ctx, level, "node "+one.Name+" "+words[e.Type])
 					}
 				}
-			case serf.UserEvent:
-				if e.Name == forgetEvent {
-					removed = string(e.Payload)
-				}
 			}
-			n.savePeers(removed)
+			n.savePeers()
 			n.wake()
 		}
 	}
 }
 
 // savePeers saves the other nodes' gossip addresses, for reconnecting after a restart or a long partition. It also
-// forgets the addresses of removed nodes: those in the metadata, and the one that has been announced, if any.
-func (n *Node) savePeers(announced string) {
+// forgets the addresses of removed nodes.
+func (n *Node) savePeers() {
 	saved := n.data.identity().Peers
 	peers := map[string]string{}
 	maps.Copy(peers, saved)
-	delete(peers, announced)
 	for _, name := range n.removedNodes() {
 		delete(peers, name)
 	}
@@ -110,7 +100,7 @@ func (n *Node) join(ctx context.Context) {
 		return slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Name != n.cfg.Name && m.alive() })
 	}
 	logged := map[string]bool{}
-	for joined := false; ; {
+	for joined, firstAttempt := false, true; ; firstAttempt = false {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
 			// Until this node has joined, contact every address, because peers that saw it leave ignore gossip about
@@ -128,7 +118,9 @@ func (n *Node) join(ctx context.Context) {
 			var refusal *joinRefusal
 			switch {
 			case err == nil || joined:
-			case errors.As(err, &refusal) && slices.Contains(n.cfg.Join, address):
+			// Of two nodes with different protocols, the one that starts later exits.
+			case errors.Is(err, protocol.ErrMismatch) && firstAttempt,
+				errors.As(err, &refusal) && slices.Contains(n.cfg.Join, address):
 				n.fail(err)
 				return
 			case !logged[address+failureKind(err)]:
@@ -162,7 +154,8 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// join joins the gossip cluster through the node at address. It returns a *joinRefusal if retrying cannot help.
+// join joins the gossip cluster through the node at address. It returns a *joinRefusal or a protocol.ErrMismatch if
+// retrying cannot help.
 func (m *members) join(address string) error {
 	joined, err := m.serf.Join([]string{address}, true)
 	if joined > 0 || err == nil {
@@ -181,7 +174,10 @@ func (m *members) join(address string) error {
 	switch {
 	case has(errRejoinTooSoon.Error()):
 		return errRejoinTooSoon
-	case has("belongs to another cluster", "is already used by", "are incompatible"):
+	case has(protocol.ErrMismatch.Error()):
+		before, after, _ := strings.Cut(cause, protocol.ErrMismatch.Error())
+		return fmt.Errorf("%s%w%s", before, protocol.ErrMismatch, after)
+	case has("belongs to another cluster", "is already used by"):
 		return &joinRefusal{cause}
 	case strings.Contains(err.Error(), "failed to resolve"):
 		return fmt.Errorf("cannot resolve the host name in %s (%s)", address, cause)

@@ -130,10 +130,10 @@ func (t *maintainer) runOnce(ctx context.Context) {
 	if leads := c.Leads(); leads != t.isLeader {
 		t.isLeader, t.ready, t.leaderSince, t.downSince = leads, false, time.Now(), map[string]time.Time{}
 	}
-	defer t.readmit(ctx, c) // last, because it can wait for an unreachable node
 	if !t.isLeader {
 		return
 	}
+	defer t.readmit(ctx, c) // last, because it can wait for an unreachable node
 	switch err := t.lead(ctx, c); {
 	case err == nil:
 		t.lastError = ""

@@ -17,6 +17,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
@@ -79,13 +80,13 @@ func (n *Node) authorize(ctx context.Context, proof string) error {
 func (m member) toAPI() api.Node {
 	return api.Node{
 		Name: m.Name, Address: m.RPC, State: m.State, Roles: m.Roles, Version: m.Version, Drained: m.Drained,
-		Platform: m.Platform, Protocol: m.Protocol, AllowNative: m.AllowNative, Revision: m.Revision,
+		Platform: m.Platform, Protocol: api.Protocol, AllowNative: m.AllowNative,
 	}
 }
 
 // checkRunnable returns an error if this node must not run a deployment.
 func (n *Node) checkRunnable(d meta.Deployment) error {
-	self := api.Node{Version: n.cfg.Version, Platform: platform, Protocol: api.Protocol, AllowNative: n.cfg.AllowNative}
+	self := api.Node{Version: protocol.Release, Platform: platform, Protocol: api.Protocol, AllowNative: n.cfg.AllowNative}
 	if why := self.Unfit(d); why != "" {
 		return unfitError(n.cfg.Name, why)
 	}
@@ -129,7 +130,7 @@ func admit(a meta.Action, s *meta.State, nodes []member, authErr error) error {
 			return err
 		}
 	}
-	if d.Plain() {
+	if d.Binary == nil {
 		return nil
 	}
 	check := func(node string) error {

@@ -113,7 +113,7 @@ func TestNativeAuthorization(t *testing.T) {
 	for want, change := range map[string]func(*meta.Launch){
 		"node3 does not accept compiled modules": func(l *meta.Launch) { l.Replication = 3 },
 		"was built for plan9/386":                func(l *meta.Launch) { l.Binary.Platform = "plan9/386" },
-		"incompatible release (protocol 0.1)":    func(l *meta.Launch) { l.Binary.Protocol = "0.1" },
+		"was compiled with v0.12.0 or earlier":   func(l *meta.Launch) { l.Binary.Protocol = "1.2" },
 	} {
 		l, b := launch, scriptBinary
 		l.Binary = &b

@@ -18,7 +18,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
-	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
@@ -93,9 +92,8 @@ func Open(cfg Config) (*Node, error) {
 // open starts the node's components. If it fails, Node.stop cleans up the components that had already started.
 func (n *Node) open() (err error) {
 	cfg := &n.cfg
-	options := append(link.ServerOptions(), grpc.MaxRecvMsgSize(api.MaxMessage), grpc.MaxSendMsgSize(api.MaxMessage),
-		// Make Stop wait for the handlers, because they use the data directory.
-		grpc.WaitForHandlers(true))
+	// Make Stop wait for the handlers, because they use the data directory.
+	options := append(api.ServerOptions(), grpc.WaitForHandlers(true))
 	if cfg.TLSDir != "" {
 		server, out, err := certs.Node(cfg.TLSDir)
 		if err != nil {

@@ -87,7 +87,7 @@ func fakeWorkerMain() {
 
 func config(t *testing.T, name string) Config {
 	return Config{
-		Name: name, Data: filepath.Join(t.TempDir(), name), Version: "test",
+		Name: name, Data: filepath.Join(t.TempDir(), name),
 		Worker: []string{os.Args[0], asWorker}, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	}
 }

@@ -148,8 +148,7 @@ func callAll[A any](
 func noLeader(err error) error {
 	const text = "the cluster has no leader"
 	const advice = `; run "ramaworkshop nodes" to see which conductors are missing and what to do`
-	const earlierText = "no conductor leads at the moment" // from nodes of earlier releases
-	if err == nil || strings.Contains(err.Error(), text) || strings.Contains(err.Error(), earlierText) {
+	if err == nil || strings.Contains(err.Error(), text) {
 		return errors.New(text + advice)
 	}
 	return fmt.Errorf("%s (%w)%s", text, err, advice)

@@ -121,16 +121,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
-		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
-		if errors.Is(err, api.ErrUnsupported) {
-			// The peer runs an earlier release and cannot send its Raft log. Treat that log as empty, unless the peer
-			// is the leader or has more entries than this node.
-			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
-				return &api.Surveyed{ID: m.ID}, nil
-			}
-		}
-		return a, err
+	ask := func(c *api.Client, ctx context.Context, _ member) (*api.Surveyed, error) {
+		return c.Survey(ctx, api.SurveyQuery{Position: true})
 	}
 	best, source, foundLeader := own, member{}, false
 	term, version := own.Term, uint64(0)

@@ -34,20 +34,15 @@ func (m *members) ReconnectTimeout(member *serf.Member, _ time.Duration) time.Du
 	return math.MaxInt64
 }
 
-// readmit deletes the record of a removal when the node has joined again. Every conductor does so, because a leader of
-// v0.7.0 or earlier does not know the record.
+// readmit deletes the record of a removal when the node has joined again. It runs on the leader.
 func (t *maintainer) readmit(ctx context.Context, c *conductor.Conductor) {
-	v, _ := t.view()
 	state := c.State()
-	if c.Leader().ID == "" || state.Version < v.version() { // a lagging conductor would repeat the command
-		return
-	}
 	for _, m := range t.members.all() {
 		if !m.alive() || !slices.Contains(state.Removed, m.Name) {
 			continue
 		}
 		// Ask the node itself, because a node that missed its failure can still spread the word that it is alive.
-		if p, err := call(ctx, t.Node, m, (*api.Client).Conducts); err != nil || p.ID != m.ID && p.ID != "" {
+		if p, err := call(ctx, t.Node, m, (*api.Client).Conducts); err != nil || p.ID != m.ID {
 			continue
 		}
 		if _, err := t.submit(ctx, &meta.SetRemoved{Node: m.Name}); err != nil {

@@ -5,67 +5,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
-
-// checkSupported returns nil only if every node is known to support the action. The check protects older conductors,
-// which stop when they find an unknown action in the Raft log.
-func checkSupported(a meta.Action, nodes []member, voters []meta.Member) error {
-	feature, supports := "", func(m member) bool { return m.Replicates }
-	switch a.(type) {
-	case *meta.LaunchReplicated, *meta.ScaleReplicated:
-		feature = "replication"
-	case *meta.Restore: // a node that supports replication also supports restoring
-		feature = "restoring a backup"
-	}
-	if d := meta.DeploymentOf(a); d.Binary != nil || d.Settings != nil {
-		feature, supports = "deploying with --native or --set", func(m member) bool { return m.Protocol != "" }
-	}
-	if feature == "" {
-		return nil
-	}
-	return requireAll(feature, supports, nodes, voters)
-}
-
-// revisionFor returns the revision with which to apply c to s. It keeps revision 0 if that has the same outcome, or if
-// some node has no other.
-func revisionFor(c meta.Command, s *meta.State, nodes []member, voters []meta.Member) (int, error) {
-	c.Revision = meta.Revision
-	if _, _, err := s.Apply(c); err != nil || !s.NeedsRevision(c) {
-		return 0, err
-	}
-	unsupported := requireAll("in the module's current state, this operation",
-		func(m member) bool { return m.Revision >= meta.Revision }, nodes, voters)
-	if unsupported == nil {
-		return meta.Revision, nil
-	}
-	c.Revision = 0
-	if _, _, err := s.Apply(c); err != nil {
-		return 0, unsupported
-	}
-	return 0, nil
-}
-
-// requireAll returns a refusal unless every node is known to support a feature.
-func requireAll(feature string, supports func(member) bool, nodes []member, voters []meta.Member) error {
-	refuse := func(name, why string) error {
-		return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: feature + fmt.Sprintf(" needs a release that supports it on "+
-			`every node, but node %s %s, or remove it with "ramaworkshop node remove %[1]s"`, name, why)}
-	}
-	for _, m := range nodes {
-		if !supports(m) {
-			return refuse(m.Name, "runs ramaworkshop "+m.Version+": upgrade that node")
-		}
-	}
-	for _, v := range voters {
-		if !slices.ContainsFunc(nodes, func(m member) bool { return m.ID == v.ID }) {
-			return refuse(voterName(v, nodes), "is missing and its release is unknown: start that node")
-		}
-	}
-	return nil
-}
 
 // cleanReplicas deletes the directories of replicas that have been removed from their replica groups.
 func (f *reconciler) cleanReplicas() (err error) {

@@ -58,10 +58,7 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 		if err != nil {
 			return meta.Answer{}, err
 		}
-		if err := checkSupported(cmd.Do, n.members.all(), c.Members()); err != nil {
-			return meta.Answer{}, err
-		}
-		cmd.Revision = 0
+		cmd.Revision = meta.Revision
 		if module, _ := meta.Placement(cmd.Do); module != "" {
 			n.admitMu.Lock() // the module must not change between admit and Apply
 			defer n.admitMu.Unlock()
@@ -70,7 +67,7 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 				err = admit(cmd.Do, s, n.members.all(), authErr)
 			}
 			if err == nil {
-				cmd.Revision, err = revisionFor(cmd, s, n.members.all(), c.Members())
+				_, _, err = s.Apply(cmd) // keep a refused command, which may hold source code, out of the Raft log
 			}
 		}
 		var answer meta.Answer

@@ -54,7 +54,7 @@ func (t *maintainer) changeVoters(ctx context.Context, c *conductor.Conductor, n
 		p, err := call(ctx, t.Node, m, (*api.Client).Conducts)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("cannot add node %s to the voters: %w", m.Name, err))
-		} else if p.ID == m.ID || p.ID == "" {
+		} else if p.ID == m.ID {
 			t.log.Info("adding conductor " + m.Name + " to the voters")
 			errs = append(errs, c.Add(ctx, m.voter()))
 		}
@@ -118,10 +118,6 @@ func (n *Node) handOver() error {
 	return err
 }
 
-// Leave implements api.Service, but does nothing. Nodes of earlier releases call it when they stop, to give up their
-// vote. In this release, a stopped node remains a voter.
-func (n *Node) Leave(context.Context, *api.Leaver) (api.Empty, error) { return api.Empty{}, nil }
-
 // Remove implements api.Service.
 func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Empty, error) {
 	c := n.conductor()
@@ -150,5 +146,6 @@ func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Empty, error) {
 		return api.Empty{}, err
 	}
 	n.log.Info("removing node " + q.Name + " from the cluster")
-	return api.Empty{}, n.members.remove(q.Name)
+	n.members.remove(q.Name)
+	return api.Empty{}, nil
 }

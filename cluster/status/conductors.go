@@ -27,7 +27,7 @@ type Conductor struct {
 
 // Waits returns the number of log entries that the conductor has stored but not yet applied.
 func (c Conductor) Waits() uint64 {
-	if c.Progress == nil || c.Progress.Applied == 0 { // earlier releases do not report Applied
+	if c.Progress == nil {
 		return 0
 	}
 	return c.Progress.Entries - min(c.Progress.Applied, c.Progress.Entries)

@@ -52,8 +52,8 @@ func TestConductors(t *testing.T) {
 	}
 	add("alive", meta.Progress{Member: true, Leads: true, Members: 3, Entries: 90, Applied: 90, StateIndex: 88, Version: 51})
 	add("alive", meta.Progress{Member: true, Entries: 70, Applied: 65, StateIndex: 60, Version: 34})
-	add("alive", meta.Progress{Member: true, Entries: 90, Version: 7}) // a conductor that runs an earlier release
-	add("alive", meta.Progress{})                                      // not a voter yet
+	add("alive", meta.Progress{Member: true, Entries: 90, Applied: 90, Version: 7})
+	add("alive", meta.Progress{}) // not a voter yet
 	add("failed", meta.Progress{Member: true, Entries: 99, Applied: 99})
 	nodes = append(nodes, api.Node{Name: "worker", Address: "nowhere", State: "alive", Roles: []string{"supervisor"}})
 	dial := func(address string) (*api.Client, error) {

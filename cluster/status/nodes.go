@@ -19,7 +19,7 @@ func (all Nodes) NoLeader() bool {
 }
 
 // votersKnown reports whether the Voter fields in the list are filled in. The fields are all false if the list came
-// from a node that has no Raft configuration, or that runs an earlier release.
+// from a node that has no Raft configuration.
 func (all Nodes) votersKnown() bool {
 	return slices.ContainsFunc(all, func(n api.Node) bool { return n.Voter })
 }

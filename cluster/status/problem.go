@@ -39,13 +39,14 @@ const (
 	MicrobatchFailing  Kind = "microbatch_failing"
 	TopologyWaiting    Kind = "topology_waiting"
 	TopologyPaused     Kind = "topology_paused"
+	ModuleOutdated     Kind = "module_outdated"
 	StatusUnknown      Kind = "status_unknown"
 )
 
 // Kinds lists all kinds in the order in which problems are shown. A problem can cause those of the later kinds.
 var Kinds = []Kind{
 	LaunchFailed, WorkerUnavailable, DataDamaged, ReplicaUnavailable, NodeImpaired, ThreadBlocked, MigrationStopped,
-	RecordsFailing, MicrobatchFailing, TopologyWaiting, TopologyPaused, StatusUnknown,
+	RecordsFailing, MicrobatchFailing, TopologyWaiting, TopologyPaused, ModuleOutdated, StatusUnknown,
 }
 
 // Problems returns the problems of a module. h is nil if its workers have not been asked. The result is then nil unless
@@ -61,6 +62,11 @@ func (e Evidence) Problems(m *meta.Module, h *Health) []Problem {
 		return nil
 	}
 	all := e.workerProblems(m, h)
+	if p := outdated(m); p != nil && p.Kind == WorkerUnavailable {
+		return []Problem{*p} // nothing else can be learned or repaired until the module runs
+	} else if p != nil {
+		all = append(all, *p)
+	}
 	if h == nil || !Checkable(m) || h.superseded {
 		return all
 	}

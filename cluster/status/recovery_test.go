@@ -103,11 +103,7 @@ func (c *model) fail(format string, args ...any) {
 }
 
 func (c *model) apply(a Action) (err error) {
-	command := Command{Do: a}
-	if module, _ := Placement(a); module != "" && c.state.NeedsRevision(command) {
-		command.Revision = Revision
-	}
-	c.state, _, err = c.state.Apply(command)
+	c.state, _, err = c.state.Apply(Command{Do: a, Revision: Revision})
 	if _, ok := a.(*Report); !ok {
 		c.history = append(c.history, fmt.Sprintf("%T: %v", a, err))
 	}

@@ -3,7 +3,6 @@ package status
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
@@ -62,6 +61,9 @@ func Recovery(m *meta.Module) Remedy {
 	if i == nil || i.Leaving || m.State == meta.Launching {
 		return Remedy{}
 	}
+	if p := outdated(m); p != nil && p.Kind == WorkerUnavailable {
+		return p.Remedies[0]
+	}
 	if i.Rebuildable() {
 		const format = `If the missing replicas cannot return with their data, run "ramaworkshop rebuild %s".`
 		return Remedy{Text: fmt.Sprintf(format, m.Name), Discards: missingWrites}
@@ -86,7 +88,7 @@ func Recovery(m *meta.Module) Remedy {
 // module. For example, the constructor of a task global may panic on each new leader.
 func failsToLaunch(i *meta.Instance, worker int) bool {
 	return !i.LostQuorum(worker) && slices.ContainsFunc(i.Processes(worker), func(r meta.Replica) bool {
-		return r.State == meta.Down && (r.CannotRun || strings.HasPrefix(r.Reason, "launch ")) // older nodes send only text
+		return r.State == meta.Down && r.CannotRun
 	})
 }
 

@@ -14,17 +14,14 @@ func TestLaunchFailureIsNotALostQuorum(t *testing.T) {
 		Replication: 3, Workers: []meta.Worker{{State: meta.Down}},
 		Replicas: [][]meta.Replica{{{ID: 1, Worker: down}, {ID: 2, Worker: down}, {ID: 3, Worker: meta.Worker{State: meta.Serving}}}},
 	}}}
-	for range 2 { // as an older node reports it, and then as a current one does
-		row := RowOf(m)
-		text := row.Summary() + strings.Join(Advice(row.Groups, nil), " ") + Recovery(m).Text
-		if !strings.HasPrefix(text, "is down: worker 0 cannot start") || strings.Contains(text, "rebuild") ||
-			!strings.Contains(text, "--action update") {
-			t.Error(text)
-		}
-		for n := range 2 {
-			r := &m.Instances[0].Replicas[0][n]
-			r.Reason, r.CannotRun = "panic", true
-		}
+	for n := range 2 {
+		m.Instances[0].Replicas[0][n].CannotRun = true
+	}
+	row := RowOf(m)
+	text := row.Summary() + strings.Join(Advice(row.Groups, nil), " ") + Recovery(m).Text
+	if !strings.HasPrefix(text, "is down: worker 0 cannot start") || strings.Contains(text, "rebuild") ||
+		!strings.Contains(text, "--action update") {
+		t.Error(text)
 	}
 }
 

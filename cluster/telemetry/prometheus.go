@@ -197,9 +197,7 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 	send(gauge, workerUp, 1, self)
 	send(gauge, workerUptime, w.Up.Seconds(), self)
 	send(gauge, workerMemory, float64(w.Memory), self)
-	if w.MemoryBudget > 0 {
-		send(gauge, workerBudget, float64(w.MemoryBudget), self)
-	}
+	send(gauge, workerBudget, float64(w.MemoryBudget), self)
 	send(gauge, workerDisk, float64(w.Disk), self)
 	if w.Group != nil {
 		w.Group.collect(out, w.Module, self)

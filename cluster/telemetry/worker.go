@@ -25,7 +25,7 @@ type Worker struct {
 	// Memory is the resident size of the process. Disk is the size of the worker's data on disk. Both are in bytes.
 	Memory int64 `json:"memory"`
 	Disk   int64 `json:"disk"`
-	// MemoryBudget is the worker's memory budget in bytes. Workers of older releases have none, and report 0.
+	// MemoryBudget is the worker's memory budget in bytes.
 	MemoryBudget int64 `json:"memory_budget,omitempty"`
 	// Depots and Topologies name the depots and topologies whose statistics are in Threads. For example,
 	// Threads[t].Depots[i] holds the statistics of the depot named Depots[i].

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os"
@@ -26,6 +27,8 @@ type learner struct {
 	dir       string
 	firstPort int      // the first of the ports that are reserved for startCluster
 	env       []string // additional environment variables for the learner's commands
+	// executable replaces this release's command, if it is set.
+	executable string
 }
 
 // newLearner returns a learner with a new workshop folder.
@@ -55,7 +58,7 @@ func newLearner(t *testing.T) *learner {
 // run runs ramaworkshop with the given arguments, and returns its output. The working directory and HOME are both the
 // parent of the learner's folder.
 func (l *learner) run(args ...string) (string, error) {
-	cmd := exec.CommandContext(l.Context(), "ramaworkshop", args...)
+	cmd := exec.CommandContext(l.Context(), cmp.Or(l.executable, "ramaworkshop"), args...)
 	cmd.Dir = filepath.Dir(l.dir)
 	cmd.Env = append(os.Environ(), "HOME="+cmd.Dir, "RAMAWORKSHOP_CLUSTER=nobody", "RAMAWORKSHOP_NAME=other")
 	cmd.Env = append(cmd.Env, l.env...)

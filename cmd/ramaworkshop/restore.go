@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -13,12 +14,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-func newRestore() *cobra.Command {
+func newRestore(root *flags) *cobra.Command {
 	r := &targetFlags{}
-	var dir, id string
+	var dir, id, source string
+	var code deploy.Code
 	var l deploy.Launched
 	var settings settingFlags
-	var check, asJSON bool
+	var check, native, asJSON bool
 	cmd := &cobra.Command{
 		Use: "restore MODULE", Short: "Launch a module from a backup", Args: cobra.ExactArgs(1),
 		Long: `Launch a module from a backup, with the code, settings, options and data that it
@@ -28,10 +30,14 @@ backup is verified before anything is launched.
 The command sends the data to the workers, so it must keep running until the
 module has started.
 
+With --source, the module gets that code instead of the backup's, which is
+checked like an update. Use it if this release cannot run the backup's code.
+
 If the directory has backups of the module from several clusters, and the latest
 one is not the obvious choice, you must select a backup with --id.`,
 		Example: "  ramaworkshop restore Words --from /srv/backups\n" +
-			"  ramaworkshop restore Words --from /srv/backups --check",
+			"  ramaworkshop restore Words --from /srv/backups --check\n" +
+			"  ramaworkshop restore Shop --from /srv/backups --native --source ./shop",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if dir == "" {
 				return errors.New("--from is required: specify the directory that contains the backup")
@@ -41,8 +47,14 @@ one is not the obvious choice, you must select a backup with --id.`,
 					return fmt.Errorf("--%s must be at least 1; omit it to use the value in the backup", name)
 				}
 			}
-			changes, err := settings.changes()
-			if err != nil {
+			if source == "" && (native || code.Variable != "") {
+				return errors.New("--native and --module require --source: specify the code that replaces the backup's")
+			}
+			if source != "" && check {
+				return errors.New("--check verifies only the backup: omit --source")
+			}
+			var err error
+			if code.Settings, err = settings.changes(); err != nil {
 				return err
 			}
 			d := backup.At(dir, args[0])
@@ -66,7 +78,20 @@ one is not the obvious choice, you must select a backup with --id.`,
 				if err == nil && b.Cluster != "" {
 					printLine(out, "It was taken from %s.", b.Describe())
 				}
+				if outdated := deploy.CheckProtocol(b); err == nil && outdated != nil {
+					printLine(out, "Note: %v.", outdated)
+				}
 				return err
+			}
+			if _, err := os.Stat(source); source != "" && err != nil {
+				return root.notThere(source, err)
+			}
+			if native {
+				remove, err := compile(cmd, r, source, &code)
+				if err != nil {
+					return err
+				}
+				defer remove()
 			}
 			opened, err := r.open(cmd.Context())
 			if err != nil {
@@ -79,10 +104,13 @@ one is not the obvious choice, you must select a backup with --id.`,
 			if err == nil && id == "" {
 				err = d.CheckLatest(clusterID)
 			}
+			if err == nil && source != "" && !native {
+				code.Source, err = sourceForNodes(cmd, c, source)
+			}
 			if err != nil {
 				return err
 			}
-			m, err := c.Restore(cmd.Context(), d, b, l, changes)
+			m, err := c.Restore(cmd.Context(), d, b, l, code)
 			if err != nil {
 				return err
 			}
@@ -104,6 +132,9 @@ one is not the obvious choice, you must select a backup with --id.`,
 	f.StringVar(&dir, "from", "", "backup directory (required)")
 	f.StringVar(&id, "id", "", "ID of the backup (default: the latest)")
 	f.BoolVar(&check, "check", false, "only verify the backup; needs no cluster")
+	f.StringVar(&source, "source", "", "Go file or package directory that replaces the backup's code")
+	f.StringVar(&code.Variable, "module", "", "Go variable that holds the module in --source (default: as in the backup)")
+	f.BoolVar(&native, "native", false, "compile --source with the Go toolchain")
 	settings.add(cmd)
 	f.IntVar(&l.Threads, "threads", 0, "total number of task threads (default: as in the backup)")
 	f.IntVar(&l.Workers, "workers", 0, "number of workers (default: as in the backup)")

@@ -143,7 +143,7 @@ func TestRestoreUnreplicated(t *testing.T) {
 	opened, err := client.Open(t.Context(), c.anyNode().address, nil)
 	c.must(err)
 	defer opened.Close()
-	_, err = (&deploy.Cluster{Opened: opened}).Restore(t.Context(), d, b, deploy.Launched{}, deploy.Changes{})
+	_, err = (&deploy.Cluster{Opened: opened}).Restore(t.Context(), d, b, deploy.Launched{}, deploy.Code{})
 	if !errors.Is(err, backup.ErrDamaged) {
 		t.Fatalf("an interrupted restore: %v", err)
 	}

@@ -88,7 +88,7 @@ func newRoot() *cobra.Command {
 	addGroup(root, "cluster", "Cluster:",
 		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),
 		newDeploy(f), newScale(), newVerify(), newRebuild(), newDestroy(), newAppend(), newSelect(), newQuery(),
-		newDepot(), newExport(), newPause(), newResume(), newSetOption(), newSkipRecord(), newBackup(), newRestore(),
+		newDepot(), newExport(), newPause(), newResume(), newSetOption(), newSkipRecord(), newBackup(), newRestore(f),
 		newInspect(f), newTorture(),
 	)
 	addGroup(root, "authoring", "Authoring:", newAuthor(), newCourse(f))

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -42,7 +41,7 @@ func newServe() *cobra.Command {
 				return err
 			}
 			c.Worker = []string{self, workerCommand}
-			c.Log, c.Version = log, version()
+			c.Log = log
 			if err := settings.Complete(&c); err != nil {
 				return err
 			}
@@ -135,13 +134,4 @@ func newLog(w io.Writer, format, level string) (*slog.Logger, error) {
 		return slog.New(slog.NewTextHandler(w, &o)), nil
 	}
 	return nil, fmt.Errorf("invalid value %q for --log-format: expected text or json", format)
-}
-
-// version returns the version of this program, truncated for sending to other nodes.
-func version() string {
-	bi, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	return bi.Main.Version[:min(40, len(bi.Main.Version))]
 }

@@ -6,13 +6,16 @@ import (
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 func newVersion() *cobra.Command {
 	return &cobra.Command{
 		Use: "version", Short: "Print the version", Args: cobra.NoArgs,
 		Long: `Print the version of ramaworkshop, the Go version that it was built with, and
-the platform.`,
+the platform. A second line has the release and its protocol number, which must
+be the same for a cluster and all programs that use it.`,
 		Example: "  ramaworkshop version",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			version := "unknown"
@@ -24,8 +27,8 @@ the platform.`,
 					}
 				}
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "ramaworkshop %s, %s, %s/%s\n",
-				version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "ramaworkshop %s, %s, %s/%s\nrelease %v\n",
+				version, runtime.Version(), runtime.GOOS, runtime.GOARCH, protocol.Own)
 			return err
 		},
 	}

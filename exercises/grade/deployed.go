@@ -2,6 +2,7 @@ package grade
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -129,6 +131,9 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 		}
 	}()
 	members, err := conn.Nodes(ctx)
+	if errors.Is(err, protocol.ErrMismatch) { // this says nothing about the learner's work either
+		t.stop(err.Error())
+	}
 	if err != nil {
 		return nil, "cluster-silent", fmt.Sprintf("The node at %s is not responding: %v", address, err)
 	}

@@ -14,6 +14,7 @@ const module = "github.com/ramaworkshop/ramaworkshop/"
 // name that fits counts. What is on no floor fails the test: it has to be given one here.
 var floors = map[string]int{
 	"internal/near":                1,
+	"internal/protocol":            1,
 	"internal/spelling":            1,
 	"internal/golines":             2,
 	"internal/snapshot":            1,

@@ -83,7 +83,7 @@ func (r *run) checkBackup(ctx context.Context, d *backup.Dir, id string, loads [
 	defer c.Close()
 	if err := await(ctx, "the restore", func(ctx context.Context) error {
 		_, err := (&deploy.Cluster{Opened: c, Stdout: io.Discard}).Restore(ctx, d, manifest,
-			deploy.Launched{Replication: 1}, deploy.Changes{})
+			deploy.Launched{Replication: 1}, deploy.Code{})
 		return err
 	}); err != nil {
 		return err

@@ -25,6 +25,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
@@ -73,7 +74,7 @@ func (p Package) run(ctx context.Context, mode string) error {
 		fmt.Fprintln(out)
 		return process.Main(ctx, p.load, os.Stdin, out, os.Stderr)
 	}
-	response := inspect.Response{Protocol: api.Protocol}
+	response := inspect.Response{Protocol: api.Protocol, Release: protocol.Release}
 	if err := p.describe(ctx, &response); err != nil {
 		response.Error = err.Error()
 	}
@@ -154,7 +155,7 @@ func (p Package) describe(ctx context.Context, response *inspect.Response) error
 		return err
 	}
 	defer cluster.Close()
-	response.Result, err = q.Check.Run(cluster.Router, m)
+	response.Result, err = q.Check.Run(cluster, m)
 	// These are only the dataflow compiler's warnings. The others need the source, or the comments in it.
 	runenv.PrintWarnings(os.Stderr, nil)
 	return err

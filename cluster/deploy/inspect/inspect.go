@@ -4,8 +4,8 @@
 // platform, so a node checks it instead. The node runs the binary with [Argument] on the command line. The binary reads
 // an [Input] and writes a [Response].
 //
-// The JSON encodings of these types are versioned by api.Protocol. [ResponsePrefix] and the [Response.Protocol] field
-// must never change, so that the version of any binary can be determined.
+// The JSON encodings of these types are versioned by protocol.Number. [ResponsePrefix], [Response.Protocol] and
+// [Response.Release] must never change, so that the version of any binary can be determined.
 package inspect
 
 import (
@@ -16,8 +16,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -49,6 +50,7 @@ type Request struct {
 // Response answers a Request.
 type Response struct {
 	Protocol string `json:"protocol"`
+	Release  string `json:"release"`
 	Error    string `json:"error,omitempty"`
 	Module   string `json:"module,omitempty"`
 	// A successful response has a Result if the Request included a Check, and Declarations otherwise.
@@ -63,47 +65,53 @@ type Check struct {
 	Threads  int               `json:"threads"`
 	Workers  int               `json:"workers"`
 	// After is the existing metadata that the new module must be compatible with. It comes from the backup if Restore
-	// is set, and otherwise from the running version.
+	// is set, and otherwise from the running version. NewCode is set if a restore is also an update.
 	//
 	// Delete lists the depots and PStates to delete.
 	After   []byte   `json:"after,omitempty"`
 	Delete  []string `json:"delete,omitempty"`
 	Restore bool     `json:"restore,omitempty"`
+	NewCode bool     `json:"new_code,omitempty"`
 	// DryRun makes a refused update return a Result, whose Readings list the reasons.
 	DryRun bool `json:"dry_run,omitempty"`
-	// Pending holds the catalogs of mirrored modules that will be restored later. Catalog requests such a catalog, as
-	// Result.Catalog, instead of the checks of a restore.
+	// Pending holds the catalogs of mirrored modules that will be restored or updated later. Catalog requests such a
+	// catalog, as Result.Catalog, instead of the checks.
 	Pending map[string][]byte `json:"pending,omitempty"`
 	Catalog bool              `json:"catalog,omitempty"`
 }
 
 // Result describes a module that has passed a Check.
 type Result struct {
-	// Revision is the meta.Revision of the release that ran the check.
-	Revision int    `json:"revision,omitempty"`
-	Catalog  []byte `json:"catalog,omitempty"`
+	Catalog []byte `json:"catalog,omitempty"`
 	// Needs lists the other modules that this module depends on through its mirrors.
 	Needs []string `json:"needs,omitempty"`
 	// Settings lists the keys of the settings that the module reads.
 	Settings []string         `json:"settings,omitempty"`
-	Migrates bool             `json:"migrates,omitempty"`
 	Readings *engine.Readings `json:"readings,omitempty"`
-	// Secrets lists the secrets that the module reads. It is nil if v0.5.0 or earlier ran the check. Readings then lacks
-	// the changes of declarations too.
-	Secrets []string `json:"secrets"`
+	// Secrets lists the secrets that the module reads.
+	Secrets []string `json:"secrets,omitempty"`
 }
 
 // Run checks that a module can be deployed as c describes. The module must have been loaded with c.Settings.
-func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err error) {
+func (c *Check) Run(cluster *client.Opened, m *engine.Module) (r *Result, err error) {
+	for name, encoded := range c.Pending {
+		catalog, err := task.DecodeCatalog(encoded)
+		if err != nil {
+			return nil, fmt.Errorf("the catalog of module %s: %w", name, err)
+		}
+		cluster.Workers().Assume(name, catalog)
+	}
 	l := engine.Launch{Tasks: c.Tasks, Threads: c.Threads, Workers: c.Workers, After: c.After, Delete: c.Delete}
-	r = &Result{Revision: meta.Revision, Settings: m.Settings, Migrates: m.Migrates()}
-	r.Secrets = append([]string{}, m.Secrets...)
-	if c.Catalog {
+	r = &Result{Settings: m.Settings, Secrets: m.Secrets}
+	switch {
+	case c.Catalog:
 		r.Catalog, err = engine.RestoredCatalog(m, l)
-	} else if c.Restore {
-		err = cluster.CheckRestore(m, l, c.Pending)
-	} else {
-		r.Readings, err = cluster.Check(m, l)
+	case c.Restore:
+		if err = cluster.CheckRestore(m, l, c.Pending); err == nil && c.NewCode {
+			r.Readings, err = cluster.Router.Check(m, l)
+		}
+	default:
+		r.Readings, err = cluster.Router.Check(m, l)
 	}
 	if err != nil && (!c.DryRun || r.Readings == nil) {
 		return nil, err

@@ -175,11 +175,6 @@ func readSeries[P any](
 	ctx context.Context, c engine.Client, key telemetry.Key, w Window, convert func(a timedPoint) (P, bool),
 ) (Series[P], error) {
 	ps, err := queryPoints(ctx, c, key, w)
-	if err == nil && len(ps) == 0 && w == Recent {
-		if ps, err = queryPoints(ctx, c, key, recentByMinute); len(ps) > 0 {
-			w = recentByMinute
-		}
-	}
 	out := Series[P]{Window: w.Name, Seconds: w.Width().Seconds(), Points: []P{}}
 	for _, p := range ps {
 		if point, ok := convert(p); ok {

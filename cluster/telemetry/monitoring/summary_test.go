@@ -63,12 +63,6 @@ func TestFollowersAreCounted(t *testing.T) {
 			t.Errorf("%s is %+v, %v", key, s, err)
 		}
 	}
-
-	// Check the fallback for a monitoring module of an earlier release, whose finest resolution is one minute.
-	c.width = time.Minute
-	if s, err := SummaryOf(t.Context(), c, "M", Recent); err != nil || len(s.Points) != 1 || s.Seconds != 60 {
-		t.Errorf("by the minute, the summary is %+v, %v", s, err)
-	}
 }
 
 // TestEarlierPoint checks that a telemetry.Point from an earlier release can be read. Such a point lacks the memory and

@@ -38,10 +38,6 @@ var Windows = []Window{
 // Recent is the shortest window: the last five minutes, with one point for each 10-second reporting interval.
 var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1}
 
-// The monitoring module of earlier releases stores only one point per minute. With such a module, recentByMinute is
-// used instead of Recent.
-var recentByMinute = Window{Recent.Name, Recent.Label, time.Minute, 5, 1}
-
 // Width returns the time span of one data point in the window. For example, the "month" window merges four hourly
 // points into one, so its width is four hours.
 func (w Window) Width() time.Duration { return w.resolution * time.Duration(w.mergeCount) }

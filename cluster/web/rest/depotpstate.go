@@ -112,9 +112,7 @@ func (a *apiRequest) pstate() (any, error) {
 		Module: p.Name, Object: status.Object{Name: name, Global: s.Global, Private: s.Private},
 		Topology: p.Topology(s.Owner).Name, Partitions: p.Partitions(s.Global), Elements: []Element{},
 	}
-	if s.Schema != nil { // workers of an earlier release do not report the schema
-		out.Schema = s.Schema.String()
-	}
+	out.Schema = s.Schema.String()
 	if out.Partition, err = a.intParam("partition", 0); err != nil || s.Private {
 		return out, err
 	}

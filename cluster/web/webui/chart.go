@@ -21,9 +21,7 @@ type charts struct {
 	Window  monitoring.Window
 	Missing bool // true if the monitoring module is not deployed
 	Wrong   string
-	// Coarse is true if the data points are further apart than usual for this Window.
-	Coarse bool
-	now    time.Time // the current time in the viewer's time zone
+	now     time.Time // the current time in the viewer's time zone
 }
 
 // Windows returns the time windows that the user can choose from, shortest first.
@@ -121,11 +119,7 @@ func addPlots[P any](
 	}
 	shown := spanOf(c.now, w.Lasts(), time.Duration(s.Seconds)*time.Second)
 	if len(c.Plots) == 0 {
-		c.Axis, c.Marks, c.Coarse = shown.axis(), a.marks(a.r.PathValue("module"), shown), shown.width > w.Width()
-	} else if shown.slots != c.Axis.Slots {
-		// All plots share one time axis, so skip a series whose resolution differs from that of the axis. This can
-		// happen if only some series have high-resolution data.
-		return
+		c.Axis, c.Marks = shown.axis(), a.marks(a.r.PathValue("module"), shown)
 	}
 	for _, m := range specs {
 		var values [][]float64

@@ -17,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 )
@@ -109,6 +110,9 @@ func (g *Guide) next(s *state) Step {
 		return Step{Done: true}
 	case s.Stopped, len(dead) == len(s.Processes):
 		return Step{Text: "To continue, start the nodes.", Command: up}
+	case errors.Is(s.Err, protocol.ErrMismatch):
+		return Step{Text: "The nodes run another release. Stop them, and start them again. They keep their data.",
+			Command: "cluster stop"}
 	case len(s.Processes) < factor:
 		return Step{Text: "The failover needs three or more nodes.", Command: up}
 	case len(dead) > 1:

@@ -18,31 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/health"
-	"google.golang.org/grpc/health/grpc_health_v1"
-
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
-
-// listen runs a gRPC server on a free port until the test ends. If h is not nil, the server accepts links for h.
-func listen(t testing.TB, h *Host, options ...grpc.ServerOption) (addr string) {
-	t.Helper()
-	at, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := grpc.NewServer(append(ServerOptions(), options...)...)
-	if h != nil {
-		Register(server, h)
-	}
-	grpc_health_v1.RegisterHealthServer(server, health.NewServer())
-	go server.Serve(at)
-	t.Cleanup(server.Stop)
-	return at.Addr().String()
-}
 
 func timeoutCtx(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
@@ -56,14 +33,12 @@ func newHost(t testing.TB, o Options) *Host {
 	return h
 }
 
-var plain = grpc.WithTransportCredentials(insecure.NewCredentials())
-
-func TestGRPC(t *testing.T) {
+func TestTCP(t *testing.T) {
 	var atWorker, atClient recorder
 	long := bytes.Repeat([]byte("0123456789"), 1<<20)
 	atWorker.onMessage = func(l *Link, m []byte) { must(t, l.Send(m)) }
-	addr := listen(t, newHost(t, Options{Self: Peer{"worker", 1}, Accept: atWorker.accept}))
-	l := newHost(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain)}).Dial(addr, "worker", nil, &atClient)
+	addr := listen(t, newHost(t, Options{Self: Peer{"worker", 1}, Accept: atWorker.accept}), nil)
+	l := newHost(t, Options{Self: Peer{"client", 1}, Dial: Network(nil)}).Dial(addr, "worker", nil, &atClient)
 	for _, m := range [][]byte{[]byte("first"), long, nil, []byte("last")} {
 		must(t, l.Send(m))
 	}
@@ -73,13 +48,6 @@ func TestGRPC(t *testing.T) {
 		t.Errorf("there came %d bytes, back %d, of %d", len(atWorker.received()), len(atClient.received()), len(want))
 	}
 
-	// Check that other gRPC services work on the same port.
-	client, err := grpc.NewClient(addr, plain)
-	must(t, err)
-	defer client.Close()
-	_, err = grpc_health_v1.NewHealthClient(client).Check(timeoutCtx(t), &grpc_health_v1.HealthCheckRequest{})
-	must(t, err)
-
 	l.Close()
 	for ctx := timeoutCtx(t); atWorker.joinedGoneErrs() == nil && ctx.Err() == nil; {
 		time.Sleep(time.Millisecond)
@@ -87,22 +55,24 @@ func TestGRPC(t *testing.T) {
 	checkError(t, atWorker.goneErr(t), ErrClosed, "client has closed the link")
 }
 
-// TestGRPCBreaks breaks connections while messages flow in both directions. No message may be lost, duplicated or
+// TestTCPBreaks breaks connections while messages flow in both directions. No message may be lost, duplicated or
 // reordered.
-func TestGRPCBreaks(t *testing.T) {
+func TestTCPBreaks(t *testing.T) {
 	var mu sync.Mutex
-	var conns []net.Conn
-	dialer := grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
-		c, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+	var conns []Conn
+	dial := func(ctx context.Context, addr string) (Conn, error) {
+		c, err := Network(nil)(ctx, addr)
 		mu.Lock()
 		defer mu.Unlock()
-		conns = append(conns, c)
+		if err == nil {
+			conns = append(conns, c)
+		}
 		return c, err
-	})
+	}
 	var atWorker, atClient recorder
 	atWorker.onMessage = func(l *Link, m []byte) { must(t, l.Send(m)) }
-	addr := listen(t, newHost(t, Options{Self: Peer{"worker", 1}, Accept: atWorker.accept}))
-	l := newHost(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain, dialer)}).Dial(addr, "worker", nil, &atClient)
+	addr := listen(t, newHost(t, Options{Self: Peer{"worker", 1}, Accept: atWorker.accept}), nil)
+	l := newHost(t, Options{Self: Peer{"client", 1}, Dial: dial}).Dial(addr, "worker", nil, &atClient)
 	var want []string
 	for round := range 10 {
 		must(t, l.Ready(timeoutCtx(t)))
@@ -130,17 +100,13 @@ func TestGRPCBreaks(t *testing.T) {
 
 func TestNobodyThere(t *testing.T) {
 	var k recorder
-	l := newHost(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain)}).Dial(suite.ReserveAddress(t), "worker", nil, &k)
+	l := newHost(t, Options{Self: Peer{"client", 1}, Dial: Network(nil)}).Dial(suite.ReserveAddress(t), "worker", nil, &k)
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
 	if err := l.Ready(ctx); err == nil || !strings.Contains(err.Error(), "connection refused") {
 		t.Errorf("it does not say that the connection was refused: %v", err)
 	}
 	k.checkNotGone(t)
-
-	none := listen(t, nil)
-	l = newHost(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain)}).Dial(none, "worker", nil, &k)
-	checkError(t, l.Ready(timeoutCtx(t)), ErrRefused, none+" does not accept links: unknown service ramaworkshop.Link")
 }
 
 // newCertificate creates a certificate for 127.0.0.1 with the given issuer, or a self-signed one if the issuer is nil.
@@ -170,13 +136,10 @@ func TestMutualTLS(t *testing.T) {
 	var atWorker, atClient recorder
 	atWorker.onMessage = func(l *Link, m []byte) { must(t, l.Send(m)) }
 	worker := newHost(t, Options{Self: Peer{"worker", 1}, Accept: atWorker.accept})
-	addr := listen(t, worker, grpc.Creds(credentials.NewTLS(
-		&tls.Config{Certificates: []tls.Certificate{*newCertificate(t, ca)}, ClientCAs: pool,
-			ClientAuth: tls.RequireAndVerifyClientCert})))
-	with := func(own ...tls.Certificate) grpc.DialOption {
-		return grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{Certificates: own, RootCAs: pool}))
-	}
-	client := newHost(t, Options{Self: Peer{"client", 1}, Dial: GRPC(with(*newCertificate(t, ca)))})
+	addr := listen(t, worker, &tls.Config{Certificates: []tls.Certificate{*newCertificate(t, ca)}, ClientCAs: pool,
+		ClientAuth: tls.RequireAndVerifyClientCert})
+	with := func(own ...tls.Certificate) *tls.Config { return &tls.Config{Certificates: own, RootCAs: pool} }
+	client := newHost(t, Options{Self: Peer{"client", 1}, Dial: Network(with(*newCertificate(t, ca)))})
 	l := client.Dial(addr, "", nil, &atClient)
 	must(t, l.Send([]byte("secret")))
 	must(t, l.Room(timeoutCtx(t), 0))
@@ -188,7 +151,7 @@ func TestMutualTLS(t *testing.T) {
 	// Check that a client without a certificate cannot connect. Expect a timeout rather than a refusal, because the
 	// link treats the failure as temporary and keeps retrying.
 	var none recorder
-	l = newHost(t, Options{Self: Peer{"other", 1}, Dial: GRPC(with())}).Dial(addr, "", nil, &none)
+	l = newHost(t, Options{Self: Peer{"other", 1}, Dial: Network(with())}).Dial(addr, "", nil, &none)
 	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 	defer cancel()
 	if err := l.Ready(ctx); !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "is not reachable") {
