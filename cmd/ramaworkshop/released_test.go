@@ -20,7 +20,7 @@ func describeCLI() []string {
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		add(append([]any{c.CommandPath()}, fields(c.Use)[1:]...)...)
-		// A command that now takes "ID..." may have taken a single "ID" in an earlier release. That form still works,
+		// A command that now takes "ID..." may have taken a single "ID" in the latest release. That form still works,
 		// so list it too. Otherwise the comparison with that release would report it as missing.
 		if one, many := strings.CutSuffix(c.Use, "..."); many {
 			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
@@ -81,5 +81,5 @@ func jsonFields(t reflect.Type, add func(path, kind string)) {
 	}
 }
 
-// TestCommandLine checks that the commands and flags of earlier releases still exist, so scripts keep working.
+// TestCommandLine checks that the commands and flags of the latest release still exist, so scripts keep working.
 func TestCommandLine(t *testing.T) { released.CheckListing(t, "commands.txt", 60, describeCLI()) }

@@ -109,7 +109,7 @@ func typeText(e ast.Expr) string {
 	return types.ExprString(e)
 }
 
-// TestNames checks that every exported identifier of a release still exists with the same type.
+// TestNames checks that every exported identifier of the latest release still exists with the same type.
 func TestNames(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()

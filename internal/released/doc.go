@@ -1,4 +1,4 @@
-// Package released tests compatibility with earlier releases: their data still opens, code written against them still
-// compiles, and their commands behave the same. Each release that introduced formats or names has a directory in
-// testdata. That directory holds the release's test data and the program that generated the data.
+// Package released tests compatibility with the releases: the data of every release still opens, code written against
+// the latest one still compiles, and its commands behave the same. Each release has a directory in testdata. That
+// directory holds the release's test data and the program that generated the data.
 package released

@@ -4,11 +4,9 @@ import (
 	"go/token"
 	"os"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
-	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
 // topLevelNames returns the top-level names of package rama in a listing.
@@ -31,30 +29,15 @@ func readText(t *testing.T, file string) string {
 
 const changelog = "../../CHANGELOG.md"
 
-// TestNamesAreFrozen checks that package rama has no top-level name that v0.4.0 lacks. It also checks that the manual
-// lists the names that v0.1.0 lacks, and that an interpreted program can declare them.
+// TestNamesAreFrozen checks that package rama has no top-level name that the latest release lacks.
 func TestNamesAreFrozen(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	first := topLevelNames(readText(t, "testdata/first/names.txt"))
-	frozen := topLevelNames(readText(t, "testdata/fourth/names.txt"))
+	frozen := topLevelNames(readText(t, "testdata/"+latest().dir+"/names.txt"))
 	for _, name := range sources(t)["rama"].Types.Scope().Names() {
 		if token.IsExported(name) && !frozen[name] {
 			t.Errorf("rama.%s is new, and breaks programs that declare this name: use a method, a field or a subpackage", name)
 		}
-	}
-	manual, program := readText(t, changelog), `package main; import . "`+interp.DSL+`"; var _ L`
-	for name := range frozen {
-		if first[name] {
-			continue
-		}
-		program += "\ntype " + name + " int"
-		if !strings.Contains(manual, "`"+name+"`") {
-			t.Errorf("%s does not list %s", changelog, name)
-		}
-	}
-	if _, problems := interp.Check([]interp.File{{Name: "main.go", Text: []byte(program)}}, interp.CheckOptions{}); len(problems) > 0 {
-		t.Error(problems)
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestJSONFields checks that each command still prints the JSON fields of earlier releases. It reads the types from the
-// source, because many fields are printed only during a failure.
+// TestJSONFields checks that each command still prints the JSON fields of the latest release. It reads the types from
+// the source, because many fields are printed only during a failure.
 func TestJSONFields(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()

@@ -13,7 +13,7 @@ import (
 )
 
 // TestRaftLogsReplay checks that the Raft logs of earlier releases produce the same metadata as they did then.
-// Otherwise, conductors would disagree during an upgrade. The fourth has reports of a damaged worker and replica.
+// Otherwise, an upgrade would change the stored metadata. The fourth has reports of a damaged worker and replica.
 func TestRaftLogsReplay(t *testing.T) {
 	metadata := unpackArchive(t, "fourth/metadata")
 	dirs := map[string]string{

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -141,24 +140,6 @@ func firstCatalog(t *testing.T) *exercises.Catalog {
 		t.Fatal(err)
 	}
 	return c
-}
-
-// TestExercises checks that the graders and solutions of the first release still compile and pass.
-func TestExercises(t *testing.T) {
-	suite.OnlyMedium(t)
-	t.Parallel()
-	c := firstCatalog(t)
-	if len(c.Exercises) != 31 {
-		t.Errorf("there are %d exercises", len(c.Exercises))
-	}
-	p := exercises.Proof{Solutions: true, Report: func(r exercises.ProofResult) {
-		if r.Problem != "" {
-			t.Errorf("%s, %s: %s", r.Exercise, r.File, r.Problem)
-		}
-	}}
-	if _, err := p.Check(t.Context(), grader(t), c); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // TestEditedSamples checks that a workshop folder of v0.7.0 keeps its progress, and that its edited samples still belong

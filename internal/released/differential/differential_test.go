@@ -16,15 +16,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/released"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
 var (
-	seed     = flag.Uint64("seed", 0, "build the releases, and compare them on the probes of this seed")
-	tree     = flag.String("tree", root, "the source to compare with the releases")
-	failures = flag.Bool("failures", false, "log why probes failed on the releases")
-	record   = flag.Bool("record", false, "build the releases, and record their results for the sample")
+	seed     = flag.Uint64("seed", 0, "compare with the latest release on the probes of this seed")
+	tree     = flag.String("tree", root, "the source to compare with the release")
+	failures = flag.Bool("failures", false, "log why probes failed on the release")
 )
 
 const root = "../../.."
@@ -70,29 +70,26 @@ func (g generator) oneIn(n int) bool { return g.IntN(n) == 0 }
 
 func pick[T any](g generator, choices ...T) T { return choices[g.IntN(len(choices))] }
 
-func TestReleases(t *testing.T) {
+func TestLatestRelease(t *testing.T) {
 	if *seed == 0 {
-		t.Skip("builds the releases: pass -seed")
+		t.Skip("builds the release: pass -seed")
 	}
 	values, edits := valueProbes(newGenerator(*seed), 800), editProbes(newGenerator(*seed), 60)
 	calls, outages := outageProbes(newGenerator(*seed), 30)
-	releases, current := buildReleases(t), build(t, "the tree", *tree, t.TempDir())
-	for _, v := range append(releases, current) {
+	release, current := latestRelease(t), buildTree(t)
+	for _, v := range []*version{release, current} {
 		v.buildDriver(t, values, edits, calls)
 	}
 	for _, f := range []family{
 		values.compiled(), values.interpreted(), edits.compiled(), edits.interpreted(), outages,
-		layoutProbes(newGenerator(*seed), 80), commandProbes(t, newGenerator(*seed), releases[0].source, 30),
+		layoutProbes(newGenerator(*seed), 80), commandProbes(t, newGenerator(*seed), release.source, 30),
 		terminalProbes(newGenerator(*seed)), successionProbes(newGenerator(*seed)),
 		promptProbes(newGenerator(*seed), 60), courseProbes(newGenerator(*seed), 12), explainProbes(),
 		rowProbes(newGenerator(*seed), 100), slowCallProbes(), clientVariableProbes(),
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
-			got := f.run(t, current)
-			for _, r := range releases {
-				compare(t, f, r.name, f.run(t, r), got)
-			}
+			compare(t, f, f.run(t, release), f.run(t, current))
 		})
 	}
 }
@@ -104,7 +101,7 @@ func TestSample(t *testing.T) {
 		valueProbes(newGenerator(1), 80).interpreted(), editProbes(newGenerator(1), 5).interpreted(),
 		layoutProbes(newGenerator(1), 10),
 	}
-	if *record {
+	if released.Recording() {
 		recordSample(t, file, families)
 	}
 	text, err := os.ReadFile(file)
@@ -114,31 +111,20 @@ func TestSample(t *testing.T) {
 	for _, f := range families {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
-			recorded := map[string]results{}
+			recorded := results{}
 			for line := range strings.Lines(string(text)) {
 				var r recording
 				if err := json.Unmarshal([]byte(line), &r); err != nil {
 					t.Fatal(err)
 				}
-				if r.Family != f.name || r.Digest != digest(f.probes[r.ID]) {
-					continue
-				}
-				if recorded[r.Release] == nil {
-					recorded[r.Release] = results{}
-				}
-				recorded[r.Release][r.ID] = r.result
-			}
-			got := f.run(t, &version{name: "the tree"})
-			for release, want := range recorded {
-				if len(want) == len(f.probes) {
-					compare(t, f, release, want, got)
-				} else {
-					delete(recorded, release)
+				if r.Release == released.Latest() && r.Family == f.name && r.Digest == digest(f.probes[r.ID]) {
+					recorded[r.ID] = r.result
 				}
 			}
-			if len(recorded) != comparedReleases {
-				t.Errorf("%s does not match the generated probes: run this test with -record", file)
+			if len(recorded) != len(f.probes) {
+				t.Fatalf("%s does not have these probes for %s: run this test with -record", file, released.Latest())
 			}
+			compare(t, f, recorded, f.run(t, &version{name: "the tree"}))
 		})
 	}
 }
@@ -156,17 +142,16 @@ func digest(probe string) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE
 
 func recordSample(t *testing.T, file string, families []family) {
 	var out bytes.Buffer
-	for _, v := range buildReleases(t) {
-		for _, f := range families {
-			got := f.run(t, v)
-			for _, id := range slices.Sorted(maps.Keys(f.probes)) {
-				r := got[id]
-				if r.Err != "" {
-					r = result{Err: "failed"} // the message can contain temporary paths
-				}
-				line, _ := json.Marshal(recording{v.name, f.name, id, digest(f.probes[id]), r})
-				out.Write(append(line, '\n'))
+	v := latestRelease(t)
+	for _, f := range families {
+		got := f.run(t, v)
+		for _, id := range slices.Sorted(maps.Keys(f.probes)) {
+			r := got[id]
+			if r.Err != "" {
+				r = result{Err: "failed"} // the message can contain temporary paths
 			}
+			line, _ := json.Marshal(recording{v.name, f.name, id, digest(f.probes[id]), r})
+			out.Write(append(line, '\n'))
 		}
 	}
 	if err := os.WriteFile(file, out.Bytes(), 0o644); err != nil {
@@ -177,8 +162,9 @@ func recordSample(t *testing.T, file string, families []family) {
 // maxReported limits the probes that one comparison prints. The shortest come first.
 const maxReported = 8
 
-// compare fails the test if a probe that succeeded on a release now fails, or has a difference without a correction.
-func compare(t *testing.T, f family, release string, want, got results) {
+// compare fails the test if a probe that succeeded on the release now fails, or has a difference without a correction.
+func compare(t *testing.T, f family, want, got results) {
+	release := released.Latest()
 	ids := slices.Sorted(maps.Keys(f.probes))
 	slices.SortStableFunc(ids, func(a, b string) int { return len(f.probes[a]) - len(f.probes[b]) })
 	succeeded, broken, corrected := 0, 0, map[string]int{}
@@ -193,7 +179,7 @@ func compare(t *testing.T, f family, release string, want, got results) {
 			t.Fatalf("probe %s has no result on %s:\n%s", id, release, f.probes[id])
 		}
 		succeeded++
-		err := checkResult(release, want[id], got[id], corrected)
+		err := checkResult(corrections, want[id], got[id], corrected)
 		if err == nil {
 			continue
 		}
@@ -209,7 +195,7 @@ func compare(t *testing.T, f family, release string, want, got results) {
 }
 
 // checkResult returns the differences that no correction covers, and counts the others. New keys are allowed.
-func checkResult(release string, want, got result, corrected map[string]int) error {
+func checkResult(intended []correction, want, got result, corrected map[string]int) error {
 	var differences []difference
 	for _, key := range slices.Sorted(maps.Keys(want.Values)) {
 		now, exists := got.Values[key]
@@ -225,11 +211,9 @@ func checkResult(release string, want, got result, corrected map[string]int) err
 	}
 	var problems []error
 	for _, d := range differences {
-		i := slices.IndexFunc(corrections, func(c correction) bool {
-			return slices.Contains(strings.Fields(c.releases), release) && c.covers(d)
-		})
+		i := slices.IndexFunc(intended, func(c correction) bool { return c.covers(d) })
 		if i >= 0 {
-			corrected[corrections[i].name]++
+			corrected[intended[i].name]++
 		} else {
 			problems = append(problems, fmt.Errorf("%s was %q, and is now %q", d.key, d.was, d.now))
 		}

@@ -34,12 +34,7 @@ type pstate struct {
 	name, schema, migration string
 	// write and read continue a path from the customer.
 	write, read string
-	// note is a part of the PState's keys in the result.
-	note string
 }
-
-// overlapped marks a PState that may have received a replay while it was being migrated.
-const overlapped = " (written during a migration)"
 
 var pstateKinds = []pstate{
 	{schema: "Long", write: `NilToVal(0), plus("*cents")`},
@@ -141,22 +136,8 @@ func (d *design) edit(g generator) {
 
 // editSeveral makes the edits of one version.
 func (d *design) editSeveral(g generator) {
-	sources, migrations := map[*pstate]string{}, map[*pstate]string{}
-	for _, t := range d.topologies {
-		for _, p := range t.pstates {
-			sources[p], migrations[p] = t.name+t.sourceID, p.migration
-		}
-	}
 	for range 1 + g.IntN(3) {
 		d.edit(g)
-	}
-	for _, t := range d.topologies {
-		for _, p := range t.pstates {
-			replays := t.beginning && sources[p] != t.name+t.sourceID
-			if replays && p.migration != "" && p.migration != migrations[p] {
-				p.note = overlapped
-			}
-		}
 	}
 }
 
@@ -238,7 +219,7 @@ func editProbes(g generator, n int) goProbes {
 		b.WriteString("s.showDepot()\n")
 		for _, t := range d.topologies {
 			for _, p := range t.pstates {
-				fmt.Fprintf(&b, "s.showPState(%q, %q, %s)\n", p.name, p.note, p.read)
+				fmt.Fprintf(&b, "s.showPState(%q, %s)\n", p.name, p.read)
 			}
 		}
 		probes[id] = b.String() + "}\n"

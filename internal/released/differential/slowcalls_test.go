@@ -85,7 +85,7 @@ func slowCallProbes() family {
 		otherCluster = "target = NewCluster(); " + launch
 	)
 	probes := map[string]string{}
-	for _, seconds := range []int{1, 24} { // v0.9.0 ended some calls after 20 seconds
+	for _, seconds := range []int{1, 24} { // a call must not time out, even after 20 seconds
 		for name, p := range map[string]struct{ target, call string }{
 			"thread":  {`name = "Front"`, "append"},
 			"module":  {launch, "append"},

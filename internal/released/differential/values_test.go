@@ -15,18 +15,6 @@ const (
 	loose    = "(loose)"    // the source has it under another spelling, or outside its embedded struct
 )
 
-func lastRole(key string) string {
-	_, after, _ := strings.Cut(key[max(0, strings.LastIndex(key, "(")):], "(")
-	role, _, _ := strings.Cut(after, ")")
-	return "(" + role + ")"
-}
-
-// zeros and presets are the printed values of fields that the source does not have.
-var (
-	zeros   = []string{"", "0", "[]", "map[]"}
-	presets = []string{"preset", "77", "[preset]", "map[preset:77]"}
-)
-
 // A pair is a value and a destination for it, as Go source.
 type pair struct {
 	value, schema string

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/released"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -27,27 +28,14 @@ type version struct {
 // timeLimit is reached only by a process that hangs.
 const timeLimit = 8 * time.Minute
 
-// comparedReleases is the number of the latest releases with which the current code is compared.
-const comparedReleases = 6
-
-// buildReleases returns the compared releases, oldest first. Their commands are kept with their source.
-func buildReleases(t *testing.T) (versions []*version) {
-	list, err := os.ReadFile("../releases.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := strings.Split(strings.TrimSpace(string(list)), "\n")
-	for _, line := range lines[len(lines)-comparedReleases:] {
-		fields := strings.Fields(line)
-		source := strings.TrimSpace(mustRun(t, exec.Command(root+"/.ci/extract", fields[1])))
-		versions = append(versions, build(t, fields[0], source, source))
-	}
-	return versions
+func latestRelease(t *testing.T) *version {
+	name := released.Latest()
+	return &version{name: name, source: released.Source(t, name), binary: released.Executable(t, name)}
 }
 
-// build compiles the command into dir, unless it is up to date.
-func build(t *testing.T, name, source, dir string) *version {
-	v := &version{name: name, source: source, binary: filepath.Join(dir, "ramaworkshop")}
+// buildTree compiles the command of the code that is compared with the release.
+func buildTree(t *testing.T) *version {
+	v := &version{name: "the tree", source: *tree, binary: filepath.Join(t.TempDir(), "ramaworkshop")}
 	v.goBuild(t, v.binary, "./cmd/ramaworkshop")
 	return v
 }

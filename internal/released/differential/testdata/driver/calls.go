@@ -89,14 +89,11 @@ func (c *client) within(timeout time.Duration, f func(ctx context.Context)) {
 // "never", "during" the outage or "after" it.
 func (c *client) appendAsync(records int, level Option, wait string, request func(f func(ctx context.Context))) {
 	var futures []*Future
-	var sent []int
 	for i := range records {
-		sent = append(sent, i)
 		request(func(ctx context.Context) {
 			futures = append(futures, c.depot.AppendAsync(ctx, M{"key": c.p.id, "value": i}, level))
 		})
 	}
-	c.p.show("sent", sent)
 	c.letEnd()
 	if wait != "during" {
 		<-ended

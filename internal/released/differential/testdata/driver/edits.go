@@ -106,11 +106,11 @@ func (s *shop) showDepot() {
 	}
 }
 
-func (s *shop) showPState(name, note string, path ...Nav) {
+func (s *shop) showPState(name string, path ...Nav) {
 	for _, customer := range customers {
 		selected, err := s.c.PState("Shop", name).Select(s.p.ctx, append(Path(Key(customer)), path...)...)
 		check(err)
-		s.p.show(name+" of "+customer+note, selected)
+		s.p.show(name+" of "+customer, selected)
 	}
 }
 
