@@ -72,7 +72,6 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 	if c.report(); len(c.problems) == 0 {
 		c.once(parsed)
 	} else {
-		c.problems = append(c.problems, c.hidingWarnings()...) // the program may have meant the hidden name
 		c.problems = append(c.problems, c.hiddenLines()...)
 	}
 	if len(c.problems) > 0 {
@@ -85,7 +84,7 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 	if len(c.problems) > 0 {
 		return nil, c.sorted()
 	}
-	warnings := slices.Concat(c.hiddenLines(), c.hidingWarnings(), c.idle(parsed))
+	warnings := slices.Concat(c.hiddenLines(), c.idle(parsed))
 	for i, f := range parsed {
 		if !slices.Contains(o.Required, files[i].Name) {
 			warnings = slices.Concat(warnings, c.quotedParameters(f), c.untypedArguments(f))
@@ -223,7 +222,7 @@ func (c *checker) types(files []*ast.File) *lower.Package {
 			}
 		},
 	}
-	p.Types = c.checkTypes(conf, c.fset, files, p.Info)
+	p.Types, _ = conf.Check(files[0].Name.Name, c.fset, files, p.Info) // the errors go to conf.Error
 	c.info, c.pkg = p.Info, p.Types
 	c.forgetInvalid()
 	for _, f := range files {
@@ -235,6 +234,9 @@ func (c *checker) types(files []*ast.File) *lower.Package {
 // report makes problems of the type checker's errors. An error that begins with a tab goes on
 // with the one before.
 func (c *checker) report() {
+	if c.reportDotImportClashes() {
+		return
+	}
 	var last *Problem
 	for _, e := range c.raw {
 		if strings.HasPrefix(e.Msg, "\t") {
@@ -270,10 +272,6 @@ func (c *checker) typeError(e types.Error) {
 	file := c.fset.Position(e.Pos).Filename
 	if slices.Contains(c.opts.Required, file) {
 		c.required(e)
-		return
-	}
-	if msg, ok := dotImported(e.Msg, DSL); ok {
-		c.add(e.Pos, Type, msg)
 		return
 	}
 	if e.Msg == fmt.Sprintf("%q imported and not used", DSL) && slices.ContainsFunc(c.raw, c.lacksDSL) {

@@ -369,6 +369,6 @@ func (c *checker) trySuggestion(e types.Error, a suggestion) (remaining int, fix
 			remaining++
 		}
 	}}
-	c.checkTypes(conf, fset, files, nil)
+	_, _ = conf.Check(files[0].Name.Name, fset, files, nil) // the errors go to the handler above
 	return remaining, fixed
 }

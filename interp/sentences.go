@@ -117,9 +117,6 @@ func continued(msg, more, file string, at token.Position) string {
 	line := at.Line
 	switch {
 	case strings.HasPrefix(more, "other declaration of"):
-		if strings.Contains(msg, "is already declared by the DSL") {
-			return msg
-		}
 		msg = strings.Replace(msg, " redeclared in this block", " is declared twice", 1)
 		if at.Filename != file {
 			return fmt.Sprintf("%s; the other declaration is in %s on line %d. All Go files in a folder form one program, so "+
@@ -130,29 +127,4 @@ func continued(msg, more, file string, at token.Position) string {
 		return fmt.Sprintf("%s; the previous case is on line %d", msg, line)
 	}
 	return msg + "; " + more
-}
-
-var dotImport = regexp.MustCompile(
-	`^(\w+) already declared through dot-import of package (\w+) \("(.+)"\)$`)
-
-// dotImported tells that a declaration has a name of the DSL, which the file's dot import brings.
-func dotImported(msg, dsl string) (string, bool) {
-	m := dotImport.FindStringSubmatch(msg)
-	if m == nil {
-		return "", false
-	}
-	whose := "package " + m[2]
-	if m[3] == dsl || strings.HasPrefix(m[3], dsl+"/") {
-		whose = "the DSL"
-	}
-	return fmt.Sprintf("%s is already declared by %s; rename yours, for example to %s", m[1], whose, ownName(m[1])), true
-}
-
-// ownName proposes a name for what clashes with one of the DSL.
-func ownName(name string) string {
-	switch name {
-	case "List", "Map", "Set", "Record", "Key", "Filter":
-		return "Task" + name
-	}
-	return "My" + name
 }

@@ -205,9 +205,8 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 		msg := ""
 		if !ok {
 			msg = "the left side of := must be a name; use = to assign to an existing variable, field or element"
-		} else if m, taken := dotImported(fmt.Sprintf("%s already declared through dot-import of package rama (%q)", id.Name,
-			DSL), DSL); taken && isReserved(id.Name) {
-			msg = m
+		} else if exports(DSL, id.Name) {
+			msg = alreadyDeclared(id.Name, "the DSL")
 		}
 		if msg != "" {
 			return Typed{}, []Problem{{File: d.filename, Line: d.line, Col: d.col + at, Kind: Type, Message: msg}}, nil

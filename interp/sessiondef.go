@@ -194,7 +194,6 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 	named := func(o *types.TypeName, args *types.TypeList) {
 		if p := o.Pkg(); p != nil {
 			s.ok = s.ok && o.Parent() == p.Scope() && (p == s.pkg || o.Exported() && isImportable(p.Path()))
-			s.qualifyDSL = s.qualifyDSL || p.Path() == DSL && mayHide(DSL, o.Name()) // a later input can hide the name
 		}
 		for a := range args.Types() {
 			s.checkNameable(a, seen)

@@ -65,10 +65,10 @@ func declarationsOf(files []File) (out []*def) {
 	return out
 }
 
-// shadowsDSL reports whether any of the declarations has a name that the DSL reserves.
+// shadowsDSL reports whether any of the declarations has the same name as something in the DSL.
 func shadowsDSL(defs []*def) bool {
 	return slices.ContainsFunc(defs, func(d *def) bool {
-		return slices.ContainsFunc(d.names, func(n declaredName) bool { return isReserved(n.name) })
+		return slices.ContainsFunc(d.names, func(n declaredName) bool { return exports(DSL, n.name) })
 	})
 }
 

@@ -71,6 +71,7 @@ const argumentName = "typedInAShell"
 func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp.Problem, error) {
 	replaced, vars := declareUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)
+	dslName, stay := ".", "Stay"
 	if source != nil {
 		var texts []string
 		for _, f := range source.Files {
@@ -83,9 +84,13 @@ func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp
 		}
 		name = f.Name.Name
 		replaced = TypeRecords(replaced, texts, func(name string) bool { return uuidVarName.FindString(name) == name })
+		if declares := newTyper(texts).declares; clashesWithDSL(declares) {
+			dslName, stay, replaced = "rama", "rama.Stay", QualifyDSL(replaced, declares)
+			vars = strings.ReplaceAll(vars, "UUIDValue{", "rama.UUIDValue{")
+		}
 	}
-	head := fmt.Sprintf("package %s\nimport . %q\nimport %q\nvar _, _ = Stay, ops.Inc\n%svar %s = %s\n", name, interp.DSL,
-		interp.DSL+"/ops", vars, argumentName, prefix)
+	head := fmt.Sprintf("package %s\nimport %s %q\nimport %q\nvar _, _ = %s, ops.Inc\n%svar %s = %s\n", name, dslName,
+		interp.DSL, interp.DSL+"/ops", stay, vars, argumentName, prefix)
 	files[0] = interp.File{Name: argumentName, Text: []byte(head + replaced + suffix + "\n")}
 	c, problems := interp.Check(files, interp.CheckOptions{})
 	for i := range problems {

@@ -53,7 +53,7 @@ func Fields(typeName string, sources []string) (fields []Field) {
 type typer struct {
 	text     string
 	isID     func(name string) bool
-	declared map[string]*ast.TypeSpec // nil for a variable or constant
+	declared map[string]*ast.TypeSpec // nil for a variable, constant or function
 	out      strings.Builder
 	copied   int
 }
@@ -75,10 +75,20 @@ func (t *typer) declare(n ast.Node) bool {
 		for _, name := range n.Names {
 			t.declared[name.Name] = nil
 		}
+	case *ast.FuncDecl:
+		if n.Recv == nil {
+			t.declared[n.Name.Name] = nil
+		}
 	case *ast.File, *ast.GenDecl:
 		return true
 	}
 	return false
+}
+
+// declares reports whether the sources declare a name at package level.
+func (t *typer) declares(name string) bool {
+	_, found := t.declared[name]
+	return found
 }
 
 func (t *typer) replace(from, to token.Pos, text string) {

@@ -150,9 +150,12 @@ func (p *process) expand(ctx context.Context, c syntax.Command) (e expansion, er
 	if c.Word == "select" {
 		e.args = goValues(p.spread(cmp.Or(c.Args, "Stay")))
 	}
+	if c.Word == "append" {
+		e.args = p.typeRecords(e.args)
+	}
+	e.args, e.pkey = cliargs.QualifyDSL(e.args, p.session.Declares), cliargs.QualifyDSL(e.pkey, p.session.Declares)
 	switch {
 	case c.Word == "append":
-		e.args = p.typeRecords(e.args)
 		e.code = fmt.Sprintf("c.Depot(%q, %q).Append(ctx, %s)", o.Module, o.Name, e.args)
 	case c.Word == "query":
 		e.code = fmt.Sprintf("c.Query(%q, %q).Invoke(%s)", o.Module, o.Name, strings.TrimSuffix("ctx, "+e.args, ", "))

@@ -82,7 +82,7 @@ func (p *process) declareNames(ctx context.Context, text string) error {
 	}
 	var declarations []string
 	p.names.Replace(text, func(name string, id uuid.UUID) string {
-		d := fmt.Sprintf("var %s = %s", name, cliargs.UUIDLiteral(id))
+		d := fmt.Sprintf("var %s = %s", name, cliargs.QualifyDSL(cliargs.UUIDLiteral(id), p.session.Declares))
 		if !p.session.Declares(name) && !slices.Contains(declarations, d) {
 			declarations = append(declarations, d)
 		}
