@@ -36,7 +36,7 @@ func TestHintHeadings(t *testing.T) {
 }
 
 func TestProofreadChecksOnlyVisibleText(t *testing.T) {
-	found, _, err := exercises.Proofread(fstest.MapFS{
+	found, err := exercises.Proofread(fstest.MapFS{
 		"docs/notes.md":   {Data: []byte("Recieve [it](gone).")},
 		"01-a/chapter.md": {Data: []byte("# Basics\n\n<!-- [old](gone)\n``` -->\nOne&nbsp;task.\nA \xa0 here.\n")},
 	}, func(string) []string { return nil })

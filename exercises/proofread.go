@@ -15,15 +15,15 @@ import (
 )
 
 // Proofread checks a course's texts, and returns one message with a position for each problem. It looks for likely
-// misspellings and for broken links and references. It also calls findLongLines to find lines that are too wide.
-// The warnings have the same form as the problems, but concern text that may be intended.
-func Proofread(files fs.FS, findLongLines func(text string) []string) (problems, warnings []string, err error) {
+// misspellings, broken links and references, and unclosed comments and code blocks. It also calls findLongLines to find
+// lines that are too wide.
+func Proofread(files fs.FS, findLongLines func(text string) []string) ([]string, error) {
 	p := &proofreader{files: files, names: map[string]bool{}}
 	if err := p.read(); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if err := p.extendDictionary(); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	for _, t := range p.texts {
 		p.checkEncoding(t)
@@ -38,7 +38,7 @@ func Proofread(files fs.FS, findLongLines func(text string) []string) (problems,
 			p.addProblem(t, max(0, strings.Index(t.text, l)), "this line is wider than the screen: %.60s…", l)
 		}
 	}
-	return p.problems, p.warnings, nil
+	return p.problems, nil
 }
 
 // proofreader is the state of Proofread.
@@ -48,7 +48,6 @@ type proofreader struct {
 	names    map[string]bool // the names of the chapters, lessons and exercises
 	words    spelling.Checker
 	problems []string
-	warnings []string
 }
 
 type courseText struct{ name, text string }

@@ -30,7 +30,7 @@ func TestProofread(t *testing.T) {
 		}
 		return out
 	}
-	got, _, err := exercises.Proofread(files, findLongLines)
+	got, err := exercises.Proofread(files, findLongLines)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,15 +50,15 @@ func TestProofread(t *testing.T) {
 // TestProofreadWorkshop checks that Proofread finds no problems in the built-in lessons. It then plants typos, by
 // dropping a letter from long words, and checks that most of them are caught.
 func TestProofreadWorkshop(t *testing.T) {
-	found, warnings, err := exercises.Proofread(os.DirFS("../lessons/content"), func(string) []string { return nil })
+	found, err := exercises.Proofread(os.DirFS("../lessons/content"), func(string) []string { return nil })
 	if err != nil {
 		t.Fatal(err)
 	}
-	tasks, taskWarnings, err := exercises.Proofread(os.DirFS("content"), func(string) []string { return nil })
+	tasks, err := exercises.Proofread(os.DirFS("content"), func(string) []string { return nil })
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range slices.Concat(found, warnings, tasks, taskWarnings) {
+	for _, f := range slices.Concat(found, tasks) {
 		// This test checks lessons and exercises separately, so a link from one to the other looks broken. Ignore those
 		// findings.
 		if !strings.Contains(f, "does not refer to a lesson or exercise") {
@@ -72,7 +72,7 @@ func TestProofreadWorkshop(t *testing.T) {
 		misspelled += "A " + w[:3] + w[4:] + " is here.\n"
 	}
 	files := fstest.MapFS{"01-a/chapter.md": {Data: []byte("# Basics\n\n" + misspelled)}}
-	found, _, err = exercises.Proofread(files, func(string) []string { return nil })
+	found, err = exercises.Proofread(files, func(string) []string { return nil })
 	if err != nil || len(found) == 0 || len(found)*10 < len(long)*6 {
 		t.Errorf("of %d wrong words %d are found: %v %v", len(long), len(found), found, err)
 	}

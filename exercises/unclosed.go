@@ -2,73 +2,115 @@ package exercises
 
 import (
 	"regexp"
+	"slices"
 	"strings"
+	"unicode"
+
+	"github.com/yuin/goldmark/ast"
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-var (
-	// endsInDirective matches a comment of several paragraphs whose last line is a whole directive.
-	endsInDirective = regexp.MustCompile(`(?s)\n\s*\n(.*\n)?<!-- *(question|sample|exercises):[^\n]*-->$`)
-	// fenceLine matches the fence at the start of a line, and the first character of its language.
-	fenceLine = regexp.MustCompile("(?m)^ {0,3}(```+|~~~+)[ \\t]*(\\S?)")
-)
+const commentStart, commentEnd = "<!--", "-->"
 
-// checkComments warns about a comment that hides the paragraphs up to a later directive. Either it lacks its end, or
-// the author has commented the directive out.
+// checkComments reports each comment that lacks its end.
 func (p *proofreader) checkComments(t courseText, comments [][]int) {
 	for _, at := range comments {
-		if endsInDirective.MatchString(t.text[at[0]:at[1]]) {
-			p.warnings = append(p.warnings, t.position(at[0])+": this comment hides all text up to the end of the "+
-				"next one; if that is not intended, add --> where it should end")
+		if inner := innerComment(t.text[at[0]:at[1]]); inner > 0 {
+			p.addProblem(t, at[0], "unclosed comment: it hides all text up to the end of the comment at %s; add --> "+
+				"where it should end, or remove the second <!-- if both should be hidden", t.position(at[0]+inner))
 		}
+	}
+	if at := strings.Index(lessons.MaskCode(blankRanges(t.text, comments)), commentStart); at >= 0 {
+		p.addProblem(t, at, "unclosed comment: add --> where it should end, or put <!-- in backticks to show it")
 	}
 }
 
-// checkFences reports a code block that lacks its closing fence, and so turns the following text into code.
+// innerComment returns the offset of a second comment to which the end of a comment belongs, or 0. It finds the
+// <!-- sample: a --> on a comment's last line. It ignores a quoted `<!--`, and a comment that ends with --> or
+// <!-- --> on a line of its own, which is how an author hides a whole sample.
+func innerComment(comment string) int {
+	inner := strings.LastIndex(comment, commentStart)
+	startsOnLaterLine := strings.Contains(comment[:inner], "\n")
+	if !startsOnLaterLine || !unicode.IsSpace(rune(comment[inner-1])) {
+		return 0
+	}
+	body := strings.TrimSuffix(comment[inner+len(commentStart):], commentEnd)
+	if lastLine := body[strings.LastIndex(body, "\n")+1:]; strings.TrimSpace(lastLine) == "" {
+		return 0
+	}
+	return inner
+}
+
+// checkFences reports the first code block that lacks its closing fence, and so turns the following text into code.
+// Later blocks may be broken only by that one.
 func (p *proofreader) checkFences(t courseText) {
-	at, marks := findUnclosedBlock(t.text)
-	if at < 0 {
-		return
-	}
-	message := t.position(at) + ": unclosed code block: add " + marks + " after its last line"
-	// CommonMark allows an unclosed block, and v0.11.0 refuses only an odd number of unindented backtick fences.
-	if strings.Count("\n"+t.text, "\n```")%2 == 0 {
-		p.warnings = append(p.warnings, message)
-	} else {
-		p.problems = append(p.problems, message)
+	lines := strings.Split(t.text+"\n", "\n") // every block is followed by a line
+	for _, block := range fencedBlocks(lessons.Parse(t.text).Blocks) {
+		start := min(block.Pos(), len(t.text))
+		first := strings.Count(t.text[:start], "\n")
+		after := first + 1 + block.Lines().Len()
+		opening, closing := parseFence(lines[first]), parseFence(lines[after])
+		message := "unclosed code block: add " + opening.marks + " after its last line"
+		switch {
+		case !closing.matches(opening) || closing.info != "" || !closing.startsLine:
+			p.addProblem(t, start, "%s", message)
+			return
+		case containsNextBlock(opening, lines[first+1:after], closing):
+			p.addProblem(t, start, "%s, or use longer fences if it quotes a fence", message)
+			return
+		}
 	}
 }
 
-// findUnclosedBlock returns the offset and the opening fence of a block that lacks its closing fence, or -1. Such a
-// block either contains the opening fence of the next block, or extends to the end of the text.
-func findUnclosedBlock(text string) (at int, marks string) {
-	// The added paragraph is masked only if the last block is unclosed.
-	masked := lessons.MaskCode(text + "\n\n.")
-	block, blockMarks := -1, ""
-	opensAtMargin := false    // the block's fence is unindented, and its language shows that it is an opening one
-	containsIndented := false // the block contains an indented opening fence, as in a list item
-	at = -1
-	for _, m := range fenceLine.FindAllStringSubmatchIndex(text, -1) {
-		found, indented, hasLanguage := text[m[2]:m[3]], m[2] > m[0], m[5] > m[4]
-		switch {
-		case masked[m[2]] == found[0]: // the fence is not part of the code
-			if at < 0 && opensAtMargin && containsIndented && indented {
-				at, marks = block, blockMarks
+// fencedBlocks returns the fenced code blocks among some blocks, including those in lists and quotations.
+func fencedBlocks(blocks []ast.Node) (found []ast.Node) {
+	for _, block := range blocks {
+		// Ignore the error, because the callback never fails.
+		_ = ast.Walk(block, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
+			if entering && n.Kind() == ast.KindFencedCodeBlock {
+				found = append(found, n)
 			}
-			block, blockMarks = m[0], found
-			opensAtMargin, containsIndented = !indented && hasLanguage, false
-		case !hasLanguage || !strings.HasPrefix(found, blockMarks): // the fence cannot be the next block's
-		case indented:
-			containsIndented = true
-		case at < 0:
-			at, marks = block, blockMarks
-		case at == block: // v0.11.0 accepts a block that quotes an even number of fences
-			at = -1
+			return ast.WalkContinue, nil
+		})
+	}
+	return found
+}
+
+// containsNextBlock reports whether the closing fence of a block belongs to an opening fence among its lines. The first
+// paragraph of a block of text or Markdown may quote such a fence, but Go code may not.
+func containsNextBlock(opening fence, lines []string, closing fence) bool {
+	mayQuote := slices.Contains([]string{"", "text", "md", "markdown"}, opening.info)
+	for _, line := range lines {
+		if strings.Trim(line, "> \t\r") == "" {
+			mayQuote = false
+		}
+		inner := parseFence(line)
+		opensBlock := inner.startsLine && inner.info != "" && inner.matches(opening)
+		if opensBlock && inner.column == closing.column && !mayQuote {
+			return true
 		}
 	}
-	if at < 0 && !strings.HasSuffix(masked, ".") {
-		return block, blockMarks
-	}
-	return at, marks
+	return false
 }
+
+// fence is the first run of three or more backticks or tildes in a line. It is the zero value if there is none.
+type fence struct {
+	marks, info string // such as "```" and "go"
+	column      int
+	startsLine  bool // only indentation and the > of quotations precede it
+}
+
+var fenceInLine = regexp.MustCompile("^(.*?)(```+|~~~+)(.*)")
+
+func parseFence(line string) fence {
+	m := fenceInLine.FindStringSubmatch(line)
+	if m == nil {
+		return fence{}
+	}
+	before, marks, info := m[1], m[2], strings.TrimSpace(m[3])
+	return fence{marks: marks, info: info, column: len(before), startsLine: strings.Trim(before, "> \t") == ""}
+}
+
+// matches reports whether f has the same marks as an opening fence, and at least as many.
+func (f fence) matches(opening fence) bool { return strings.HasPrefix(f.marks, opening.marks) }

@@ -1,20 +1,19 @@
 package exercises
 
 import (
-	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// checkUnclosed returns the problems and the warnings about the comments and code blocks of a text.
-func checkUnclosed(text string) (problems, warnings string) {
+// checkUnclosed returns the problems with the comments and code blocks of a text.
+func checkUnclosed(text string) string {
 	var p proofreader
 	comments := lessons.Comments(text)
 	p.checkComments(courseText{"a.md", text}, comments)
 	p.checkFences(courseText{"a.md", blankRanges(text, comments)})
-	return strings.Join(p.problems, "\n"), strings.Join(p.warnings, "\n")
+	return strings.Join(p.problems, "\n")
 }
 
 func TestUnclosed(t *testing.T) {
@@ -22,63 +21,70 @@ func TestUnclosed(t *testing.T) {
 	const step = "1. Run it:\n\n   ```sh\n   go run .\n   ```\n\n"
 	const quotingStep = "1. Type:\n\n   ```text\n   ```go\n   ```\n\n"
 	const quotingItem = "- ````md\n  ```go\n  x\n  ```\n  ````\n"
-	for text, want := range map[string]struct{ problem, warning string }{
-		block:                             {},
-		block + step + step:               {},
-		block + quotingStep:               {},
-		block + quotingItem:               {},
-		quoting:                           {},
-		"````md\n```go\n````\n":           {},
-		"~~~\n```\n ~~~\n":                {},
-		" ~~~go\nx\n~~~\n":                {},
-		"```text\n1. Step\n   ```go\n```": {},
-		"- ```go\n  x\n  ```\n":           {},
-		"```text\n```go\n````go\n```\n":   {},
-		"```\n```go\n~~~go\n```sh\n```\n": {},
+	const fenceAt1, commentAt1 = "a.md:1: unclosed code block", "a.md:1: unclosed comment"
+	for text, want := range map[string]string{
+		block:                                   "",
+		block + step + step:                     "",
+		block + quotingStep:                     "",
+		block + quotingItem:                     "",
+		quoting:                                 "",
+		"```\n```":                              "",
+		"```go\n\n\n```\n":                      "",
+		"````md\n```go\n````\n":                 "",
+		"````md\nText.\n\n" + block + "````\n":  "",
+		"~~~\n```\n ~~~\n":                      "",
+		" ~~~go\nx\n~~~\n":                      "",
+		"```text\n1. Step\n\n   ```go\n```":     "",
+		"- ```go\n  x\n  ```\n":                 "",
+		"-\t```go\n\tx\n\n\t```\n":              "",
+		"> ```go\n> x\n>\n> ```\n":              "",
+		"```text\n```go\n````go\n```\n":         "",
+		"```\n```go\n~~~go\n```sh\n```\n":       "",
+		"```go\n// ```go starts a block\n```\n": "",
+		"Write ` ```go ` or `~~~`.\n":           "",
+		"- Write ```` ``` ````.\n":              "",
+		"Text.\n\n    ```go\n":                  "",
+		"<!--\n```go\n-->\n":                    "",
 
-		"```go\nx\n":                    {problem: "a.md:1: unclosed code block: add ``` "},
-		"```go\nx\n\n" + block + block:  {problem: "a.md:1: unclosed code block"},
-		block + "```go\nx\n\n" + block:  {problem: "a.md:5: unclosed code block"},
-		quoting + "Text.\n\n```go\nx\n": {problem: "a.md:8: unclosed code block"},
-		"```go\nx\n\n" + step:           {problem: "a.md:1: unclosed code block"},
-		quotingStep + "```go\nx\n":      {problem: "a.md:7: unclosed code block"},
-		"````\n```\n":                   {warning: "a.md:1: unclosed code block: add ```` "},
-		"Text.\n\n~~~go\nx\n":           {warning: "a.md:3: unclosed code block: add ~~~ "},
+		"```go\nx\n":                               fenceAt1 + ": add ``` ",
+		"```":                                      fenceAt1,
+		"```go\nx\n\n" + block + block:             fenceAt1,
+		"```go\nx\n\n```go\ny\n\n" + block:         fenceAt1,
+		"```go\nx\n" + block:                       fenceAt1,
+		"```text\nout\n\n" + block:                 fenceAt1 + ": add ``` after its last line, or use longer fences",
+		block + "```go\nx\n\n" + block:             "a.md:5: unclosed code block",
+		quoting + "Text.\n\n```go\nx\n":            "a.md:8: unclosed code block",
+		"```go\nx\n\n" + step:                      fenceAt1,
+		quotingStep + "```go\nx\n":                 "a.md:7: unclosed code block",
+		"````\n```\n":                              fenceAt1 + ": add ```` ",
+		"Text.\n\n~~~go\nx\n":                      "a.md:3: unclosed code block: add ~~~ ",
+		"1. Run:\n\n   ```sh\n   go\n\n   Text.\n": "a.md:3: unclosed code block",
+		"- ```go\n  x\n- ```\n  y\n  ```\n":        fenceAt1,
+		"> ```go\n> x\n\nText.\n":                  fenceAt1,
 
-		"<!-- A note\n\nin two parts. -->\n<!-- sample: a -->\n" + block: {},
-		"<!-- Not ready:\n\n<!-- sample: a\n" + block + "-->\n":          {},
-		"<!-- Not ready:\n\nText.\n<!-- -->\n":                           {},
-		"````text\n<!-- one\n\n<!-- sample: a -->\n" + block + "````\n":  {},
+		"<!-- A note\n\nin two parts. -->\n<!-- sample: a -->\n" + block: "",
+		"<!-- Not ready:\n\n<!-- sample: a\n" + block + "-->\n":          "",
+		"<!-- Not ready:\n\nText.\n<!-- -->\n":                           "",
+		"<!-- <!-- sample: a -->\n":                                      "",
+		"<!-- A note:\nuse `<!-- sample: a` here. -->\n":                 "",
+		"````text\n<!-- one\n\n<!-- sample: a -->\n" + block + "````\n":  "",
+		"A comment starts with `<!--`, or \\<!--.\n\n<!-- note -->\n":    "",
+		"- Write `<!--`.\n- Then:\n\n  ```html\n  <!--\n  ```\n":         "",
+		"Text.\n\n    <!-- indented code\n":                              "",
 
-		"<!-- A note\n\n## Next\n\n<!-- question: a -->\n":  {warning: "a.md:1: this comment hides"},
-		"Text.\n\n<!-- Not ready:\n\n<!-- exercises: a -->": {warning: "a.md:3: this comment hides"},
+		"<!-- A note\n\n## Next\n\n<!-- question: a -->\n": commentAt1 + ": it hides all text up to the end of the " +
+			"comment at a.md:5",
+		"Text.\n\n<!-- Not ready:\n\n<!-- exercises: a -->": "a.md:3: unclosed comment",
+		"<!-- A note\n<!-- sample: a -->\n" + block:         commentAt1,
+		"One <!-- note\n\nTwo <!-- other\nnote -->\n":       commentAt1,
+		"<!-- sample: a\n" + block:                          commentAt1 + ": add --> ",
+		"<!-- a -->\n\n- Item <!-- note ->\n":               "a.md:3: unclosed comment: add --> ",
 	} {
-		matches := func(got, want string) bool { return strings.HasPrefix(got, want) && (got == "") == (want == "") }
 		for _, newline := range []string{"\n", "\r\n"} {
-			problems, warnings := checkUnclosed(strings.ReplaceAll(text, "\n", newline))
-			if !matches(problems, want.problem) || !matches(warnings, want.warning) {
-				t.Errorf("%q with %q has the problems %q and the warnings %q; want %+v", text, newline, problems, warnings, want)
+			got := checkUnclosed(strings.ReplaceAll(text, "\n", newline))
+			if !strings.HasPrefix(got, want) || (got == "") != (want == "") || strings.Contains(got, "\n") {
+				t.Errorf("%q with %q has the problems %q; want one that starts with %q", text, newline, got, want)
 			}
-		}
-	}
-}
-
-// TestUnclosedAcceptsReleasedTexts checks generated texts against the rule of v0.11.0, which accepts a text with an
-// even number of lines that start with three backticks.
-func TestUnclosedAcceptsReleasedTexts(t *testing.T) {
-	lines := []string{"```", "```go", "````", "````go", "~~~", "~~~go", " ```", " ~~~go", "- ```go", "> ```", "x", ""}
-	random := rand.New(rand.NewPCG(1, 2))
-	for range 5000 {
-		text, fences := "", 0
-		for range random.IntN(10) {
-			line := lines[random.IntN(len(lines))]
-			if strings.HasPrefix(line, "```") {
-				fences++
-			}
-			text += line + "\n"
-		}
-		if problems, _ := checkUnclosed(text); fences%2 == 0 && problems != "" {
-			t.Fatalf("%q is refused: %s", text, problems)
 		}
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/coursecheck"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -66,8 +65,9 @@ func newAuthorCheck() *cobra.Command {
 			"other correct answers must pass with every seed (each\n    seed selects a different simulated run). The same " +
 			"answers must also pass\n    when they are compiled with Go instead of interpreted.\n  - Each sample wrong " +
 			"answer must fail for the expected reason.\n\nThe course's text is checked for misspelled words, broken links, " +
-			"unknown IDs of\nlessons and exercises, and lines that are too wide for the screen. Unless you\n" +
-			"list exercises, the lessons' samples are run, and their questions and answer\nkeys are checked.\n\n" +
+			"unknown IDs of\nlessons and exercises, unclosed comments and code blocks, misnamed .samples\n" +
+			"files, and lines that are too wide for the screen. Unless you list exercises,\nthe lessons' samples are " +
+			"run, and their questions and answer keys are checked.\n\n" +
 			"With --mutate, the command tests the graders instead. It makes small changes to\neach solution, such as " +
 			"dropping a partitioner, and lists the changed solutions\n(mutants) that still pass. The exit status is 1 if " +
 			"such a mutant is not listed\nin the exercise's equivalent.txt. You can name chapters as well as exercises,\n" +
@@ -96,12 +96,8 @@ func newAuthorCheck() *cobra.Command {
 			}
 			w := cmd.OutOrStdout()
 			d := &coursecheck.Checker{Course: course, Report: func(problem string) { fmt.Fprintln(w, "✗", problem) }}
-			warnings, err := d.CheckTexts()
-			if err != nil {
+			if err := d.CheckTexts(); err != nil {
 				return err
-			}
-			for _, warning := range warnings {
-				fmt.Fprintln(w, "Warning:", value.Escape(warning))
 			}
 			if n := d.CheckSamples(cmd.Context(), args[1:]); n > 0 {
 				fmt.Fprintln(w, "✓", plural.Count(n, "sample"), "ran as specified.")

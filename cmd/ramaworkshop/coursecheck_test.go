@@ -120,7 +120,7 @@ func checkDraft(t *testing.T, g exercises.Grader, dir string) string {
 	}
 	var out bytes.Buffer
 	d := &coursecheck.Checker{Course: course, Report: func(problem string) { fmt.Fprintln(&out, "✗", problem) }}
-	if _, err := d.CheckTexts(); err != nil {
+	if err := d.CheckTexts(); err != nil {
 		t.Fatal(err)
 	}
 	gradable := d.Gradable(nil)

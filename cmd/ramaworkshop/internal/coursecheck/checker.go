@@ -29,17 +29,16 @@ func (d *Checker) report(problem string) {
 	d.Report(problem)
 }
 
-// CheckTexts reports problems in the lessons, in the exercises' instructions, and in the references between them. It
-// returns warnings, which do not fail the check.
-func (d *Checker) CheckTexts() (warnings []string, err error) {
-	problems, warnings, err := exercises.Proofread(d.Files, tui.TooWide)
+// CheckTexts reports problems in the lessons, in the exercises' instructions, and in the references between them.
+func (d *Checker) CheckTexts() error {
+	problems, err := exercises.Proofread(d.Files, tui.TooWide)
 	for _, flaw := range d.Flaws {
 		d.report(flaw.Error())
 	}
-	for _, l := range append(problems, d.Catalog.Loose(d.Chapters)...) {
+	for _, l := range slices.Concat(problems, d.Catalog.Loose(d.Chapters), d.unusedSamplesFiles()) {
 		d.report(l)
 	}
-	return append(warnings, d.unusedSamplesFiles()...), err
+	return err
 }
 
 // Gradable filters ids down to the exercises that can be graded. An empty ids means the whole course. Gradable reports

@@ -48,25 +48,28 @@ func (d *Checker) CheckSamples(ctx context.Context, ids []string) (passed int) {
 	return passed
 }
 
-// unusedSamplesFiles returns a warning for each .samples file that belongs to no lesson or exercise. Such a file is not
-// a problem, because an author may keep drafts.
-func (d *Checker) unusedSamplesFiles() (warnings []string) {
-	inChapters, _ := fs.Glob(d.Files, "*/*.samples") // only an invalid pattern is an error
+// samplesPattern matches the name of a .samples file. Like the loader of courses, it skips hidden files, such as those
+// that macOS adds to an archive.
+const samplesPattern = "[^.]*.samples"
+
+// unusedSamplesFiles returns a problem for each .samples file that belongs to no lesson or exercise.
+func (d *Checker) unusedSamplesFiles() (problems []string) {
+	inChapters, _ := fs.Glob(d.Files, "*/"+samplesPattern) // only an invalid pattern is an error
 	for _, name := range inChapters {
 		stem := strings.TrimSuffix(name, ".samples")
 		hasLesson := exists(d.Files, stem+".md") && lessons.Find(d.Chapters, lessons.Name(path.Base(stem))) != nil
 		if !hasLesson && exists(d.Files, path.Join(path.Dir(name), "chapter.md")) {
-			warnings = append(warnings, fmt.Sprintf("%s is not used, because %s.md is not a lesson: name it after a "+
-				"lesson in its folder, or remove it", name, stem))
+			problems = append(problems, value.Escape(fmt.Sprintf("%s is not used, because %s.md is not a lesson: name "+
+				"it after a lesson in its folder, or remove it", name, stem)))
 		}
 	}
-	inExercises, _ := fs.Glob(d.Files, "*/*/*.samples")
+	inExercises, _ := fs.Glob(d.Files, "*/*/"+samplesPattern)
 	for _, name := range inExercises {
 		if path.Base(name) != "exercise.samples" && exists(d.Files, path.Join(path.Dir(name), "exercise.md")) {
-			warnings = append(warnings, name+" is not used: an exercise's file must be named exercise.samples")
+			problems = append(problems, value.Escape(name)+" is not used: name it exercise.samples, or remove it")
 		}
 	}
-	return warnings
+	return problems
 }
 
 // HasQuestions reports whether any lesson has a valid question.
