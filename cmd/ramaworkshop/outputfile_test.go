@@ -158,7 +158,7 @@ func TestRunThatDoesNotStart(t *testing.T) {
 			fails . ramaworkshop run $arguments --journal j
 			test "$(cat j)" = old
 		done
-		ramaworkshop run shop.go --journal '' 2>&1 | grep 'ignoring --journal'
+		fails 'journal is empty' ramaworkshop run shop.go --journal ''
 		ramaworkshop run shop.go --timeout 1ns 2>&1 | tee said
 		if grep -e panic -e divide said; then exit 1; fi`)
 }

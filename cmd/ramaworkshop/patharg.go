@@ -26,7 +26,7 @@ type pathUse struct {
 	extensions []string
 	// isBackup is true if the path names a backup directory.
 	isBackup bool
-	// optional is true if passing "" is the same as omitting the flag. Scripts may rely on that.
+	// optional is true if the command would take "" for an omitted flag. An empty value is therefore refused.
 	optional bool
 	// inExercise is true if, at the prompt of an exercise or project, the path is first looked up in its directory.
 	inExercise bool
@@ -75,7 +75,8 @@ func resolvePaths(cmd *cobra.Command, args []string) (err error) {
 			value = r.Value
 		}
 		if use.optional && value.String() == "" {
-			printLine(cmd.ErrOrStderr(), "Warning: ignoring --%s, because its value is empty.", f.Name)
+			err = fmt.Errorf("--%s is empty: specify a path, or omit the flag", f.Name)
+			return
 		}
 		var path string
 		if path, err = use.resolve(value.String(), cmd.ErrOrStderr()); err != nil {
