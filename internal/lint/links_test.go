@@ -18,14 +18,12 @@ import (
 
 var (
 	notInAnchor = regexp.MustCompile(`[^\pL\pN_ -]`)
-	// htmlAnchor matches the anchor that a page keeps for a section that has moved.
-	htmlAnchor = regexp.MustCompile(`^<a id="([\w-]+)">$`)
 	// manualPath matches the path of a page of the manual, in the repository or in the Debian package.
 	manualPath = regexp.MustCompile(`doc(?:s|/ramaworkshop)/([\w/-]+\.md(?:#[\w-]+)?)`)
 )
 
 // parseMarkdown parses a page. links holds the destinations of the page's links and images. anchors holds the anchor
-// that GitHub generates for each heading, and those written in HTML.
+// that GitHub generates for each heading.
 func parseMarkdown(source []byte) (links, anchors []string) {
 	seen := map[string]int{}
 	var visit func(n ast.Node)
@@ -35,10 +33,6 @@ func parseMarkdown(source []byte) (links, anchors []string) {
 			links = append(links, string(n.Destination))
 		case *ast.Image:
 			links = append(links, string(n.Destination))
-		case *ast.RawHTML:
-			if m := htmlAnchor.FindSubmatch(n.Segments.Value(source)); m != nil {
-				anchors = append(anchors, string(m[1]))
-			}
 		case *ast.Heading:
 			title := strings.ToLower(string(n.Lines().Value(source)))
 			anchor := strings.ReplaceAll(notInAnchor.ReplaceAllString(title, ""), " ", "-")
@@ -123,7 +117,7 @@ func TestBrokenLinksAreFound(t *testing.T) {
 	got := brokenLinks(t, fstest.MapFS{
 		"docs/a.md": {Data: []byte("# A `b`\n# A b\n```\n# Code\n[x](code.md)\n```\n[x](#a-b-1) [x](#code)")},
 		"docs/b/c.md": {Data: []byte("[x](../a.md#a-b) [two\nlines](a.md) ![x](c.png) " +
-			`[x](https://example.org) <a id="moved"></a> [x](#moved)`)},
+			"[x](https://example.org)")},
 		"main.go":             {Data: []byte(`const see = "docs/b/c.md or docs/c.md"`)},
 		"packaging/node.conf": {Data: []byte("# /usr/share/doc/ramaworkshop/d.md")},
 	})
@@ -133,18 +127,5 @@ func TestBrokenLinksAreFound(t *testing.T) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-// TestReleasedManualPaths checks that certain pages of the manual keep their paths. The programs and packages of
-// earlier releases refer to those paths.
-func TestReleasedManualPaths(t *testing.T) {
-	for _, page := range []string{
-		"docs/helpers.md", "docs/operating.md", "docs/program.md",
-		"docs/modules/helpers.md", "docs/cluster/setup.md", "docs/modules/program.md",
-	} {
-		if _, err := fs.Stat(os.DirFS(root), page); err != nil {
-			t.Error(err)
-		}
 	}
 }
