@@ -175,6 +175,8 @@ func (c *checker) notImported(name string, pos token.Pos) (msg string, reported 
 			return "", false
 		}
 		line, why = fmt.Sprintf("import %q", path), "package "+name+" is not imported"
+	} else if exports(DSL, name) && c.session != nil && c.session.qualifyDSL {
+		return "write rama." + name + ", because your files declare a name that the DSL also has", false
 	} else if exports(DSL, name) && !c.importedAt(pos, DSL) {
 		line, why = fmt.Sprintf("import . %q", DSL), name+" is declared by the DSL, which is not imported"
 	} else if exports(DSL, name) && c.forgotDotImport(pos) {

@@ -100,4 +100,8 @@ func TestSessionOpensFileWithoutDot(t *testing.T) {
 	if got := fmt.Sprint(&out, problems, err); got != "{[1]} [] <nil>" {
 		t.Errorf("got %s", got)
 	}
+	problems, err = s.Run("in", `Key("a")`, func(interp.Typed) {})
+	if got := fmt.Sprint(problems, err); !strings.Contains(got, "write rama.Key, because") {
+		t.Errorf("without the package's name: %s", got)
+	}
 }

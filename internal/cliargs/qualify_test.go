@@ -34,7 +34,7 @@ func TestValueForModuleWithoutDot(t *testing.T) {
 		text := `package shop; import "` + interp.DSL + `"; type Order struct{ ID rama.UUIDValue; Tags any }; ` + clash
 		source := &bundle.Source{Files: []bundle.File{{Name: "shop.go", Text: text}}}
 		got, err := cliargs.Value(`Order{`+id+`, Set{"a"}}`, func() (*bundle.Source, error) { return source, nil })
-		if want := `Order{` + id + `, Set{"a"}}`; err != nil || value.Format(got) != want {
+		if want := `Order{id: ` + id + `, tags: #{"a"}}`; err != nil || value.String(got) != want {
 			t.Errorf("with %s: got %v, %v", clash, got, err)
 		}
 	}

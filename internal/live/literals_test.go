@@ -74,3 +74,21 @@ var App = Module("App", func(setup *Setup, topologies *Topologies) {
 		p.enter("reset")
 	}
 }
+
+// TestCommandsForFileWithoutDot checks that commands need no "rama." if a file declares a name of the DSL.
+func TestCommandsForFileWithoutDot(t *testing.T) {
+	t.Parallel()
+	const id = "0190a2b4-7c1e-7b3a-9c5d-1a2b3c4d5e6f"
+	u := open(t, `package main
+import "github.com/ramaworkshop/ramaworkshop/rama"
+type Secret struct{ ID rama.UUIDValue; Tags any }
+var App = rama.Module("App", func(setup *rama.Setup, topologies *rama.Topologies) {
+	setup.DeclareDepot("*in", rama.Random)
+	s := topologies.Stream("s")
+	s.DeclarePState("$$p", rama.MapSchema(rama.String, rama.Object))
+	s.Source("*in", "*r", rama.HashPartition("k"), rama.LocalTransform("$$p", rama.Key("k"), rama.TermVal("*r")))
+})`)
+	u.enter(`append {"a": [7]}`, `select Key("k", "a"), All`).sees("\n7\n")
+	u.enter(`append Secret{`+id+`, Set{"x"}}`, `select Key("k", "tags"), All`).sees("\n\"x\"\n")
+	u.enter(`append Secret{id5e6f, 8}`, `select Key("k", "tags")`).sees("\n8\n")
+}
