@@ -6,7 +6,7 @@ import (
 )
 
 // Confirmations decides which warnings of an update the module has accepted. Both fields have the form of
-// Module.Confirmed. A nil Confirmations describes a module that was compiled with v0.7.0 or earlier, and accepts none.
+// Module.Confirmed.
 type Confirmations struct {
 	// Given holds those of the new version, and Leftover those of the running one.
 	Given, Leftover map[string][]string
@@ -16,11 +16,9 @@ type Confirmations struct {
 // The call stays valid in later versions, so use Warning if the cause lasts, or if the name contains a migration's ID.
 func (c *Confirmations) Warning(object, name, detail string) Change {
 	w := Change{Action: ActionWarn, Object: object, Name: name, Detail: detail}
-	switch {
-	case c == nil:
-	case slices.Contains(c.Given[object], name):
+	if slices.Contains(c.Given[object], name) {
 		w.Action = ActionConfirm
-	default:
+	} else {
 		w.Detail += fmt.Sprintf(". To accept this, add setup.ConfirmTypeChange(%q, %q)", object, name)
 	}
 	return w
@@ -30,7 +28,7 @@ func (c *Confirmations) Warning(object, name, detail string) Change {
 // effect, the name gets a number, so that a leftover call does not accept another one.
 func (c *Confirmations) OneTimeWarning(object, name, detail string) Change {
 	numbered := name
-	for n := 2; c != nil && slices.Contains(c.Leftover[object], numbered); n++ {
+	for n := 2; slices.Contains(c.Leftover[object], numbered); n++ {
 		numbered = fmt.Sprintf("%s #%d", name, n)
 	}
 	return c.Warning(object, numbered, detail)

@@ -22,8 +22,6 @@ type declarations struct {
 	Of map[string]properties `json:"of"`
 	// Repartitioned holds the depots whose records were placed by more than one partitioner.
 	Repartitioned map[string]bool `json:"repartitioned,omitempty"`
-	// partial is set if the description comes from a catalog, which lacks what declare adds.
-	partial bool
 }
 
 // properties maps the name of a property to its value. The name is "" if the declaration has only one.
@@ -45,8 +43,8 @@ func choose(condition bool, yes, no string) string {
 	return no
 }
 
-// declaredInCatalog describes what both a program and its catalog contain.
-func declaredInCatalog(p *task.Program) *declarations {
+// declaredInProgram describes what a compiled program contains.
+func declaredInProgram(p *task.Program) map[string]properties {
 	of := map[string]properties{}
 	mirror := func(name string, m task.Mirror) {
 		of["mirror "+name] = properties{"": m.Object + " of module " + m.Module}
@@ -73,26 +71,21 @@ func declaredInCatalog(p *task.Program) *declarations {
 		of[s.Name] = properties{
 			"owner":                topologyName(p, s.Owner),
 			"visibility":           choose(s.Private, "private", "public"),
-			keyPartitionerProperty: choose(s.Routed || s.KeyPartitioner != nil, anyFunction, none),
+			keyPartitionerProperty: choose(s.KeyPartitioner != nil, anyFunction, none),
 		}
 	}
 	for _, m := range p.QueryMirrors {
 		mirror(m.Name, m.Mirror)
 	}
 	for _, q := range p.Queries {
-		inputs := q.Inputs
-		if q.Program != nil {
-			inputs = q.Program.Inputs()
-		}
-		of["query "+q.Name] = properties{"number of arguments": fmt.Sprint(inputs)}
+		of["query "+q.Name] = properties{"number of arguments": fmt.Sprint(q.Program.Inputs())}
 	}
-	eachSource(p, func(topology, _ int, s *task.Source) { of[sourceName(p, topology, s)] = properties{} })
-	return &declarations{Of: of, partial: true}
+	return of
 }
 
 // declare describes a module. p is its compiled form.
 func declare(m *Module, p *task.Program) *declarations {
-	out := &declarations{Of: declaredInCatalog(p).Of, Repartitioned: map[string]bool{}}
+	out := &declarations{Of: declaredInProgram(p), Repartitioned: map[string]bool{}}
 	of := out.Of
 	for _, d := range m.Depots {
 		if op, ok := d.PartitionOrigin.(dataflow.Builtin); ok && d.By == "HashBy" {
@@ -197,13 +190,10 @@ func (d *declarations) inherit(old *declarations, num *numbers) {
 // topologies that are added or deleted, because evolution.changes lists them.
 func (u *evolution) declarationChanges() (out []Change) {
 	old, now := u.old.declared, u.num.declared
-	if old == nil || old.partial {
-		unknown := choose(old == nil, "partitioners, tick intervals, owners, privacy, mirrors, sources, ", "source options, ")
-		out = append(out, u.confirmed.Unverified("module "+u.m.Name, "earlier release", "runs a release that did not "+
-			"describe its "+unknown+"options, initial values, task globals and secrets, so these cannot be compared"))
-	}
 	if old == nil {
-		return out
+		return []Change{u.confirmed.Unverified("module "+u.m.Name, "earlier release", "last ran on a release that did not "+
+			"describe its partitioners, tick intervals, owners, privacy, mirrors, sources, options, initial values, task "+
+			"globals and secrets, so these cannot be compared")}
 	}
 	names := slices.AppendSeq(slices.Collect(maps.Keys(old.Of)), maps.Keys(now.Of))
 	slices.Sort(names)
@@ -217,7 +207,7 @@ func (u *evolution) declarationChanges() (out []Change) {
 		case isObject(name), strings.HasPrefix(name, "query "), isSource && !(existed && u.num.used[topology]):
 		case is == nil:
 			out = append(out, Change{Action: ActionDelete, Object: name, Detail: was[""]})
-		case !old.partial || isSource || strings.HasPrefix(name, "mirror "):
+		default:
 			out = append(out, Change{Action: ActionAdd, Object: name, Detail: is[""]})
 		}
 	}

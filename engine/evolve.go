@@ -17,8 +17,7 @@ import (
 // UpdateError is why a module cannot take the place of another whose data is there.
 type UpdateError = pstate.UpdateError
 
-// These parts of an UpdateError name the Go API. The command replaces them to name its flag. Compiled modules of
-// earlier releases send them as text, so they must not change.
+// These parts of an UpdateError name the Go API. The command replaces them to name its flag.
 const (
 	DeleteAdvice   = "list it in UpdateOptions{Delete: []string{%q}}"
 	ListedInDelete = "listed in Delete"

@@ -147,12 +147,8 @@ func (c *Router) FailingOn(
 		return &task.Failing{Task: tasks[i], Stream: s, Reply: to}
 	})
 	for _, v := range answers {
-		switch some := v.(type) {
-		case task.FailingRecords:
-			out = append(out, some...)
-		case []task.FailingRecord:
-			out = append(out, some...)
-		}
+		some, _ := v.([]task.FailingRecord)
+		out = append(out, some...)
 	}
 	return out, errs, nil
 }

@@ -72,9 +72,12 @@ func writtenNames(body []dataflow.Stmt) map[string]bool {
 	return names
 }
 
-// assumedHistory estimates the history that v0.6.0 and earlier did not record. It assumes that the existing targets
-// of the new version have received the same depots from the beginning.
-func (u *evolution) assumedHistory() *lineage.History {
+// oldHistory returns the history of the stored data. Data of v0.6.0 and earlier has none, so it then assumes that the
+// existing targets of the new version have received the same depots from the beginning.
+func (u *evolution) oldHistory() *lineage.History {
+	if u.old.history != nil {
+		return u.old.history
+	}
 	h := &lineage.History{}
 	for _, f := range u.feeds {
 		if f.Target.Module == "" && u.old.shapes[f.Target.Name] == nil {
@@ -110,6 +113,8 @@ type updateData struct {
 	ask      *Router
 	// running is set if the old version continues after the plan, and stale if it has done so.
 	running, stale bool
+	// assumed is set by assumeProgress.
+	assumed bool
 }
 
 // Declares implements lineage.Data.
@@ -194,11 +199,7 @@ func (d *updateData) Start(f lineage.Feed) (out lineage.Start) {
 
 // record sets the history of the new version.
 func (u *evolution) record(data *updateData) *lineage.Update {
-	old := u.old.history
-	if old == nil {
-		old = u.assumedHistory()
-	}
-	update := old.Update(u.feeds, data)
+	update := u.oldHistory().Update(u.feeds, data)
 	// A worker that restarts has already recorded where its mirrors began.
 	if local := u.old.local; local != nil && local.history != nil {
 		for i, f := range update.Next.Feeds {
@@ -240,8 +241,12 @@ func (u *evolution) checkFeeds(data *updateData) {
 			u.num.types.Past[f.Depot.Name] != nil {
 			f.Bound |= lineage.AtMost
 		}
-		detail := fmt.Sprintf(findingTexts[f.Kind], f.Bound.String()+plural.Count(f.Count, "record"), f.Depot) +
-			choose(data.running, ". The count can change until the running version stops", "")
+		records := f.Bound.String() + plural.Count(f.Count, "record")
+		note := choose(data.running, ". The count can change until the running version stops", "")
+		if data.assumed {
+			records, note = "an unknown number of records", ""
+		}
+		detail := fmt.Sprintf(findingTexts[f.Kind], records, f.Depot) + note
 		name := choose(f.Kind == lineage.Repeated, "repeated", "missed") + " records of " + f.Depot.String()
 		w := u.confirmed.OneTimeWarning(f.Target.String(), name, detail)
 		switch f.Kind {
@@ -254,27 +259,25 @@ func (u *evolution) checkFeeds(data *updateData) {
 	}
 }
 
-// assumeProgress estimates the progress that workers of v0.6.0 and earlier do not report. It assumes that no source
-// has a backlog.
-func (c *Router) assumeProgress(u *evolution, data *updateData) {
-	feeds := u.assumedHistory().Feeds
-	if slices.EqualFunc(feeds, u.feeds, lineage.Feed.Same) {
-		return
-	}
-	data.Sources = map[int]map[int]task.Position{}
-	data.Depots, _ = askOldVersion(func(ctx context.Context) (map[int]map[int]task.Offsets, error) {
-		depots := map[int]map[int]task.Offsets{}
-		for _, d := range u.prog.Depots {
-			if offsets, err := c.offsetsOf(ctx, u.m.Name, d.Name); err == nil {
-				depots[d.Object] = maps.Collect(slices.All(offsets))
-			}
+// assumeProgress replaces offsets that are outdated or missing, as they are for a module that is down. It assumes that
+// every depot has records and that no source has a backlog, so that an update that would repeat or miss them still
+// gets its warning.
+func (d *updateData) assumeProgress() {
+	depots := map[int]map[int]task.Offsets{}
+	for name, object := range d.u.old.objects {
+		if strings.HasPrefix(name, "*") {
+			depots[object] = map[int]task.Offsets{}
+			maps.Copy(depots[object], d.Depots[object])
+			first := depots[object][0]
+			first.End++ // one more record stands for all that the metadata lacks
+			depots[object][0] = first
 		}
-		return depots, nil
-	})
-	for _, f := range feeds {
-		data.Sources[f.Source] = map[int]task.Position{}
-		for partition, all := range data.Appended(f.Depot) {
-			data.Sources[f.Source][partition] = task.Position{Passed: all}
+	}
+	d.Depots, d.Sources, d.assumed = depots, map[int]map[int]task.Position{}, true
+	for _, f := range d.u.oldHistory().Feeds {
+		d.Sources[f.Source] = map[int]task.Position{}
+		for partition, all := range d.Appended(f.Depot) {
+			d.Sources[f.Source][partition] = task.Position{Passed: all}
 		}
 	}
 }

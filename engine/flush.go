@@ -119,12 +119,6 @@ func (c *Router) confirmStored(ctx context.Context, b *backlog) {
 	b.notify()
 }
 
-// A Forwarder is the task.Sender of a module in other processes.
-type Forwarder interface {
-	// ForwardsAppends reports whether a worker may pass this client's appends to another worker.
-	ForwardsAppends() bool
-}
-
 // barrier reports whether every append that this client has sent to a module is stored or refused.
 //
 // A task answers a task.Info after the client's earlier appends, so the barrier asks every task three times. The first
@@ -134,9 +128,6 @@ func (c *Router) barrier(ctx context.Context, module string) bool {
 	r, err := c.await(ctx, module)
 	if err != nil {
 		return false
-	}
-	if f, ok := r.sender.(Forwarder); ok && f.ForwardsAppends() {
-		return false // a question could overtake an append that travels between two workers
 	}
 	for range barrierRounds {
 		if c.askPartitions(ctx, r) != nil {

@@ -82,13 +82,10 @@ func (c *Router) migrationsOn(
 		return nil, nil, err
 	}
 	answers, errs := c.fanOut(ctx, r, len(tasks), func(i int, to task.Reply) task.Message {
-		return &task.Migrations{Task: tasks[i], Reply: to, WantsProgress: true}
+		return &task.Migrations{Task: tasks[i], Reply: to}
 	})
 	for _, v := range answers {
-		some, ok := v.(task.MigrationProgress)
-		if !ok {
-			some, _ = v.([]task.Migrating)
-		}
+		some, _ := v.([]task.Migrating)
 		for _, m := range some {
 			i := slices.IndexFunc(out, func(o Migrating) bool { return o.Object == m.Object })
 			if i < 0 {

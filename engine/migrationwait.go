@@ -15,7 +15,7 @@ import (
 // This file lets an update wait for the migrations that it would abandon.
 
 // abandonedPrefix and a migration's ID form the Change.Name of the warning about abandoning it. The prefix must not
-// change, because modules pass it to ConfirmTypeChange, and compiled modules of earlier releases send it.
+// change, because modules pass it to ConfirmTypeChange.
 const abandonedPrefix = "unfinished migration "
 
 // AbandonsMigration reports whether c warns that a new migration replaces an unfinished or failed one.
@@ -44,7 +44,6 @@ type MigrationWait struct {
 // An error counts as a failure only if the running version has caused it.
 func (c *Router) AwaitMigrations(ctx context.Context, w MigrationWait) (finished []string, err error) {
 	var last []Migrating
-	rechecks := 0
 	for {
 		now, err := c.nextProgress(ctx, w, last)
 		switch {
@@ -71,23 +70,14 @@ func (c *Router) AwaitMigrations(ctx context.Context, w MigrationWait) (finished
 				running = append(running, m)
 			}
 		}
-		switch {
-		case running != nil:
-			if w.Report != nil {
-				w.Report(running)
-			}
-		case len(finished) == len(w.Objects) || rechecks == failureRechecks:
+		if running == nil {
 			return finished, nil
-		case slices.ContainsFunc(now, Migrating.running): // a repaired migration may be queued after this one
-		default:
-			last, rechecks = nil, rechecks+1
+		}
+		if w.Report != nil {
+			w.Report(running)
 		}
 	}
 }
-
-// failureRechecks is the number of further polls that confirm a failure. A worker of v0.11.0 or earlier does not mark
-// an inherited error, and reports it until it has committed the first slice of the migration.
-const failureRechecks = 3
 
 func (m Migrating) running() bool { return m.Done < m.Tasks && m.Err == "" }
 
@@ -192,8 +182,8 @@ func rewrittenRows(prog *task.Program) (rows int64) {
 type MigrationFacts struct {
 	// Failed holds the objects whose migration has stopped at an error.
 	Failed map[string]bool
-	// Rewritten counts the rows that the workers have visited since they started. It is nil for v0.8.0 and earlier.
-	Rewritten *int64
+	// Rewritten counts the rows that the workers have visited since they started.
+	Rewritten int64
 }
 
 // ReadMigrationFacts decodes the result of ModuleMetadata.

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -32,18 +31,10 @@ func (c *Router) PStatePage(
 	}
 	f := task.NewFuture()
 	m := &task.ExportPState{Task: partition, PState: i, After: lastPath, Reply: f}
-	vs, err := exportPage[[]any](ctx, c, r, m, f)
-	if err != nil {
-		return task.EntryPage{}, err
-	}
-	return task.EntryPageOf(vs)
+	return exportPage[task.EntryPage](ctx, c, r, m, f)
 }
 
 func exportPage[P any](ctx context.Context, c *Router, r *running, m task.Message, f *task.Future) (page P, err error) {
-	if r.prog.Elsewhere && !r.prog.Exports {
-		return page, fmt.Errorf("the workers of module %s run an older release that does not support export: restart "+
-			"their nodes with the release that you are using", r.prog.Name)
-	}
 	r.sender.Send(m)
 	v, err := c.wait(ctx, f)
 	if err != nil {

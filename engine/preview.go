@@ -17,11 +17,6 @@ func (c *Router) Preview(
 	if err != nil {
 		return pstate.Preview{}, err
 	}
-	// A missing schema means that the workers run an older release, which does not support Preview.
-	if r.prog.PStates[i].Schema == nil {
-		return pstate.Preview{}, fmt.Errorf("inspect %s: the workers of module %s run an older release that does not "+
-			"support inspection: restart their nodes with the release that you are using", name, module)
-	}
 	f := task.NewFuture()
 	r.sender.Send(&task.Preview{Task: partition, PState: i, Most: limit, Room: maxBytes, Reply: f})
 	v, err := c.wait(ctx, f)

@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -35,7 +34,7 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 	}
 	num.readProgress(c.db)
 	if r := (*c.modules.Load())[module]; r != nil {
-		num.progress.Rewritten = new(rewrittenRows(r.prog))
+		num.progress.Rewritten = rewrittenRows(r.prog)
 	}
 	var finished []any
 	for _, m := range ms {
@@ -44,6 +43,20 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 		}
 	}
 	return value.Encode(nil, value.NewList(num.bytes(), value.NewList(finished...))), nil
+}
+
+// MarkOutdated marks a result of ModuleMetadata that a worker saved when it started. The module may have stored and
+// processed records since then, so Check does not rely on the offsets in it.
+func MarkOutdated(module string, metadata []byte) ([]byte, error) {
+	encoded, finished, err := splitMetadata(metadata)
+	if err != nil {
+		return nil, err
+	}
+	m, err := decodeNumbers(module, encoded)
+	if err != nil {
+		return nil, err
+	}
+	return value.Encode(nil, value.NewList(value.Encode(nil, m.Set("outdated", true)), finished)), nil
 }
 
 // pendingMigrations asks the tasks for the progress of their migrations, before a module update.
@@ -96,13 +109,10 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	if err != nil {
 		return nil, err
 	}
-	if u.old.declared == nil { // v0.5.0 or earlier is running
-		u.old.declared = c.declaredByWorkers(m.Name, u.num.declared)
-	}
 	data := u.data(nil, c)
 	data.running = true
-	if !data.known() {
-		c.assumeProgress(u, data)
+	if u.old.outdated || !data.known() {
+		data.assumeProgress()
 	}
 	c.planUpdate(u, c.remoteSampler(m.Name), c.remoteRows(m.Name), data)
 	if err = u.refusal(); err != nil {
@@ -110,22 +120,6 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	}
 	gone := u.old.removedSources(u.num, u.prog)
 	return &Readings{Gone: gone, New: u.old.addedSources(u.prog), Changes: u.changes(), Confirmed: u.confirmed}, err
-}
-
-// declaredByWorkers describes the running version of a module from its catalog. It returns nil if no worker responds.
-func (c *Router) declaredByWorkers(module string, next *declarations) *declarations {
-	catalog, err := askOldVersion(func(context.Context) (*task.Program, error) { return c.program(module) })
-	if err != nil {
-		return nil
-	}
-	old := declaredInCatalog(catalog)
-	for _, d := range catalog.Depots {
-		// The catalog does not tell a built-in operation from any other function.
-		if now := next.Of[d.Name][partitionerProperty]; d.By == "HashBy" && strings.HasPrefix(now, "HashBy(ops.") {
-			delete(old.Of[d.Name], partitionerProperty)
-		}
-	}
-	return old
 }
 
 // askOldVersion limits the wait for the running version of a module, which may be stuck on the bug that the update is
@@ -242,16 +236,21 @@ func (c *Cluster) takeOver(
 // readMetadata decodes the result of ModuleMetadata. It returns the numbers that identify the module and its objects in
 // storage keys, and the list of finished migrations.
 func readMetadata(module string, b []byte) (*numbers, *value.List, error) {
-	v, err := value.Decode(b)
+	encoded, finished, err := splitMetadata(b)
 	if err != nil {
 		return nil, nil, err
 	}
-	var encoded []byte
-	finished := value.NewList()
+	num, err := readNumbers(module, encoded)
+	return num, finished, err
+}
+
+// splitMetadata is like readMetadata, but leaves the numbers encoded.
+func splitMetadata(b []byte) (encoded []byte, finished *value.List, err error) {
+	v, err := value.Decode(b)
+	finished = value.NewList()
 	if both, ok := v.(*value.List); ok && both.Len() == 2 {
 		encoded, _ = both.At(0).([]byte)
 		finished, _ = both.At(1).(*value.List)
 	}
-	num, err := readNumbers(module, encoded)
-	return num, finished, err
+	return encoded, finished, err
 }

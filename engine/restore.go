@@ -56,5 +56,5 @@ func RestoredCatalog(m *Module, l Launch) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return task.EncodeCatalog(nil, prog, task.StoredCatalogVersion), nil
+	return task.EncodeCatalog(nil, prog), nil
 }

@@ -24,10 +24,10 @@ type storedProgress struct {
 	// Unconverted holds the objects whose data has not changed since their migration began.
 	Unconverted map[int]bool `json:"unconverted"`
 	// Rewritten is MigrationFacts.Rewritten. No task stores it.
-	Rewritten *int64 `json:"rewritten,omitempty"`
+	Rewritten int64 `json:"rewritten,omitempty"`
 }
 
-// known is false for the metadata of a worker that runs v0.6.0 or earlier.
+// known is false until readProgress, and for metadata that v0.6.0 or earlier saved with the conductors or in a backup.
 func (p *storedProgress) known() bool { return p.Depots != nil }
 
 // readProgress reads the progress of the partitions in db. Its cost does not depend on the number of rows. It skips
@@ -68,10 +68,6 @@ func (n *numbers) readProgress(db *storage.DB) {
 
 // merge adds the progress of another worker.
 func (p *storedProgress) merge(other storedProgress) {
-	if !p.known() || !other.known() {
-		*p = storedProgress{}
-		return
-	}
 	for object, partitions := range p.Depots {
 		maps.Copy(partitions, other.Depots[object])
 	}
@@ -79,11 +75,7 @@ func (p *storedProgress) merge(other storedProgress) {
 		maps.Copy(partitions, other.Sources[object])
 		p.Committed[object] = max(p.Committed[object], other.Committed[object])
 	}
-	if p.Rewritten != nil && other.Rewritten != nil {
-		*p.Rewritten += *other.Rewritten
-	} else {
-		p.Rewritten = nil
-	}
+	p.Rewritten += other.Rewritten
 	maps.Copy(p.Failed, other.Failed)
 	maps.DeleteFunc(p.Unconverted, func(object int, _ bool) bool { return !other.Unconverted[object] })
 }

@@ -168,7 +168,7 @@ func (n namedReply) Answer(v any, err error) {
 			s = value.String(e.Value)
 		}
 		n.s.printf("answer %s: %s", n.name, s)
-	case task.FailingRecords:
+	case []task.FailingRecord:
 		for _, r := range v {
 			n.s.printf("%s: offset %d failed %d times, again at %d: %s",
 				n.name, r.Offset, r.Attempts, r.NextMillis, r.Why.Text)

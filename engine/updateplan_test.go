@@ -24,29 +24,27 @@ import (
 // An edit has the start of the line that a plan must have when the edit is made, and when it is undone.
 type edit struct {
 	made, undone string
-	// inCatalog is set if the edit is also found when the running release stores no declarations.
-	inCatalog bool
 }
 
 var edits = map[string]edit{
-	"partitioner": {`change *in partitioner Random becomes HashBy("k")`, "change *in partitioner HashBy", true},
-	"builtin":     {"change *pairs partitioner HashBy(ops.First) becomes HashBy(ops.Last)", "change *pairs", false},
-	"disallow":    {"change *log partitioner Global becomes Disallow", "change *log partitioner Disallow", true},
-	"tick":        {"change *tick tick interval 1h0m0s becomes 2h0m0s", "change *tick tick interval 2h", true},
-	"owner":       {"change $$p owner topology s becomes microbatch m", "change $$p owner microbatch m", true},
-	"private":     {"change $$p visibility public becomes private", "change $$p visibility private", true},
-	"initial":     {"change $$p initial value nil becomes 7", "change $$p initial value 7", false},
-	"source":      {"add topology s source *in id more", "delete topology s source *in id more", true},
-	"retry":       {"change topology s source *pairs Retry Individual becomes NoRetry", "change topology s source", false},
-	"start":       {"change topology s source *pairs StartFrom End becomes Beginning", "change topology s source", false},
-	"ack":         {"change topology s source *pairs AckReturnAgg none", "change topology s source", false},
-	"mirror":      {"add mirror *more *a of module Other", "delete mirror *more", true},
-	"target":      {"change mirror *m *a of module Other becomes *b of module Other", "change mirror *m *b", true},
-	"arguments":   {"change query q number of arguments 1 becomes 2", "change query q", true},
-	"option":      {"add option depot.max.entries.per.partition of *in 5", "delete option depot.max", false},
-	"value":       {"change option topology.max.retries 1 becomes 2", "change option topology.max.retries 2", false},
-	"global":      {"add task global *g", "delete task global *g", false},
-	"secret":      {"add secret TOKEN", "delete secret TOKEN", false},
+	"partitioner": {`change *in partitioner Random becomes HashBy("k")`, "change *in partitioner HashBy"},
+	"builtin":     {"change *pairs partitioner HashBy(ops.First) becomes HashBy(ops.Last)", "change *pairs"},
+	"disallow":    {"change *log partitioner Global becomes Disallow", "change *log partitioner Disallow"},
+	"tick":        {"change *tick tick interval 1h0m0s becomes 2h0m0s", "change *tick tick interval 2h"},
+	"owner":       {"change $$p owner topology s becomes microbatch m", "change $$p owner microbatch m"},
+	"private":     {"change $$p visibility public becomes private", "change $$p visibility private"},
+	"initial":     {"change $$p initial value nil becomes 7", "change $$p initial value 7"},
+	"source":      {"add topology s source *in id more", "delete topology s source *in id more"},
+	"retry":       {"change topology s source *pairs Retry Individual becomes NoRetry", "change topology s source"},
+	"start":       {"change topology s source *pairs StartFrom End becomes Beginning", "change topology s source"},
+	"ack":         {"change topology s source *pairs AckReturnAgg none", "change topology s source"},
+	"mirror":      {"add mirror *more *a of module Other", "delete mirror *more"},
+	"target":      {"change mirror *m *a of module Other becomes *b of module Other", "change mirror *m *b"},
+	"arguments":   {"change query q number of arguments 1 becomes 2", "change query q"},
+	"option":      {"add option depot.max.entries.per.partition of *in 5", "delete option depot.max"},
+	"value":       {"change option topology.max.retries 1 becomes 2", "change option topology.max.retries 2"},
+	"global":      {"add task global *g", "delete task global *g"},
+	"secret":      {"add secret TOKEN", "delete secret TOKEN"},
 }
 
 func pick[T any](edited bool, original, edit T) T {
@@ -128,7 +126,7 @@ func (p planner) store(module, depot string, record any) {
 	p.must(err)
 }
 
-// plan returns the lines of an accepted dry run. With released, the running version has the metadata of v0.5.0.
+// plan returns the lines of an accepted dry run. With released, the old version has the metadata of v0.5.0.
 func (p planner) plan(next *ModuleDef, released bool) []string {
 	lines, refusal := p.dryRun(next, released)
 	p.must(refusal)
@@ -169,11 +167,12 @@ func TestPlanListsEveryEdit(t *testing.T) {
 			var want []string
 			released := rapid.Bool().Draw(t, "released")
 			if released {
-				want = []string{"warn module M runs a release that did not describe", "change *pairs may have a new partitioner"}
+				want = []string{"warn module M last ran on a release that did not describe", "change *pairs may have a new partitioner"}
 			}
 			for _, name := range slices.Sorted(maps.Keys(edits)) {
 				if e := edits[name]; rapid.Bool().Draw(t, name) {
-					if has[name] = !has[name]; e.inCatalog || !released {
+					has[name] = !has[name]
+					if !released {
 						want = append(want, pick(has[name], e.undone, e.made))
 					}
 				}
@@ -403,6 +402,36 @@ func TestWarningOfRepeatedRecords(t *testing.T) {
 			if plan := strings.Join(p.plan(tc.next, released), "\n"); strings.Contains(plan, "count twice") != tc.warns {
 				t.Errorf("%s, released %v: the plan is\n%s", name, released, plan)
 			}
+		}
+	}
+}
+
+// A worker saves its metadata when it starts, so the metadata of a module that is down lacks the later records.
+func TestWarningOfRepeatedRecordsWhileDown(t *testing.T) {
+	version := func(topology string) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random)
+			s := topologies.Stream(topology)
+			s.DeclarePState("$$n", Long)
+			s.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "*r",
+				LocalTransform("$$n", NilToVal(0), Term(ops.Inc)))
+		})
+	}
+	started, down := newPlanner(t, version("a")), newPlanner(t)
+	defer started.Close()
+	defer down.Close()
+	saved, err := started.ModuleMetadata(t.Context(), "M")
+	down.must(err)
+	saved, err = engine.MarkOutdated("M", saved)
+	down.must(err)
+	for topology, want := range map[string]bool{"a": false, "b": true} {
+		r, err := down.Check(down.built(version(topology)), engine.Launch{Tasks: 4, After: saved})
+		down.must(err)
+		got := slices.ContainsFunc(r.Changes, func(c engine.Change) bool {
+			return c.RisksData() && strings.HasPrefix(c.Detail, "would receive an unknown number of records of *in again")
+		})
+		if got != want {
+			t.Errorf("topology %s: the plan is %+v", topology, r.Changes)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func (s *sessionChild) peek(p Peek) (*Peeked, error) {
 		return nil, err
 	}
 	out := &Peeked{
-		Catalog: task.EncodeCatalog(nil, module, task.CatalogVersion), NowMillis: s.sim.currentFaults().sim.NowMillis(),
+		Catalog: task.EncodeCatalog(nil, module), NowMillis: s.sim.currentFaults().sim.NowMillis(),
 		Errors: make([]string, len(p.Reads)),
 	}
 	out.LastUUID = runenv.LastUUID(out.NowMillis)

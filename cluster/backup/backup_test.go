@@ -14,9 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/link"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -184,32 +181,5 @@ func TestSelectingBackups(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
-	}
-}
-
-// singleWorkerMap is a fake client.Map that always reports a single worker. The worker's address is the string "old".
-type singleWorkerMap struct{ client.Map }
-
-func (singleWorkerMap) Place(context.Context, string, uint64) (*client.Place, error) {
-	return &client.Place{Version: 1, Instance: 1, Workers: []client.Worker{{Address: "old"}}}, nil
-}
-
-func TestWorkerOfEarlierRelease(t *testing.T) {
-	net := &link.Memory{}
-	old := link.New(link.Options{
-		Self: link.Peer{ID: client.WorkerID(1, 0), Incarnation: 1},
-		Accept: func(l *link.Link, _ []byte) (link.Handler, error) {
-			return Accept(l), l.Send(task.EncodeCatalog(nil, &task.Program{Name: "Words", Tasks: 1, Threads: 1}, 0))
-		},
-	})
-	defer old.Close()
-	net.Listen("old", old)
-	host := link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: net.Dial})
-	defer host.Close()
-	cluster, d := client.New(singleWorkerMap{}, host), At(t.TempDir(), "Words")
-	defer cluster.Close()
-	_, err := Take(t.Context(), cluster, d, &Manifest{Module: "Words", Instance: 1, Tasks: 1, Threads: 1, Workers: 1})
-	if ids, _ := d.IDs(); err == nil || !strings.HasSuffix(err.Error(), "upgrade its node") || ids != nil {
-		t.Errorf("got %v and the backups %v", err, ids)
 	}
 }

@@ -19,7 +19,7 @@ type Kind byte
 // A backup exchanges these messages, in order:
 //
 //	Sender  Message   Meaning
-//	worker  Hello     announces the Protocol version
+//	worker  Hello     the worker is ready
 //	client  Freeze    block writes (sent after every worker's Hello)
 //	worker  Frozen    writes are blocked, and a data export is open
 //	client  Resume    unblock writes (sent after every worker's Frozen)
@@ -31,7 +31,7 @@ type Kind byte
 //
 // A restore exchanges these:
 //
-//	worker  Hello     announces the Protocol version
+//	worker  Hello     the worker is ready
 //	client  Chunk...  the data
 //	client  Done      no more data
 //	worker  Done      the data is durable
@@ -49,9 +49,6 @@ const (
 	// kindError marks a message that carries an error text. It may be sent in place of any other message.
 	kindError Kind = '!'
 )
-
-// Protocol is the version of the backup protocol. A worker sends it as the body of its Hello message.
-const Protocol = "backup 1"
 
 // window is the flow-control limit: the number of bytes that a sender may have in flight.
 const window = 4 << 20
@@ -143,7 +140,7 @@ func (c *Conn) Each(ctx context.Context, want Kind, visit func(body []byte) erro
 }
 
 func unexpected(kind Kind) error {
-	return fmt.Errorf("unexpected message %q: run the same release of ramaworkshop on both sides", byte(kind))
+	return fmt.Errorf("unexpected message %q", byte(kind))
 }
 
 // Send sends a message. To apply backpressure, Send does not return while too much data is in flight.
@@ -231,14 +228,8 @@ func dial(
 	ctx, cancel := context.WithTimeoutCause(ctx, replyTimeout, errNoReply)
 	defer cancel()
 	for n, c := range conns {
-		kind, body, err := c.Next(ctx)
-		if err != nil {
+		if err := c.Expect(ctx, Hello); err != nil {
 			return conns, fmt.Errorf("connect to worker %d at %s: %w", n, place.Workers[n].Address, err)
-		}
-		if kind != Hello || string(body) != Protocol {
-			// A worker of an earlier release does not know the backup protocol, so its first message is not Hello.
-			return conns, permanentError{fmt.Errorf("worker %d at %s runs a release of ramaworkshop that does not "+
-				"support this command: upgrade its node", n, place.Workers[n].Address)}
 		}
 	}
 	return conns, nil

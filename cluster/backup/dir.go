@@ -233,9 +233,6 @@ func (d *Dir) commit(m *Manifest) error {
 		return err
 	}
 	m.Format, m.ID = Format, m.Time.UTC().Format(idLayout)
-	if m.Plain() {
-		m.Format = plainFormat
-	}
 	// IDs are timestamps and must increase. If the clock was set back, use the previous ID plus a millisecond.
 	if n := len(ids); n > 0 && m.ID <= ids[n-1] {
 		latest, _ := time.Parse(idLayout, ids[n-1]) // cannot fail, because d.IDs returns only valid IDs

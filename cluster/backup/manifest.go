@@ -12,13 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 )
 
-// Format is the newest backup format version that this release writes. Every later release must be able to restore
-// backups in this format.
+// Format is the backup format version that this release writes. Every later release must be able to restore backups in
+// this format.
 const Format = 2
-
-// plainFormat is the format version used for a backup that has neither settings nor a binary. Earlier releases can
-// restore this format.
-const plainFormat = 1
 
 // Manifest describes one backup. Its JSON field names are part of the backup format.
 type Manifest struct {

@@ -82,10 +82,3 @@ func (r *retryingReply) redirect(to task.Located) {
 	m.mu.Lock()
 	m.dispatch(&m.waiting, w, m.active)
 }
-
-// ForwardsAppends implements engine.Forwarder. Workers of v0.8.0 and earlier forward instead of redirecting.
-func (v *routeTable) ForwardsAppends() bool {
-	routed := slices.ContainsFunc(v.prog.Depots, func(d task.Depot) bool { return d.Routed })
-	earlier := slices.ContainsFunc(v.conns, func(w *workerConn) bool { return w != nil && !w.prog.Redirects })
-	return routed && earlier && len(v.conns) > 1
-}

@@ -124,38 +124,8 @@ func (c *appendCall) outcome(err error) error {
 func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 
 // setAppendID gives a client's append an ID, so that workers can detect duplicates. It ignores other messages.
-//
-// It refuses to retry an unanswered append on a worker that is too old to support IDs, because the record could be
-// stored twice.
-func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
-	m, deduplicates := w.m, conn.prog != nil && conn.prog.Deduplicates
-	if route, ok := m.(*task.Route); ok {
-		// A worker that does not redirect may forward the append to any other.
-		m, deduplicates = route.Message, v.canDeduplicate || deduplicates && conn.prog.Redirects
-	}
-	a, ok := m.(*task.Append)
-	switch {
-	case !ok || a.By != "" || a.Reply == nil:
-	case deduplicates:
+func (v *routeTable) setAppendID(w *queuedMessage) {
+	if a := task.ClientAppend(w.m); a != nil && a.Reply != nil {
 		a.ID, w.call = v.m.ids.assign(a, w.call)
-	case w.call.mayBeStored():
-		return w.call.noReplyErr
-	default:
-		a.ID, w.call = depot.AppendID{}, nil
 	}
-	return nil
-}
-
-// allDeduplicate reports whether all workers can deduplicate retried appends. During a rolling upgrade, workers of an
-// earlier release may lack that feature.
-func (v *routeTable) allDeduplicate(prev *routeTable) bool {
-	// An unavailable worker (w == nil) cannot be asked. Assume that it deduplicates if all workers did so before, or if
-	// the module is replicated. Every release that has replication also has deduplication.
-	assumeSupport := v.place.Replicas != nil || prev != nil && prev.canDeduplicate
-	for _, w := range v.conns {
-		if w == nil && !assumeSupport || w != nil && !w.prog.Deduplicates {
-			return false
-		}
-	}
-	return true
 }

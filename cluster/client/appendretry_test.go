@@ -51,21 +51,3 @@ func TestFailedRetryLeavesOutcomeUnknown(t *testing.T) {
 		t.Errorf("the append returns: %v", err)
 	}
 }
-
-func TestWorkerOfEarlierReleaseGetsNoID(t *testing.T) {
-	v := &routeTable{m: &module{}}
-	current, earlier := &workerConn{prog: &task.Program{Deduplicates: true}}, &workerConn{prog: &task.Program{}}
-	direct, routed := &task.Append{Reply: task.NewFuture()}, &task.Append{Reply: task.NewFuture()}
-	w := &queuedMessage{m: direct}
-	if err := errors.Join(v.setAppendID(w, earlier),
-		v.setAppendID(&queuedMessage{m: &task.Route{Message: routed}}, current)); err != nil ||
-		direct.ID.Client != 0 || routed.ID.Client != 0 {
-		t.Errorf("the IDs are %+v and %+v: %v", direct.ID, routed.ID, err)
-	}
-	if err := v.setAppendID(w, current); err != nil || !w.call.allowRetry(task.ErrLost) {
-		t.Fatalf("an append to a current worker cannot be retried: %v", err)
-	}
-	if err := v.setAppendID(w, earlier); !errors.Is(err, task.ErrLost) {
-		t.Errorf("a retry is sent to a worker that would store it again: %v", err)
-	}
-}

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"errors"
 	"sync"
 	"time"
 
@@ -12,9 +11,6 @@ import (
 // record belongs to. Before the client retries an unanswered append on a new instance of the module, it therefore asks
 // all partitions whether they have stored it. Their answers are final, because a new instance starts to serve only when
 // the previous one can no longer write.
-
-var errCannotSearch = errors.New("the module was updated, and its workers run a release that cannot report whether " +
-	"they have stored the record")
 
 // appendSearch collects the partitions' answers for one append.
 type appendSearch struct {
@@ -109,8 +105,6 @@ func (s *appendSearch) finish(found bool, partition int) {
 	switch {
 	case found:
 		a.Task, w.m, err = partition, a, nil
-	case errors.Is(err, errCannotSearch) && w.m == task.Message(a):
-		err = nil // retry in the partition that received the earlier attempts
 	case err != nil:
 	case w.call.forgotten(time.Now()): // the receipt may have been deleted
 		err = w.call.noReplyErr

@@ -13,34 +13,21 @@ import (
 // have denied having it.
 func TestFailedSearch(t *testing.T) {
 	for _, c := range []struct {
-		name   string
-		routed bool
-		age    time.Duration
-		err    error
-		resent bool
+		name string
+		age  time.Duration
+		err  error
 	}{
-		{"earlier release, known partition", false, 0, errCannotSearch, true},
-		{"earlier release, unknown partition", true, 0, errCannotSearch, false},
-		{"unavailable worker", false, 0, errors.New("unavailable"), false},
-		{"receipts may have expired", false, time.Hour, nil, false},
+		{"unavailable worker", 0, errors.New("unavailable")},
+		{"receipts may have expired", time.Hour, nil},
 	} {
 		m, f := &module{expiryScheduled: true}, task.NewFuture()
 		call := &appendCall{reply: f, began: time.Now().Add(-c.age), noReplyErr: task.ErrCrashed}
 		a := &task.Append{Task: 1, Reply: call}
 		prog := &task.Program{Tasks: 2, Depots: []task.Depot{{Definition: &depot.Definition{}, Routed: true}}}
 		w := queuedMessage{table: &routeTable{m: m, prog: prog}, m: a, call: call}
-		if c.routed {
-			w.m = &task.Route{Message: a}
-		}
 		s := &appendSearch{msg: w, timeout: time.NewTimer(time.Hour), left: 2}
 		searchReply{s, 0}.Answer(nil, c.err)
 		searchReply{s, 1}.Answer(nil, nil)
-		if c.resent {
-			if len(m.parked) != 1 || m.parked[0].m != task.Message(a) || a.Task != 1 || !call.mayBeStored() {
-				t.Errorf("%s: the queue has %+v", c.name, m.parked)
-			}
-			continue
-		}
 		if err := resultError(t, f); len(m.parked) > 0 || !errors.Is(err, task.ErrUnanswered) {
 			t.Errorf("%s: the append returns %v, and the queue has %+v", c.name, err, m.parked)
 		}

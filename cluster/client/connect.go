@@ -51,7 +51,6 @@ func (m *module) connect(ctx context.Context, place *Place, prev *routeTable) (*
 		}
 		return nil, err
 	}
-	v.canDeduplicate = v.allDeduplicate(prev)
 	for w := range v.available() {
 		w.mu.Lock()
 		w.table = v
@@ -134,9 +133,7 @@ func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 func (m *module) dial(place *Place, i int) *workerConn {
 	instance, worker := place.Instance, place.Workers[i]
 	w := &workerConn{Worker: worker, instance: instance, catalog: make(chan []byte, 1), responded: make(chan struct{})}
-	hello, _ := json.Marshal(Greeting{ // cannot fail
-		Wire: task.WireVersion, Catalog: task.CatalogVersion, Module: m.name, Instance: instance, Identity: place.Identity,
-	})
+	hello, _ := json.Marshal(Greeting{Module: m.name, Instance: instance, Identity: place.Identity}) // cannot fail
 	w.link = m.c.host.Dial(worker.Address, WorkerID(instance, i), hello, w)
 	return w
 }

@@ -8,11 +8,6 @@ import (
 
 // Greeting is the JSON handshake that a process sends when it opens a link to a worker.
 type Greeting struct {
-	// Wire is the caller's version of the message format (task.WireVersion).
-	Wire int `json:"wire"`
-	// A catalog describes a module's objects. Catalog is the newest version of the catalog format that the caller can
-	// read. The original format is version 0.
-	Catalog  int    `json:"catalog,omitempty"`
 	Module   string `json:"module"`
 	Instance uint64 `json:"instance"`
 	// Identity identifies the instance that the caller wants to reach.
@@ -25,7 +20,7 @@ type Greeting struct {
 	// the caller has discarded.
 	Redial bool `json:"redial,omitempty"`
 	// If Metadata is set, the caller wants only the module's metadata.
-	Metadata bool `json:"kept,omitempty"`
+	Metadata bool `json:"metadata,omitempty"`
 	// If Busy is set, the caller wants only a report of the worker's blocked task threads.
 	Busy bool `json:"busy,omitempty"`
 	// If Telemetry is set, the caller wants only the worker's metrics, as a telemetry.Worker.
@@ -41,8 +36,6 @@ type Greeting struct {
 	Copy []int `json:"copy,omitempty"`
 	// CopyFor is used together with Copy. It is the number of the module instance that the calling worker belongs to.
 	CopyFor uint64 `json:"copy_for,omitempty"`
-	// CopyVerified is used together with Copy. It requests extra messages that let the caller verify the copied data.
-	CopyVerified bool `json:"copy_verified,omitempty"`
 	// Check asks the worker to verify its data. The link is then used for nothing else. See AskCheck.
 	Check *Check `json:"check,omitempty"`
 	// Backup and Restore request that the link be used for a backup or a restore. See package backup.

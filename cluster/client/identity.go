@@ -14,7 +14,7 @@ import (
 // instance. The module name, instance number and address are not sufficient, because the same values can occur in
 // another cluster or after a recovery.
 //
-// An empty field matches any value, because callers of earlier releases send no Identity.
+// An empty field matches any value, because some callers know only the store, and old data has no store ID.
 type Identity struct {
 	// Cluster is the cluster's ID (meta.State.Cluster), and Store identifies the instance's data
 	// (meta.Instance.StoreID).

@@ -71,7 +71,7 @@ func TestAdmit(t *testing.T) {
 	}{
 		{"client", link.Peer{ID: "client 1"}, asClient, Greeting{Identity: own}, nil},
 		{"subscriber", link.Peer{ID: "client 2"}, asClient, Greeting{Identity: own, Subscribe: true}, nil},
-		{"earlier release", link.Peer{ID: ReplicaID(1, 0, 3)}, asNode, Greeting{Replica: 3}, nil},
+		{"no identity", link.Peer{ID: ReplicaID(1, 0, 3)}, asNode, Greeting{Replica: 3}, nil},
 		{"other cluster", leader, asNode, Greeting{Identity: Identity{Cluster: "b"}, Replica: 2}, link.ErrWrongPeer},
 		{"other launch", restarted, asNode, Greeting{Identity: Identity{"a", "y"}, Replica: 2}, link.ErrWrongPeer},
 		{"client of another cluster", user, asClient, Greeting{Identity: Identity{"b", "y"}}, link.ErrWrongPeer},

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // This file finds the leader among the replicas of each worker. The client subscribes to all replicas, and each replica
@@ -214,7 +213,7 @@ type subscription struct {
 // dial opens the link to the replica. The caller must hold s.l.mu.
 func (s *subscription) dial() {
 	hello, _ := json.Marshal(Greeting{ // cannot fail
-		Wire: task.WireVersion, Module: s.t.name, Instance: s.key.instance, Identity: s.key.identity, Subscribe: true,
+		Module: s.t.name, Instance: s.key.instance, Identity: s.key.identity, Subscribe: true,
 	})
 	s.link = s.l.host.Dial(s.key.Address, ReplicaID(s.key.instance, s.key.worker, s.key.ID), hello, s)
 }

@@ -97,7 +97,7 @@ func (s *shop) start(worker int, address string) *link.Host {
 					s.received <- task.ReplyOf(m)
 				}
 			})
-			return receiver{conn: conn}, l.Send(task.EncodeCatalog(nil, shopProgram, task.CatalogVersion))
+			return receiver{conn: conn}, l.Send(task.EncodeCatalog(nil, shopProgram))
 		},
 	})
 	s.t.Cleanup(h.Close)

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Follower is one of a worker's non-leader replicas.
@@ -47,8 +46,7 @@ func (o *Opened) Usage(ctx context.Context, followers []Follower) []telemetry.Us
 			return
 		}
 		hello, _ := json.Marshal(Greeting{ // cannot fail
-			Wire: task.WireVersion, Module: f.Module, Instance: f.instance, Identity: Identity{Store: f.store},
-			Telemetry: true,
+			Module: f.Module, Instance: f.instance, Identity: Identity{Store: f.store}, Telemetry: true,
 		})
 		got := make(singleResponse, 1)
 		l := o.modules.host.Dial(f.Address, ReplicaID(f.instance, f.worker, f.ID), hello, got)

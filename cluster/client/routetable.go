@@ -22,8 +22,6 @@ type routeTable struct {
 	// unresponsive holds the connections to workers that have not sent their first message yet. Messages for those
 	// workers are queued.
 	unresponsive []*workerConn
-	// canDeduplicate is set if all workers can detect a retried append and avoid storing it twice.
-	canDeduplicate bool
 	// workerLeaving is set when a worker has reported that it is being replaced.
 	workerLeaving atomic.Bool
 	// searching is set if a search was running while this table was in use. The table then sends no more appends, and is
@@ -158,24 +156,14 @@ func (v *routeTable) forward(w queuedMessage) {
 	}
 }
 
-// prepare makes a message ready for a connection, or returns the reason that it must not be sent.
-func (v *routeTable) prepare(conn *workerConn, w *queuedMessage) error {
-	if !w.dequeue() {
-		return withOutcome(w.m, engine.ErrAbandoned)
-	}
-	if _, ok := w.m.(*task.FindAppend); ok && !conn.prog.FindsAppends {
-		return errCannotSearch
-	}
-	return v.setAppendID(w, conn)
-}
-
 // transmit hands a message to a connection, unless its caller has stopped waiting.
 func (v *routeTable) transmit(conn *workerConn, w queuedMessage) {
-	if err := v.prepare(conn, &w); err != nil {
-		task.Refuse(w.m, err)
+	if !w.dequeue() {
+		task.Refuse(w.m, withOutcome(w.m, engine.ErrAbandoned))
 		conn.release(w)
 		return
 	}
+	v.setAppendID(&w)
 	if watch, ok := w.m.(*task.Watch); ok {
 		if feed, ok := watch.Feed.(engine.RemoteFeed); ok {
 			feed.SentOver(conn.link.Connected)

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -54,15 +55,10 @@ func (c *Cluster) Profile(
 		return nil, fmt.Errorf("fetch a profile from worker %d of %s: %w", worker, module, err)
 	}
 	v, workerErr, err := task.DecodeAnswer(b)
-	if workerErr != nil {
-		return nil, workerErr
+	if workerErr != nil || err != nil {
+		return nil, cmp.Or(workerErr, err)
 	}
-	a, ok := v.(task.Answered)
-	profile, isBytes := a.V.([]byte)
-	if err != nil || !ok || !isBytes {
-		return nil, fmt.Errorf("worker %d of module %s runs an earlier release that does not support "+
-			"profiling", worker, module)
-	}
+	profile, _ := v.(task.Answered).V.([]byte)
 	return profile, nil
 }
 
@@ -104,9 +100,7 @@ func (c *Cluster) Telemetry(
 		}
 		b, err := c.requestOnce(ctx, place, w.Worker, Greeting{Module: w.Module, Telemetry: true})
 		var response telemetry.Worker
-		// Accept the response only if it holds this module's metrics. Workers of earlier releases do not support the
-		// request, and send some other message.
-		if err == nil && json.Unmarshal(b, &response) == nil && response.Module == w.Module {
+		if err == nil && json.Unmarshal(b, &response) == nil {
 			*w = response
 		}
 	})

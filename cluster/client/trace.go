@@ -23,9 +23,7 @@ func (c *Cluster) Traces(ctx context.Context, module string, record trace.Record
 		}
 		b, err := c.requestOnce(ctx, place, i, Greeting{Module: module, Trace: &record})
 		var response telemetry.Traced
-		// A worker of an earlier release does not understand the request, and sends some other message. Ignore any
-		// response that does not hold this module's traces.
-		if err == nil && json.Unmarshal(b, &response) == nil && response.Module == module {
+		if err == nil && json.Unmarshal(b, &response) == nil {
 			out[i] = response
 		}
 	})

@@ -36,7 +36,7 @@ func TestOneIsSilent(t *testing.T) {
 			Self: link.Peer{ID: WorkerID(1, worker), Incarnation: 1},
 			Accept: func(l *link.Link, _ []byte) (link.Handler, error) {
 				prog := &task.Program{Name: "Shop", Tasks: 2, Threads: 2}
-				return nopHandler{}, l.Send(task.EncodeCatalog(nil, prog, 0))
+				return nopHandler{}, l.Send(task.EncodeCatalog(nil, prog))
 			},
 		})
 		t.Cleanup(h.Close)

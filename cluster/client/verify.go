@@ -3,13 +3,11 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Check asks a worker process to verify its data. Exactly one field is set.
@@ -26,10 +24,7 @@ type Check struct {
 // Checked is a response to a Check. The worker sends any number of progress responses, and then a final response in
 // which Done is set.
 type Checked struct {
-	// Running is set in a progress response, and Done in the final response. A response with neither comes from a
-	// worker of an earlier release, which does not support checks.
-	Running bool `json:"check_running,omitempty"`
-	Done    bool `json:"check_done,omitempty"`
+	Done bool `json:"done,omitempty"`
 	// Error says why the check could not be completed.
 	Error string `json:"error,omitempty"`
 
@@ -55,7 +50,6 @@ const checkStallTimeout = 30 * time.Second
 // AskCheck asks a worker process to verify its data, and waits for the result. greeting.Check selects the kind of
 // verification.
 func AskCheck(ctx context.Context, host *link.Host, address, peerID string, greeting Greeting) Checked {
-	greeting.Wire, greeting.Telemetry = task.WireVersion, true
 	hello, _ := json.Marshal(greeting) // cannot fail
 	responses := checkResponses{make(chan struct{}, 1), make(chan Checked, 1)}
 	l := host.Dial(address, peerID, hello, responses)
@@ -73,9 +67,6 @@ func AskCheck(ctx context.Context, host *link.Host, address, peerID string, gree
 	}
 }
 
-// CheckUnsupported is the Checked.Error for a worker that predates checks.
-const CheckUnsupported = "it runs an earlier release, which cannot be verified"
-
 type checkResponses struct {
 	progress chan struct{}
 	result   chan Checked
@@ -85,8 +76,8 @@ type checkResponses struct {
 func (r checkResponses) Receive(_ *link.Link, messages [][]byte) {
 	var c Checked
 	switch err := json.Unmarshal(messages[len(messages)-1], &c); {
-	case err != nil || !c.Running && !c.Done:
-		r.Gone(nil, errors.New(CheckUnsupported))
+	case err != nil:
+		r.Gone(nil, fmt.Errorf("invalid response: %w", err))
 	case c.Done:
 		trySend(r.result, c)
 	default:

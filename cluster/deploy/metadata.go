@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
 // fetchMetadata returns a deployed module's metadata, which is needed to check that an update is compatible. It asks
@@ -24,7 +25,7 @@ func (c *Cluster) fetchMetadata(ctx context.Context, m *meta.Module) ([]byte, er
 		if instance := refreshed.Now(); instance != nil && !instance.ServesSome() &&
 			json.Unmarshal(refreshed.Metadata.Bytes, &saved) == nil {
 			if saved.Instance == instance.Number {
-				return saved.Metadata, nil
+				return engine.MarkOutdated(m.Name, saved.Metadata)
 			} else if !instance.Served() { // a failed repair has left a version that never started
 				return previousMetadata(instance)
 			}

@@ -100,10 +100,10 @@ func (c *Cluster) rewriteWatcher(ctx context.Context, u *preparedUpdate) func() 
 		switch {
 		case err != nil:
 			return false, fmt.Errorf("%w: %w", errUnknownProgress, err)
-		case before != nil && rows == *before:
+		case rows == before:
 			return false, nil
 		}
-		before = &rows
+		before = rows
 		fmt.Fprintf(c.output(), "  %s migrated since the workers started\n", plural.Count(int(rows), "row"))
 		return true, nil
 	}
@@ -131,11 +131,5 @@ func (c *Cluster) rewrittenRows(ctx context.Context, module string) (int64, erro
 		return 0, err
 	}
 	facts, err := engine.ReadMigrationFacts(module, metadata)
-	if err != nil {
-		return 0, err
-	}
-	if facts.Rewritten == nil {
-		return 0, errors.New("a task does not answer, and a worker runs a release that reports progress only through tasks")
-	}
-	return *facts.Rewritten, nil
+	return facts.Rewritten, err
 }

@@ -37,10 +37,6 @@ func (h *Health) setBusy(layout placement.Layout, first, last []task.Busy) {
 			continue
 		}
 		seen[layout.ThreadOf(b.Task)] = true
-		// Workers of v0.11.0 report no duration, so their events are equal only if they have lasted for the whole request.
-		if b.For == 0 && slices.Contains(first, b) {
-			b.For = Answers
-		}
 		if b.Blocked() && slices.ContainsFunc(last, func(other task.Busy) bool { return other.Task == b.Task }) {
 			h.Busy = append(h.Busy, b)
 		} else {

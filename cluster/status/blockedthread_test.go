@@ -22,8 +22,6 @@ func TestOnlyOneLongEventBlocksAThread(t *testing.T) {
 		"slow events of a microbatch":           {event(0, time.Second), event(0, time.Second), false},
 		"a long event that has ended":           {event(1, time.Minute), nil, false},
 		"a slow event after a long one":         {event(1, time.Minute), event(2, time.Second), false},
-		"one event on v0.11.0":                  {event(1, 0), event(1, 0), true},
-		"a backlog on v0.11.0":                  {event(1, 0), event(2, 0), false},
 	} {
 		var h Health
 		h.setBusy(placement.Layout{Tasks: 2, Threads: 1, Workers: 1}, c.first, c.last)

@@ -79,7 +79,7 @@ func progressOf(reports []telemetry.Worker) (measured map[int]bool, entries map[
 	measured, entries = map[int]bool{}, map[[2]string][]task.SourceLag{}
 	for _, w := range reports {
 		for _, th := range w.Threads {
-			if th.Late || th.Lags == nil {
+			if th.Late {
 				continue
 			}
 			for _, t := range th.Tasks {

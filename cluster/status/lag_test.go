@@ -87,9 +87,9 @@ func TestLagsOf(t *testing.T) {
 	if got := lags("Reader", unavailableDepots{}, same); got != "stream [] 0 true;batch [] 0 true;" {
 		t.Error("without the owner:", got)
 	}
-	blockedAndOld := func(w *telemetry.Worker) { w.Threads[0].Late, w.Threads[1].Lags = true, nil }
+	blocked := func(w *telemetry.Worker) { w.Threads[0].Late, w.Threads[1].Late = true, true }
 	want := "stream [null,null,null,null] 0 true;batch [null,null,null,null] 0 true;"
-	if got := lags("Owner", c, blockedAndOld); got != want {
-		t.Error("with a blocked thread and one of an earlier release:", got)
+	if got := lags("Owner", c, blocked); got != want {
+		t.Error("with blocked threads:", got)
 	}
 }

@@ -30,11 +30,7 @@ func Objects(p *task.Program) []Object {
 		if s.Mirror != nil {
 			continue
 		}
-		o := Object{Name: s.Name, Global: s.Global, Private: s.Private}
-		if s.Schema != nil { // workers of an earlier release do not report the schema
-			o.Schema = s.Schema.String()
-		}
-		out = append(out, o)
+		out = append(out, Object{Name: s.Name, Schema: s.Schema.String(), Global: s.Global, Private: s.Private})
 	}
 	return out
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
@@ -22,14 +21,5 @@ func TestLaunchFailureIsNotALostQuorum(t *testing.T) {
 	if !strings.HasPrefix(text, "is down: worker 0 cannot start") || strings.Contains(text, "rebuild") ||
 		!strings.Contains(text, "--action update") {
 		t.Error(text)
-	}
-}
-
-func TestVerifyDuringUpgrade(t *testing.T) {
-	advice := Verification{Factor: 2, Copies: []VerifiedCopy{
-		{Verdict: Unverified, Reason: "its data was not compared"}, {Verdict: Unverified, Reason: client.CheckUnsupported},
-	}}.Advice()
-	if len(advice) != 1 || !strings.HasPrefix(advice[0], "Finish the upgrade") {
-		t.Error(advice)
 	}
 }

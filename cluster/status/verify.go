@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -207,10 +206,6 @@ func (v Verification) Advice() (out []string) {
 		case c.Verdict == Different:
 			advice = fmt.Sprintf("The replicas of worker %d differ, and no majority agrees. Start any replica that is down "+
 				`and verify again, or keep the leader's data by copying it with "ramaworkshop scale".`, c.Worker)
-		case c.Verdict == Unverified && slices.ContainsFunc(v.Copies, func(o VerifiedCopy) bool {
-			return strings.HasSuffix(o.Reason, client.CheckUnsupported)
-		}):
-			advice = "Finish the upgrade of all nodes, update the module if it is compiled, and verify again."
 		case c.Verdict == Unverified:
 			advice = fmt.Sprintf(`Verify again when "ramaworkshop status %s" shows the module as running.`, v.Module)
 		}

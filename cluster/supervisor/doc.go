@@ -19,9 +19,8 @@
 //	warn MESSAGE       a record or a microbatch has failed
 //	alert              a retry has failed or a task thread is blocked, so the node should ask for problems
 //
-// If Spec.Heartbeat is set, the worker prints "pong" once at startup, and then after each "ping". If Spec.Alerts
-// is set, it prints "alert" once at startup, and then at most once a second. Neither line is logged. The "warn"
-// lines are also copied to the node's own log, with a rate limit.
+// The worker prints "pong" once at startup, and then after each "ping". It prints "alert" at most once a second.
+// Neither line is logged. The "warn" lines are also copied to the node's own log, with a rate limit.
 //
 // All other output, including standard error, goes to the worker's log with the node's secrets removed (package
 // redact). The supervisor sends these commands on standard input:

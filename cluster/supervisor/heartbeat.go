@@ -25,7 +25,7 @@ type heartbeat struct {
 func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)} }
 
 // watchHeartbeat pings a worker process until the process exits or is asked to stop. It returns true if the process
-// must be killed. Pinging starts once the process has printed "pong" to show that it supports heartbeats.
+// must be killed. Pinging starts once the process has printed "pong" to show that it has started.
 //
 // watchHeartbeat counts missed pings instead of elapsed time, so that suspending the machine does not get a healthy
 // worker killed.

@@ -20,7 +20,7 @@ import (
 // answerPings is the main function of a fake worker that answers heartbeat pings. It reports "ready" after the first
 // ping.
 func answerPings(s Spec, in *bufio.Reader) {
-	for n := 0; s.Heartbeat; n++ {
+	for n := 0; ; n++ {
 		fmt.Println("pong")
 		if n == 1 {
 			fmt.Println("ready 127.0.0.1:1")
@@ -177,14 +177,13 @@ func (stallingWriter) Write(b []byte) (int, error) {
 }
 
 func TestAlerts(t *testing.T) {
-	pongs := strings.Repeat("pong\n", 3*pongsPerAlert)
+	pongs := strings.Repeat("pong\n", 30)
 	for name, c := range map[string]struct {
 		output string
 		want   int64
 	}{
-		"idle":            {"alert\n" + pongs + "printed by the module\n", 1},
-		"failing":         {"alert\n" + pongs + "alert\n", 2},
-		"earlier release": {pongs, 3},
+		"idle":    {pongs + "printed by the module\n", 0},
+		"failing": {"alert\n" + pongs + "alert\n", 2},
 	} {
 		s, _ := setupSupervisor(t)
 		w := newWorker(s, Want{})

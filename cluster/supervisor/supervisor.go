@@ -53,11 +53,6 @@ type Spec struct {
 	Settings map[string]string `json:"settings,omitempty"`
 	// Memory is the worker's memory budget in bytes, or 0 for the default.
 	Memory int64 `json:"memory,omitempty"`
-	// Heartbeat asks the worker to print "pong" at startup, to show that it can answer pings. The Supervisor sets this
-	// field itself.
-	Heartbeat bool `json:"heartbeat,omitempty"`
-	// Alerts asks the worker to print "alert" lines. The Supervisor sets this field itself.
-	Alerts bool `json:"alerts,omitempty"`
 }
 
 // Before describes a module instance as it was before a scaling operation.

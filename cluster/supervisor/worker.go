@@ -163,7 +163,7 @@ const cleanExit = "the process exited with status 0"
 // runProcess runs one process, and returns its exit reason.
 func (w *worker) runProcess(log *logFile) (reason string) {
 	spec := w.want.Spec
-	spec.Heartbeat, spec.Alerts, w.froze, w.exitKeyword = true, true, false, ""
+	w.froze, w.exitKeyword = false, ""
 	command, err := w.commandLine()
 	if err != nil {
 		log.mark("cannot start: %v", err)
@@ -330,7 +330,7 @@ func (w *worker) servingReason() string {
 	return fmt.Sprintf(repeatedCrashes+"; cause of the last exit: %s", w.recentCrashes, w.crashReason)
 }
 
-// repeatedCrashes starts the Reason of a worker that keeps crashing. Released nodes send it, so it must not change.
+// repeatedCrashes starts the Reason of a worker that keeps crashing. The metadata stores it, so it must not change.
 const repeatedCrashes = "restarted after %d unexpected exits"
 
 // KeepsCrashing reports whether a serving worker has crashed repeatedly, and has not yet stayed up for long.
@@ -390,15 +390,11 @@ func (w *worker) killWhenDue(cmd *exec.Cmd, exited <-chan struct{}) {
 // maxStatusLine limits the length of a status line, because its text is stored in the cluster's metadata.
 const maxStatusLine = 8 << 10
 
-// Workers of v0.11.0 and earlier print no "alert", so every pongsPerAlert-th heartbeat counts as one.
-const pongsPerAlert = 10
-
 // readOutput reads a process's standard output. It returns the failure reason that the process reported, if any.
 func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (failure string) {
 	lines := bufio.NewReaderSize(out, maxStatusLine)
 	redacted := w.s.secrets.Writer(log)
 	defer redacted.Flush()
-	pongs, sendsAlerts := 0, false
 	for ready, midLine := false, false; ; {
 		beat.notReading.Store(false)
 		line, err := lines.ReadSlice('\n')
@@ -409,14 +405,10 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (failu
 		case tooLong || midLine: // too long to be a status line
 		case word == "pong" && rest == "":
 			beat.gotPong.Store(true)
-			pongs++
-			if !sendsAlerts && pongs%pongsPerAlert == 0 {
-				w.alerts.Add(1)
-			}
 			line = nil
 		case word == "alert" && rest == "":
 			w.alerts.Add(1)
-			sendsAlerts, line = true, nil
+			line = nil
 		case word == "":
 			line = nil
 		case word == "warn" && rest != "":

@@ -30,7 +30,7 @@ func (w *Worker) acceptBackup(l *link.Link) link.Handler {
 }
 
 func (w *Worker) backUp(ctx context.Context, c *backup.Conn) error {
-	if err := c.Send(ctx, backup.Hello, []byte(backup.Protocol)); err != nil {
+	if err := c.Send(ctx, backup.Hello, nil); err != nil {
 		return err
 	}
 	if err := c.Expect(ctx, backup.Freeze); err != nil {

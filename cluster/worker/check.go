@@ -30,8 +30,8 @@ func ServeCheck(
 	}
 	wg.Go(func() {
 		defer cancel()
-		send(client.Checked{Running: true})
-		c := check(ctx, func(time.Duration) { send(client.Checked{Running: true}) })
+		send(client.Checked{})
+		c := check(ctx, func(time.Duration) { send(client.Checked{}) })
 		c.Done = true
 		if send(c); onSent != nil {
 			flushCtx, stop := context.WithTimeout(ctx, time.Second)

@@ -61,7 +61,7 @@ func (o *otherModules) Module(ctx context.Context, name string) (*task.Program, 
 			return nil, nil, err
 		}
 		o.mu.Lock()
-		o.programs[name], o.record.Catalogs[name] = p, task.EncodeCatalog(nil, p, task.StoredCatalogVersion)
+		o.programs[name], o.record.Catalogs[name] = p, task.EncodeCatalog(nil, p)
 		o.mu.Unlock()
 	}
 	return p, offsetsSender{o, name, o.w.others.Assume(name, p)}, nil

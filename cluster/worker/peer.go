@@ -79,7 +79,7 @@ func (p *peer) dialed() bool {
 // open dials the peer and sends the queued messages. The caller must hold p.mu.
 func (p *peer) open() {
 	hello, _ := json.Marshal(client.Greeting{ // cannot fail
-		Wire: task.WireVersion, Module: p.w.module, Instance: p.w.cfg.Instance, Worker: &p.w.cfg.Worker, Sum: p.w.sum,
+		Module: p.w.module, Instance: p.w.cfg.Instance, Worker: &p.w.cfg.Worker, Sum: p.w.sum,
 		Identity: p.w.cfg.Identity, Redial: p.link != nil,
 	})
 	p.link = p.w.host.Dial(p.location.Address, client.WorkerID(p.w.cfg.Instance, p.i), hello, p)

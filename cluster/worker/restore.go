@@ -88,7 +88,7 @@ func awaitBackup(ctx context.Context, cfg Config, db *storage.DB, onReady func()
 }
 
 func receiveBackup(ctx context.Context, c *backup.Conn, db *storage.DB) error {
-	if err := c.Send(ctx, backup.Hello, []byte(backup.Protocol)); err != nil {
+	if err := c.Send(ctx, backup.Hello, nil); err != nil {
 		return err
 	}
 	b := db.NewBatch()

@@ -16,20 +16,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
 // When a module is scaled, each old worker sends its existing data to the new workers, and then forwards its later
 // writes until it stops. These one-byte markers, sent between the batches of data, report the progress of that copy.
 const (
-	caughtUp     = "c" // all data that existed when the copy began has been sent
+	// caughtUp means that all data that existed when the copy began has been sent. The messages for verifying it follow
+	// (see storage.Copy.Verify).
+	caughtUp     = "c"
 	copyComplete = "o" // the old worker has stopped, and the copy is complete
-	// markerVerifying tells the new worker to expect messages for verifying the copied data (see storage.Copy.Verify).
-	// This marker comes before caughtUp. Earlier releases do not send it.
-	markerVerifying = "v"
-	// markerUnreadable means that the sender has a damaged file. One more message follows, with the error text. This
-	// marker is not sent to workers of earlier releases.
+	// markerUnreadable means that the sender has a damaged file. One more message follows, with the error text.
 	markerUnreadable = "u"
 )
 
@@ -39,7 +36,7 @@ type outgoingCopy struct {
 	done chan struct{}
 	// successor is the number of the module instance that receives the data.
 	successor uint64
-	// verify starts verifying the copied data. It is nil if the receiver runs an earlier release without verification.
+	// verify starts verifying the copied data.
 	verify func()
 }
 
@@ -50,9 +47,7 @@ func (w *Worker) startCopy(l *link.Link, greeting client.Greeting) (link.Handler
 		return nil, err
 	}
 	c := &outgoingCopy{Copy: data, done: make(chan struct{}), successor: greeting.CopyFor}
-	if greeting.CopyVerified {
-		c.verify = func() { w.goroutines.Go(func() { data.Verify(w.alive) }) }
-	}
+	c.verify = func() { w.goroutines.Go(func() { data.Verify(w.alive) }) }
 	w.mu.Lock()
 	w.copies[c] = true
 	w.mu.Unlock()
@@ -106,9 +101,7 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 	for {
 		b, err := c.Next(ctx)
 		if errors.Is(err, io.EOF) {
-			if c.verify != nil {
-				_ = l.Send(c.Checksum()) // the next Send reports any error
-			}
+			_ = l.Send(c.Checksum()) // the next Send reports any error
 			if err = l.Send([]byte(copyComplete)); err == nil {
 				// Wait until the receiver has handled all messages. An error is ignored, because the receiver closes
 				// the link as soon as it has the whole copy.
@@ -120,16 +113,14 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 			err = l.Send(b)
 		}
 		if err == nil && c.Caught() && !sentCaughtUp {
-			if sentCaughtUp = true; c.verify != nil {
-				_ = l.Send([]byte(markerVerifying)) // the next Send reports any error
-				c.verify()
-			}
+			sentCaughtUp = true
 			err = l.Send([]byte(caughtUp))
+			c.verify()
 		}
 		if err == nil {
 			err = l.Room(ctx, maxInFlight)
 		}
-		if errors.Is(err, storage.ErrCorrupt) && c.verify != nil {
+		if errors.Is(err, storage.ErrCorrupt) {
 			flushCtx, cancel := context.WithTimeout(ctx, receiverTimeout)
 			_, _, _ = l.Send([]byte(markerUnreadable)), l.Send([]byte(err.Error())), l.Room(flushCtx, 0) // best effort
 			cancel()
@@ -228,9 +219,7 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 		s := &source{incomingCopy: f, worker: worker, intake: db.Intake(wanted[worker])}
 		sources = append(sources, s)
 		hello, _ := json.Marshal(client.Greeting{ // cannot fail
-			Wire: task.WireVersion, Module: module, Instance: from.Instance, Copy: wanted[worker], CopyFor: cfg.Instance,
-			Identity:     place.Identity,
-			CopyVerified: true,
+			Module: module, Instance: from.Instance, Identity: place.Identity, Copy: wanted[worker], CopyFor: cfg.Instance,
 		})
 		l := host.Dial(place.Workers[worker].Address, client.WorkerID(from.Instance, worker), hello, s)
 		go func() { // do not wait forever for a worker that has exited
@@ -272,7 +261,7 @@ type source struct {
 	*incomingCopy
 	worker int
 	intake *storage.Intake
-	// The verified channel is closed when the verification has succeeded. It is nil if the copy is not being verified.
+	// The verified channel is closed when the verification has succeeded. It is nil until caughtUp arrives.
 	verified chan struct{}
 	done     bool
 	damaged  bool // the old worker has reported a damaged file; the next message is the error text
@@ -289,13 +278,9 @@ func (f *source) Receive(l *link.Link, messages [][]byte) {
 		switch string(b) {
 		case markerUnreadable:
 			f.damaged = true
-		case markerVerifying:
+		case caughtUp:
 			f.verified = make(chan struct{})
 			f.verifying.Go(f.verify)
-		case caughtUp:
-			if f.verified == nil {
-				f.countDown(&f.catchingUp, f.onCaughtUp)
-			}
 		case copyComplete:
 			if f.unverified() {
 				f.end(errors.New("a worker that holds the data stopped before the copy was verified"))

@@ -210,10 +210,6 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 	if err := json.Unmarshal(greeting, &hello); err != nil {
 		return nil, fmt.Errorf("invalid worker handshake: %w", err)
 	}
-	if hello.Wire != task.WireVersion {
-		return nil, fmt.Errorf("the caller uses version %d of the worker protocol, but this worker uses version %d: run "+
-			"the same release of ramaworkshop on both sides", hello.Wire, task.WireVersion)
-	}
 	if hello.Module != w.module || hello.Instance != w.cfg.Instance {
 		return nil, fmt.Errorf("this worker runs module %s (instance %d), not module %s (instance "+
 			"%d)", w.module, w.cfg.Instance,
@@ -253,7 +249,7 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 		return w.startCopy(l, hello)
 	}
 	if hello.Worker == nil {
-		requests := newRequestHandler(w, l, hello.Catalog)
+		requests := newRequestHandler(w, l)
 		conn := remote.NewConn(w.part.Program, func(b []byte) error {
 			if w.isDefunct() {
 				return nil
@@ -264,7 +260,7 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 		w.clients[conn] = true
 		leaving := w.leaving
 		w.mu.Unlock()
-		err := l.Send(task.EncodeCatalog(nil, w.part.Program, hello.Catalog))
+		err := l.Send(task.EncodeCatalog(nil, w.part.Program))
 		if leaving {
 			conn.Hold()
 		}

@@ -66,8 +66,7 @@ func (r *targetFlags) delayReason(ctx context.Context, c *client.Opened, module 
 		}
 	}
 	busy, err := c.Busy(ctx, module)
-	// Workers of v0.11.0 and earlier report no duration.
-	blocked := lists.Filter(busy, func(b task.Busy) bool { return b.Blocked() || b.For == 0 })
+	blocked := lists.Filter(busy, task.Busy.Blocked)
 	if err == nil && len(blocked) > 0 {
 		var text strings.Builder
 		printProblem(&text, "", status.BlockedThreads(m, blocked))

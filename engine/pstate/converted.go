@@ -179,16 +179,12 @@ func (g *moving) flush(b *storage.Batch) {
 		return
 	}
 	c := g.next
-	// A replica that runs an earlier release continues at the first unfinished part.
-	byNode, first, firstKey := value.EmptyMap, len(c.parts), ""
+	byNode := value.EmptyMap
 	for i, p := range c.parts {
 		byNode = byNode.Set(int64(g.m.parts[i].node()), p.encode())
-		if !p.done && i < first {
-			first, firstKey = i, p.key
-		}
 	}
-	b.Set(g.stored, value.Encode(nil, value.MapOf("gen", g.gen, "parts", byNode, "part", int64(first),
-		"key", []byte(firstKey), "rows", c.Rows, "done", c.Done, "err", c.Err, "tracked", g.tracked)))
+	b.Set(g.stored, value.Encode(nil, value.MapOf("gen", g.gen, "parts", byNode, "rows", c.Rows, "done", c.Done,
+		"err", c.Err, "tracked", g.tracked)))
 	if c.Done {
 		b.DeleteRange(g.marks, storage.After(g.marks))
 	}

@@ -19,12 +19,6 @@ type PreviewElem struct {
 	Cut bool
 }
 
-// Unmarked reports whether the element is truncated but does not show where. This happens with workers of earlier
-// releases, which do not add value.Shortened markers.
-func (e PreviewElem) Unmarked() bool {
-	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
-}
-
 // Preview returns up to maxElems elements from the start of the partition's committed data. Each is truncated to about
 // maxBytes of printed text. The cost does not depend on the partition's size.
 func (p *Partition) Preview(maxElems, maxBytes int) (g Preview, err error) {

@@ -54,8 +54,7 @@ func (n *Node) stopLeading() {
 const (
 	lastPart = iota
 	morePart
-	// observedPart is like lastPart, but also makes each replica call Config.Observe after applying the batch. Earlier
-	// releases treat it as lastPart.
+	// observedPart is like lastPart, but also makes each replica call Config.Observe after applying the batch.
 	observedPart
 
 	partHeader = 2

@@ -159,10 +159,8 @@ func (n *Node) Close() {
 
 // Step handles a message from another replica.
 func (n *Node) Step(now int64, data []byte) error {
-	if len(data) < 2 {
+	if len(data) < 2 || data[0] != format {
 		return ErrMalformed
-	} else if data[0] != format {
-		return errFormat(data[0])
 	}
 	switch kind, body := data[1], data[2:]; kind {
 	case raftMessage:

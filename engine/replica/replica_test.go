@@ -275,13 +275,10 @@ func TestEmptiedStoreWithOldID(t *testing.T) {
 
 func TestMalformedMessages(t *testing.T) {
 	n := newGroup(t, 1, 1).nodes[1]
-	for _, data := range [][]byte{nil, {format}, {format, 9}, {format, raftMessage, 0xff}, {format, chunkMessage, 1}} {
+	for _, data := range [][]byte{nil, {format}, {format + 1, 0}, {format, 9}, {format, raftMessage, 0xff}, {format, chunkMessage, 1}} {
 		if err := n.Step(0, data); !errors.Is(err, ErrMalformed) {
 			t.Errorf("Step(%v) = %v", data, err)
 		}
-	}
-	if err := n.Step(0, []byte{format + 1, 0}); err == nil || n.Err() != nil {
-		t.Errorf("a message of a later release: %v, and the replica's error is %v", err, n.Err())
 	}
 }
 

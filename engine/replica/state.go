@@ -65,8 +65,8 @@ func decodeApplied(b []byte) (appliedState, error) {
 }
 
 func errFormat(found byte) error {
-	return fmt.Errorf("the replicated data has format %d, but this release of ramaworkshop supports format %d: run the "+
-		"same release on all nodes", found, format)
+	return fmt.Errorf("the replicated data has format %d, but this release of ramaworkshop supports format %d: use the "+
+		"release that wrote it, or a newer one", found, format)
 }
 
 // hardState is what Raft requires a replica to remember besides its log.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/diff"
-	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
@@ -84,18 +83,7 @@ var answerKinds = [...]answerKind{
 		integer(w, &v.Task)
 		w.value(&v.Key)
 	}),
-	answerOf(func(w *wire, v *FailingRecords) {
-		each(w, (*[]FailingRecord)(v), func(in *wire, r *FailingRecord) {
-			in.failingRecord(r)
-			integer(in, &r.BatchFailures)
-		})
-	}),
-	answerOf(func(w *wire, v *MigrationProgress) {
-		each(w, (*[]Migrating)(v), func(in *wire, m *Migrating) {
-			in.migrating(m)
-			in.flag(&m.InheritedErr)
-		})
-	}),
+	answerOf((*wire).entryPage),
 }
 
 func (w *wire) migrating(m *Migrating) {
@@ -104,6 +92,7 @@ func (w *wire) migrating(m *Migrating) {
 	w.long(&m.Rows)
 	w.flag(&m.Done)
 	w.text(&m.Err)
+	w.flag(&m.InheritedErr)
 }
 
 func (w *wire) failingRecord(r *FailingRecord) {
@@ -113,6 +102,7 @@ func (w *wire) failingRecord(r *FailingRecord) {
 	integer(w, &r.Partition)
 	w.long(&r.Offset)
 	integer(w, &r.Attempts)
+	integer(w, &r.BatchFailures)
 	w.long(&r.NextMillis)
 	w.flag(&r.GivenUp)
 	w.failure(&r.Why)
@@ -122,10 +112,7 @@ const errorAnswer = -1
 
 // EncodeAnswer appends the encoding of the answer v to b. If err is not nil, err is encoded instead of v.
 func EncodeAnswer(b []byte, v any, err error) ([]byte, error) {
-	return (&wire{b: b}).encodeAnswer(v, err)
-}
-
-func (w *wire) encodeAnswer(v any, err error) ([]byte, error) {
+	w := &wire{b: b}
 	kind := 0
 	switch {
 	case err != nil:
@@ -147,10 +134,7 @@ func (w *wire) encodeAnswer(v any, err error) ([]byte, error) {
 // DecodeAnswer decodes the output of EncodeAnswer. answerErr is the error that the sender encoded. decodeErr is set if
 // b is invalid.
 func DecodeAnswer(b []byte) (v any, answerErr, decodeErr error) {
-	return (&wire{reads: true, b: b}).decodeAnswer()
-}
-
-func (w *wire) decodeAnswer() (v any, answerErr, decodeErr error) {
+	w := &wire{reads: true, b: b}
 	kind := 0
 	switch integer(w, &kind); {
 	case w.err != nil || kind < errorAnswer || kind >= len(answerKinds):
@@ -177,29 +161,24 @@ func (e *remoteError) Error() string { return e.text }
 // Unwrap lets errors.Is and errors.As match the same errors as in the sending process.
 func (e *remoteError) Unwrap() []error { return e.wrapped }
 
-// error encodes or decodes an error: its message, the names of the sentinel errors that it wraps,
-// and its Failure.
+// error encodes or decodes an error: its message, the sentinel errors that it wraps, and its Failure.
 func (w *wire) error(err *error) {
-	subindexed := string(errcode.SubindexedValue) // the only code that clients need; it travels among the names
 	var text string
-	var names []any
+	var sentinels []error
 	var f *Failure
 	var s *Stored
 	if !w.reads {
 		text = redact.String((*err).Error())
-		for _, k := range wireErrors {
-			if errors.Is(*err, k.err) {
-				names = append(names, k.name)
+		for _, sentinel := range wireErrors {
+			if errors.Is(*err, sentinel) {
+				sentinels = append(sentinels, sentinel)
 			}
-		}
-		if errcode.Of(*err).Code == errcode.SubindexedValue {
-			names = append(names, subindexed)
 		}
 		errors.As(*err, &f)
 		errors.As(*err, &s)
 	}
 	w.text(&text)
-	w.list(&names)
+	each(w, &sentinels, (*wire).sentinel)
 	w.failure(&f)
 	optional(w, &s, func(in *wire, s *Stored) {
 		in.text(&s.Depot)
@@ -209,16 +188,10 @@ func (w *wire) error(err *error) {
 	if !w.reads || w.err != nil {
 		return
 	}
-	if f != nil && slices.Contains(names, any(subindexed)) {
-		f.info.Code = errcode.SubindexedValue
-	}
-	if f != nil {
-		f.unreadable = slices.Contains(names, any(unreadableName))
-	}
 	switch {
 	case f != nil && f.Error() == text:
 		*err = f
-		if slices.Contains(names, any(invalidReadName)) {
+		if slices.Contains(sentinels, ErrInvalidRead) {
 			*err = markedError{f, ErrInvalidRead}
 		}
 		return
@@ -226,26 +199,28 @@ func (w *wire) error(err *error) {
 		*err = s
 		return
 	}
-	out := &remoteError{text: text}
-	for _, name := range names {
-		for _, k := range wireErrors { // unknown names from later releases are ignored
-			if name == k.name {
-				out.wrapped = append(out.wrapped, k.err)
-			}
-		}
-	}
+	out := &remoteError{text: text, wrapped: sentinels}
 	if f != nil {
 		out.wrapped = append(out.wrapped, f)
 	}
 	*err = out
 }
 
+// sentinel encodes or decodes an element of wireErrors.
+func (w *wire) sentinel(err *error) {
+	i := slices.Index(wireErrors, *err)
+	w.below(&i, len(wireErrors))
+	if w.err == nil {
+		*err = wireErrors[i]
+	}
+}
+
 // CopyAnswer returns a copy of an answer, made by encoding and decoding it.
 func CopyAnswer(v any, err error) (any, error) {
-	b, codecErr := (&wire{copies: true}).encodeAnswer(v, err)
+	b, codecErr := EncodeAnswer(nil, v, err)
 	if codecErr != nil {
 		return nil, codecErr
 	}
-	v, err, codecErr = (&wire{reads: true, copies: true, b: b}).decodeAnswer()
+	v, err, codecErr = DecodeAnswer(b)
 	return v, errors.Join(codecErr, err)
 }

@@ -10,13 +10,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/diff"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-func TestAnswersTravel(t *testing.T) {
-	why := &Failure{Topology: "t", At: "main.go:3:1", Text: "oh", Cause: CauseThrown}
+// everyAnswer returns a sample of each kind of answer, in the order of answerKinds.
+func everyAnswer() []any {
+	why := &Failure{Topology: "t", At: "main.go:3:1", Text: "oh", Cause: CauseThrown, Mirror: "Users", unreadable: true}
+	why.info = errcode.Info{Code: errcode.WrongType, Name: "Inc", Want: "Long", Got: "String", Value: "a"}
 	records := []depot.Record{{Offset: 3, Millis: 5, Value: "v"}}
-	for i, v := range []any{
+	return []any{
 		nil,
 		Acks{{"t", int64(3)}, {"u", nil}},
 		[]any{int64(1), "a", nil},
@@ -26,15 +29,19 @@ func TestAnswersTravel(t *testing.T) {
 		Offsets{3, 9},
 		Followed{4, records, []int64{3}},
 		Update{2, diff.Diff{Kind: diff.KindResync, Value: "v"}},
-		[]FailingRecord{{Topology: "t", Depot: "*d", Source: "s", Partition: 1, Offset: 2, Attempts: 3, GivenUp: true, Why: why}},
-		[]Migrating{{Object: "$$p", Global: true, Moving: pstate.Moving{Rows: 3, Done: true}}},
+		[]FailingRecord{{Topology: "t", Depot: "*d", Source: "s", Partition: 1, Offset: 2, Attempts: 3, GivenUp: true, Why: why,
+			BatchFailures: 2}},
+		[]Migrating{{Object: "$$p", Global: true, Moving: pstate.Moving{Rows: 3, Done: true}, InheritedErr: true}},
 		Progressed{Decided: 3, Records: 9, Tries: 1, Why: why, Sources: []SourceProgress{{"*d", "s", 1, 2, 3, 4}}},
 		pstate.Preview{Elems: []pstate.PreviewElem{{Key: "k", Value: int64(3), Cut: true}, {}}, More: true},
 		NewEpoch{1 << 63, 20},
 		Located{2, "k"},
-		FailingRecords{{Attempts: 3, BatchFailures: 2, Why: &Failure{At: "main.go:3:1", Mirror: "Users"}}},
-		MigrationProgress{{Object: "$$p", Moving: pstate.Moving{Rows: 3, Err: "no"}, InheritedErr: true}},
-	} {
+		EntryPage{Entries: []pstate.Entry{{Path: []any{"k"}, Value: "v", InSet: true}}, More: true},
+	}
+}
+
+func TestAnswersTravel(t *testing.T) {
+	for i, v := range everyAnswer() {
 		if i >= len(answerKinds) || v != nil && !answerKinds[i].matches(v) {
 			t.Errorf("%T is not the type of answer number %d", v, i)
 		}
@@ -67,8 +74,8 @@ func TestErrorsTravel(t *testing.T) {
 			t.Errorf("%v came as %v", err, got)
 		}
 		for _, k := range wireErrors {
-			if errors.Is(got, k.err) != errors.Is(err, k.err) {
-				t.Errorf("%v: %v is found on one side only", err, k.err)
+			if errors.Is(got, k) != errors.Is(err, k) {
+				t.Errorf("%v: %v is found on one side only", err, k)
 			}
 		}
 		if errors.Is(got, dataflow.ErrThrown) != errors.Is(err, dataflow.ErrThrown) {
@@ -134,53 +141,6 @@ func TestAppendOutcome(t *testing.T) {
 			if kept, known := AppendOutcome(err); [2]bool{kept, known} != c.want {
 				t.Errorf("%v: kept %v, known %v", err, kept, known)
 			}
-		}
-	}
-}
-
-// TestMirrorKeepsTheWireFormat checks that an earlier release, which has no Failure.Mirror, finds the module in At.
-func TestMirrorKeepsTheWireFormat(t *testing.T) {
-	for at, want := range map[string]string{"m.go:1": "m.go:1 (mirrored module Users)", "": "(mirrored module Users)"} {
-		f := &Failure{At: at, Text: "slow", Cause: CauseTimeout, Mirror: "Users"}
-		got, _ := EncodeAnswer(nil, nil, f)
-		old, _ := EncodeAnswer(nil, nil, &Failure{At: want, Text: "slow", Cause: CauseTimeout})
-		if string(got) != string(old) {
-			t.Errorf("got %q, want %q", got, old)
-		}
-		if _, decoded, _ := DecodeAnswer(got); !reflect.DeepEqual(decoded, f) {
-			t.Errorf("got %#v, want %#v", decoded, f)
-		}
-	}
-}
-
-func TestOldClientGetsOldFailingRecords(t *testing.T) {
-	for version, want := range map[int]bool{9: true, CatalogVersion: false} {
-		m := &Failing{}
-		new(Program).Received(m, version)
-		if m.oldClient != want {
-			t.Errorf("version %d: got %v, want %v", version, m.oldClient, want)
-		}
-	}
-}
-
-// During an upgrade, the sender can be a client or a worker of an earlier release. Only clients state their version.
-func TestOnlyNewClientsGetMigrationProgress(t *testing.T) {
-	const fromWorker = 0
-	p := &Program{Tasks: 1}
-	b, err := EncodeMessage(nil, p, &Migrations{WantsProgress: true}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for version, want := range map[int]bool{fromWorker: false, 10: false, CatalogVersion: true} {
-		m, err := DecodeMessage(b, p, nil, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if version != fromWorker {
-			p.Received(m, version)
-		}
-		if got := m.(*Migrations).WantsProgress; got != want {
-			t.Errorf("version %d: got %v, want %v", version, got, want)
 		}
 	}
 }

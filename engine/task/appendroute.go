@@ -108,30 +108,6 @@ func (p *Program) Reroute(m Message) (Message, error) {
 	return out, nil
 }
 
-// Received prepares a message from a remote client that supports the given CatalogVersion.
-func (p *Program) Received(m Message, version int) {
-	switch m := m.(type) {
-	case *Failing:
-		m.oldClient = version < batchFailuresVersion
-	case *Migrations:
-		m.WantsProgress = version >= inheritedErrorsVersion
-	}
-	if version < redirectsVersion {
-		p.Distrust(m)
-	} else if r, ok := m.(*Route); ok {
-		r.redirects = true
-	}
-}
-
-// Distrust marks m if it is an append whose partition a remote client has chosen although it cannot know the right one.
-// A client of v0.5.0 or earlier does that with the appends that an update has delayed.
-func (p *Program) Distrust(m Message) {
-	if a, ok := m.(*Append); ok && a.By == "" {
-		d := &p.Depots[a.Depot]
-		a.guessed = d.partitionsMigrated() || d.partitioned() && d.needsCode()
-	}
-}
-
 func (m *Append) guide(t *Task, _ any) (err error) {
 	p := t.th.env.Program
 	d := &p.Depots[m.Depot]
@@ -160,27 +136,20 @@ func (t *Task) forwards(m *Append, migrated any) bool {
 	d := &p.Depots[m.Depot]
 	// A topology chooses the partition itself. Its choice is outdated only if the migration changes the partitioning key.
 	changed := m.By != "" && m.By != movedByMigration && d.partitionsMigrated() && !value.Equal(m.Value, migrated)
-	if (!changed || d.RoutesUnconverted) && !m.guessed {
+	if !changed || d.RoutesUnconverted {
 		return false
 	}
 	to, key, err := d.route(m.Value, migrated, p.Tasks)
-	switch {
-	case err != nil && m.guessed:
-		t.th.answer(m.Reply, nil, fmt.Errorf("%w: %w", ErrNotStored, err))
-		return true
-	case err != nil, changed && d.hasKey(m.Value, key, p.Tasks):
+	if err != nil || d.hasKey(m.Value, key, p.Tasks) {
 		return false
 	}
-	m.Key, m.guessed = key, false
+	m.Key = key
 	if to == t.ID {
 		return false
 	}
 	// Send a copy, because the scheduler may still read the destination of m.
 	moved := *m
-	moved.Task = to
-	if changed {
-		moved.By = movedByMigration
-	}
+	moved.Task, moved.By = to, movedByMigration
 	t.th.sends = append(t.th.sends, &moved)
 	return true
 }

@@ -24,7 +24,7 @@ type Busy struct {
 	Migrating string `json:"migrating,omitempty"`
 	Migration string `json:"migration,omitempty"`
 	// For is how long the event has been running. It is measured from the start of the turn, because a turn begins no
-	// event after its first few milliseconds. Workers of v0.11.0 and earlier leave it 0.
+	// event after its first few milliseconds.
 	For time.Duration `json:"for,omitempty"`
 }
 

@@ -12,36 +12,17 @@ import (
 // A catalog tells clients and other modules how to route messages to a module. It lists the module's objects, such as
 // depots and PStates, in index order. It contains none of the module's code.
 
-// CatalogVersion is the latest version of the catalog format.
+// catalogVersion is the version of the format that EncodeCatalog writes. Workers store the catalogs of the modules that
+// they mirror, so DecodeCatalog also reads every earlier version. These versions changed the format:
 //   - Version 2 added schemas.
 //   - Version 3 added Source.Types.
-//   - Version 4 has no new fields. It signals that the worker deduplicates appends (Program.Deduplicates).
-//   - Version 5 has no new fields. It signals that the worker supports exports (Program.Exports).
-//   - Version 6 has no new fields. It signals that the worker's depots have epochs (Program.Epochs).
-//   - Version 7 has no new fields. It signals that the worker accepts FindAppend (Program.FindsAppends).
-//   - Version 8 has no new fields. It signals that both sides understand Located (Program.Redirects).
 //   - Version 9 added Source.Handlers.
-//   - Version 10 has no new fields. It signals that the client understands FailingRecords.
-//   - Version 11 has no new fields. It signals that the client understands MigrationProgress.
-const CatalogVersion = 11
+const catalogVersion = 11
 
-// inheritedErrorsVersion is the first CatalogVersion whose clients understand MigrationProgress.
-const inheritedErrorsVersion = 11
+// EncodeCatalog appends to b the catalog of p, a description of the module for other processes.
+func EncodeCatalog(b []byte, p *Program) []byte { return encodeCatalog(b, p, catalogVersion) }
 
-// batchFailuresVersion is the first CatalogVersion whose clients understand FailingRecords.
-const batchFailuresVersion = 10
-
-// redirectsVersion is the first CatalogVersion whose clients and workers understand Located.
-const redirectsVersion = 8
-
-// StoredCatalogVersion is the format version in which a worker stores catalogs. It is lower than CatalogVersion, so
-// that replicas that run an earlier release can read the stored catalogs.
-const StoredCatalogVersion = 4
-
-// EncodeCatalog appends to b the catalog of p, a description of the module for other processes. The version argument is
-// the newest catalog format that the recipient can read. Values below 1 mean 1.
-func EncodeCatalog(b []byte, p *Program, version int) []byte {
-	version = min(max(version, 1), CatalogVersion)
+func encodeCatalog(b []byte, p *Program, version int) []byte {
 	w := &wire{p: p, b: b}
 	integer(w, &version)
 	w.catalog(p, version)
@@ -54,10 +35,10 @@ func EncodeCatalog(b []byte, p *Program, version int) []byte {
 // A hash of the source code would not suffice, because the same source can compile to different programs. For example,
 // a module may declare its depots by ranging over a Go map, whose order is random.
 //
-// The fingerprint is stable across releases. It omits schemas, because messages do not depend on them.
+// The fingerprint uses catalog version 1, which omits schemas, because messages do not depend on them.
 func (p *Program) Sum() uint64 {
 	h := xxhash.New()
-	h.Write(EncodeCatalog(nil, p, 1))
+	h.Write(encodeCatalog(nil, p, 1))
 	for i := range p.topologies() {
 		p.Topology(i).Unit.Describe(h)
 	}
@@ -70,16 +51,14 @@ func DecodeCatalog(b []byte) (*Program, error) {
 	p := &Program{Elsewhere: true}
 	w := &wire{p: p, reads: true, b: b}
 	version := 0
-	if integer(w, &version); w.err == nil && (version < 1 || version > CatalogVersion) {
+	if integer(w, &version); w.err == nil && (version < 1 || version > catalogVersion) {
 		return nil, fmt.Errorf("unsupported module catalog version %d: this program supports versions up to %d", version,
-			CatalogVersion)
+			catalogVersion)
 	}
 	w.catalog(p, version)
 	if err := w.end(); err != nil {
 		return nil, err
 	}
-	p.Deduplicates, p.Exports, p.Epochs, p.FindsAppends = version > 3, version > 4, version > 5, version > 6
-	p.Redirects = version >= redirectsVersion
 	if p.Tasks < 1 || p.Threads < 1 || p.Threads > p.Tasks {
 		return nil, ErrCodec
 	}
@@ -95,9 +74,7 @@ func (w *wire) catalog(p *Program, version int) {
 		if in.reads {
 			d.Definition = &depot.Definition{}
 		} else {
-			// Version 1 ignores the migration, because Program.Sum must not change between releases.
-			routed := d.needsCode() || version > 1 && d.partitionsMigrated()
-			d = &Depot{Definition: d.Definition, Mirror: d.Mirror, Routed: routed}
+			d = &Depot{Definition: d.Definition, Mirror: d.Mirror, Routed: d.needsCode() || d.partitionsMigrated()}
 		}
 		in.text(&d.Name)
 		in.flag(&d.Global)

@@ -32,12 +32,12 @@ func TestCatalog(t *testing.T) {
 		{Definition: &pstate.Definition{Name: "$$code", KeyPartitioner: func(int, any) int { return 0 }}},
 	}
 	p.Streams[0].Sources = []Source{{Depot: 2, ID: "a"}}
-	b := EncodeCatalog(nil, p, CatalogVersion)
+	b := EncodeCatalog(nil, p)
 	got, err := DecodeCatalog(b)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Equal(EncodeCatalog(nil, got, CatalogVersion), b) {
+	if !bytes.Equal(EncodeCatalog(nil, got), b) {
 		t.Error("a catalog that was decoded is another one")
 	}
 	rec := value.MapOf("k", "key")
@@ -54,10 +54,12 @@ func TestCatalog(t *testing.T) {
 	if s := got.PStates; s[0].Schema.String() != schema.String() || s[1].Schema != nil {
 		t.Errorf("schemas %s and %s, want %s and none", s[0].Schema, s[1].Schema, schema)
 	}
-	// Version 0 must be treated as version 1, which omits the schemas.
-	first, err := DecodeCatalog(EncodeCatalog(nil, p, 0))
-	if err != nil || first.PStates[0].Schema != nil || first.PStates[0].Owner != 1 || len(first.Streams) != 1 {
-		t.Errorf("version 1: %+v, %v", first, err)
+	// Workers have stored catalogs in earlier versions. Version 1 omits the schemas.
+	for version := 1; version < catalogVersion; version++ {
+		old, err := DecodeCatalog(encodeCatalog(nil, p, version))
+		if err != nil || (old.PStates[0].Schema == nil) != (version == 1) || old.Streams[0].Sources[0].ID != "a" {
+			t.Errorf("version %d: %+v, %v", version, old, err)
+		}
 	}
 	for _, cut := range [][]byte{nil, b[:len(b)/2], value.Encode(nil, value.NewList(int64(0)))} {
 		if _, err := DecodeCatalog(cut); err == nil {
@@ -66,15 +68,13 @@ func TestCatalog(t *testing.T) {
 	}
 }
 
-// Workers of different releases compare their sums, so the routing of a migrated depot must not affect the sum.
-func TestMigrationIsRoutedWithoutChangingSum(t *testing.T) {
+func TestMigratedDepotIsRouted(t *testing.T) {
 	p := hashingProgram(t)
 	d := &p.Depots[0]
 	d.Field, d.Partition = "k", depot.HashBy("", "k")
-	sum := p.Sum()
 	d.Migration = &depot.Migration{ID: "m"}
-	got, err := DecodeCatalog(EncodeCatalog(nil, p, 6))
-	if err != nil || !got.Depots[0].Routed || got.FindsAppends || p.Sum() != sum {
-		t.Errorf("the catalog is %+v, and the sum went from %d to %d: %v", got, sum, p.Sum(), err)
+	got, err := DecodeCatalog(EncodeCatalog(nil, p))
+	if err != nil || !got.Depots[0].Routed {
+		t.Errorf("the catalog is %+v: %v", got, err)
 	}
 }

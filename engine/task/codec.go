@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
-	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
@@ -21,6 +20,7 @@ var travellers = [...]travelling{
 	(*Phase)(nil), (*Ready)(nil), (*Body)(nil), (*Each)(nil), (*Processed)(nil), (*Pause)(nil), (*Progress)(nil),
 	(*Round)(nil), (*Packet)(nil), (*Ask)(nil), (*Route)(nil), (*Locate)(nil), (*Await)(nil), (*Migrations)(nil),
 	(*Broken)(nil), (*Preview)(nil), (*ExportDepot)(nil), (*ExportPState)(nil), (*FindAppend)(nil),
+	(*silenceReport)(nil),
 }
 
 // EncodeMessage appends a message for a task of p. What is only known in this process is not
@@ -46,29 +46,6 @@ func NotSent(m Message, why error) Message {
 	return nil
 }
 
-// withID takes the place of a kind before an Append that has an ID. The ID and the real kind follow. Only workers that
-// set Program.Deduplicates understand it.
-const withID = -1
-
-// kind takes or gives the kind of a message, preceded by its ID if it has one.
-func (w *wire) kind(kind *int, id *depot.AppendID) {
-	first := *kind
-	if id.Client != 0 {
-		first = withID
-	}
-	if integer(w, &first); first == withID {
-		integer(w, &id.Client)
-		integer(w, &id.Seq)
-		integer(w, &id.Floor)
-		integer(w, kind)
-	} else {
-		*kind = first
-	}
-	if *kind < 0 || *kind >= len(travellers) {
-		w.fail(ErrCodec)
-	}
-}
-
 // message takes or gives a whole message.
 func (w *wire) message(m *Message) {
 	kind := -1
@@ -79,18 +56,11 @@ func (w *wire) message(m *Message) {
 			return
 		}
 	}
-	var id depot.AppendID
-	if a, ok := (*m).(*Append); ok {
-		id = a.ID
-	}
-	if w.kind(&kind, &id); w.err != nil {
+	if w.below(&kind, len(travellers)); w.err != nil {
 		return
 	}
 	if w.reads {
 		*m = reflect.New(reflect.TypeOf(travellers[kind]).Elem()).Interface().(travelling)
-		if a, ok := (*m).(*Append); ok {
-			a.ID = id
-		}
 	}
 	(*m).(travelling).fields(w)
 	if to := (*m).Dest(); w.err == nil && (to < 0 || to >= w.p.Tasks) {

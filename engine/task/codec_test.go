@@ -2,9 +2,12 @@ package task
 
 import (
 	"bytes"
+	"errors"
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
@@ -101,6 +104,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&FindAppend{Task: 1, ID: depot.AppendID{Client: 7, Seq: 3}, Reply: f}, "travels asks names", "outside"},
 		{&Migrations{Task: 1, Reply: f}, "travels asks", "outside"},
 		{&Broken{Task: 1}, "travels", ""},
+		{&silenceReport{Task: 1, Module: "Users"}, "travels sent", ""},
 		{&Preview{Task: 1, Most: 10, Room: 100, Reply: f}, "travels asks names", "outside"},
 		{&ExportDepot{Task: 1, From: 2, To: 5, Reply: f}, "travels asks names", "outside"},
 		{&ExportPState{Task: 1, After: []any{"k"}, Reply: f}, "travels asks names", "outside"},
@@ -166,50 +170,47 @@ func TestEveryKindOfMessage(t *testing.T) {
 	}
 }
 
-// TestTracedThroughEarlierReleases checks that workers of earlier releases preserve the flag Root.Traced, although they
-// do not know about it. They read the flag as the top bit of Root.Start, and send it back unchanged.
-func TestTracedThroughEarlierReleases(t *testing.T) {
+// TestTraceContextTravels checks that a trace continues on another worker.
+func TestTraceContextTravels(t *testing.T) {
 	p := hashingProgram(t)
-	b := func(r Root) []byte {
-		b, err := EncodeMessage(nil, p, &Done{Root: r}, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return b
-	}
-	traced := Root{Task: 1, Start: 5 << 13, Traced: true}
-	if got, want := b(Root{Task: 1, Start: 1<<63 | 5<<13}), b(traced); !bytes.Equal(got, want) {
-		t.Errorf("an earlier release sends back %x for %x", got, want)
-	}
-	for _, r := range []Root{traced, {Task: 1, Start: 5 << 13}} {
-		m, err := DecodeMessage(b(r), p, nil, nil)
-		if err != nil || m.(*Done).Root != r {
-			t.Errorf("%+v became %+v, %v", r, m, err)
+	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}
+	for _, want := range []Message{
+		&Append{Task: 1, By: "DepotAppend"},
+		&Append{Task: 1, By: "DepotAppend", after: &trace.Link{Module: "Theirs", Of: 7, Record: of, Span: 1 << 63}},
+		&Done{Root: Root{Task: 1, Start: 1<<63 | 5}},
+		&Done{Root: Root{Task: 1, Start: 5, Traced: true}},
+	} {
+		if got, err := CopyMessage(p, want, nil); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("got %+v, %v; want %+v", got, err, want)
 		}
 	}
 }
 
-// TestAppenderTravels checks that encoding an Append keeps its trace link (the field "after") only if the link points
-// to another module.
-func TestAppenderTravels(t *testing.T) {
+// TestWireFormat notices a change to the encoding, which releases with the same protocol number must share.
+func TestWireFormat(t *testing.T) {
+	const want uint64 = 0xfc1881016c5aeb75
 	p := hashingProgram(t)
-	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}
-	for _, after := range []*trace.Link{nil, {Module: "Theirs", Of: 7, Record: of, Span: 1 << 63}, {Record: of, Span: 5}} {
-		b, err := EncodeMessage(nil, p, &Append{Task: 1, Value: "v", By: "DepotAppend", after: after}, nil)
+	b := EncodeCatalog(nil, p)
+	add := func(encoded []byte, err error) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m, err := DecodeMessage(b, p, nil, nil)
-		if err != nil {
-			t.Fatal(err)
+		b = append(b, encoded...)
+	}
+	for _, k := range everyKind(t, p) {
+		if _, ok := k.m.(travelling); ok {
+			add(EncodeMessage(nil, p, k.m, nil))
 		}
-		want := after
-		if after != nil && after.Module == "" {
-			want = nil
-		}
-		if a := m.(*Append); a.By != "DepotAppend" || !reflect.DeepEqual(a.after, want) {
-			t.Errorf("%+v came as %q, %+v", after, a.By, a.after)
-		}
+	}
+	for _, v := range everyAnswer() {
+		add(EncodeAnswer(nil, v, nil))
+	}
+	for _, sentinel := range wireErrors {
+		add(EncodeAnswer(nil, nil, markedError{errors.New("text"), sentinel}))
+	}
+	if got := xxhash.Sum64(b); got != want {
+		t.Errorf("the samples have the hash %#x: update this test. If the encoding has changed, also raise "+
+			"protocol.Number in internal/protocol, unless it has been raised since the latest release", got)
 	}
 }
 

@@ -39,33 +39,12 @@ func AppendOutcome(err error) (stored, known bool) {
 	return false, false
 }
 
-// wireErrors lists the sentinel errors that errors.Is still recognizes after they are sent to another process. Their
-// names are part of the wire format and must not change.
-var wireErrors = [...]struct {
-	name string
-	err  error
-}{
-	{"unroutable", ErrUnroutable},
-	{"module not found", ErrModuleNotFound},
-	{"object not found", ErrObjectNotFound},
-	{"private", ErrPrivate},
-	{"closed", ErrClosed},
-	{"lost", ErrLost},
-	{"moved", ErrMoved},
-	{"crashed", ErrCrashed},
-	{"throttled", ErrThrottled},
-	{"timeout", ErrTimeout},
-	{"option", ErrOption},
-	{"not failing", ErrNotFailing},
-	{"offset", depot.ErrOffset},
-	{"storage stopped", storage.ErrBroken},
-	{"unsure", storage.ErrUnsure},
-	{"not stored", ErrNotStored},
-	{"stored", ErrStored},
-	{"migration", ErrMigration},
-	{invalidReadName, ErrInvalidRead},
-	{unreadableName, errUnreadable},
-	{"partitioner", errPartitioner},
+// wireErrors lists the sentinel errors that errors.Is still recognizes after they are sent to another process. Each is
+// encoded as its index.
+var wireErrors = []error{
+	ErrUnroutable, ErrModuleNotFound, ErrObjectNotFound, ErrPrivate, ErrClosed, ErrLost, ErrMoved, ErrCrashed,
+	ErrThrottled, ErrTimeout, ErrOption, ErrNotFailing, depot.ErrOffset, storage.ErrBroken, storage.ErrUnsure,
+	ErrNotStored, ErrStored, ErrMigration, ErrInvalidRead, errPartitioner,
 }
 
 // markedError makes an error also match mark, and keeps its message.

@@ -1,10 +1,7 @@
 package task
 
 import (
-	"slices"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // An export is read in pages, and the task can do nothing else while it reads one. These limits keep each page small.
@@ -14,7 +11,7 @@ const (
 )
 
 // ExportDepot requests a depot's records with From ≤ offset < To. The answer has type Followed, and holds only the
-// first page of that range. Older workers do not support this message, so check Program.Exports before sending it.
+// first page of that range.
 type ExportDepot struct {
 	Task, Depot int
 	From, To    int64
@@ -56,9 +53,7 @@ func (m *ExportDepot) fields(w *wire) {
 }
 
 // ExportPState requests a page of a PState partition. To get the next page, set After to the path of the last entry
-// received. Decode the answer with EntryPageOf.
-//
-// Older workers do not support this message, so check Program.Exports before sending it.
+// received. The answer is an EntryPage.
 type ExportPState struct {
 	Task, PState int
 	After        []any
@@ -88,7 +83,7 @@ func (m *ExportPState) run(t *Task) {
 		page.Entries, page.More, err = p.Entries(m.After, exportItems, exportBytes)
 		return err
 	})
-	t.th.answer(m.Reply, page.values(), err)
+	t.th.answer(m.Reply, page, err)
 }
 
 func (m *ExportPState) fields(w *wire) {
@@ -97,28 +92,11 @@ func (m *ExportPState) fields(w *wire) {
 	w.list(&m.After)
 }
 
-// values flattens the page to a list for sending: [More, Path, Value, InSet, Path, Value, InSet, ...], with one triple
-// for each entry.
-func (page EntryPage) values() []any {
-	vs := append(make([]any, 0, 1+3*len(page.Entries)), page.More)
-	for _, e := range page.Entries {
-		vs = append(vs, value.NewList(e.Path...), e.Value, e.InSet)
-	}
-	return vs
-}
-
-// EntryPageOf decodes vs, the answer to an ExportPState message.
-func EntryPageOf(vs []any) (EntryPage, error) {
-	if len(vs)%3 != 1 {
-		return EntryPage{}, ErrCodec
-	}
-	page := EntryPage{More: vs[0] == true}
-	for e := range slices.Chunk(vs[1:], 3) {
-		path, ok := e[0].(*value.List)
-		if !ok {
-			return EntryPage{}, ErrCodec
-		}
-		page.Entries = append(page.Entries, pstate.Entry{Path: value.ElemsOf(path), Value: e[1], InSet: e[2] == true})
-	}
-	return page, nil
+func (w *wire) entryPage(page *EntryPage) {
+	w.flag(&page.More)
+	each(w, &page.Entries, func(w *wire, e *pstate.Entry) {
+		w.list(&e.Path)
+		w.value(&e.Value)
+		w.flag(&e.InSet)
+	})
 }

@@ -26,9 +26,8 @@ type Failure struct {
 	// Mirror is the mirrored module whose data was unavailable, or "". If it is set, the record is not at fault.
 	Mirror string
 
-	// info does not reach other processes, because the wire format has no field for it. See wire.error for an exception.
 	info errcode.Info
-	// unreadable is set if stored data could not be read. It reaches clients, but not the module's other workers.
+	// unreadable is set if stored data could not be read.
 	unreadable bool
 }
 
@@ -85,22 +84,12 @@ func (f *Failure) Error() string {
 	return s
 }
 
-// mirrorPrefix precedes Failure.Mirror in the result of place. It is part of the wire format, and must not change.
-const mirrorPrefix = "(mirrored module "
-
-// place returns At and Mirror, as in "main.go:9:3 (mirrored module Users)". The wire format has them in one field, so
-// that earlier releases print the module and still recognize the Cause.
+// place returns At and Mirror, as in "main.go:9:3 (mirrored module Users)".
 func (f *Failure) place() string {
 	if f.Mirror == "" {
 		return f.At
 	}
-	return strings.TrimSpace(f.At + " " + mirrorPrefix + f.Mirror + ")")
-}
-
-// setPlace is the inverse of place.
-func (f *Failure) setPlace(place string) {
-	at, module, _ := strings.Cut(place, mirrorPrefix)
-	f.At, f.Mirror = strings.TrimSuffix(at, " "), strings.TrimSuffix(module, ")")
+	return strings.TrimSpace(f.At + " (mirrored module " + f.Mirror + ")")
 }
 
 // ReasonOf returns the text of f.Error without the topology.
@@ -115,8 +104,7 @@ func (f *Failure) Is(target error) bool {
 		f.Cause == CauseNotOne && target == pstate.ErrNotOne ||
 		f.Cause == CauseThrottled && target == ErrThrottled ||
 		f.Cause == CauseTimeout && target == ErrTimeout ||
-		f.Cause == CauseDied && target == ErrCrashed ||
-		f.unreadable && target == errUnreadable
+		f.Cause == CauseDied && target == ErrCrashed
 }
 
 // As finds the schema error in a failure.

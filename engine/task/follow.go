@@ -60,9 +60,13 @@ func (m *Follow) fields(w *wire) {
 	integer(w, &m.Task)
 	w.below(&m.Depot, len(w.p.Depots))
 	w.long(&m.From)
-	if w.reads && len(w.b) > 0 || !w.reads && w.p.Epochs { // earlier releases neither send nor accept the field
-		integer(w, &m.Epoch)
-	}
+	integer(w, &m.Epoch)
+}
+
+func (w *wire) followed(f *Followed) {
+	w.long(&f.Next)
+	w.records(&f.Records)
+	each(w, &f.Traced, (*wire).long)
 }
 
 // Dest implements Message.

@@ -9,11 +9,8 @@ import (
 )
 
 // ErrInvalidRead matches the error of a read that the client must change: its path does not apply to the data, or its
-// result is too large. Workers of v0.10.0 and earlier do not report it.
+// result is too large.
 var ErrInvalidRead = errors.New("invalid read")
-
-// invalidReadName is the name of ErrInvalidRead in the wire format.
-const invalidReadName = "invalid read"
 
 // selectFailure returns the answer to a select that failed with err.
 func selectFailure(err error) error {

@@ -94,14 +94,13 @@ type Append struct {
 	// ID is set by a client that may send the append again.
 	ID depot.AppendID
 
-	// guessed is set by Program.Distrust. stored is set in an Estate if an earlier attempt has stored the record in the
-	// partition Task.
-	guessed, stored bool
+	// stored is set in an Estate if an earlier attempt has stored the record in the partition Task.
+	stored bool
 	// own is set if a topology of the depot's own module appends the record.
 	own bool
 
 	wait waiting // of the task that runs it
-	// after is the event of a traced record that appends this one. It travels when that is another module's.
+	// after is the event of a traced record that appends this one.
 	after *trace.Link
 }
 
@@ -210,8 +209,12 @@ func (m *Append) fields(w *wire) {
 	w.value(&m.Value)
 	w.value(&m.Key)
 	integer(w, &m.Level)
-	w.appender(&m.By, &m.after)
+	w.text(&m.By)
 	w.long(&m.Cause)
+	integer(w, &m.ID.Client)
+	integer(w, &m.ID.Seq)
+	integer(w, &m.ID.Floor)
+	optional(w, &m.after, (*wire).traceLink)
 }
 
 // Dest implements Message.
@@ -232,16 +235,9 @@ func (m *Hop) fields(w *wire) {
 // Dest implements Message.
 func (m *Done) Dest() int { return m.Root.Task }
 
+func (m *Done) run(t *Task)                   { t.parts[m.Root.Topology].done(m) }
 func (m *Done) from() int                     { return m.From }
 func (m *Done) breaks(outside, far bool) bool { return outside || far }
-
-func (m *Done) run(t *Task) {
-	if m.Root.Start == 0 && m.Fail != nil { // see reportSilence
-		t.th.noteSilence(m.Fail)
-		return
-	}
-	t.parts[m.Root.Topology].done(m)
-}
 
 func (m *Done) fields(w *wire) {
 	w.root(&m.Root)

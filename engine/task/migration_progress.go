@@ -6,17 +6,11 @@ import (
 )
 
 // Migrations is a message that asks a task for the progress of its migrations, including the finished ones. The answer
-// is a []Migrating in declaration order, whose encoding lacks InheritedErr.
+// is a []Migrating in declaration order.
 type Migrations struct {
 	Task  int
 	Reply Reply
-	// WantsProgress asks for a MigrationProgress instead, which v0.11.0 cannot decode. It does not travel.
-	// Program.Received sets it for a client that is new enough, but not for another worker, whose release is unknown.
-	WantsProgress bool
 }
-
-// MigrationProgress is the answer to Migrations whose encoding includes InheritedErr.
-type MigrationProgress []Migrating
 
 // A Migrating reports how far one task has got in migrating a depot or PState.
 type Migrating struct {
@@ -60,10 +54,6 @@ func (m *Migrations) run(t *Task) {
 		if gen, declared, active := s.Migrates(); declared {
 			add(s.Name, s.Object, gen, active, s.Global, t.pstates[i] != nil && t.pstates[i].HasInheritedError())
 		}
-	}
-	if m.WantsProgress {
-		t.th.answer(m.Reply, MigrationProgress(out), err)
-		return
 	}
 	t.th.answer(m.Reply, out, err)
 }

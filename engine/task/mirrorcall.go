@@ -17,12 +17,9 @@ type mirrorError struct {
 
 func (e mirrorError) Unwrap() error { return e.error }
 
-// These errors tell a module that mirrors this one whether its record is at fault. errUnreadable matches a Failure to
-// read stored data, and errPartitioner matches the error of a partitioner.
-var errUnreadable, errPartitioner = errors.New("unreadable data"), errors.New("the partitioner has failed")
-
-// unreadableName is the name of errUnreadable in the wire format.
-const unreadableName = "unreadable"
+// errPartitioner matches the error of a partitioner. It tells a module that mirrors this one that its record is at
+// fault.
+var errPartitioner = errors.New("the partitioner has failed")
 
 // A mirrorCall is a request to a mirrored module that a topology waits for.
 type mirrorCall struct {
@@ -126,26 +123,46 @@ func (m *mirrorTimer) run(t *Task) {
 	}
 }
 
-// reportSilence notifies every thread that can time out a record, which need not be the thread that made the call. The
-// report is a Done without a Root.Start, because workers of v0.11.0 and earlier ignore such a message.
+// reportSilence notifies every thread that can time out a record, which need not be the thread that made the call.
 func (t *Task) reportSilence(c *mirrorCall) {
 	p := t.th.env.Program
-	report := &Failure{Topology: p.Topology(c.topology).Name, Mirror: c.module}
 	threads := p.Threads
 	if p.topologyQueue(c.topology) == microbatchQueue {
-		threads = 1 // only task 0 times out a microbatch, or accepts a Done for one
+		threads = 1 // only task 0 times out a microbatch
 	}
 	for first := range threads { // thread n runs task n
-		t.th.sends = append(t.th.sends, &Done{Root: Root{Task: first, Topology: c.topology}, From: t.ID, Fail: report})
+		t.th.sends = append(t.th.sends, &silenceReport{Task: first, From: t.ID, Topology: c.topology, Module: c.module})
 	}
 }
 
-// noteSilence stores a report from reportSilence.
-func (th *Thread) noteSilence(report *Failure) {
+// A silenceReport notifies a thread that a mirrored module is not responding to a topology.
+type silenceReport struct {
+	Task, From, Topology int
+	Module               string
+}
+
+// Dest implements Message.
+func (m *silenceReport) Dest() int { return m.Task }
+
+func (m *silenceReport) from() int { return m.From }
+
+func (m *silenceReport) run(t *Task) {
+	t.th.noteSilence(t.th.env.Program.Topology(m.Topology).Name, m.Module)
+}
+
+func (m *silenceReport) fields(w *wire) {
+	integer(w, &m.Task)
+	integer(w, &m.From)
+	w.topology(&m.Topology)
+	w.text(&m.Module)
+}
+
+// noteSilence stores a silenceReport.
+func (th *Thread) noteSilence(topology, module string) {
 	if th.mirrors.silent == nil {
 		th.mirrors.silent = map[string]silence{}
 	}
-	th.mirrors.silent[report.Topology] = silence{report.Mirror, th.now + silenceExpiryMillis}
+	th.mirrors.silent[topology] = silence{module, th.now + silenceExpiryMillis}
 }
 
 // silentMirror returns the mirrored module that is not responding to a topology, or "".

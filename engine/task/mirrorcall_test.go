@@ -18,7 +18,7 @@ func TestMissingMirrorIsBlamed(t *testing.T) {
 // TestSilenceIsLimited checks that an unanswered call explains only its own topology's timeouts, and only for a while.
 func TestSilenceIsLimited(t *testing.T) {
 	th := &Thread{}
-	th.noteSilence(&Failure{Topology: "join", Mirror: "Users"})
+	th.noteSilence("join", "Users")
 	if got, other := th.silentMirror("join"), th.silentMirror("other"); got != "Users" || other != "" {
 		t.Errorf("got %q, and %q for another topology; want Users and nothing", got, other)
 	}

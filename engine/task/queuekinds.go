@@ -62,6 +62,11 @@ func (p *Program) QueueOf(m Message) Queue {
 			return reportQueue
 		}
 		return p.topologyQueue(m.Root.Topology)
+	case *silenceReport:
+		if m.Topology < len(p.Streams) {
+			return reportQueue
+		}
+		return p.topologyQueue(m.Topology)
 	case *Pulled:
 		if m.Topology < len(p.Streams) {
 			return timerQueue

@@ -35,8 +35,7 @@ type FailingRecord struct {
 	Offset    int64
 	// Attempts is how many have failed.
 	Attempts int
-	// BatchFailures counts the Attempts that failed only because of another record in their batch. Workers of v0.11.0
-	// and earlier report 0.
+	// BatchFailures counts the Attempts that failed only because of another record in their batch.
 	BatchFailures int
 	// NextMillis is when the next one begins; 0 while one runs, and when GivenUp.
 	NextMillis int64
@@ -46,17 +45,11 @@ type FailingRecord struct {
 	Why *Failure
 }
 
-// Failing asks for the records that fail in a topology on a task. The answer is a FailingRecords. If the client or the
-// worker runs v0.11.0 or earlier, it is a []FailingRecord, whose encoding lacks BatchFailures.
+// Failing asks for the records that fail in a topology on a task. The answer is a []FailingRecord.
 type Failing struct {
 	Task, Stream int
 	Reply        Reply
-
-	oldClient bool // see Program.Received
 }
-
-// FailingRecords is the answer to Failing.
-type FailingRecords []FailingRecord
 
 // Skip counts a failing record as processed. The answer is nil.
 type Skip struct {
@@ -308,11 +301,7 @@ func (t *Task) failing(m *Failing) {
 			})
 		}
 	}
-	if m.oldClient {
-		t.th.answer(m.Reply, out, nil)
-		return
-	}
-	t.th.answer(m.Reply, FailingRecords(out), nil)
+	t.th.answer(m.Reply, out, nil)
 }
 
 // skip counts a failing record as processed, also while an attempt runs.

@@ -11,8 +11,8 @@ type Route struct {
 	Message Message
 	// If Message is a Select, Key is the PState key that determines the destination task.
 	Key any
-
-	redirects bool // the sender understands Located; see Program.Received
+	// Redirects allows the answer Located. It does not travel: a worker sets it for the requests of remote clients.
+	Redirects bool
 }
 
 // Located answers a Route with an append whose partition is on another worker. Nothing was stored, and the client sends
@@ -53,7 +53,7 @@ func (m *Route) run(t *Task) {
 		return
 	}
 	env := t.th.env
-	if a := ClientAppend(g); a != nil && m.redirects && !env.IsLocal(env.Program.ThreadOf(a.Task)) {
+	if a := ClientAppend(g); a != nil && m.Redirects && !env.IsLocal(env.Program.ThreadOf(a.Task)) {
 		t.th.answer(a.Reply, Located{a.Task, a.Key}, nil)
 		return
 	}

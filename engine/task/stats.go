@@ -37,7 +37,7 @@ type Stats struct {
 	Depots     []DepotStats    `json:"depots"`
 	Topologies []TopologyStats `json:"topologies"`
 	// Lags has an entry for each depot partition in which a topology has unprocessed records. The partitions of
-	// mirrored depots are always listed. Workers of earlier releases leave Lags nil.
+	// mirrored depots are always listed.
 	Lags []SourceLag `json:"lags"`
 }
 

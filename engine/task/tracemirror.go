@@ -1,18 +1,13 @@
 package task
 
 import (
-	"encoding/json"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
 // A trace can cross from module A to module B in two ways: A appends to a depot of B, or B mirrors a depot of A.
-//
-// The trace context travels inside existing fields (Append.By and a record's Millis), so that the wire format stays
-// compatible. This is safe because earlier releases use those fields only for display and for measuring delays.
 
 // When a module appends to another module's depot, it does not yet know which offset the record will get. The trace
 // link then holds unknownOffset.
@@ -78,51 +73,11 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// linkSeparator separates Append.By from an optional JSON trace link. The two share one string on the wire.
-const linkSeparator = "\x00"
-
-func (w *wire) appender(by *string, link **trace.Link) {
-	text := *by
-	if !w.reads && *link != nil && (*link).Module != "" {
-		b, err := json.Marshal(*link)
-		w.fail(err)
-		text += linkSeparator + string(b)
-	}
-	if w.text(&text); !w.reads {
-		return
-	}
-	*by = text
-	name, linkJSON, ok := strings.Cut(text, linkSeparator)
-	if !ok {
-		return
-	}
-	var l trace.Link
-	if json.Unmarshal([]byte(linkJSON), &l) == nil && l.Module != "" {
-		*by, *link = name, &l
-	}
-}
-
-// followed encodes or decodes a page of depot records. The wire format has no field for f.Traced, so each traced record
-// is marked by a negative timestamp (^Millis).
-func (w *wire) followed(f *Followed) {
-	w.long(&f.Next)
-	records := f.Records
-	if !w.reads && len(f.Traced) > 0 {
-		records = slices.Clone(records)
-		for i := range records {
-			if slices.Contains(f.Traced, records[i].Offset) {
-				records[i].Millis = ^records[i].Millis
-			}
-		}
-	}
-	if w.records(&records); !w.reads {
-		return
-	}
-	f.Records, f.Traced = records, nil
-	for i := range records {
-		if r := &records[i]; r.Millis < 0 {
-			r.Millis = ^r.Millis
-			f.Traced = append(f.Traced, r.Offset)
-		}
-	}
+func (w *wire) traceLink(l *trace.Link) {
+	w.text(&l.Module)
+	integer(w, &l.Of)
+	w.text(&l.Depot)
+	integer(w, &l.Partition)
+	w.long(&l.Offset)
+	integer(w, &l.Span)
 }

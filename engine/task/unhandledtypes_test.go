@@ -19,7 +19,7 @@ func TestUnhandled(t *testing.T) {
 		{Depot: 0, Types: []string{"shop.Buy", "shop.Sell"}}, {Depot: 1, Types: []string{"shop.Buy"}},
 	}}}
 	p.Microbatches = []Microbatch{{Sources: []Source{{Depot: 0, Types: []string{"shop.Sell", "shop.Lend"}}, {Depot: 1}}}}
-	catalog, err := DecodeCatalog(EncodeCatalog(nil, p, CatalogVersion))
+	catalog, err := DecodeCatalog(EncodeCatalog(nil, p))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,9 +43,5 @@ func TestUnhandled(t *testing.T) {
 		if got := catalog.Unhandled(c.depot, c.record); !slices.Equal(got, c.want) {
 			t.Errorf("%s in %s: got %q, want %q", value.String(c.record), c.depot, got, c.want)
 		}
-	}
-	older, err := DecodeCatalog(EncodeCatalog(nil, p, 2))
-	if err != nil || older.Unhandled("*typed", "Buy") != nil {
-		t.Errorf("version 2: got %+v, %v, want a catalog without types", older, err)
 	}
 }

@@ -11,12 +11,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// WireVersion is the version of the message format. Any change to the fields of a message or
-// answer, or to their order, requires a new version.
-const WireVersion = 2
-
 // wire is both the encoder and the decoder for messages, so that each message type lists its fields only once. The
 // reads flag selects decoding.
+//
+// Any change to the kinds of messages and answers, or to their fields, requires a new protocol.Number.
 type wire struct {
 	p      *Program
 	nameOf func(*path.Func) (string, error)
@@ -27,8 +25,6 @@ type wire struct {
 	b []byte
 	// routed is true while a Route message is being processed, so that nested Routes can be rejected.
 	routed bool
-	// copies is set if the encoding stays in this process. It can then have fields that other releases do not know.
-	copies bool
 	err    error
 }
 
@@ -196,17 +192,9 @@ func (w *wire) root(r *Root) {
 	w.task(&r.Task)
 	w.topology(&r.Topology)
 	w.key(&r.Key)
-	start := r.Start
-	if r.Traced {
-		start |= tracedBit
-	}
-	integer(w, &start)
-	r.Start, r.Traced = start&^tracedBit, start&tracedBit != 0
+	integer(w, &r.Start)
+	w.flag(&r.Traced)
 }
-
-// tracedBit encodes Root.Traced as the top bit of Root.Start. This way, even older workers that do not know the flag
-// pass it on.
-const tracedBit = 1 << 63
 
 func (w *wire) path(c **path.Compiled) {
 	var b []byte
@@ -280,11 +268,8 @@ func (w *wire) slots(root Root, vs *[]any) {
 func (w *wire) failure(f **Failure) {
 	optional(w, f, func(w *wire, f *Failure) {
 		w.text(&f.Topology)
-		place := f.place()
-		w.text(&place)
-		if w.reads {
-			f.setPlace(place)
-		}
+		w.text(&f.At)
+		w.text(&f.Mirror)
 		w.text(&f.Text)
 		w.text((*string)(&f.Cause))
 		optional(w, &f.Schema, func(w *wire, s *pstate.SchemaError) {
@@ -292,11 +277,12 @@ func (w *wire) failure(f **Failure) {
 			w.text(&s.Want)
 			w.text(&s.Got)
 		})
-		if w.copies {
-			for _, field := range []*string{(*string)(&f.info.Code), &f.info.Name, &f.info.Want, &f.info.Got, &f.info.Value} {
-				w.text(field)
-			}
-		}
+		w.text((*string)(&f.info.Code))
+		w.text(&f.info.Name)
+		w.text(&f.info.Want)
+		w.text(&f.info.Got)
+		w.text(&f.info.Value)
+		w.flag(&f.unreadable)
 	})
 }
 

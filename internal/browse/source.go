@@ -49,7 +49,7 @@ func ObjectsOf(p *task.Program) (all []Object) {
 		if s.Mirror == nil {
 			all = append(all, Object{
 				Name: s.Name, Partitions: p.Partitions(s.Global), Private: s.Private, Schema: s.Schema,
-				Keyed:  s.Schema != nil && (s.Schema.Kind != pstate.ClassSchema || s.Schema.Class == value.KindMap),
+				Keyed:  s.Schema.Kind != pstate.ClassSchema || s.Schema.Class == value.KindMap,
 				Hashed: !s.Routed && s.KeyPartitioner == nil,
 			})
 		}
@@ -127,11 +127,7 @@ func (s routerSource) Records(ctx context.Context, name string, n int, from, to 
 
 func (s routerSource) RecordPage(ctx context.Context, name string, n int, from, to int64) ([]Record, int64, error) {
 	module, name := s.resolve(name)
-	p, err := s.c.ProgramContext(ctx, module)
-	if err != nil {
-		return nil, 0, err
-	}
-	if p.Exports && from < to {
+	if from < to {
 		page, err := s.c.DepotPage(ctx, module, name, n, from, to)
 		if !errors.Is(err, task.ErrMigration) {
 			records := make([]Record, len(page.Records))

@@ -253,33 +253,6 @@ func TestMigrationKeepsOtherAppends(t *testing.T) {
 	}
 }
 
-// TestAppendsOfEarlierClients sends what a client of v0.5.0 sends after an update: the messages that it had addressed
-// for the previous version.
-func TestAppendsOfEarlierClients(t *testing.T) {
-	for _, r := range routings[2:] {
-		c, err := engine.New(engine.Config{})
-		must(t, err)
-		defer c.Close()
-		must(t, c.Launch(t.Context(), r.shop(t, false), engine.Launch{Tasks: shopTasks}))
-		part, err := c.Part("Shop")
-		must(t, err)
-		for i := range 16 { // each append is sent twice
-			n, f := i/2, task.NewFuture()
-			a := &task.Append{Task: hashOf("User ")(n), Value: order(n), Reply: f}
-			a.ID.Client, a.ID.Seq = 1, uint64(n)
-			m := task.Message(a)
-			if n%2 == 0 {
-				m = &task.Route{Message: a}
-			}
-			part.Program.Distrust(m)
-			part.Send(m)
-			_, err := c.Scheduler().Wait(t.Context(), f)
-			must(t, err)
-			checkOrder(t, storedOrders(t, c), n, r)
-		}
-	}
-}
-
 // TestRetriesAcrossUpdates crashes the workers during updates, which change the partitioner, while appends are
 // unanswered. Some of these are stored, and the others have not arrived.
 func TestRetriesAcrossUpdates(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // replayDialTimeout limits one connection attempt in the "replay" fault. The test must reach a new leader right after
@@ -108,7 +107,7 @@ func workerGreeting(ctx context.Context, module string, instance *meta.Instance,
 		return nil, err
 	}
 	return json.Marshal(client.Greeting{
-		Wire: task.WireVersion, Module: module, Instance: instance.Number, Worker: &worker, Sum: part.Program.Sum(),
+		Module: module, Instance: instance.Number, Worker: &worker, Sum: part.Program.Sum(),
 	})
 }
 

@@ -15,9 +15,6 @@ const alertInterval = time.Second
 // sendAlerts prints "alert" whenever a retry has failed or a task thread is busy with one event, until stop is called.
 // An alert is only a hint: the node then asks the tasks, and decides whether there is a problem.
 func (p *process) sendAlerts(busy func(within time.Duration) []task.Busy, out io.Writer) (stop func()) {
-	if !p.spec.Alerts { // a node of v0.11.0 or earlier would log the lines
-		return func() {}
-	}
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		for {

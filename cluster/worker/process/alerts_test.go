@@ -7,13 +7,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 func TestAlerts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &process{spec: supervisor.Spec{Alerts: true}, failures: newFailureLog(time.Now)}
+		p := &process{failures: newFailureLog(time.Now)}
 		var printed strings.Builder
 		out := &syncWriter{w: &printed}
 		var blocked atomic.Bool

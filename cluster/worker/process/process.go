@@ -45,12 +45,8 @@ func Main(ctx context.Context, load Loader, stdin io.Reader, stdout, log io.Writ
 	// Give the channel room for both commands that the supervisor sends, "run" and "leave". The goroutine below then
 	// never blocks on the channel, and can keep answering heartbeats.
 	p := &process{log: &syncWriter{w: log}, orders: make(chan string, 2)}
-	if err = json.Unmarshal(first, &p.spec); p.spec.Heartbeat {
-		fmt.Fprintln(stdout, "pong")
-	}
-	if p.spec.Alerts {
-		fmt.Fprintln(stdout, "alert")
-	}
+	err = json.Unmarshal(first, &p.spec)
+	fmt.Fprintln(stdout, "pong")
 	go func() {
 		for {
 			order, err := lines.ReadString('\n')

@@ -13,7 +13,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // transport manages a replica's network links: those to the other replicas, and those from clients that subscribe to
@@ -85,7 +84,7 @@ func (t *transport) connect(replicas []meta.Replica) {
 func (o *outgoing) dial() {
 	cfg := &o.t.r.cfg
 	hello, _ := json.Marshal(client.Greeting{ // cannot fail
-		Wire: task.WireVersion, Module: cfg.Module.Name, Instance: cfg.Worker.Instance, Replica: cfg.ID,
+		Module: cfg.Module.Name, Instance: cfg.Worker.Instance, Replica: cfg.ID,
 		Identity: cfg.Worker.Identity,
 	})
 	o.link = o.t.host.Dial(o.address, client.ReplicaID(cfg.Worker.Instance, cfg.Worker.Worker, o.replica), hello, o)
@@ -140,9 +139,6 @@ func (t *transport) accept(l *link.Link, greeting []byte) (link.Handler, error) 
 	switch err := json.Unmarshal(greeting, &hello); {
 	case err != nil:
 		return nil, fmt.Errorf("invalid replica handshake: %w", err)
-	case hello.Wire != task.WireVersion:
-		return nil, fmt.Errorf("the caller uses version %d of the worker protocol, but this replica uses version %d: run "+
-			"the same release of ramaworkshop on both sides", hello.Wire, task.WireVersion)
 	case hello.Module != t.r.cfg.Module.Name:
 		return nil, fmt.Errorf("this replica belongs to module %s, not %s", t.r.cfg.Module.Name, hello.Module)
 	case hello.Check != nil:
@@ -153,8 +149,7 @@ func (t *transport) accept(l *link.Link, greeting []byte) (link.Handler, error) 
 	case hello.Replica != 0:
 		return incoming{t.r, hello.Replica}, nil
 	case !hello.Subscribe:
-		return nil, errors.New("this replica does not support the request: run the same release of ramaworkshop on both " +
-			"sides")
+		return nil, errors.New("invalid replica handshake: it contains no request for a replica")
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
