@@ -19,7 +19,7 @@ func TestWorkerFails(t *testing.T) {
 	} {
 		var out strings.Builder
 		err := process.Main(t.Context(), LoadPacked, strings.NewReader(line+"\n"), &out, io.Discard)
-		if output := out.String(); err != nil || !strings.HasPrefix(output, "failed ") ||
+		if output := out.String(); err != nil || !strings.HasPrefix(output, "pong\nfailed ") ||
 			!strings.Contains(output, want) {
 			t.Errorf("%s: it says %q, %v, want failed ...%s...", line, output, err, want)
 		}
