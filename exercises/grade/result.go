@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 )
 
 // Status is the verdict on a check, or on an exercise.
@@ -54,7 +55,7 @@ type Check struct {
 }
 
 // Trace is a list of statements that ran. Each has the fields At, Code, Text, Depth and Marked.
-type Trace = history.Trace
+type Trace = traceview.Trace
 
 // Suspect is a line that has contributed to a wrong value.
 type Suspect struct {

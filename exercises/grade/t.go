@@ -294,10 +294,6 @@ type Options struct {
 	NameOf func(fn any) string
 	// Lines, if not nil, records the statements of the learner's Go functions.
 	Lines *golines.Recorder
-	// Watch is ignored.
-	//
-	// Deprecated: A trace no longer repeats a call.
-	Watch history.Watch
 	// Settled, if not nil, receives a failing result before each step that only explains it. The caller can use it
 	// if Run does not return in time.
 	Settled func(Result)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
@@ -182,7 +183,7 @@ func (t *tracer) withReason(steps []Step) []Step {
 	}
 	i := slices.IndexFunc(steps, func(s Step) bool { return s.Deciding })
 	switch {
-	case i >= 0 && !Trace(steps).HasCaret():
+	case i >= 0 && !traceview.Trace(steps).HasCaret():
 		steps[i].Reason = t.reasonFor(t.deciding)
 	case i < 0 && len(steps) > 0 && !slices.ContainsFunc(t.shown, mayHaveKey):
 		steps[0].Reason = "Trace of records that do not contain " + t.format(key[0])

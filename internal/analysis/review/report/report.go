@@ -101,7 +101,7 @@ type Finding struct {
 	// TestImports are the packages that Test needs.
 	TestImports []string `json:"test_imports,omitempty"`
 	// Trace lists the statements that the failing record or query ran. Suspects are up to three lines to look at.
-	Trace    history.Trace     `json:"trace,omitempty"`
+	Trace    traceview.Trace   `json:"trace,omitempty"`
 	Suspects []history.Suspect `json:"suspects,omitempty"`
 	// History lists the records behind the value that the statement wrote in the replay, on indented lines.
 	History string `json:"history,omitempty"`
@@ -118,9 +118,6 @@ type Finding struct {
 
 // InputText returns the numbered lines of the finding's input, or "" if it has none.
 func (f Finding) InputText(indent string) string {
-	if f.ShownInput == nil { // a native review may use an earlier release
-		f.ShownInput = f.Input
-	}
 	if len(f.ShownInput) == 0 {
 		return ""
 	}
@@ -276,7 +273,7 @@ func (r *Report) Write(w io.Writer, place, excerpt func(at string) string) {
 		advice.WriteString(f.InputText("  "))
 		paragraph(&advice, "  ", "  ", "Remedy: "+f.Remedy)
 		// The advice has its own line breaks and indentation.
-		for _, row := range traceview.Trace(f.Trace).Rows(traceWidth, strings.TrimSpace(advice.String())) {
+		for _, row := range f.Trace.Rows(traceWidth, strings.TrimSpace(advice.String())) {
 			fmt.Fprintln(w, strings.TrimRight("  "+row, " "))
 		}
 		fmt.Fprint(w, f.HistoryText("  "))

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 )
 
 func TestRepeatedAdviceIsExplainedOnce(t *testing.T) {
@@ -24,7 +24,7 @@ func TestRepeatedAdviceIsExplainedOnce(t *testing.T) {
 
 func TestFindingLeadsWithItsStatement(t *testing.T) {
 	r := New()
-	r.Findings = []Finding{{At: "main.go:2:1", Text: "It is wrong. It was retried.", Trace: history.Trace{
+	r.Findings = []Finding{{At: "main.go:2:1", Text: "It is wrong. It was retried.", Trace: traceview.Trace{
 		{Text: "a record"}, {At: "main.go:2:1", Code: "f()", Text: "wrote", Depth: 1, Deciding: true},
 	}}}
 	var b strings.Builder
