@@ -14,6 +14,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 )
 
 // HarnessPackage is the package that the generated files of a Program may import.
@@ -41,6 +42,9 @@ func (p Program) Build(ctx context.Context, tempDir string) (binary string, err 
 			"--native", ErrToolchain)
 	}
 	b, target, moduleErr := p.prepare(ctx, p.Dir, tempDir)
+	if errors.Is(moduleErr, protocol.ErrMismatch) {
+		return "", moduleErr
+	}
 	if moduleErr != nil {
 		dir := filepath.Join(tempDir, "source")
 		goMod := "module example.com/program\ngo " + strings.TrimPrefix(goversion.Language, "go") + "\n"
@@ -112,9 +116,14 @@ func (b *builder) provideHarness(ctx context.Context) error {
 	}
 	out, _ := b.goCommand(ctx, "list", "-find", "-f", "{{.Dir}}", HarnessPackage) // no output if it is missing
 	dir := strings.TrimSpace(string(out))
-	switch root := filepath.Dir(filepath.Dir(dir)); {
-	case dir == "":
+	if dir == "" {
 		return b.useOwnLibrary(ctx, mod, settings)
+	}
+	root := filepath.Dir(filepath.Dir(dir))
+	if err := checkLibrary(root); err != nil {
+		return err
+	}
+	switch {
 	case strings.HasSuffix(filepath.ToSlash(dir), "/vendor/"+HarnessPackage):
 		return nil
 	case settings.GOWORK != "":
