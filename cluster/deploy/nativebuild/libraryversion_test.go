@@ -38,7 +38,8 @@ func TestProgramRefusesLibraryOfAnotherProtocol(t *testing.T) {
 		}
 		for name, text := range files {
 			file := filepath.Join(dir, name)
-			if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(text), 0o600)); err != nil {
+			err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(text), 0o600))
+			if err != nil {
 				t.Fatal(err)
 			}
 		}
