@@ -167,7 +167,9 @@ func TestPlanListsEveryEdit(t *testing.T) {
 			var want []string
 			released := rapid.Bool().Draw(t, "released")
 			if released {
-				want = []string{"warn module M last ran on a release that did not describe", "change *pairs may have a new partitioner"}
+				want = []string{
+					"warn module M last ran on a release that did not describe", "change *pairs may have a new partitioner",
+				}
 			}
 			for _, name := range slices.Sorted(maps.Keys(edits)) {
 				if e := edits[name]; rapid.Bool().Draw(t, name) {

@@ -275,7 +275,9 @@ func TestEmptiedStoreWithOldID(t *testing.T) {
 
 func TestMalformedMessages(t *testing.T) {
 	n := newGroup(t, 1, 1).nodes[1]
-	for _, data := range [][]byte{nil, {format}, {format + 1, 0}, {format, 9}, {format, raftMessage, 0xff}, {format, chunkMessage, 1}} {
+	for _, data := range [][]byte{
+		nil, {format}, {format + 1, 0}, {format, 9}, {format, raftMessage, 0xff}, {format, chunkMessage, 1},
+	} {
 		if err := n.Step(0, data); !errors.Is(err, ErrMalformed) {
 			t.Errorf("Step(%v) = %v", data, err)
 		}
