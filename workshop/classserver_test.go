@@ -22,6 +22,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 	"github.com/ramaworkshop/ramaworkshop/workshop/class"
+	"github.com/ramaworkshop/ramaworkshop/workshop/internal/protocol"
 )
 
 func newServer(t *testing.T, dir string) *class.Server {
@@ -164,11 +165,21 @@ func TestShareExplainsBadURLs(t *testing.T) {
 	}
 }
 
+// lastSequence numbers the requests of classRequest.
+var lastSequence atomic.Int64
+
+// classRequest returns a request with the token of the given learner, and a new sequence number.
+func classRequest(s *class.Server, method string, learner int, body io.Reader) *http.Request {
+	r := httptest.NewRequest(method, "/"+s.Code, body)
+	r.Header.Set("Authorization", fmt.Sprintf("Bearer ../%032d", learner))
+	r.Header.Set(protocol.SequenceHeader, fmt.Sprint(lastSequence.Add(1)))
+	return r
+}
+
 // wantStatus sends a request of unknown length with the token of the given learner.
 func wantStatus(t *testing.T, s *class.Server, method string, learner int, body string, want int) {
 	t.Helper()
-	w, r := httptest.NewRecorder(), httptest.NewRequest(method, "/"+s.Code, io.MultiReader(strings.NewReader(body)))
-	r.Header.Set("Authorization", fmt.Sprintf("Bearer ../%032d", learner))
+	w, r := httptest.NewRecorder(), classRequest(s, method, learner, io.MultiReader(strings.NewReader(body)))
 	if s.ServeHTTP(w, r); w.Code != want {
 		t.Fatalf("%s by learner %d: got %d %s, want %d", method, learner, w.Code, w.Body, want)
 	}
@@ -219,7 +230,7 @@ func TestClassServerLimits(t *testing.T) {
 		wantStatus(t, s, "PUT", 2, valid, 204)
 		wantStatus(t, s, "PUT", 1, valid, 204)
 		for i := range 1998 {
-			wantStatus(t, s, "DELETE", 3+i, "", 204)
+			wantStatus(t, s, "PUT", 3+i, "", 400)
 		}
 		wantStatus(t, s, "PUT", 1, valid, 429)
 	})
@@ -366,13 +377,58 @@ func TestLeavingAClass(t *testing.T) {
 	s.wantLearners(0)
 }
 
-func TestLateUploadOfReleasedClient(t *testing.T) {
+func TestRequestsWithoutSequenceChangeNothing(t *testing.T) {
+	dir := t.TempDir()
+	s := newServer(t, dir)
+	wantStatus(t, s, "PUT", 1, exportOf("Ada", "A", 0, ""), 204)
+	contents := func() (all string) {
+		files, err := os.ReadDir(dir)
+		must(t, err)
+		for _, file := range files {
+			all += file.Name() + "\n" + readFile(t, filepath.Join(dir, file.Name()))
+		}
+		return all
+	}
+	before := contents()
+	for header, want := range map[string]string{"": "upgrade ramaworkshop", "-1": "not a valid number"} {
+		for _, method := range []string{"PUT", "DELETE"} {
+			for _, learner := range []int{1, 2} {
+				r := classRequest(s, method, learner, strings.NewReader(exportOf("Bob", "B", 0, "")))
+				r.Header.Del(protocol.SequenceHeader)
+				if header != "" {
+					r.Header.Set(protocol.SequenceHeader, header)
+				}
+				w := httptest.NewRecorder()
+				s.ServeHTTP(w, r)
+				if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), want) {
+					t.Errorf("%s with the number %q: got %d %s, want %q", method, header, w.Code, w.Body, want)
+				}
+			}
+		}
+	}
+	if after := contents(); after != before {
+		t.Errorf("the directory had:\n%s\nand now has:\n%s", before, after)
+	}
+}
+
+func TestUploadThatArrivesAfterItsRemoval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, export := newServer(t, t.TempDir()), exportOf("Ada", "A", 0, "")
-		wantStatus(t, s, "DELETE", 1, "", 204)
-		wantStatus(t, s, "PUT", 1, export, 409)
-		time.Sleep(time.Minute)
-		wantStatus(t, s, "PUT", 1, export, 204)
+		s := sharer{bareFolder(t), t, t.TempDir()}
+		server := newServer(t, s.shared)
+		network := &slowNetwork{Handler: server}
+		workshop.SetClassTransport(t, network)
+		must(t, s.Share("http://teacher.test/"+server.Code))
+		s.flush()
+
+		network.seconds.Store(5)
+		s.Publish()
+		synctest.Wait()
+		network.seconds.Store(0)
+		remove, err := s.StopSharing()
+		must(t, err)
+		must(t, remove())
+		s.flush()
+		s.wantLearners(0)
 	})
 }
 
@@ -429,8 +485,7 @@ func TestUnfinishedUploadsAreLimited(t *testing.T) {
 		s, export := newServer(t, t.TempDir()), exportOf("Ada", "A", 0, "")
 		stalled, resume := io.Pipe()
 		for i := range 64 {
-			r := httptest.NewRequest("PUT", "/"+s.Code, io.MultiReader(bytes.NewReader(make([]byte, 256<<10)), stalled))
-			r.Header.Set("Authorization", fmt.Sprintf("Bearer %032d", i))
+			r := classRequest(s, "PUT", 100+i, io.MultiReader(bytes.NewReader(make([]byte, 256<<10)), stalled))
 			go s.ServeHTTP(httptest.NewRecorder(), r)
 		}
 		synctest.Wait()

@@ -96,9 +96,11 @@ func (f *Folder) publishOnce() (stale bool) {
 	watchdog.Stop()
 	now, _ := f.settings()
 	if t.on() && (t.secret() != now.Share.secret() || !sameClass(t, now.Share)) {
-		// The learner stopped sharing, or changed the class or the name, during this export. A directory or a server of
-		// v0.5.0 does not refuse a late export, so remove the file that it may have just recreated.
-		_ = t.remove()
+		// The learner stopped sharing, or changed the class or the name, during this export. A server refuses an export
+		// that arrives after its removal, but in a directory, the export may have just recreated the file.
+		if t.Dir != "" {
+			_ = t.remove()
+		}
 		return true
 	}
 	if f.setShareProblem(err); err != nil && s.Share.URL != "" {

@@ -11,8 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// settings holds a folder's classroom options. They are not stored in the progress file, because earlier releases drop
-// unknown fields when they rewrite that file.
+// settings holds a folder's classroom options.
 type settings struct {
 	Route string `json:"route,omitempty"`
 	// Held lists the exercises whose solutions are hidden from the learner.

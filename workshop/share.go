@@ -23,7 +23,8 @@ type shareTarget struct {
 	// Dir is a shared directory, and URL is that of a class.Server. At most one is set.
 	Dir string `json:"dir"`
 	URL string `json:"url,omitempty"`
-	// Class is the ID that the server at URL has reported. A server of v0.5.0 has none.
+	// Class is the ID that the server at URL has reported. It is empty until the server has responded, and in settings
+	// that v0.5.0 wrote.
 	Class string `json:"class,omitempty"`
 
 	// Seed is a random string from which the name of the shared file and the upload token are derived.

@@ -13,7 +13,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,8 +30,6 @@ type modelLearner struct {
 	passive            string // where the folder is while a clone of its disk uses path
 	attempts           int
 	url                string // "" while sharing is off
-	released           bool   // set while the learner uses v0.5.0
-	cloned             bool   // set if a clone may remove the learner's export, unless that has a newer number
 
 	listed bool // set if the class must list the learner
 	absent bool // set if it must not
@@ -110,7 +107,7 @@ func (h *classHistory) exported(l *modelLearner) {
 	if l.url == "" {
 		return
 	}
-	l.released, l.absent, l.listed = false, false, !h.faulty && l.url == h.url()
+	l.absent, l.listed = false, !h.faulty && l.url == h.url()
 	if l.listed {
 		l.shown = l.attempts
 		if got := h.entries()[l.number]; len(got) != 1 || got[0].Name != l.name() {
@@ -119,29 +116,23 @@ func (h *classHistory) exported(l *modelLearner) {
 	}
 }
 
-func (h *classHistory) work(l *modelLearner) {
+// attempt adds an attempt to the progress in dir, and returns the fields of the progress file.
+func (h *classHistory) attempt(l *modelLearner, dir string) string {
 	l.attempts++
 	progress := fmt.Sprintf(`"version": 1, "exercises": {"fib": {"attempts": %d, "active_at": "2000-01-01T00:00:00Z"}}`,
 		l.attempts)
+	must(h, os.WriteFile(filepath.Join(dir, ".ramaworkshop", "progress.json"), []byte("{"+progress+"}"), 0o644))
+	return progress
+}
+
+func (h *classHistory) work(l *modelLearner) {
 	wasListed := l.listed
 	h.use(l, func(f *workshop.Folder) {
-		must(h, os.WriteFile(filepath.Join(f.Dir, ".ramaworkshop", "progress.json"), []byte("{"+progress+"}"), 0o644))
-		if !l.released {
-			f.Publish()
-		}
+		h.attempt(l, f.Dir)
+		f.Publish()
 	})
-	if !l.released {
-		h.exported(l)
-		l.listed = l.listed || wasListed
-		return
-	}
-	body := fmt.Sprintf(`{%s, "name": %q, "current": {"exercise": "fib", "attempts": %d}}`,
-		progress, l.name(), l.attempts)
-	r, w := httptest.NewRequest("PUT", l.url, strings.NewReader(body)), httptest.NewRecorder()
-	r.Header.Set("Authorization", fmt.Sprintf("Bearer %x", sha256.Sum256([]byte("token "+l.host+l.path))))
-	if h.server.ServeHTTP(w, r); strings.HasSuffix(l.url, h.server.Code) {
-		l.listed, l.shown = !l.cloned, l.attempts
-	}
+	h.exported(l)
+	l.listed = l.listed || wasListed
 }
 
 func (h *classHistory) join(l *modelLearner) {
@@ -166,7 +157,7 @@ func (h *classHistory) stop(l *modelLearner) {
 			h.Fatalf("the error is %v, but the unremoved exports are %v", err, f.Unremoved())
 		}
 		l.absent = l.absent || err == nil || !h.faulty && l.url == h.url()
-		l.url, l.listed, l.released = "", false, false
+		l.url, l.listed = "", false
 	})
 }
 
@@ -178,11 +169,24 @@ func (h *classHistory) newLearner() {
 		h.join(l)
 		return
 	}
-	l.released, l.url = true, h.url()
+	h.addReleasedFiles(l)
+}
+
+// addReleasedFiles writes what v0.5.0 left in the learner's folder and in the class directory: settings without a class
+// ID, and an export without a sequence number.
+func (h *classHistory) addReleasedFiles(l *modelLearner) {
+	l.url = h.url()
 	settings := fmt.Sprintf(`{"name": %q, "share": {"url": %q, "seed": %q, "machine": %q, "path": %q}}`,
 		l.name(), l.url, l.host, l.system+l.host, l.path)
 	must(h, os.WriteFile(filepath.Join(l.passive, ".ramaworkshop", "settings.json"), []byte(settings), 0o600))
-	h.work(l)
+
+	progress := h.attempt(l, l.passive)
+	token := fmt.Sprintf("%x", sha256.Sum256([]byte("token "+l.host+l.path)))
+	id := fmt.Sprintf("%.10x", sha256.Sum256([]byte(token)))
+	export := fmt.Sprintf(`{%s, "name": %q, "share_id": %q, "current": {"exercise": "fib", "attempts": %d}}`,
+		progress, l.name(), id, l.attempts)
+	must(h, os.WriteFile(filepath.Join(h.dir, "learner-"+id+".json"), []byte(export), 0o600))
+	l.listed, l.shown = true, l.attempts
 }
 
 // copy gives a copy of l's folder, or of its whole disk, to a new learner.
@@ -197,7 +201,7 @@ func (h *classHistory) copy(l *modelLearner) {
 		c.host = fmt.Sprint(h.Int())
 		h.join(c)
 	default: // this looks like a new name for l, so l may be missing until its next export
-		l.listed, l.cloned = false, true
+		l.listed = false
 		h.join(c)
 	}
 }

@@ -167,7 +167,7 @@ func (s *Server) handle(r *http.Request) (status int, err error) {
 	token, bearer := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	sum := sha256.Sum256([]byte(token))
 	id := fmt.Sprintf("%x", sum[:10])
-	sequence, valid := requestSequence(r)
+	sequence, sequenceErr := requestSequence(r)
 	switch {
 	case r.Method != http.MethodPut && r.Method != http.MethodDelete:
 		return http.StatusMethodNotAllowed, errors.New(`to join this class, run "ramaworkshop progress share URL"`)
@@ -175,8 +175,8 @@ func (s *Server) handle(r *http.Request) (status int, err error) {
 		return http.StatusForbidden, errors.New("the join code at the end of the URL is wrong")
 	case !bearer || len(token) < 32:
 		return http.StatusBadRequest, errors.New("the Authorization header is missing or invalid; a proxy must forward it")
-	case !valid:
-		return http.StatusBadRequest, fmt.Errorf("the %s header is not a valid number", protocol.SequenceHeader)
+	case sequenceErr != nil:
+		return http.StatusBadRequest, sequenceErr
 	case r.ContentLength > maxUploadBytes:
 		return http.StatusRequestEntityTooLarge, errUploadSize
 	case !s.allow(id):
@@ -188,13 +188,17 @@ func (s *Server) handle(r *http.Request) (status int, err error) {
 	return storeStatus(s.store.remove(id, sequence))
 }
 
-func requestSequence(r *http.Request) (sequence int64, valid bool) {
+func requestSequence(r *http.Request) (int64, error) {
 	text := r.Header.Get(protocol.SequenceHeader)
 	if text == "" {
-		return unnumbered, true
+		return 0, fmt.Errorf("the request has no %s header; upgrade ramaworkshop if it is older than v0.6.0, and "+
+			"check that any proxy forwards the header", protocol.SequenceHeader)
 	}
 	n, err := strconv.ParseUint(text, 10, protocol.SequenceBits)
-	return int64(n), err == nil
+	if err != nil {
+		return 0, fmt.Errorf("the %s header is not a valid number", protocol.SequenceHeader)
+	}
+	return int64(n), nil
 }
 
 // storeStatus converts the result of a classStore to a response.
@@ -202,7 +206,7 @@ func storeStatus(err error) (int, error) {
 	switch {
 	case err == nil:
 		return http.StatusNoContent, nil
-	case errors.As(err, new(protocol.Superseded)), errors.Is(err, errJustRemoved):
+	case errors.As(err, new(protocol.Superseded)):
 		return http.StatusConflict, err
 	case errors.Is(err, errClassFull):
 		return http.StatusInsufficientStorage, err

@@ -24,8 +24,6 @@ const (
 	classStateFile = ".class-state"
 	// maxRemovals is the number of removals that a class remembers.
 	maxRemovals = 4 * maxLearners
-	// unnumbered stands for the sequence number of a request from v0.5.0, which sends none.
-	unnumbered = -1
 )
 
 // classStore keeps the files of a Server, and applies each learner's requests in the order of their sequence
@@ -54,16 +52,10 @@ type classState struct {
 type removal struct {
 	Learner  string `json:"learner"`
 	Sequence int64  `json:"sequence"`
-	// blockedUntil is when unnumbered uploads are accepted again. v0.5.0 joins with a new token each time, so an upload
-	// soon after its removal is a late one.
-	blockedUntil time.Time
 }
 
-var (
-	errClassFull = fmt.Errorf("the class has reached its limit of %d learners; the teacher can delete unused files",
-		maxLearners)
-	errJustRemoved = errors.New("this learner has just stopped sharing")
-)
+var errClassFull = fmt.Errorf("the class has reached its limit of %d learners; the teacher can delete unused files",
+	maxLearners)
 
 // openClassStore replaces a missing or damaged classStateFile. It fails if dir is not writable.
 func openClassStore(dir string) (*classStore, error) {
@@ -101,15 +93,13 @@ func (s *classStore) put(id string, sequence int64, x *workshop.Export) error {
 	file := filepath.Join(s.dir, name)
 	last := max(workshop.StoredSequence(file), removed.Sequence)
 	switch {
-	case sequence == unnumbered && time.Now().Before(removed.blockedUntil):
-		return errJustRemoved
-	case sequence != unnumbered && sequence <= last:
+	case sequence <= last:
 		return protocol.Superseded{Sequence: last}
 	case !s.reserve(name):
 		return errClassFull
 	}
 	defer s.release(name)
-	x.Sequence = max(sequence, last)
+	x.Sequence = sequence
 	b, err := json.Marshal(x)
 	if err != nil {
 		return err
@@ -125,23 +115,18 @@ func (s *classStore) remove(id string, sequence int64) error {
 	name, removed := protocol.LearnerFile(id), s.lastRemoval(id)
 	file := filepath.Join(s.dir, name)
 	stored := workshop.StoredSequence(file)
-	if sequence == unnumbered {
-		removed.blockedUntil = time.Now().Add(time.Minute)
-	} else if sequence < stored {
+	if sequence < stored {
 		return protocol.Superseded{Sequence: stored}
 	}
 	if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	removed.Sequence = max(removed.Sequence, stored, sequence)
+	removed.Sequence = max(removed.Sequence, sequence)
 	s.mu.Lock()
 	delete(s.files, name)
 	others := slices.DeleteFunc(s.state.Removals, func(r removal) bool { return r.Learner == id })
 	s.state.Removals = append(others[max(0, len(others)+1-maxRemovals):], removed)
 	s.mu.Unlock()
-	if removed.Sequence == 0 {
-		return nil
-	}
 	return s.save()
 }
 
