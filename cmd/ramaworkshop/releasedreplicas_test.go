@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// ledgerSource is the source file of the Ledger module, which wrote the test data in both second/ and third/.
+// ledgerSource is the source file of the Ledger module, which wrote the test data in second/, third/ and twelfth/.
 const ledgerSource = releasedData + "second/ledger/ledger.go"
 
 // TestReleasedReplicasKilled checks that this version can open replica data from an earlier release. The replicas were
@@ -41,9 +41,7 @@ func checkReleasedReplicas(t *testing.T, archive string) {
 	before := replicas()
 	c.start(3)
 	c.checkLedger()
-	c.eventually("all replicas are running", func() bool {
-		return strings.Contains(string(c.run("status", "Ledger", "--json")), `"condition": "running"`)
-	})
+	c.awaitRunning("Ledger")
 	c.run("verify", "Ledger")
 	if after := replicas(); len(before) != 6 || !slices.Equal(before, after) {
 		t.Errorf("the replicas were %q, and are now %q", before, after)
@@ -53,7 +51,14 @@ func checkReleasedReplicas(t *testing.T, archive string) {
 func TestReleasedBackupAndExport(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	c := unpackReleased(t, "third/saved")
+	for _, release := range []string{"third", "twelfth"} {
+		t.Run(release, func(t *testing.T) { testReleasedBackupAndExport(t, release) })
+	}
+}
+
+func testReleasedBackupAndExport(t *testing.T, release string) {
+	t.Parallel()
+	c := unpackReleased(t, release+"/saved")
 	c.start(1)
 	if err := os.Mkdir(filepath.Join(c.dir, "tokens"), 0o700); err != nil {
 		t.Fatal(err)
