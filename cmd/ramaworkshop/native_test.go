@@ -93,8 +93,9 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// shareGoCaches lets the commands of a learner compile with the caches of the test.
-func shareGoCaches(t *testing.T) {
+// newNativeApp creates the Go module of a sample application. Its go.mod and go.sum list only the application's own
+// dependencies, as after "go mod tidy". They deliberately lack the extra dependencies that the worker binary needs.
+func newNativeApp(t *testing.T) (dir string) {
 	suite.ShareBuildCache(t)
 	// Set the Go cache locations explicitly, because the learner's commands run with a different home directory.
 	for _, name := range []string{"GOCACHE", "GOMODCACHE"} {
@@ -104,12 +105,6 @@ func shareGoCaches(t *testing.T) {
 		}
 		t.Setenv(name, strings.TrimSpace(string(value)))
 	}
-}
-
-// newNativeApp creates the Go module of a sample application. Its go.mod and go.sum list only the application's own
-// dependencies, as after "go mod tidy". They deliberately lack the extra dependencies that the worker binary needs.
-func newNativeApp(t *testing.T) (dir string) {
-	shareGoCaches(t)
 	root, err := filepath.Abs("../..")
 	sums, readErr := os.ReadFile(filepath.Join(root, "go.sum"))
 	if err := errors.Join(err, readErr); err != nil {
