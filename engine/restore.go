@@ -11,20 +11,13 @@ import (
 //
 // Suppose the backup says that m had read a depot of module B up to offset 100. If B has since been launched from
 // scratch, that offset is meaningless, and CheckRestore returns an error.
-//
-// pending holds the catalogs of mirrored modules that will be restored later, by name.
-func (c *Router) CheckRestore(m *Module, l Launch, pending map[string][]byte) error {
+func (c *Router) CheckRestore(m *Module, l Launch) error {
 	num, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
 		return err
 	}
 	firstNewID := num.next
-	prog, err := compile(m, l, num, func(module string) (*task.Program, error) {
-		if catalog := pending[module]; catalog != nil {
-			return task.DecodeCatalog(catalog)
-		}
-		return c.program(module)
-	}, false)
+	prog, err := compile(m, l, num, c.program, false)
 	if err != nil {
 		return err
 	}

@@ -318,6 +318,9 @@ func (c *Client) Settled(
 			}
 			return m, nil
 		}
+		if m.Switched() && m.Now().Binary.OtherProtocol() { // a rollback has led to a version that never starts
+			return m, fmt.Errorf("%s: %s\nThe module stays down until an update succeeds. Its data is kept", module, m.Reason)
+		}
 		if w := m.Stuck(); w != nil {
 			if failedStarts[w.Incarnation] = true; len(failedStarts) == maxWorkerFailures {
 				return m, fmt.Errorf("module %s: a worker on node %s keeps failing to start: %s\nThe previous workers have "+

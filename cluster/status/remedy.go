@@ -87,6 +87,9 @@ func Recovery(m *meta.Module) Remedy {
 // failsToLaunch reports whether the replicas of a worker have their data, but exit because they cannot launch the
 // module. For example, the constructor of a task global may panic on each new leader.
 func failsToLaunch(i *meta.Instance, worker int) bool {
+	if i.Binary.OtherProtocol() {
+		return true
+	}
 	return !i.LostQuorum(worker) && slices.ContainsFunc(i.Processes(worker), func(r meta.Replica) bool {
 		return r.State == meta.Down && r.CannotRun
 	})

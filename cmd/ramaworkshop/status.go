@@ -67,6 +67,9 @@ func printStatus(w io.Writer, s status.Module) error {
 		for _, key := range slices.Sorted(maps.Keys(i.Settings)) {
 			printLine(w, "Setting %s = %q", key, i.Settings[key])
 		}
+		if i.Binary.OtherProtocol() { // every worker would repeat the module's problem
+			continue
+		}
 		if err := printWorkers(w, s, i); err != nil {
 			return err
 		}

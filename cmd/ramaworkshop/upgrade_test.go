@@ -277,6 +277,9 @@ var Ping, Pong, Tail = counter("Ping"), counter("Pong"), counter("Tail")
 func counter(name string) *ModuleDef {
 	return Module(name, func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*words", HashBy(ops.Identity))
+		if setup.Setting("start", "") == "fails" {
+			setup.DeclareTaskGlobal("*fails", func(int) any { panic("cannot start") })
+		}
 		s := topologies.Stream("own")
 		if setup.Setting("own", "") == "strings" {
 			s.DeclarePState("$$own", MapSchema(String, String))
@@ -343,6 +346,7 @@ func TestUpgradeOfCompiledModules(t *testing.T) {
 	current.expect("!module Tail mirrors this module and is not running",
 		update("Ping", "--unset", "other", "--objects-to-delete", "$$other")...)
 	current.expect(`!"ramaworkshop status Ping" shows how to update it`, update("Tail")...)
+	current.expect("!The module stays down until an update succeeds", update("Ping", "--set", "start=fails")...)
 	for _, m := range modules {
 		current.expect("is running", update(m)...)
 	}
@@ -350,7 +354,7 @@ func TestUpgradeOfCompiledModules(t *testing.T) {
 	current.expect("", "verify", "Ping")
 
 	t.Log("the backups are restored with new code")
-	current.expect("", "cluster", "down", "--yes")
+	current.expect("", "cluster", "down")
 	current.startCluster(3)
 	restore := func(module string, more ...string) []string {
 		return append([]string{"restore", module, "--from", backups}, more...)

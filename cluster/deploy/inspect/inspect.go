@@ -107,7 +107,7 @@ func (c *Check) Run(cluster *client.Opened, m *engine.Module) (r *Result, err er
 	case c.Catalog:
 		r.Catalog, err = engine.RestoredCatalog(m, l)
 	case c.Restore:
-		if err = cluster.CheckRestore(m, l, c.Pending); err == nil && c.NewCode {
+		if err = cluster.CheckRestore(m, l); err == nil && c.NewCode {
 			r.Readings, err = cluster.Router.Check(m, l)
 		}
 	default:

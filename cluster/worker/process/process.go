@@ -132,7 +132,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if p.spec.Worker == 0 {
 		cfg.SaveMetadata = p.saveMetadata
 	}
-	if p.isRestoring() {
+	if p.isRestoring() || p.args.Restore == 0 {
 		cfg.Pending = p.args.Pending
 	}
 	if p.spec.Replica != 0 {
