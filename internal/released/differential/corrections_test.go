@@ -27,7 +27,11 @@ type correction struct {
 }
 
 // corrections becomes empty when the next release is recorded.
-var corrections = []correction{}
+var corrections = []correction{
+	{"revision", "reads `revision` from `nodes --json`", func(d difference) bool {
+		return d.key == "[].revision has the type json.Number" && d.now == missing
+	}},
+}
 
 func TestManualNamesCorrections(t *testing.T) {
 	page, err := os.ReadFile(root + "/CHANGELOG.md")
