@@ -1,0 +1,50 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/memberlist"
+	"github.com/hashicorp/serf/serf"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// TestNodeOfAnotherProtocol checks that a running node ignores such a node, and that a starting node exits, even if it
+// knows the other one only from before its restart.
+func TestNodeOfAnotherProtocol(t *testing.T) {
+	next := protocol.Version{Number: protocol.Number + 1, Release: "v9.0.0"}
+	conf := serf.DefaultConfig()
+	conf.MemberlistConfig = memberlist.DefaultLocalConfig()
+	conf.MemberlistConfig.BindAddr, conf.MemberlistConfig.BindPort = "127.0.0.1", 0
+	conf.LogOutput, conf.MemberlistConfig.LogOutput = io.Discard, io.Discard
+	conf.NodeName, conf.Tags = "newer", map[string]string{tagProtocol: fmt.Sprint(next.Number), tagVersion: next.Release}
+	newer := must[*serf.Serf](t)(serf.Create(conf))
+	defer newer.Shutdown()
+
+	cfg := config(t, "a")
+	cfg.Bind, cfg.RPC = suite.ReserveAddress(t), suite.ReserveAddress(t)
+	n := openWhenFree(t, cfg)
+	must[int](t)(newer.Join([]string{n.Gossip()}, true))
+	if nodes := n.members.all(); len(nodes) != 1 || n.Err() != nil {
+		t.Errorf("the running node has the members %+v and the error %v", nodes, n.Err())
+	}
+	n.cancel(nil) // otherwise the node could overwrite its peers
+	address := netAddress(newer.LocalMember().Addr, newer.LocalMember().Port)
+	err := n.data.updateIdentity(func(i *identity) { i.Peers = map[string]string{"newer": address} })
+	n.stop()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	n = open(t, cfg)
+	suite.Eventually(t, "the restarted node exits", func() bool { return n.Err() != nil })
+	want := fmt.Sprintf("a runs ramaworkshop %v and newer runs %v", protocol.Own, next)
+	if !errors.Is(n.Err(), protocol.ErrMismatch) || !strings.HasPrefix(n.Err().Error(), want) {
+		t.Errorf("got %v, want %q", n.Err(), want)
+	}
+}

@@ -1,0 +1,42 @@
+//go:build unix
+
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+func TestRestoreWithSource(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l, backups := newLearner(t), t.TempDir()
+	l.startCluster(1)
+	l.expect("is running", "deploy", "--action", "launch", "--source", sourceFile(t, "counter.go", counterSource))
+	l.expect("", "pause-topology", "Counter", "late")
+	l.appendWords("Counter")
+	l.expect("", "backup", "Counter", "--to", backups)
+	l.expect("", "destroy", "Counter", "--yes")
+	restore := func(want string, edit ...string) {
+		t.Helper()
+		source := sourceFile(t, "counter.go", strings.NewReplacer(edit...).Replace(counterSource))
+		l.expect(want, "restore", "Counter", "--from", backups, "--source", source)
+	}
+	const live = `"$$live", MapSchema(String, Long)`
+	restore("!$$live", live, `"$$live", MapSchema(String, String)`)
+	restore("!$$live", "$$live", "$$renamed")
+	restore("!restore the backup with code that lacks this change", "HashBy(ops.Identity)", "Random")
+	restore("!the source removes topology late or one of its subscriptions", `mb.Source("*words"`, `mb.Source("*new"`,
+		`s := topologies`, `setup.DeclareDepot("*new", Random); s := topologies`)
+	restore("!the source defines module Other", `Module("Counter"`, `Module("Other"`)
+	l.expect("!require --source", "restore", "Counter", "--from", backups, "--native")
+
+	restore("is running", live, `"$$live", MapSchema(String, Migrated(Long, "tens", func(n int64) int64 { return 10 * n }))`)
+	l.expectCounts("Counter", "$$live", 10)
+	l.expect("", "resume-topology", "Counter", "late")
+	l.appendWords("Counter")
+	l.expectCounts("Counter", "$$live", 11)
+	l.expectCounts("Counter", "$$late", 2)
+}
