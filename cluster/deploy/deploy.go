@@ -185,7 +185,9 @@ func (c *Cluster) prepareUpdate(
 	if err != nil {
 		return nil, err
 	}
-	args, err := json.Marshal(meta.Args{Module: code.Variable, After: check.After, Delete: toDelete, Pending: check.Pending})
+	args, err := json.Marshal(meta.Args{
+		Module: code.Variable, After: check.After, Delete: toDelete, Pending: check.Pending,
+	})
 	if err != nil {
 		return nil, err
 	}

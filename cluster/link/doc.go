@@ -15,13 +15,13 @@
 //
 // The dialer sends a greeting and the listener answers it. After this handshake, both sides send frames:
 //
-//	greeting   "ramalink" version self, release, link, attempt, expected ID, known incarnation, progress, caller's payload
+//	greeting   "ramalink" version self, release, link, attempt, expected ID, known incarnation, progress, payload
 //	answer     "ramalink" version 0 self, progress; or, for a refusal, "ramalink" version code reason
 //	messages   1 ack number (length bytes)...
 //	part       2 ack number total offset bytes
 //	confirmed  3 ack
 //	end        4 code reason
 //
-// Numbers are varints, and the version is protocol.Number. The listener refuses a greeting with another version. So that
-// any two releases can report this, neither the format of a refusal nor the greeting up to "release" may change.
+// Numbers are varints, and the version is protocol.Number. The listener refuses a greeting with another version. So
+// that any two releases can report this, neither the format of a refusal nor the greeting up to "release" may change.
 package link
