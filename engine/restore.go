@@ -1,41 +1,45 @@
 package engine
 
 import (
+	"strings"
+	"slices"
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// CheckRestore checks that m can resume reading other modules' depots after a restore. l.After holds the backup's
-// metadata.
+// CheckMirrorSources checks that m can read other modules' depots from where its stored data has left off. l.After holds
+// the metadata of that data, and pending lists the mirrored modules that will run only after m.
 //
-// Suppose the backup says that m had read a depot of module B up to offset 100. If B has since been launched from
-// scratch, that offset is meaningless, and CheckRestore returns an error.
-func (c *Router) CheckRestore(m *Module, l Launch) error {
+// Suppose a backup says that m had read a depot of module B up to offset 100. If B has since been launched from
+// scratch, that offset is meaningless. If B is pending, a new source cannot learn at which offset it starts.
+func (c *Router) CheckMirrorSources(m *Module, l Launch, pending []string) error {
 	num, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
 		return err
 	}
-	firstNewID := num.next
+	firstNewID, stored := num.next, num.names()
 	prog, err := compile(m, l, num, c.program, false)
 	if err != nil {
 		return err
 	}
-	var sources []task.Source
-	for _, s := range prog.Streams {
-		sources = append(sources, s.Sources...)
-	}
-	for _, mb := range prog.Microbatches {
-		sources = append(sources, mb.Sources...)
-	}
-	for _, s := range sources {
-		// If a mirrored depot was given a new ID, its module has been relaunched since the backup.
-		if mirror := prog.Depots[s.Depot].Mirror; mirror != nil && s.Object >= firstNewID {
-			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
-				"depot %s: restore %[1]s from its backup first", mirror.Module, mirror.Object)
+	eachSource(prog, func(topology, _ int, s *task.Source) {
+		mirror := prog.Depots[s.Depot].Mirror
+		if mirror == nil || s.Object < firstNewID {
+			return
 		}
-	}
-	return nil
+		// The stored name of a source on a mirror ends with the ID of the mirrored module's launch.
+		prefix := sourceName(prog, topology, s) + mirror.Object + " of module "
+		switch {
+		case slices.ContainsFunc(stored, func(name string) bool { return strings.HasPrefix(name, prefix) }):
+			err = fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
+				"depot %s: restore %[1]s from its backup first", mirror.Module, mirror.Object)
+		case slices.Contains(pending, mirror.Module):
+			err = fmt.Errorf("topology %s has a new source on %s of module %s, which is not running: add that source in a "+
+				"later update, when both modules run", prog.Topology(topology).Name, mirror.Object, mirror.Module)
+		}
+	})
+	return err
 }
 
 // RestoredCatalog returns the encoded catalog that m will have once it is restored. l.After holds the backup's

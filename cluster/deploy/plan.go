@@ -76,8 +76,10 @@ func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 			continue
 		}
 		w := p.confirmed.OneTimeWarning("topology "+r.Topology, name, detail)
-		// Only a counted backlog is known to be lost. A PState that would miss records has its own warning.
-		w.KeepsData, w.Unverified = !r.Gone, r.Gone && r.Left == nil
+		// Only a counted backlog is known to be lost. A PState that would miss records has its own warning, unless the
+		// module cannot start, so that nobody knows its backlog.
+		w.KeepsData = !r.Gone
+		w.Unverified = r.Gone && r.Left == nil && !cannotStart(u.state.Modules[u.name])
 		p.add(w)
 	}
 	if _, _, err := u.state.Apply(meta.Command{Revision: meta.Revision, Do: u.action}); err != nil {

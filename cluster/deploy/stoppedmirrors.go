@@ -110,14 +110,14 @@ func (c *Cluster) catalogIn(
 func (p *Plan) addStoppedReaders(s *meta.State, check *inspect.Check) {
 	for _, name := range slices.Sorted(maps.Keys(s.Modules)) {
 		reader := s.Modules[name]
-		if !cannotStart(reader) || !slices.Contains(reader.Now().Needs, p.Module) || check.Pending[name] != nil {
+		if !cannotStart(reader) || !slices.Contains(reader.Now().Needs, p.Module) {
 			continue
 		}
-		const detail = "mirrors this module and is not running, so its mirrors cannot be checked"
+		const detail = "mirrors this module and is not running"
 		if len(check.Delete) > 0 {
 			p.note(engine.ActionRefuse, "module "+name, detail+": delete no objects until it runs again")
-		} else {
-			p.add(p.confirmed.Unverified("module "+name, "unchecked mirrors", detail))
+		} else if check.Pending[name] == nil {
+			p.add(p.confirmed.Unverified("module "+name, "unchecked mirrors", detail+", so its mirrors were not checked"))
 		}
 	}
 }

@@ -40,3 +40,27 @@ func TestRestoreWithSource(t *testing.T) {
 	l.expectCounts("Counter", "$$live", 11)
 	l.expectCounts("Counter", "$$late", 2)
 }
+
+// TestNewSourceOnMirror restores two modules that mirror each other, and adds a topology to each. The first cannot know
+// where its new source starts.
+func TestNewSourceOnMirror(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l, backups, source := newLearner(t), t.TempDir(), sourceFile(t, "app.go", mirrorsSource)
+	l.startCluster(1)
+	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--module", "Ping")
+	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--module", "Pong", "--set", "other=Ping")
+	l.expect("is running", "deploy", "--action", "update", "--module", "Ping", "--set", "other=Pong")
+	l.expect("", "backup", "Ping", "--to", backups)
+	l.expect("", "backup", "Pong", "--to", backups)
+	l.expect("", "cluster", "down")
+	l.startCluster(1)
+	extended := sourceFile(t, "app.go", strings.Replace(mirrorsSource, `mb := `,
+		`topologies.Stream("extra").Source("*other", "*word"); mb := `, 1))
+	l.expect("!topology extra has a new source on *words of module Pong, which is not running",
+		"restore", "Ping", "--from", backups, "--source", extended)
+	l.expect("is running", "restore", "Ping", "--from", backups, "--source", source)
+	l.expect("is running", "restore", "Pong", "--from", backups, "--source", extended)
+	l.appendWords("Ping")
+	l.expectCounts("Pong", "$$other", 1)
+}

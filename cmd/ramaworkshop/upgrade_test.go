@@ -280,13 +280,17 @@ func counter(name string) *ModuleDef {
 		if setup.Setting("start", "") == "fails" {
 			setup.DeclareTaskGlobal("*fails", func(int) any { panic("cannot start") })
 		}
-		s := topologies.Stream("own")
+		s := topologies.Stream(setup.Setting("stream", "own"))
 		if setup.Setting("own", "") == "strings" {
 			s.DeclarePState("$$own", MapSchema(String, String))
 		} else {
 			s.DeclarePState("$$own", MapSchema(String, Long))
 		}
-		s.Source("*words", "*word", LocalTransform("$$own", Key("*word"), NilToVal(0), Term(ops.Inc)))
+		from := SourceOptions{Depot: "*words"}
+		if setup.Setting("stream", "") != "" {
+			from.StartFrom = Beginning
+		}
+		s.SourceWith(from, "*word", LocalTransform("$$own", Key("*word"), NilToVal(0), Term(ops.Inc)))
 		if other := setup.Setting("other", ""); other != "" {
 			setup.MirrorDepot("*other", other, "*words")
 			mb := topologies.Microbatch("other")
@@ -343,6 +347,8 @@ func TestUpgradeOfCompiledModules(t *testing.T) {
 	current.expect("!the module was compiled with v0.12.0 or earlier: require the node's release", update("Ping")...)
 	requireRelease(t, app, repositoryPath(t, "."))
 	current.expect("!$$own", update("Ping", "--set", "own=strings")...)
+	current.expect("$$own would receive an unknown number of records of *words again",
+		update("Ping", "--set", "stream=renamed", "--dry-run")...)
 	current.expect("!module Tail mirrors this module and is not running",
 		update("Ping", "--unset", "other", "--objects-to-delete", "$$other")...)
 	current.expect(`!"ramaworkshop status Ping" shows how to update it`, update("Tail")...)

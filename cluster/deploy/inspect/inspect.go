@@ -103,14 +103,14 @@ func (c *Check) Run(cluster *client.Opened, m *engine.Module) (r *Result, err er
 	}
 	l := engine.Launch{Tasks: c.Tasks, Threads: c.Threads, Workers: c.Workers, After: c.After, Delete: c.Delete}
 	r = &Result{Settings: m.Settings, Secrets: m.Secrets}
-	switch {
-	case c.Catalog:
+	if c.Catalog {
 		r.Catalog, err = engine.RestoredCatalog(m, l)
-	case c.Restore:
-		if err = cluster.CheckRestore(m, l); err == nil && c.NewCode {
-			r.Readings, err = cluster.Router.Check(m, l)
-		}
-	default:
+		return r, err
+	}
+	if c.Restore || len(c.Pending) > 0 {
+		err = cluster.CheckMirrorSources(m, l, slices.Collect(maps.Keys(c.Pending)))
+	}
+	if err == nil && (!c.Restore || c.NewCode) {
 		r.Readings, err = cluster.Router.Check(m, l)
 	}
 	if err != nil && (!c.DryRun || r.Readings == nil) {
