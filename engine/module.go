@@ -2,7 +2,6 @@ package engine
 
 import (
 	"reflect"
-	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
@@ -98,27 +97,6 @@ type Source struct {
 	AckAgg func(vs []any) (any, error)
 	// AckOrigin is what AckAgg was made from, for tools that print the program. It may be nil.
 	AckOrigin dataflow.Callee
-}
-
-// Migrates reports whether the module changes data that is there, also where that has come to its end.
-func (m *Module) Migrates() bool {
-	for _, d := range m.Depots {
-		if d.Migration != nil {
-			return true
-		}
-	}
-	for _, t := range append(slices.Clone(m.Streams), m.Microbatches...) {
-		for _, s := range t.PStates {
-			d := s.Definition
-			if err := d.Prepare(); err != nil { // which the launch says
-				continue
-			}
-			if _, declared, _ := d.Migrates(); declared {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // Launch says how a module runs.

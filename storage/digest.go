@@ -7,8 +7,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// digest hashes a sequence of keys and values. Do not change the algorithm: nodes compare their digests, and may be
-// running different releases.
+// digest hashes a sequence of keys and values. Nodes compare their digests, so a change of the algorithm requires a
+// new protocol.Number.
 type digest struct {
 	*xxhash.Digest
 	lengths []byte

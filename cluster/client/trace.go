@@ -17,7 +17,7 @@ func (c *Cluster) Traces(ctx context.Context, module string, record trace.Record
 	}
 	out := make([]telemetry.Traced, len(place.Workers))
 	forEachParallel(len(out), func(i int) {
-		out[i] = telemetry.Traced{Module: module, Worker: i}
+		out[i] = telemetry.Traced{Worker: i}
 		if place.Workers[i].Address == "" {
 			return
 		}

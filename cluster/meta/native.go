@@ -38,9 +38,6 @@ type Deployment struct {
 	Settings map[string]string `json:"settings,omitzero"`
 }
 
-// Plain reports whether the deployment has neither a binary nor settings.
-func (d Deployment) Plain() bool { return d.Binary == nil && len(d.Settings) == 0 }
-
 // DeploymentOf returns the binary and settings of an action such as a launch or an update. For an action without a
 // Deployment, it returns the zero value.
 func DeploymentOf(a Action) Deployment {

@@ -86,8 +86,8 @@ func (l load) assign(i *Instance, workers int, leaders map[string]int) {
 	}
 }
 
-// The next two action types make a conductor stop safely if it is too old to support replication. With a plain Launch
-// or Scale, that conductor would reject an action that the others apply, and its state would diverge.
+// Replication has its own action types, because a stored Raft log can contain a plain Launch or Scale that was refused
+// for its replication factor. The log must replay with the same refusal.
 
 // LaunchReplicated is a Launch that accepts a replication factor above 1.
 type LaunchReplicated struct{ Launch }

@@ -142,7 +142,7 @@ func (t *viewTracker) findLeader(ctx context.Context, lastLeaderID string) (memb
 		return c.Conducts(ctx)
 	}
 	for m, p := range callAll(ctx, t.Node, all, ask) {
-		if p.Leads && (p.ID == m.ID || p.ID == "") {
+		if p.Leads && p.ID == m.ID {
 			return m, p
 		}
 	}

@@ -9,7 +9,6 @@ import (
 
 // Traced holds the traces reported by one worker. Traces is nil if the worker did not respond.
 type Traced struct {
-	Module string        `json:"module"`
 	Worker int           `json:"worker"`
 	Traces []trace.Trace `json:"traces"`
 }

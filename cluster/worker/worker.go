@@ -326,7 +326,7 @@ func (w *Worker) sendTelemetry(l *link.Link) {
 
 // sendTraces sends the trace of rec, or the latest traces if rec is the zero value.
 func (w *Worker) sendTraces(l *link.Link, rec trace.Record) {
-	reply := telemetry.Traced{Module: w.module, Worker: w.cfg.Worker}
+	reply := telemetry.Traced{Worker: w.cfg.Worker}
 	if rec == (trace.Record{}) {
 		reply.Traces = w.part.Traces.All()
 	} else {

@@ -68,7 +68,8 @@ func (b *builder) generate(packages []listedPackage) (target string, err error) 
 			}
 		}
 	}
-	// These are not fields of native.Package, because the user's go.mod can select a release that lacks them.
+	// These are not fields of native.Package, because the generated code must compile with a library of any release.
+	// Otherwise a compiler error would take the place of the refusal that names both releases.
 	fmt.Fprintf(&constants, "%q: %#v,\n%q: %#v,\n", "import paths", paths, "anonymous structs", anonymous)
 	function := generatedFunc
 	if root.Name == "main" {
