@@ -184,17 +184,24 @@ type MigrationFacts struct {
 	Failed map[string]bool
 	// Rewritten counts the rows that the workers have visited since they started.
 	Rewritten int64
+	// Unfinished lists the objects whose migration is not known to have finished.
+	Unfinished []string
 }
 
 // ReadMigrationFacts decodes the result of ModuleMetadata.
 func ReadMigrationFacts(module string, metadata []byte) (MigrationFacts, error) {
-	num, _, err := readMetadata(module, metadata)
+	num, finished, err := readMetadata(module, metadata)
 	if err != nil {
 		return MigrationFacts{}, err
 	}
 	facts := MigrationFacts{Failed: map[string]bool{}, Rewritten: num.progress.Rewritten}
 	for name, object := range num.objects {
 		facts.Failed[name] = num.progress.Failed[object]
+	}
+	for _, name := range num.migrating() {
+		if !slices.Contains(value.ElemsOf(finished), any(int64(num.objects[name]))) {
+			facts.Unfinished = append(facts.Unfinished, name)
+		}
 	}
 	return facts, nil
 }

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -59,18 +60,25 @@ func MarkOutdated(module string, metadata []byte) ([]byte, error) {
 	return value.Encode(nil, value.NewList(value.Encode(nil, m.Set("outdated", true)), finished)), nil
 }
 
+// migrating returns the sorted names of the objects whose stored schema has a migration that is not marked as done.
+func (n *numbers) migrating() (names []string) {
+	for name, shape := range n.shapes {
+		_, pstates := pstate.StoredMigration(shape)
+		_, depots := storedDepotMigration(shape)
+		if pstates || depots {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // pendingMigrations asks the tasks for the progress of their migrations, before a module update.
 //
 // The request has a timeout, because a task may be stuck on the bug that the update is meant to fix. After a timeout,
 // the result is nil and all migrations count as unfinished.
 func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *numbers) ([]Migrating, error) {
-	hasMigration := false
-	for _, shape := range num.shapes {
-		_, pstates := pstate.StoredMigration(shape)
-		_, depots := storedDepotMigration(shape)
-		hasMigration = hasMigration || pstates || depots
-	}
-	if !hasMigration {
+	if len(num.migrating()) == 0 {
 		return nil, nil
 	}
 	waitCtx, cancel := context.WithTimeout(ctx, 3*time.Second)

@@ -1,9 +1,9 @@
 package engine
 
 import (
-	"strings"
-	"slices"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )

@@ -176,6 +176,9 @@ func (c *Cluster) prepareUpdate(
 				return nil, err
 			}
 		}
+		if err := c.noteUnconfirmedMigrations(state.Modules[module], check.After); err != nil {
+			return nil, err
+		}
 		if code.Source != nil && state.Modules[module].Now().Binary != nil {
 			fmt.Fprintf(c.output(), "Note: the running version of %s is compiled, but this update is interpreted. To "+
 				"compile it, add --native.\n", module)

@@ -75,6 +75,21 @@ func (c *Cluster) awaitMigrations(ctx context.Context, u *preparedUpdate) (await
 	return awaitedMigrations{u.state.Modules[u.name].Now().Number, finished}, nil
 }
 
+// noteUnconfirmedMigrations explains why the check of a module that cannot start may call a finished migration
+// unfinished. Its metadata dates from the last start of its workers.
+func (c *Cluster) noteUnconfirmedMigrations(m *meta.Module, metadata []byte) error {
+	if !cannotStart(m) {
+		return nil
+	}
+	facts, err := engine.ReadMigrationFacts(m.Name, metadata)
+	if len(facts.Unfinished) > 0 {
+		fmt.Fprintf(c.output(), "Note: the module is down, so the migration of %s counts as unfinished even if it has "+
+			"finished. Keep it unchanged in this update; no value is converted twice.\n",
+			value.Escape(strings.Join(facts.Unfinished, ", ")))
+	}
+	return err
+}
+
 // progressPrinter implements engine.MigrationWait.Report.
 func (c *Cluster) progressPrinter() func([]engine.Migrating) {
 	var printed time.Time

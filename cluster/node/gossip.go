@@ -198,6 +198,11 @@ var errRejoinTooSoon = errors.New(
 
 // NotifyMerge implements memberlist.MergeDelegate. It can veto a join before the member lists are merged.
 func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
+	// Check the entry with this node's name last, so that an error names another node, and not this one before its
+	// restart.
+	if at := slices.IndexFunc(nodes, func(n *memberlist.Node) bool { return n.Name == m.name }); at >= 0 {
+		nodes = slices.Concat(nodes[:at], nodes[at+1:], nodes[at:at+1])
+	}
 	for _, n := range nodes {
 		tags := decodeTags(n.Meta)
 		if err := m.checkCompatible(n.Name, tags); err != nil {

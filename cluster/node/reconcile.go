@@ -174,6 +174,9 @@ func (f *reconciler) updateSupervisor() {
 			//  - The module is being scaled, and the worker has yet to copy its data.
 			//  - The worker is starting for the first time since the launch.
 			err := f.prepareStore(m, i, dir, w.ID != 0 || copiesData || w.Incarnation == 0 && i.Store == i.Number)
+			if err == nil && i.Binary.OtherProtocol() { // restarting it would only count as crashes
+				err = f.checkRunnable(i.Deployment)
+			}
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
 			}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -191,8 +192,11 @@ func TestUpgradeOfRunningCluster(t *testing.T) {
 	}
 	old.expect("", "cluster", "kill", "node3")
 	current.expect(restart, "cluster", "start", "node3")
-	current.expect("!runs v0.12.0 or earlier, but these releases are incompatible: stop all nodes", "serve", "--name",
-		"node3", "--data", old.dataOf("node3"), "--bind", "127.0.0.1:0", "--rpc", "127.0.0.1:0", "--http", "127.0.0.1:0")
+	out, err := current.run("serve", "--name", "node3", "--data", old.dataOf("node3"), "--bind", "127.0.0.1:0", "--rpc",
+		"127.0.0.1:0", "--http", "127.0.0.1:0")
+	if err == nil || !regexp.MustCompile(`node3 runs .* and node[12] runs v0.12.0 or earlier.*: stop all`).MatchString(out) {
+		t.Errorf("the new node prints %q, %v", out, err)
+	}
 	old.expect("", "cluster", "start", "node3")
 	old.appendWords("Counter")
 	old.expectCounts("Counter", "$$live", 2)
@@ -283,6 +287,8 @@ func counter(name string) *ModuleDef {
 		s := topologies.Stream(setup.Setting("stream", "own"))
 		if setup.Setting("own", "") == "strings" {
 			s.DeclarePState("$$own", MapSchema(String, String))
+		} else if setup.Setting("own", "") == "doubled" {
+			s.DeclarePState("$$own", MapSchema(String, Migrated(Long, "double", func(n int64) int64 { return 2 * n })))
 		} else {
 			s.DeclarePState("$$own", MapSchema(String, Long))
 		}
@@ -312,6 +318,7 @@ func TestUpgradeOfCompiledModules(t *testing.T) {
 	old.expect("is running", append(launch, "Pong", "--set", "other=Ping", "--threads", "2", "--workers", "2")...)
 	old.expect("is running", append(launch, "Tail", "--set", "other=Ping")...)
 	old.expect("is running", "deploy", "--action", "update", "--module", "Ping", "--set", "other=Pong")
+	old.expect("is running", "deploy", "--action", "update", "--module", "Tail", "--set", "own=doubled")
 	modules := []string{"Ping", "Pong", "Tail"}
 	old.expect("", "pause-topology", "Pong", "other") // Pong keeps a backlog in Ping's depot
 	for _, m := range modules {
@@ -353,9 +360,10 @@ func TestUpgradeOfCompiledModules(t *testing.T) {
 		update("Ping", "--unset", "other", "--objects-to-delete", "$$other")...)
 	current.expect(`!"ramaworkshop status Ping" shows how to update it`, update("Tail")...)
 	current.expect("!The module stays down until an update succeeds", update("Ping", "--set", "start=fails")...)
-	for _, m := range modules {
-		current.expect("is running", update(m)...)
-	}
+	current.expect("is running", update("Ping")...)
+	current.expect("is running", update("Pong")...)
+	current.expect("!the migration of $$own counts as unfinished", update("Tail", "--unset", "own")...)
+	current.expect("is running", update("Tail")...)
 	checkData()
 	current.expect("", "verify", "Ping")
 
