@@ -1,27 +1,30 @@
 package engine
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// CheckMirrorSources checks that m can read other modules' depots from where its stored data has left off. l.After holds
-// the metadata of that data, and pending lists the mirrored modules that will run only after m.
-//
-// Suppose a backup says that m had read a depot of module B up to offset 100. If B has since been launched from
-// scratch, that offset is meaningless. If B is pending, a new source cannot learn at which offset it starts.
-func (c *Router) CheckMirrorSources(m *Module, l Launch, pending []string) error {
+// A MirrorSource is a topology's source on the depot of another module.
+type MirrorSource struct {
+	Topology, Module, Depot string
+	// Replaces is set if the stored data has offsets for this source, but from another launch or another module.
+	Replaces bool
+}
+
+// NewMirrorSources returns the sources of m on mirrors for which its data has no offsets. l.After holds the metadata of
+// that data.
+func (c *Router) NewMirrorSources(m *Module, l Launch) (found []MirrorSource, err error) {
 	num, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	firstNewID, stored := num.next, num.names()
 	prog, err := compile(m, l, num, c.program, false)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	eachSource(prog, func(topology, _ int, s *task.Source) {
 		mirror := prog.Depots[s.Depot].Mirror
@@ -30,16 +33,12 @@ func (c *Router) CheckMirrorSources(m *Module, l Launch, pending []string) error
 		}
 		// The stored name of a source on a mirror ends with the ID of the mirrored module's launch.
 		prefix := sourceName(prog, topology, s) + mirror.Object + " of module "
-		switch {
-		case slices.ContainsFunc(stored, func(name string) bool { return strings.HasPrefix(name, prefix) }):
-			err = fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
-				"depot %s: restore %[1]s from its backup first", mirror.Module, mirror.Object)
-		case slices.Contains(pending, mirror.Module):
-			err = fmt.Errorf("topology %s has a new source on %s of module %s, which is not running: add that source in a "+
-				"later update, when both modules run", prog.Topology(topology).Name, mirror.Object, mirror.Module)
-		}
+		found = append(found, MirrorSource{
+			Topology: prog.Topology(topology).Name, Module: mirror.Module, Depot: mirror.Object,
+			Replaces: slices.ContainsFunc(stored, func(name string) bool { return strings.HasPrefix(name, prefix) }),
+		})
 	})
-	return err
+	return found, nil
 }
 
 // RestoredCatalog returns the encoded catalog that m will have once it is restored. l.After holds the backup's

@@ -84,7 +84,7 @@ func (c *Cluster) noteUnconfirmedMigrations(m *meta.Module, metadata []byte) err
 	facts, err := engine.ReadMigrationFacts(m.Name, metadata)
 	if len(facts.Unfinished) > 0 {
 		fmt.Fprintf(c.output(), "Note: the module is down, so the migration of %s counts as unfinished even if it has "+
-			"finished. Keep it unchanged in this update; no value is converted twice.\n",
+			"finished. Keep its ID in this update; no value is converted twice.\n",
 			value.Escape(strings.Join(facts.Unfinished, ", ")))
 	}
 	return err

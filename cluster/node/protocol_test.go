@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestNodeOfAnotherProtocol checks that a running node ignores such a node, and that a starting node exits, even if it
+// TestNodeOfAnotherProtocol checks that a running node refuses such a node, and that a starting node exits, even if it
 // knows the other one only from before its restart.
 func TestNodeOfAnotherProtocol(t *testing.T) {
 	next := protocol.Version{Number: protocol.Number + 1, Release: "v9.0.0"}
@@ -29,9 +29,11 @@ func TestNodeOfAnotherProtocol(t *testing.T) {
 	cfg := config(t, "a")
 	cfg.Bind, cfg.RPC = suite.ReserveAddress(t), suite.ReserveAddress(t)
 	n := openWhenFree(t, cfg)
-	must[int](t)(newer.Join([]string{n.Gossip()}, true))
-	if nodes := n.members.all(); len(nodes) != 1 || n.Err() != nil {
-		t.Errorf("the running node has the members %+v and the error %v", nodes, n.Err())
+	peer := newer.Memberlist().LocalNode()
+	for _, err := range []error{n.members.NotifyMerge([]*memberlist.Node{peer}), n.members.NotifyAlive(peer)} {
+		if !errors.Is(err, protocol.ErrMismatch) || n.Err() != nil {
+			t.Errorf("the running node answers %v, and has the error %v", err, n.Err())
+		}
 	}
 	n.cancel(nil) // otherwise the node could overwrite its peers
 	address := netAddress(newer.LocalMember().Addr, newer.LocalMember().Port)

@@ -103,7 +103,8 @@ func TestReleasedCompiledModule(t *testing.T) {
 	c.start(1, "--allow-native")
 	c.eventually("the workers cannot start", func() bool {
 		c.last = string(c.run("modules", "--json"))
-		return strings.Contains(c.nodes[0].output(), "was compiled with ramaworkshop v0.12.0 or earlier") && strings.Contains(c.last, `"down"`)
+		return strings.Contains(c.nodes[0].output(), "was compiled with ramaworkshop v0.12.0 or earlier") &&
+			strings.Contains(c.last, `"down"`)
 	})
 	c.run("deploy", "--action", "update", "--source", ledgerSource)
 	c.checkLedger()

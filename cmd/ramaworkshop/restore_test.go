@@ -277,7 +277,7 @@ func TestRestoreMirrors(t *testing.T) {
 
 			c.expectFailure("restore Words first", "restore", "Reader", "--from", dir)
 			launch(words)
-			c.expectFailure("has been launched again", "restore", "Reader", "--from", dir)
+			c.expectFailure("the saved offsets do not apply", "restore", "Reader", "--from", dir)
 			c.run("Destroyed", "destroy", "Words")
 			c.run("is running", "restore", "Words", "--from", dir, "--id", tooOld.ID)
 			c.expectFailure("up to offset 1, but that partition ends at offset 0", "restore", "Reader", "--from", dir)

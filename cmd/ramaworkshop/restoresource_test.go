@@ -33,7 +33,8 @@ func TestRestoreWithSource(t *testing.T) {
 	restore("!the source defines module Other", `Module("Counter"`, `Module("Other"`)
 	l.expect("!require --source", "restore", "Counter", "--from", backups, "--native")
 
-	restore("is running", live, `"$$live", MapSchema(String, Migrated(Long, "tens", func(n int64) int64 { return 10 * n }))`)
+	restore("is running", live,
+		`"$$live", MapSchema(String, Migrated(Long, "tens", func(n int64) int64 { return 10 * n }))`)
 	l.expectCounts("Counter", "$$live", 10)
 	l.expect("", "resume-topology", "Counter", "late")
 	l.appendWords("Counter")
@@ -55,12 +56,14 @@ func TestNewSourceOnMirror(t *testing.T) {
 	l.expect("", "backup", "Pong", "--to", backups)
 	l.expect("", "cluster", "down")
 	l.startCluster(1)
-	extended := sourceFile(t, "app.go", strings.Replace(mirrorsSource, `mb := `,
-		`topologies.Stream("extra").Source("*other", "*word"); mb := `, 1))
-	l.expect("!topology extra has a new source on *words of module Pong, which is not running",
-		"restore", "Ping", "--from", backups, "--source", extended)
-	l.expect("is running", "restore", "Ping", "--from", backups, "--source", source)
-	l.expect("is running", "restore", "Pong", "--from", backups, "--source", extended)
+	restore := func(want, module string, more ...string) {
+		t.Helper()
+		l.expect(want, append([]string{"restore", module, "--from", backups, "--set", "extra=yes"}, more...)...)
+	}
+	restore("!topology extra has a new source on *words of module Pong, which is not running", "Ping", "--source", source)
+	l.expect("is running", "restore", "Ping", "--from", backups)
+	restore("!restore it with the backup's settings", "Pong")
+	restore("is running", "Pong", "--source", source)
 	l.appendWords("Ping")
 	l.expectCounts("Pong", "$$other", 1)
 }

@@ -10,10 +10,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/internal/released"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
@@ -194,7 +197,8 @@ func TestUpgradeOfRunningCluster(t *testing.T) {
 	current.expect(restart, "cluster", "start", "node3")
 	out, err := current.run("serve", "--name", "node3", "--data", old.dataOf("node3"), "--bind", "127.0.0.1:0", "--rpc",
 		"127.0.0.1:0", "--http", "127.0.0.1:0")
-	if err == nil || !regexp.MustCompile(`node3 runs .* and node[12] runs v0.12.0 or earlier.*: stop all`).MatchString(out) {
+	namesBoth := regexp.MustCompile(`node3 runs .* and node[12] runs v0.12.0 or earlier.*: stop all nodes`)
+	if err == nil || !namesBoth.MatchString(out) {
 		t.Errorf("the new node prints %q, %v", out, err)
 	}
 	old.expect("", "cluster", "start", "node3")
@@ -287,11 +291,17 @@ func counter(name string) *ModuleDef {
 		s := topologies.Stream(setup.Setting("stream", "own"))
 		if setup.Setting("own", "") == "strings" {
 			s.DeclarePState("$$own", MapSchema(String, String))
-		} else if setup.Setting("own", "") == "doubled" {
-			s.DeclarePState("$$own", MapSchema(String, Migrated(Long, "double", func(n int64) int64 { return 2 * n })))
 		} else {
 			s.DeclarePState("$$own", MapSchema(String, Long))
 		}
+		setup.DeclareDepot("*notes", Random)
+		notes := topologies.Stream("notes")
+		if setup.Setting("notes", "") == "migrating" { // this migration never finishes
+			notes.DeclarePState("$$notes", MapSchema(String, Migrated(Long, "m", func(int64) int64 { panic("no") })))
+		} else {
+			notes.DeclarePState("$$notes", MapSchema(String, Long))
+		}
+		notes.Source("*notes", "*note", LocalTransform("$$notes", Key("*note"), TermVal(1)))
 		from := SourceOptions{Depot: "*words"}
 		if setup.Setting("stream", "") != "" {
 			from.StartFrom = Beginning
@@ -299,6 +309,9 @@ func counter(name string) *ModuleDef {
 		s.SourceWith(from, "*word", LocalTransform("$$own", Key("*word"), NilToVal(0), Term(ops.Inc)))
 		if other := setup.Setting("other", ""); other != "" {
 			setup.MirrorDepot("*other", other, "*words")
+			if setup.Setting("extra", "") != "" {
+				topologies.Stream("extra").Source("*other", "*word")
+			}
 			mb := topologies.Microbatch("other")
 			mb.DeclarePState("$$other", MapSchema(String, Long))
 			mb.Source("*other", "%words", Invoke("%words").Out("*word"), HashPartition("*word"),
@@ -318,7 +331,8 @@ func TestUpgradeOfCompiledModules(t *testing.T) {
 	old.expect("is running", append(launch, "Pong", "--set", "other=Ping", "--threads", "2", "--workers", "2")...)
 	old.expect("is running", append(launch, "Tail", "--set", "other=Ping")...)
 	old.expect("is running", "deploy", "--action", "update", "--module", "Ping", "--set", "other=Pong")
-	old.expect("is running", "deploy", "--action", "update", "--module", "Tail", "--set", "own=doubled")
+	old.expect("", "append", "Tail", "*notes", `"a"`)
+	old.expect("is running", "deploy", "--action", "update", "--module", "Tail", "--set", "notes=migrating")
 	modules := []string{"Ping", "Pong", "Tail"}
 	old.expect("", "pause-topology", "Pong", "other") // Pong keeps a backlog in Ping's depot
 	for _, m := range modules {
@@ -354,16 +368,27 @@ func TestUpgradeOfCompiledModules(t *testing.T) {
 	current.expect("!the module was compiled with v0.12.0 or earlier: require the node's release", update("Ping")...)
 	requireRelease(t, app, repositoryPath(t, "."))
 	current.expect("!$$own", update("Ping", "--set", "own=strings")...)
-	current.expect("$$own would receive an unknown number of records of *words again",
-		update("Ping", "--set", "stream=renamed", "--dry-run")...)
-	current.expect("!module Tail mirrors this module and is not running",
-		update("Ping", "--unset", "other", "--objects-to-delete", "$$other")...)
+	var plan deploy.Plan
+	out, _ := current.run(update("Ping", "--set", "stream=renamed", "--dry-run", "--json", "--dir", current.dir)...)
+	if err := json.Unmarshal([]byte(out[max(0, strings.Index(out, "{")):]), &plan); err != nil {
+		t.Fatal(out, err)
+	}
+	for _, want := range []string{"would receive an unknown number of records of *words again", "with its backlog"} {
+		asks := func(c engine.Change) bool { return c.RisksData() && strings.Contains(c.Detail, want) }
+		if !slices.ContainsFunc(plan.Changes, asks) {
+			t.Errorf("no warning about data says %q: %s", want, out)
+		}
+	}
+	out, err := current.run(update("Ping", "--unset", "other", "--objects-to-delete", "$$other", "--dir", current.dir)...)
+	if err == nil || strings.Count(out, "is not running: delete no objects") != 2 { // for Pong and for Tail
+		t.Errorf("the deletion prints %q, %v", out, err)
+	}
+	current.expect("!has a new source on *words of module Pong", update("Ping", "--set", "extra=yes")...)
 	current.expect(`!"ramaworkshop status Ping" shows how to update it`, update("Tail")...)
 	current.expect("!The module stays down until an update succeeds", update("Ping", "--set", "start=fails")...)
 	current.expect("is running", update("Ping")...)
 	current.expect("is running", update("Pong")...)
-	current.expect("!the migration of $$own counts as unfinished", update("Tail", "--unset", "own")...)
-	current.expect("is running", update("Tail")...)
+	current.expect("the migration of $$notes counts as unfinished", update("Tail")...)
 	checkData()
 	current.expect("", "verify", "Ping")
 

@@ -108,7 +108,7 @@ func (c *Check) Run(cluster *client.Opened, m *engine.Module) (r *Result, err er
 		return r, err
 	}
 	if c.Restore || len(c.Pending) > 0 {
-		err = cluster.CheckMirrorSources(m, l, slices.Collect(maps.Keys(c.Pending)))
+		err = c.checkMirrorSources(cluster, m, l)
 	}
 	if err == nil && (!c.Restore || c.NewCode) {
 		r.Readings, err = cluster.Router.Check(m, l)
@@ -122,6 +122,28 @@ func (c *Check) Run(cluster *client.Opened, m *engine.Module) (r *Result, err er
 		}
 	}
 	return r, nil
+}
+
+// checkMirrorSources refuses a source on another module's depot that would not start at the right offset.
+//
+// Suppose a backup says that m had read a depot of module B up to offset 100. If B has since been launched from
+// scratch, that offset is meaningless. If B is pending, a new source cannot learn where its depot ends.
+func (c *Check) checkMirrorSources(cluster *client.Opened, m *engine.Module, l engine.Launch) error {
+	sources, err := cluster.NewMirrorSources(m, l)
+	for _, s := range sources {
+		added := fmt.Sprintf("topology %s has a new source on %s of module %s", s.Topology, s.Depot, s.Module)
+		switch {
+		case c.Restore && s.Replaces:
+			return fmt.Errorf("the saved offsets do not apply to depot %s of module %s. If that module has been launched "+
+				"again since the backup, restore it from its backup first. Otherwise, keep the mirror as it was",
+				s.Depot, s.Module)
+		case c.Pending[s.Module] != nil:
+			return fmt.Errorf("%s, which is not running: add that source in a later update, when both modules run", added)
+		case c.Restore && !c.NewCode:
+			return fmt.Errorf("with these settings, %s: restore it with the backup's settings, and then update it", added)
+		}
+	}
+	return err
 }
 
 var errNoModule = errors.New("the source does not define a module: declare one in a package variable, such as var " +

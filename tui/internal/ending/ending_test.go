@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
@@ -123,6 +124,7 @@ func TestNext(t *testing.T) {
 		{"behind", "wait", "catch up", lag},
 		{"no reports", "wait", "", func(s *state) { s.groups = status.Evidence{}.Groups(s.module, s.module.Now()) }},
 		{"unreachable", "wait", "timeout", func(s *state) { s.module, s.Err = nil, errors.New("timeout") }},
+		{"another release", "cluster stop", "", func(s *state) { s.module, s.Err = nil, protocol.ErrMismatch }},
 		{"kill not noticed", "wait", "", kill},
 		{"electing", "wait", "", func(s *state) { kill(s); s.groups[0] = status.Group{Condition: status.Electing} }},
 		{"failed over", start, "node3 had a copy, and took over", failOver},
