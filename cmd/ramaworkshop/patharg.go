@@ -39,7 +39,7 @@ var (
 	// resolves its own paths, in package nodeconfig.
 	pathFlags = map[string]pathUse{
 		"dir": {}, "tls-dir": {}, "data": {}, "repl source": {optional: true}, "link library": {},
-		"deploy source": {inExercise: true}, "append file": {inExercise: true},
+		"deploy source": {inExercise: true}, "append file": {inExercise: true}, "restore source": {optional: true},
 		"export file":    {format: "JSON Lines", extensions: jsonLinesExtensions, optional: true, inExercise: true},
 		"run journal":    {format: "JSON Lines", extensions: jsonLinesExtensions, optional: true},
 		"profile output": {format: "a pprof profile", extensions: []string{".gz"}, optional: true},
