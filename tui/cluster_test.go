@@ -101,8 +101,8 @@ func (f *fakeCluster) sample(module string) clusterview.Sample {
 			Name: module, Tasks: 4, Depots: []task.Depot{{Definition: &depot.Definition{Name: "*words"}}},
 			Microbatches: []task.Microbatch{{Topology: task.Topology{Name: "count"}, Sources: []task.Source{{}}}},
 			PStates: []task.PState{
-				{Definition: &pstate.Definition{Name: "$$counts"}},
-				{Definition: &pstate.Definition{Name: "$$secret", Private: true}},
+				{Definition: &pstate.Definition{Name: "$$counts", Schema: &pstate.Schema{Kind: pstate.ClassSchema}}},
+				{Definition: &pstate.Definition{Name: "$$secret", Schema: &pstate.Schema{Kind: pstate.ClassSchema}, Private: true}},
 			},
 		},
 		Tasks: []clusterview.TaskSample{

@@ -3,6 +3,7 @@
 package nativebuild
 
 import (
+	"fmt"
 	"io"
 	"maps"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -21,6 +23,7 @@ func TestBuildTags(t *testing.T) {
 	dir, files := t.TempDir(), maps.Clone(projectFiles)
 	files["lib/rama/rama.go"] = "//go:build own && (!go1.28 || untested_go_version)\n\n" + files["lib/rama/rama.go"]
 	files["lib/program/harness/harness.go"] = "package harness\n"
+	files["lib/internal/protocol/protocol.go"] = fmt.Sprintf("package protocol\nconst Number = %d\n", protocol.Number)
 	for name, text := range files {
 		path := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {

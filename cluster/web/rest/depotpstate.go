@@ -109,10 +109,9 @@ func (a *apiRequest) pstate() (any, error) {
 	}
 	s := &p.PStates[i]
 	out := PState{
-		Module: p.Name, Object: status.Object{Name: name, Global: s.Global, Private: s.Private},
+		Module: p.Name, Object: status.Object{Name: name, Schema: s.Schema.String(), Global: s.Global, Private: s.Private},
 		Topology: p.Topology(s.Owner).Name, Partitions: p.Partitions(s.Global), Elements: []Element{},
 	}
-	out.Schema = s.Schema.String()
 	if out.Partition, err = a.intParam("partition", 0); err != nil || s.Private {
 		return out, err
 	}

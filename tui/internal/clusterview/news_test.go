@@ -23,7 +23,7 @@ func partialSample(tasks, second int) Sample {
 		At: time.Unix(int64(second), 0), Module: "M", Instance: &meta.Instance{Workers: []meta.Worker{{Node: "node1"}}},
 		Program: &task.Program{
 			Tasks: tasks, Depots: []task.Depot{{Definition: &depot.Definition{Name: "*in"}}},
-			PStates: []task.PState{{Definition: &pstate.Definition{Name: "$$p"}}},
+			PStates: []task.PState{{Definition: &pstate.Definition{Name: "$$p", Schema: &pstate.Schema{Kind: pstate.ClassSchema}}}},
 		},
 	}
 	s.Instance.Tasks, s.Instance.Threads = tasks, 1
