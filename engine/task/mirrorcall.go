@@ -1,25 +1,12 @@
 package task
 
 import (
-	"errors"
 	"slices"
 	"sync/atomic"
 )
 
 // This file records in Failure.Mirror that an event has failed because of a mirrored module. Either a request to that
 // module returns an error, or the event's record times out while the module does not respond.
-
-// mirrorError marks an error for which a mirrored module is responsible.
-type mirrorError struct {
-	error
-	module string
-}
-
-func (e mirrorError) Unwrap() error { return e.error }
-
-// errPartitioner matches the error of a partitioner. It tells a module that mirrors this one that its record is at
-// fault.
-var errPartitioner = errors.New("the partitioner has failed")
 
 // A mirrorCall is a request to a mirrored module that a topology waits for.
 type mirrorCall struct {
@@ -44,16 +31,6 @@ func (r *mirrorReply) Answer(v any, err error) {
 		err = mirrorError{err, r.call.module}
 	}
 	r.to.Answer(v, err)
-}
-
-// rejects reports whether err can be the record's fault: the select's path is invalid, or the other module's
-// partitioner or dataflow has failed on a key, on the query's arguments or on the appended value.
-func (r *mirrorReply) rejects(err error) bool {
-	f, ok := errors.AsType[*Failure](err)
-	if r.isSelect || !ok || f.unreadable {
-		return errors.Is(err, ErrInvalidRead) || errors.Is(err, errPartitioner)
-	}
-	return slices.Contains([]Cause{"", CauseThrown, CausePanic, CauseSchema, CausePath, CauseNotOne}, f.Cause)
 }
 
 // mirrorWatch is what a thread knows about mirrored modules that do not respond.

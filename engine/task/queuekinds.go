@@ -1,5 +1,7 @@
 package task
 
+import "fmt"
+
 // A Queue holds one kind of the messages that a turn has left over. The messages of a queue keep their order, but they
 // can overtake those of other queues.
 type Queue int
@@ -8,7 +10,7 @@ type Queue int
 const (
 	AppendQueue     Queue = iota // clients' appends, and the requests that must follow the appends before them
 	MirrorQueue                  // the appends of other modules' topologies
-	ReadQueue                    // selects, depot reads, proxies and requests for status
+	ReadQueue                    // selects, depot reads, proxies, requests for status and commands of operators
 	QueryQueue                   // queries and their events
 	timerQueue                   // retries, sources that catch up, and ticks
 	migrationQueue               // the slices of migrations
@@ -24,21 +26,25 @@ var (
 	workQueues   = []Queue{timerQueue, streamQueue, microbatchQueue, ownAppendQueue, MirrorQueue, AppendQueue}
 )
 
-// QueueOf returns the queue in which m waits.
+// QueueOf returns the queue in which m waits. It has no default, because the queue decides what a message waits for on
+// a busy thread, and whether a draining thread runs it.
 func (p *Program) QueueOf(m Message) Queue {
 	switch m := m.(type) {
 	case *Select, *morePages, *Read, *Follow, *Watch, *Unwatch, *Locate, *Preview, *ExportDepot, *ExportPState,
-		*Failing, *Skip, *Progress, *Migrations:
+		*Failing, *Progress, *Migrations:
+		return ReadQueue
+	case *Skip, *Configure, *Pause: // an operator often sends these because of a backlog
 		return ReadQueue
 	case *Info:
 		if m.Overtakes {
 			return ReadQueue
 		}
+		return AppendQueue
 	case *Measure:
 		return m.Queue
 	case *Ask, *queryTimer:
 		return QueryQueue
-	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *mirrorTimer:
+	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *mirrorTimer, *Resume, *Wake:
 		return timerQueue
 	case *migrateTimer, *rewriteTimer:
 		return migrationQueue
@@ -46,7 +52,7 @@ func (p *Program) QueueOf(m Message) Queue {
 		return streamQueue
 	case *Broken:
 		return reportQueue
-	case *Phase, *Ready, *Processed, *Pause, *runnerTimer, *notifyTimer, *applyTimer:
+	case *Phase, *Ready, *Processed, *runnerTimer, *notifyTimer, *applyTimer:
 		return microbatchQueue
 	case *Append:
 		if m.own {
@@ -55,6 +61,9 @@ func (p *Program) QueueOf(m Message) Queue {
 		if m.By != "" {
 			return MirrorQueue
 		}
+		return AppendQueue
+	case *Await, *FindAppend, *owed: // these follow the append that they ask about
+		return AppendQueue
 	case *Route:
 		return p.QueueOf(m.Message)
 	case *Done:
@@ -72,10 +81,11 @@ func (p *Program) QueueOf(m Message) Queue {
 			return timerQueue
 		}
 		return microbatchQueue
-	case rooted:
-		return p.topologyQueue(m.root().Topology)
+	case *Hop, *Page, *Body, *Each, *Round, *Packet:
+		return p.topologyQueue(m.(rooted).root().Topology)
+	case *Async, *Away: // a scheduler handles these, so no thread receives them
 	}
-	return AppendQueue
+	panic(fmt.Sprintf("task: %T has no queue", m))
 }
 
 func (p *Program) topologyQueue(topology int) Queue {

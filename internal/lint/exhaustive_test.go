@@ -52,6 +52,7 @@ var exhaustiveFuncs = []struct {
 	{"engine/dataflow", "x", `\w+ (\[\])?expr`, []string{"partsOf"}, ""},
 
 	{"engine/task", "Dest", "", []string{"everyKind"}, ""},
+	{"engine/task", "Dest", "", []string{"QueueOf"}, ""},
 }
 
 func TestKindsAreKnown(t *testing.T) {
