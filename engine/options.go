@@ -1,23 +1,18 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Option is the first value of a dynamic option. Target is "" for the module, or the name of a
-// depot or topology.
-type Option struct {
-	At           dataflow.Pos
-	Target, Name string
-	Value        any
-}
+// Option is the value of a dynamic option.
+type Option = task.Option
 
 // options gives the topologies and depots their options: those of the module, then those of its
 // objects, each in order of declaration, and over them what was set while the module ran.
@@ -84,53 +79,103 @@ func saveOptions(b *storage.Batch, module string, opts []Option) {
 
 // SetOption implements Client. It also stores the option for later launches.
 func (c *Cluster) SetOption(ctx context.Context, module, target, name string, v any) error {
-	return c.setOption(ctx, module, target, name, v, c.keepOption)
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	answers, err := c.commitOption(module, Option{Target: target, Name: name, Value: v})
+	if err != nil {
+		return err
+	}
+	for _, f := range answers {
+		if _, err := c.wait(ctx, f); err != nil {
+			return UnconfirmedOption(ctx, module, err)
+		}
+	}
+	return nil
 }
 
-// SetOption sets a dynamic option on the running tasks. The caller is responsible for storing it.
-func (c *Router) SetOption(ctx context.Context, module, target, name string, v any) error {
-	return c.setOption(ctx, module, target, name, v, func(string, Option) error { return nil })
+// commitOption checks an option, stores it with the module's data, and sends it to every task without waiting. It holds
+// c.mu throughout, so every task sees concurrent settings and updates in the order in which they were stored.
+func (c *Cluster) commitOption(module string, o Option) ([]*task.Future, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r, err := c.module(module)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.checkOption(o); err != nil {
+		return nil, err
+	}
+	opts, err := loadOptions(c.db, module)
+	if err != nil {
+		return nil, err
+	}
+	opts = slices.DeleteFunc(opts, func(old Option) bool { return old.Target == o.Target && old.Name == o.Name })
+	opts = append(opts, o)
+	b := c.db.NewBatch()
+	defer b.Close()
+	saveOptions(b, module, opts)
+	if err := c.db.Apply(b); err != nil {
+		return nil, err
+	}
+	answers := make([]*task.Future, r.prog.Tasks)
+	for i := range answers {
+		answers[i] = task.NewFuture()
+		r.sender.Send(&task.Configure{Task: i, Target: o.Target, Name: o.Name, Value: o.Value, Reply: answers[i]})
+	}
+	r.prog.Configured(o.Target, o.Name, o.Value)
+	return answers, nil
 }
 
-// setOption checks an option, calls store, and then sends the option to every task.
-func (c *Router) setOption(
-	ctx context.Context, module, target, name string, v any, store func(module string, o Option) error,
-) error {
+// CheckOption returns an error if a module does not have an option, or if the option does not take the value.
+func (c *Router) CheckOption(ctx context.Context, module string, o Option) error {
 	r, err := c.await(ctx, module)
 	if err != nil {
 		return err
 	}
-	if err := r.prog.CheckOption(target, name, v); err != nil {
-		return fmt.Errorf("set option on module %s: %w", module, err)
+	return r.checkOption(o)
+}
+
+func (r *running) checkOption(o Option) error {
+	if err := r.prog.CheckOption(o.Target, o.Name, o.Value); err != nil {
+		return fmt.Errorf("set option on module %s: %w", r.prog.Name, err)
 	}
-	if err := store(module, Option{Target: target, Name: name, Value: v}); err != nil {
-		return err
-	}
-	for i := range r.prog.Tasks {
-		f := task.NewFuture()
-		r.sender.Send(&task.Configure{Task: i, Target: target, Name: name, Value: v, Reply: f})
-		if _, err := c.wait(ctx, f); err != nil {
-			return fmt.Errorf("set option on module %s: %w", module, err)
-		}
-	}
-	r.prog.Configured(target, name, v)
 	return nil
 }
 
-// keepOption stores an option with the module's data.
-func (c *Cluster) keepOption(module string, o Option) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if _, err := c.module(module); err != nil {
-		return err
-	}
-	opts, err := loadOptions(c.db, module)
+// Configure returns when every task of a remote module has the stored options of the given version, or later ones.
+func (c *Router) Configure(ctx context.Context, module string, version uint64, stored []Option) error {
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return err
 	}
-	opts = slices.DeleteFunc(opts, func(old Option) bool { return old.Target == o.Target && old.Name == o.Name })
-	b := c.db.NewBatch()
-	defer b.Close()
-	saveOptions(b, module, append(opts, o))
-	return c.db.Apply(b)
+	_, errs := c.fanOut(ctx, r, r.prog.Tasks, func(i int, to task.Reply) task.Message {
+		return &task.Configure{Task: i, Options: stored, Version: version, Reply: to}
+	})
+	return cmp.Or(errs...)
+}
+
+// UnconfirmedOption returns the error of a call that has stored an option, and then failed with err while it waited for
+// the tasks.
+func UnconfirmedOption(ctx context.Context, module string, err error) error {
+	if cause := context.Cause(ctx); cause != nil && cause != ctx.Err() {
+		err = fmt.Errorf("%w (%w)", cause, ctx.Err())
+	}
+	return fmt.Errorf("the option is stored, and every task of module %s will apply it, but not all have confirmed "+
+		"that yet: %w", module, err)
+}
+
+// SetOption sets a dynamic option on the running tasks. The caller is responsible for storing it.
+func (c *Router) SetOption(ctx context.Context, module, target, name string, v any) error {
+	r, err := c.await(ctx, module)
+	if err != nil {
+		return err
+	}
+	if err := r.checkOption(Option{Target: target, Name: name, Value: v}); err != nil {
+		return err
+	}
+	_, errs := c.fanOut(ctx, r, r.prog.Tasks, func(i int, to task.Reply) task.Message {
+		return &task.Configure{Task: i, Target: target, Name: name, Value: v, Reply: to}
+	})
+	return cmp.Or(errs...)
 }

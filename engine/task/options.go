@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
@@ -345,12 +346,26 @@ func unknownOption(name string, names []string) error {
 	return fmt.Errorf("%w: unknown option %s; %s", ErrOption, name, s)
 }
 
-// Configure sets a dynamic option on a task while it runs. The answer is nil.
-type Configure struct {
-	Task         int
+// Option is the value of a dynamic option. Target is "" for the module, or the name of a depot or topology.
+type Option struct {
+	At           dataflow.Pos // where the module declares the value, if it does
 	Target, Name string
 	Value        any
-	Reply        Reply
+}
+
+// Configure gives a running task the options that have been stored for its module. The answer is nil.
+//
+// It carries all of them, so it is idempotent, and makes up for an earlier Configure that was lost.
+type Configure struct {
+	Task int
+	// Options are in the order in which they were set. A later one overrides an earlier one.
+	Options []Option
+	// Version increases with every change of Options. A worker uses it to ignore a message that was overtaken.
+	Version uint64
+	Reply   Reply
+
+	Target, Name string
+	Value        any
 }
 
 // Dest implements Message.
@@ -380,29 +395,38 @@ func (th *Thread) ReloadOptions() error {
 	return err
 }
 
-// configure gives the task's own options a value.
+// configure gives the task's own options their values.
 func (t *Task) configure(m *Configure) {
-	err := eachOption(t.th.env.Program, m.Target, m.Name, func(o option, i int) error {
-		switch {
-		case o.stream != nil:
-			return o.stream(&t.streams[i].opt, m.Value)
-		case o.microbatch != nil:
-			return o.microbatch(&t.batches[i].opt, m.Value)
-		case o.query != nil:
-			return o.query(&t.parts[len(t.streams)+len(t.batches)+i].(*query).opt, m.Value)
-		}
-		if err := o.depot(&t.options[i], m.Value); err != nil {
-			return err
-		}
+	// The values were checked before they were stored. An option fails only if an update has removed its target.
+	for _, o := range m.Options {
+		_ = t.setOption(o)
+	}
+	if m.Name != "" {
+		_ = t.setOption(Option{Target: m.Target, Name: m.Name, Value: m.Value})
+	}
+	for i := range t.depots {
 		t.trimLater(i)
-		t.traceAny()
-		return nil
-	})
+	}
+	t.traceAny()
 	for _, s := range t.streams {
 		s.touch()
 		for i := range s.sources {
 			s.wake(i, t.th.now)
 		}
 	}
-	t.th.answer(m.Reply, nil, err)
+	t.th.answer(m.Reply, nil, nil)
+}
+
+func (t *Task) setOption(set Option) error {
+	return eachOption(t.th.env.Program, set.Target, set.Name, func(o option, i int) error {
+		switch {
+		case o.stream != nil:
+			return o.stream(&t.streams[i].opt, set.Value)
+		case o.microbatch != nil:
+			return o.microbatch(&t.batches[i].opt, set.Value)
+		case o.query != nil:
+			return o.query(&t.parts[len(t.streams)+len(t.batches)+i].(*query).opt, set.Value)
+		}
+		return o.depot(&t.options[i], set.Value)
+	})
 }
