@@ -40,7 +40,7 @@ func (h *Health) blame(f *task.Failure) Blame {
 		return BlameWorker
 	case f.Cause == task.CauseBatch:
 		return BlameBatch
-	case f.Cause != task.CauseTimeout && (f.Cause != "" || f.At != ""):
+	case f.BlamesInput(), f.Cause == task.CauseUnread:
 		return BlameRecord
 	case len(h.absentWorkers()) > 0:
 		return BlameWorker
@@ -54,10 +54,9 @@ func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
 
-// Skippable reports whether the UI may offer to skip the record.
-func (f Failing) Skippable() bool {
-	return f.persists() && !f.Blame.waits() && (f.Blame != BlameBatch || f.GivenUp)
-}
+// Skippable reports whether the UI may offer to skip the record. It never does unless the record is known to be at
+// fault.
+func (f Failing) Skippable() bool { return f.persists() && f.Blame == BlameRecord }
 
 // maxBatchFailures is how often a record can fail with its batch before that is a problem. It takes about a minute.
 const maxBatchFailures = 10

@@ -99,7 +99,7 @@ func TestProblemTexts(t *testing.T) {
 		"are retried after an update": func(_ *meta.Module, h *Health) {
 			h.Failing = []Failing{{GivenUp: true, failure: &died}}
 		},
-		"might not be the cause": func(_ *meta.Module, h *Health) {
+		"If the code is at fault, deploy a fix.]": func(_ *meta.Module, h *Health) {
 			h.Failing = []Failing{failingRecord(0, task.Failure{Cause: task.CauseTimeout})}
 		},
 		"updated 3 hours ago": func(_ *meta.Module, h *Health) {

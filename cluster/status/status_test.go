@@ -77,17 +77,20 @@ func TestBlame(t *testing.T) {
 	}{
 		{task.Failure{Cause: task.CauseDied, At: "m.go:1"}, [3]Blame{BlameWorker, BlameWorker, BlameWorker}},
 		{task.Failure{Cause: task.CauseTimeout, At: "m.go:1"}, [3]Blame{BlameUnknown, BlameWorker, BlameUnknown}},
+		{task.Failure{Cause: task.CauseThrottled, At: "m.go:1"}, [3]Blame{BlameUnknown, BlameWorker, BlameUnknown}},
+		{task.Failure{Cause: task.CauseUnanswered, At: "m.go:1"}, [3]Blame{BlameUnknown, BlameWorker, BlameUnknown}},
+		{task.Failure{Cause: task.CauseUnread}, [3]Blame{BlameRecord, BlameRecord, BlameRecord}},
 		{task.Failure{}, [3]Blame{BlameUnknown, BlameWorker, BlameUnknown}},
 		{task.Failure{Cause: task.CauseThrown, Text: "a worker has died"}, [3]Blame{BlameRecord, BlameRecord, BlameRecord}},
 		{task.Failure{At: "m.go:1"}, [3]Blame{BlameRecord, BlameRecord, BlameRecord}},
 		{task.Failure{Cause: task.CauseBatch}, [3]Blame{BlameBatch, BlameBatch, BlameBatch}},
 	} {
 		for i, h := range []Health{{}, {Missing: silent}, {Missing: silent, Busy: blocked}} {
-			h.Failing, h.Microbatches = []Failing{{Attempts: 2, failure: &c.failure}}, []Microbatch{{Failed: 1, failure: &c.failure}}
+			h.Failing, h.Microbatches = []Failing{{GivenUp: true, failure: &c.failure}}, []Microbatch{{Failed: 1, failure: &c.failure}}
 			h.assignBlame(in)
 			f := h.Failing[0]
 			if f.Blame != c.want[i] || h.Microbatches[0].Blame != c.want[i] ||
-				f.Skippable() != (f.Blame == BlameRecord || f.Blame == BlameUnknown) {
+				f.Skippable() != (f.Blame == BlameRecord) {
 				t.Errorf("%+v in situation %d: %+v, want %s", c.failure, i, f, c.want[i])
 			}
 			e := h.Evidence(&meta.Module{Instances: []*meta.Instance{in}}, false)

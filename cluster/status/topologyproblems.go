@@ -94,12 +94,7 @@ func (h *Health) failingRecords(m *meta.Module, records []Failing) Problem {
 		fate = givenUp + " "
 	}
 	p.Remedies = []Remedy{h.codeRemedy(m, fate)}
-	at := slices.IndexFunc(records, func(f Failing) bool { return f.Blame == BlameRecord && f.Skippable() })
-	skip := "If a record is invalid, you can skip it instead."
-	if at < 0 {
-		at = slices.IndexFunc(records, Failing.Skippable)
-		skip = "You can skip a record instead, but it might not be the cause."
-	}
+	at := slices.IndexFunc(records, Failing.Skippable)
 	if at < 0 || h.OtherCause() != "" {
 		return p
 	}
@@ -108,7 +103,9 @@ func (h *Health) failingRecords(m *meta.Module, records []Failing) Problem {
 	if f.Source != "" {
 		args = append(args, "--source", f.Source)
 	}
-	p.Remedies = append(p.Remedies, Remedy{Text: skip, Command: args, Discards: "its remaining effects"})
+	p.Remedies = append(p.Remedies, Remedy{
+		Text: "If a record is invalid, you can skip it instead.", Command: args, Discards: "its remaining effects",
+	})
 	return p
 }
 

@@ -27,8 +27,21 @@ type Failure struct {
 	Mirror string
 
 	info errcode.Info
-	// unreadable is set if stored data could not be read.
+	// unreadable is set if the statement failed for a reason other than its input, such as unreadable stored data.
 	unreadable bool
+}
+
+// BlamesInput reports whether a statement has failed on the record or the arguments that it was processing. It is false
+// for a failure that says nothing about them, such as a timeout, a crash, throttling or damaged storage.
+func (f *Failure) BlamesInput() bool {
+	if f.Mirror != "" || f.unreadable {
+		return false
+	}
+	switch f.Cause {
+	case CauseThrown, CausePanic, CauseSchema, CausePath, CauseNotOne:
+		return true
+	}
+	return f.Cause == "" && f.At != ""
 }
 
 // ErrorInfo implements errcode.Coded.
@@ -72,6 +85,9 @@ var (
 	ErrThrottled = errors.New("the topology is throttled")
 	ErrTimeout   = errors.New("processing of the record timed out")
 )
+
+// ErrAsyncTimeout is the error of an Async whose function has exceeded its time limit.
+var ErrAsyncTimeout = errors.New("the function passed to Async timed out")
 
 func (f *Failure) Error() string {
 	s := f.Text
@@ -131,7 +147,8 @@ func failureOf(topology string, err error) *Failure {
 	f = &Failure{Topology: topology, At: string(at), Mirror: mirror.module, info: errcode.Of(err)}
 	f.info.Value = redact.String(f.info.Value)
 	f.Text = redact.String(err.Error())
-	f.unreadable = errors.As(err, new(pstate.MigrationError)) || errors.Is(err, storage.ErrCorrupt)
+	migrationFailed := errors.As(err, new(pstate.MigrationError)) || errors.Is(err, ErrMigration)
+	f.unreadable = migrationFailed || errors.Is(err, storage.ErrCorrupt) || errors.Is(err, ErrAsyncTimeout)
 	var pe *path.Error
 	switch {
 	case errors.As(err, &f.Schema):

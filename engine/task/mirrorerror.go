@@ -1,9 +1,6 @@
 package task
 
-import (
-	"errors"
-	"slices"
-)
+import "errors"
 
 // This file decides whether a mirrored module or the record is responsible for the error of a request to that module.
 
@@ -22,9 +19,9 @@ var errPartitioner = errors.New("the partitioner has failed")
 // rejects reports whether err can be the record's fault: the select's path is invalid, or the other module's
 // partitioner or dataflow has failed on a key, on the query's arguments or on the appended value.
 func (r *mirrorReply) rejects(err error) bool {
-	f, ok := errors.AsType[*Failure](err)
-	if r.isSelect || !ok || f.unreadable {
-		return errors.Is(err, ErrInvalidRead) || errors.Is(err, errPartitioner)
+	if errors.Is(err, ErrInvalidRead) || errors.Is(err, errPartitioner) {
+		return true
 	}
-	return slices.Contains([]Cause{"", CauseThrown, CausePanic, CauseSchema, CausePath, CauseNotOne}, f.Cause)
+	f, ok := errors.AsType[*Failure](err)
+	return ok && !r.isSelect && f.BlamesInput()
 }

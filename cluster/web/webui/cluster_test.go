@@ -110,7 +110,8 @@ func TestNoSkipButtonForLostWorker(t *testing.T) {
 	}
 	assertContains(t, render(status.BlameRecord), "Skip this record")
 	page := render(status.BlameWorker)
-	if strings.Contains(page+render(status.BlameBatch)+render(status.BlameUnknown, task.Busy{}), "Skip this record") {
+	if strings.Contains(page+render(status.BlameBatch)+render(status.BlameUnknown)+
+		render(status.BlameRecord, task.Busy{}), "Skip this record") {
 		t.Error("the page offers to skip a good record")
 	}
 }
