@@ -75,7 +75,7 @@ func (n *Node) serveHTTP(l net.Listener) {
 		return own
 	}, n.workerMetrics)
 	mux.Handle("GET /metrics", d.Require(meta.Read, metrics, http.Error))
-	modules := rest.New(n.clusterClient)
+	modules := rest.New(n.dataClient)
 	mux.Handle("/rest/", d.Require(meta.Read, modules, rest.Error))
 	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Require(meta.Append, modules, rest.Error))
 	mux.Handle("POST /rest/{module}/depot/{name}/appendBatch", d.Require(meta.Append, modules, rest.Error))

@@ -21,21 +21,32 @@ type lazyClient struct {
 	closed bool
 }
 
-// clusterClient returns the node's client connection to its own cluster, opening it if necessary.
+// clusterClient returns the client of the web UI, the metrics and the status API.
 func (n *Node) clusterClient(ctx context.Context) (*client.Opened, error) {
-	n.ownClient.mu.Lock()
-	defer n.ownClient.mu.Unlock()
-	if n.ownClient.closed {
+	return n.ownClient.open(ctx, n)
+}
+
+// dataClient returns the client of the REST API's appends and reads. It has its own connections, because a worker stops
+// reading from a connection whose appends have filled its inbox.
+func (n *Node) dataClient(ctx context.Context) (*client.Opened, error) {
+	return n.restClient.open(ctx, n)
+}
+
+// open returns the client, and connects it to the node's cluster if necessary.
+func (a *lazyClient) open(ctx context.Context, n *Node) (*client.Opened, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.closed {
 		return nil, errShutDown
 	}
-	if n.ownClient.c != nil {
-		return n.ownClient.c, nil
+	if a.c != nil {
+		return a.c, nil
 	}
 	c, err := client.Open(ctx, n.localAddress, n.clientTLS)
 	if err != nil {
 		return nil, err
 	}
-	n.ownClient.c = c
+	a.c = c
 	return c, nil
 }
 

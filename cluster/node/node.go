@@ -49,6 +49,7 @@ type Node struct {
 	clientTLS     *tls.Config // for outgoing connections; nil without TLS
 	httpTLS       *tls.Config // for the HTTP server; nil without TLS
 	ownClient     lazyClient
+	restClient    lazyClient
 	stopHTTP      func() // drains the HTTP server; nil if HTTP is disabled
 	problems      problemLog
 	lastState     atomic.Pointer[meta.State] // the latest cluster state that the node has acted on
@@ -289,6 +290,7 @@ func (n *Node) Close() error {
 // stop stops all components that have been started.
 func (n *Node) stop() {
 	n.cancel(nil)
+	n.restClient.close()
 	n.ownClient.close()
 	if n.workers != nil {
 		n.workers.Close()
