@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -51,7 +52,7 @@ func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 		if len(args) < minArgs || len(args) > maxArgs {
 			return argCountError(cmd, args, maxArgs)
 		}
-		return unlessInterrupted(cmd.Context(), func() error {
+		return unlessInterrupted(withGrace(cmd), func() error {
 			c, err := r.open(cmd.Context())
 			if err != nil {
 				return err
@@ -76,6 +77,21 @@ func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 		})
 	}
 	return cmd
+}
+
+// changesModule is the annotation of a command that changes a module. After a signal, such a command has outcomeGrace to
+// report whether the change has taken effect.
+const changesModule, outcomeGrace = "changesModule", time.Second
+
+// withGrace returns a context that ends when the command must stop waiting for its call.
+func withGrace(cmd *cobra.Command) context.Context {
+	ctx := cmd.Context()
+	if _, changes := cmd.Annotations[changesModule]; !changes {
+		return ctx
+	}
+	later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	context.AfterFunc(ctx, func() { time.AfterFunc(outcomeGrace, func() { cancel(context.Cause(ctx)) }) })
+	return later
 }
 
 // targetOf returns the parsed cluster flags of a command that was set up by [moduleCommand].

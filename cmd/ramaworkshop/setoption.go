@@ -26,6 +26,7 @@ func newSetOption() *cobra.Command {
 			"support the option.\nWrite VALUE as JSON.",
 		Example: "  ramaworkshop set-option Words topology.max.retries 5\n" +
 			"  ramaworkshop set-option Words '*words' depot.max.entries.per.partition 1000000",
+		Annotations: map[string]string{changesModule: ""},
 	}, 3, 4, func(ctx context.Context, c *client.Opened, args []string) (setting, error) {
 		s := setting{Module: args[0], Option: args[len(args)-2]}
 		if len(args) == 4 {

@@ -36,7 +36,8 @@ func newSkipRecord() *cobra.Command {
 		Long: "Stop retrying a failing record in a stream topology. The record stays in the\ndepot, and the topology " +
 			"treats it as processed, so its remaining effects are\ndiscarded. If the record is valid, deploy a fix instead. " +
 			"To list the failing\nrecords, run \"ramaworkshop status MODULE --json\".",
-		Example: "  ramaworkshop skip-record Words count '*words' 2 17",
+		Example:     "  ramaworkshop skip-record Words count '*words' 2 17",
+		Annotations: map[string]string{changesModule: ""},
 	}, 5, 5, func(ctx context.Context, c *client.Opened, args []string) (s skipResult, err error) {
 		s = skipResult{Module: args[0], Topology: args[1], Depot: args[2], Source: source}
 		if err := checkDepotName(c, s.Module, s.Depot); err != nil {

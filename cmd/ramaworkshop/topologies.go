@@ -38,6 +38,7 @@ func newResume() *cobra.Command {
 }
 
 func pauseCommand(cmd *cobra.Command, pause bool) *cobra.Command {
+	cmd.Annotations = map[string]string{changesModule: ""}
 	return moduleCommand(cmd, 2, 2, func(ctx context.Context, c *client.Opened, args []string) (pauseResult, error) {
 		p, err := c.Program(args[0])
 		if err != nil {
