@@ -31,6 +31,11 @@ type appendCall struct {
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
+	// dropped is set if the append has left appendIDs.pending, so that tasks may delete its receipt.
+	dropped atomic.Bool
+	// outage is when the worker became unavailable, and losses counts the unanswered attempts.
+	outage time.Time
+	losses int
 	// noReplyErr is the error of the first unanswered attempt. That attempt may have stored the record, so only a
 	// search of all partitions clears this field.
 	noReplyErr error
@@ -42,7 +47,8 @@ func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, 
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
 	now := time.Now()
-	for len(ids.pending) > 0 && (ids.pending[0].done.Load() || ids.pending[0].forgotten(now)) {
+	for len(ids.pending) > 0 && ids.mayDropOldest(now) {
+		ids.pending[0].dropped.Store(true)
 		ids.pending[0], ids.pending = nil, ids.pending[1:]
 	}
 	if call != nil && !call.mayBeStored() && now.Sub(call.began) > unavailableTimeout {
@@ -65,10 +71,28 @@ func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, 
 	return depot.AppendID{Client: ids.clientID, Seq: call.seq, Floor: floor}, call
 }
 
-// asyncRetryLimit is how long an asynchronous append is retried. Tasks keep their receipts for more than twice as long.
-const asyncRetryLimit = 2 * time.Minute
+const (
+	// asyncRetryLimit is how long an asynchronous append is retried.
+	asyncRetryLimit = 2 * time.Minute
+	// maxAppendAge is how long after its first attempt an append may be resent. The other half of a receipt's life is
+	// left for the retry's wait in the worker's queue.
+	maxAppendAge = depot.ReceiptLife / 2
+	// maxOutages is how many unanswered attempts restart the retry limit. Without it, a record that crashes its worker
+	// would be resent until maxAppendAge.
+	maxOutages = 3
+	// maxPendingIDs limits the receipts that one slow append keeps alive. It is several times the number of appends that
+	// a client can have in flight.
+	maxPendingIDs = 1 << 20
+)
 
-// retryLimit returns how long after its first attempt the append may be resent.
+// mayDropOldest reports whether the first pending append no longer needs its receipt.
+func (ids *appendIDs) mayDropOldest(now time.Time) bool {
+	oldest := ids.pending[0]
+	blocksTooMany := len(ids.pending) > maxPendingIDs && now.Sub(oldest.began) > 2*oldest.retryLimit()
+	return oldest.done.Load() || oldest.forgotten(now) || blocksTooMany
+}
+
+// retryLimit returns how long after the start of an outage the append may be resent.
 func (c *appendCall) retryLimit() time.Duration {
 	if _, ok := c.reply.(engine.AsyncReply); ok {
 		return asyncRetryLimit
@@ -76,24 +100,43 @@ func (c *appendCall) retryLimit() time.Duration {
 	return unavailableTimeout
 }
 
-func (c *appendCall) retryable() bool { return time.Since(c.began) <= c.retryLimit() }
+func (c *appendCall) retryable() bool {
+	return time.Since(c.outage) <= c.retryLimit() && !c.forgotten(time.Now())
+}
 
 // forgotten reports whether tasks may have been allowed to delete the append's receipt.
-func (c *appendCall) forgotten(now time.Time) bool { return now.Sub(c.began) > 2*c.retryLimit() }
+func (c *appendCall) forgotten(now time.Time) bool {
+	return c.dropped.Load() || now.Sub(c.began) > maxAppendAge
+}
+
+// noteMoved restarts the retry limit, because a worker that is shutting down has refused the append. c may be nil.
+func (c *appendCall) noteMoved() {
+	if c.mayBeStored() && !c.forgotten(time.Now()) {
+		c.outage = time.Now()
+	}
+}
 
 // mayBeStored reports whether an unanswered attempt may have stored the record. If c is nil, the result is false.
 func (c *appendCall) mayBeStored() bool { return c != nil && c.noReplyErr != nil }
 
 // allowRetry reports whether to resend an append that failed with err. Only an append with an unknown outcome is
-// resent, and only within its retryLimit. If c is nil, the result is false.
-func (c *appendCall) allowRetry(err error) bool {
-	if _, known := task.AppendOutcome(err); c == nil || known || !c.retryable() {
+// resent, and only within its retryLimit. outage is when the worker became unavailable. If c is nil, the result is
+// false.
+func (c *appendCall) allowRetry(err error, outage time.Time) bool {
+	if _, known := task.AppendOutcome(err); c == nil || known {
+		return false
+	}
+	c.losses++
+	if c.losses <= maxOutages {
+		c.outage = outage
+	}
+	if !c.retryable() {
 		return false
 	}
 	if c.noReplyErr == nil {
 		c.noReplyErr = err
 	}
-	if a, ok := c.reply.(engine.AsyncReply); ok && time.Since(c.began) > unavailableTimeout {
+	if a, ok := c.reply.(engine.AsyncReply); ok && time.Since(c.outage) > unavailableTimeout {
 		a.Overdue(func() error { return c.noReplyErr }) // a caller that waits is not kept longer than a blocking call
 	}
 	return true

@@ -101,7 +101,7 @@ func (m *module) send(table *routeTable, msg task.Message) {
 func (m *module) resend(failed *routeTable, msg queuedMessage) {
 	msg.since = time.Time{}
 	if msg.call.mayBeStored() {
-		msg.since = msg.call.began
+		msg.since = msg.call.outage
 	}
 	m.mu.Lock()
 	m.invalidateLocked(failed)

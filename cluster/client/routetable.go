@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -163,6 +164,7 @@ func (v *routeTable) transmit(conn *workerConn, w queuedMessage) {
 		conn.release(w)
 		return
 	}
+	w.since = time.Time{} // a later wait in the queue belongs to another outage
 	v.setAppendID(&w)
 	if watch, ok := w.m.(*task.Watch); ok {
 		if feed, ok := watch.Feed.(engine.RemoteFeed); ok {
@@ -203,15 +205,21 @@ func (r *retryingReply) Answer(v any, err error) {
 		r.table.workerLeaving.Store(true)
 		r.table.m.resend(r.table, queuedMessage{table: r.table, seq: r.msg.seq,
 			m: &task.Await{Task: stored.Partition, Depot: depot, Offset: stored.Offset, Reply: r.caller}})
-	case errors.Is(err, task.ErrMoved), isOutcomeUnknown(err) && (!task.Stores(m) || r.msg.call.allowRetry(err)):
+	case errors.Is(err, task.ErrMoved), isOutcomeUnknown(err) && r.mayRepeat(err):
 		if errors.Is(err, task.ErrMoved) {
 			r.table.workerLeaving.Store(true)
+			r.msg.call.noteMoved()
 		}
 		task.Redirect(m, func(task.Reply) task.Reply { return r.caller })
 		r.table.m.resend(r.table, r.msg)
 	default:
 		r.caller.Answer(nil, err)
 	}
+}
+
+// mayRepeat reports whether to resend a request that got no answer.
+func (r *retryingReply) mayRepeat(err error) bool {
+	return !task.Stores(r.msg.m) || r.msg.call.allowRetry(err, time.Now().Add(-r.conn.link.Downtime()))
 }
 
 // isOutcomeUnknown reports whether a request that failed with err may still have taken effect.

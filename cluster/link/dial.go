@@ -159,6 +159,7 @@ func (l *Link) detach(c Conn, cause error) {
 		return
 	}
 	breaks := l.disconnects
+	l.detachedAt = time.Now()
 	l.stopLostTimer = l.host.o.After(l.host.o.Lost, func() {
 		l.mu.Lock()
 		stillDown := l.conn == nil && l.disconnects == breaks

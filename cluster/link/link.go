@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 )
 
 // Longest is the maximum size of a message, in bytes.
@@ -37,6 +38,7 @@ type Link struct {
 	conn          Conn  // the current connection, or nil
 	connErr       error // the error of the last connection or connection attempt
 	disconnects   int
+	detachedAt    time.Time   // when the latest connection failed
 	stopLostTimer func() bool // cancels the reconnect timeout (Options.Lost)
 	err           error       // why the link has ended
 	peerReason    *closeError // why the link has ended, as reported to the peer; may be nil
@@ -104,6 +106,16 @@ func (l *Link) Connected() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.conn != nil
+}
+
+// Downtime returns the time since the link lost its connection. It is 0 if the link is connected, or has never been.
+func (l *Link) Downtime() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.conn != nil || l.detachedAt.IsZero() {
+		return 0
+	}
+	return time.Since(l.detachedAt)
 }
 
 // Waiting returns the number of outgoing bytes that the peer has not acknowledged. A message is acknowledged only after

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -24,9 +25,12 @@ type AppendID struct {
 	Floor uint64
 }
 
-// A depot keeps a receipt for each append, so that it can recognize a retry. receiptLife is how long it keeps an idle
-// client's receipts, in milliseconds. A client retries for 30 seconds, and receiptLife must be much longer.
-const receiptLife = 10 * 60_000
+// A depot keeps a receipt for each append, so that it can recognize a retry. ReceiptLife is how long it keeps an idle
+// client's receipts. That includes the time for which an append waits for a backlog before its worker crashes.
+const ReceiptLife = time.Hour
+
+// receiptLife is ReceiptLife in milliseconds.
+const receiptLife = int64(ReceiptLife / time.Millisecond)
 
 // ErrExpired is returned by Receipt for an append that arrives after its client has stopped retrying.
 var ErrExpired = errors.New("the append arrived after its client had stopped retrying it")
