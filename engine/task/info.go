@@ -4,8 +4,8 @@ package task
 type Info struct {
 	Task, Depot int
 	Reply       Reply
-	// Overtakes lets a busy thread answer before it has stored the earlier appends. It does not travel. Without it, the
-	// answer proves that those appends have been handled, which clients rely on when they close.
+	// Overtakes lets a busy thread answer before it has stored the earlier appends. Without it, the answer proves that
+	// those appends have been handled, which clients rely on when they close.
 	Overtakes bool
 }
 
@@ -30,4 +30,5 @@ func (m *Info) run(t *Task) {
 func (m *Info) fields(w *wire) {
 	integer(w, &m.Task)
 	w.below(&m.Depot, len(w.p.Depots))
+	w.flag(&m.Overtakes)
 }
