@@ -86,6 +86,8 @@ type Exec struct {
 	emits uint  // emits of built-in operations, in all events
 	alone *Rows // of the Block that runs where there are no tasks
 	spare []any // memory for a row that nobody keeps
+
+	invocation uint64 // the Invocation of the message that is running
 }
 
 // frame holds the variables of one run of a program.

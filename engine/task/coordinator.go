@@ -239,6 +239,9 @@ type flow struct {
 	packets    []*Packet              // packets to send at the end of this turn
 	packedRows int                    // total number of rows in packets
 	temps      map[uint64]*dataflow.TempState
+	// overtime is set while the remainder of an event runs that was overtime when it paused. YieldIfOvertime then keeps
+	// yielding, or else later records would overtake those that have yielded.
+	overtime bool
 }
 
 func (f *flow) empty() bool {
@@ -333,11 +336,19 @@ func (m *Round) root() Root                    { return m.Root }
 func (m *Round) breaks(outside, far bool) bool { return outside || far }
 
 func (m *Round) run(t *Task) {
-	at := m.Block.At()
-	topo := t.parts[m.Root.Topology].(roundTopology)
-	topo.event(m.From, m.Root, m.ID, m.Cause, at, func(x *dataflow.Exec, h *host) error {
-		return x.Within(h, at, func() error {
-			rows := h.rowsOf(m.Block)
+	switch topo := t.parts[m.Root.Topology].(type) {
+	case *microbatch:
+		topo.receive(m, m.From, m.ID)
+	case *query:
+		topo.event(m.From, m.Root, m.ID, m.Cause, m.Block.At(), m.work(nil))
+	}
+}
+
+// work returns the event of m. If the event leaves a remainder, it calls onPause, which may be nil.
+func (m *Round) work(onPause func(h *host, remainderID, invocation uint64)) func(*dataflow.Exec, *host) error {
+	return func(x *dataflow.Exec, h *host) error {
+		return x.Within(h, m.Block.At(), func() error {
+			t, rows := h.t, h.rowsOf(m.Block)
 			runsHere := func(p dataflow.Place) bool { return runsOnTask(p, t.ID, m.Root) }
 			more, err := rows.Run(x, m.Round, m.Outer, runsHere, t.th.turnIsOver)
 			if more && err == nil {
@@ -345,10 +356,13 @@ func (m *Round) run(t *Task) {
 				next.From, next.ID = t.ID, t.th.newID()
 				h.xor ^= next.ID
 				h.p.hops = append(h.p.hops, &next)
+				if onPause != nil {
+					onPause(h, next.ID, 0)
+				}
 			}
 			return err
 		})
-	})
+	}
 }
 
 func (m *Round) fields(w *wire) {

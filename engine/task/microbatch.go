@@ -68,6 +68,7 @@ type microbatch struct {
 	notifySeq int64
 
 	flow    flow
+	order   eventOrder
 	active  bool
 	failure *Failure // the error of the first event that failed in this attempt
 	// reports holds the unsent Done messages, one for each Root.
@@ -182,17 +183,8 @@ func (m *microbatch) isDuplicate(from int, id uint64) bool {
 	return false
 }
 
-func (m *microbatch) resume(e *Hop) {
-	m.event(e.From, e.Root, e.ID, e.Cause, e.Frames.At(), func(x *dataflow.Exec, h *host) error {
-		h.arrive(1)
-		return x.Resume(h, e.Frames)
-	})
-}
-
-func (m *microbatch) page(p *Page) {
-	m.run(p.Root, p.ID, p.Cause, p.Frames.At(), m.pageOf(p))
-	m.t.th.reads.drop(p.Read)
-}
+func (m *microbatch) resume(e *Hop) { m.receive(e, e.From, e.ID) }
+func (m *microbatch) page(p *Page)  { m.receive(p, -1, p.ID) }
 
 // done passes a task's report of finished events to the runner.
 func (m *microbatch) done(d *Done) {
@@ -209,9 +201,10 @@ func (m *microbatch) event(
 	}
 }
 
-// emitRecords emits the next chunk of a source's records on this task, and schedules another event if more remain.
-func (m *microbatch) emitRecords(e *Each) {
-	m.event(e.From, e.Root, e.ID, e.Cause, e.Frames.At(), func(x *dataflow.Exec, h *host) error {
+// emitRecords returns the event of e. It emits the next chunk of a source's records on this task, and pauses if more
+// remain.
+func (m *microbatch) emitRecords(e *Each) func(*dataflow.Exec, *host) error {
+	return func(x *dataflow.Exec, h *host) error {
 		s := &m.shares[e.Source]
 		if e.Part > 0 {
 			s = &m.shares[s.siblings[e.Part-1]]
@@ -255,9 +248,10 @@ func (m *microbatch) emitRecords(e *Each) {
 				Frames: e.Frames, At: next, Cause: e.Cause}
 			h.xor ^= more.ID
 			m.hops = append(m.hops, more)
+			m.pause(h, more.ID, e.Frames.Invocation)
 		}
 		return nil
-	})
+	}
 }
 
 // runBody runs the dataflow statements of one of the topology's sources.

@@ -166,7 +166,7 @@ func (m *Body) fields(w *wire) {
 // Dest implements Message.
 func (m *Each) Dest() int { return m.Task }
 
-func (m *Each) run(t *Task)                   { t.microbatch(m.Root.Topology).emitRecords(m) }
+func (m *Each) run(t *Task)                   { t.microbatch(m.Root.Topology).receive(m, m.From, m.ID) }
 func (m *Each) from() int                     { return m.From }
 func (m *Each) root() Root                    { return m.Root }
 func (m *Each) breaks(outside, far bool) bool { return outside || far }
@@ -258,6 +258,9 @@ func (h *host) Records(at dataflow.Pos, of dataflow.Handle, m *dataflow.Message)
 	for to := range tasks {
 		e := &Each{Task: to, From: h.t.ID, Root: h.root, ID: h.th.newID(), Source: of.Source, Frames: m}
 		h.xor ^= e.ID
+		if to == 0 {
+			m.Invocation = e.ID
+		}
 		e.Cause = h.hopped(at, "records of "+d.Name, nil, to, e.ID, m)
 		h.p.hops = append(h.p.hops, e)
 	}

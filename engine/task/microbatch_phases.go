@@ -96,6 +96,7 @@ func (m *microbatch) abandon() {
 	m.staged.drop(m.t.th.batch)
 	m.failure = nil
 	m.flow.drop()
+	m.dropWaiting()
 	clear(m.lastEventID)
 }
 
