@@ -53,6 +53,9 @@ const overtimeNanos = 5_000_000
 
 // Overtime implements dataflow.Host.
 func (h *host) Overtime() bool {
+	if h.flow != nil && h.flow.overtime {
+		return true
+	}
 	if h.th.cost != nil {
 		return h.th.cost.Overtime()
 	}
