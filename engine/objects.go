@@ -240,13 +240,7 @@ func (c *Cluster) env(ctx context.Context, p *task.Program) (*task.Env, error) {
 		Program: p, DB: c.db, Spill: c.cfg.Spill, Journal: c.cfg.Journal, Print: c.cfg.Print, Seed: c.cfg.Seed,
 		Peer: c.peer, Offsets: offsets, Fail: c.cfg.Fail, Skip: c.cfg.Skip, Room: room, Memory: memory,
 		Forget: c.cfg.Forget, Failed: c.cfg.Failed, Cost: c.cfg.Cost, Driver: c.cfg.Driver,
-		Set: func() (out []task.Configure, err error) {
-			opts, err := loadOptions(c.db, p.Name)
-			for _, o := range opts {
-				out = append(out, task.Configure{Target: o.Target, Name: o.Name, Value: o.Value})
-			}
-			return out, err
-		},
+		Set: func() ([]Option, error) { return loadOptions(c.db, p.Name) },
 	}, err
 }
 

@@ -121,7 +121,7 @@ func (c *Cluster) commitOption(module string, o Option) ([]*task.Future, error) 
 	answers := make([]*task.Future, r.prog.Tasks)
 	for i := range answers {
 		answers[i] = task.NewFuture()
-		r.sender.Send(&task.Configure{Task: i, Target: o.Target, Name: o.Name, Value: o.Value, Reply: answers[i]})
+		r.sender.Send(&task.Configure{Task: i, Options: opts, Reply: answers[i]})
 	}
 	r.prog.Configured(o.Target, o.Name, o.Value)
 	return answers, nil
@@ -175,7 +175,7 @@ func (c *Router) SetOption(ctx context.Context, module, target, name string, v a
 		return err
 	}
 	_, errs := c.fanOut(ctx, r, r.prog.Tasks, func(i int, to task.Reply) task.Message {
-		return &task.Configure{Task: i, Target: target, Name: name, Value: v, Reply: to}
+		return &task.Configure{Task: i, Options: []Option{{Target: target, Name: name, Value: v}}, Reply: to}
 	})
 	return cmp.Or(errs...)
 }

@@ -30,6 +30,10 @@ type Opened struct {
 	modules *Cluster
 	host    *link.Host
 	nodes   *failover
+	// commands sends an operator's commands over the connections of commandModules. A worker stops reading from a
+	// connection whose appends have filled its inbox, so the commands would otherwise wait for this client's backlog.
+	commands       *engine.Router
+	commandModules *Cluster
 }
 
 var _ engine.Client = (*Opened)(nil)
@@ -61,6 +65,9 @@ func open(ctx context.Context, address string, tlsConfig *tls.Config, timing fai
 	o.modules = New(Nodes{Client: o.Node()}, o.host)
 	o.modules.outage = nodes.outage
 	o.Router = engine.NewRouter(o.modules)
+	o.commandModules = New(Nodes{Client: o.Node()}, o.host)
+	o.commandModules.outage = nodes.outage
+	o.commands = engine.NewRouter(o.commandModules)
 	return o, nil
 }
 
@@ -99,6 +106,9 @@ func changeError(ctx context.Context, err error) error {
 	if !unanswered || errors.Is(err, errNotSent) {
 		return err
 	}
+	if cause := context.Cause(ctx); interrupted && !errors.Is(err, cause) {
+		err = fmt.Errorf("%w (%w)", cause, err)
+	}
 	return fmt.Errorf("%w; the request may or may not have taken effect", err)
 }
 
@@ -119,24 +129,54 @@ type inUseError struct{ error }
 
 func (m inUseError) Unwrap() []error { return []error{m.error, engine.ErrInUse} }
 
-// SetOption implements engine.Client. It updates the running tasks immediately, and stores the option in the cluster
-// state for workers that start later.
+// SetOption implements engine.Client. The command to the conductors is the commit point: every worker applies what they
+// have stored, whatever happens to this call afterwards. It returns nil once every task has the option.
 func (o *Opened) SetOption(ctx context.Context, module, target, name string, v any) error {
-	if err := o.Router.SetOption(ctx, module, target, name, v); err != nil {
-		return changeError(ctx, err)
+	if err := o.commands.CheckOption(ctx, module, engine.Option{Target: target, Name: name, Value: v}); err != nil {
+		return err
 	}
 	b, err := json.Marshal(value.JSON(v))
 	if err != nil {
 		return err
 	}
-	_, err = o.Node().Do(ctx, &meta.SetOption{Module: module, Target: target, Name: name, Value: b})
-	return changeError(ctx, err)
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if _, err := o.Node().Do(ctx, &meta.SetOption{Module: module, Target: target, Name: name, Value: b}); err != nil {
+		return changeError(ctx, err)
+	}
+	if err := o.confirmOptions(ctx, module); err != nil {
+		return engine.UnconfirmedOption(ctx, module, err)
+	}
+	return nil
+}
+
+// confirmOptions waits until every task of a module has the options that are stored now.
+func (o *Opened) confirmOptions(ctx context.Context, module string) error {
+	seen, err := o.Node().State(ctx, api.StateQuery{Fresh: true})
+	if err != nil {
+		return err
+	}
+	m, err := seen.State.Module(module)
+	if err != nil {
+		return notFoundError{err}
+	}
+	options, err := StoredOptions(m)
+	if err != nil {
+		return err
+	}
+	return o.commands.Configure(ctx, module, seen.State.Version, options)
+}
+
+// Failing implements engine.Client.
+func (o *Opened) Failing(ctx context.Context, module, topology string) ([]task.FailingRecord, error) {
+	return o.commands.Failing(ctx, module, topology)
 }
 
 // PauseMicrobatch pauses a microbatch topology if on is true, and resumes it otherwise. The change is recorded in the
 // operation log.
 func (o *Opened) PauseMicrobatch(ctx context.Context, module, topology string, on bool) error {
-	if err := o.Router.PauseMicrobatch(ctx, module, topology, on); err != nil {
+	if err := o.commands.PauseMicrobatch(ctx, module, topology, on); err != nil {
 		return changeError(ctx, err)
 	}
 	what := "resume"
@@ -151,7 +191,7 @@ func (o *Opened) PauseMicrobatch(ctx context.Context, module, topology string, o
 func (o *Opened) Skip(
 	ctx context.Context, module, topology, depot, source string, partition int, offset int64,
 ) error {
-	if err := o.Router.Skip(ctx, module, topology, depot, source, partition, offset); err != nil {
+	if err := o.commands.Skip(ctx, module, topology, depot, source, partition, offset); err != nil {
 		return changeError(ctx, err)
 	}
 	o.logOperation(ctx, module, fmt.Sprintf("skip record %d in partition %d of depot %s for topology "+
@@ -203,7 +243,8 @@ func (o *Opened) Profile(
 func (o *Opened) Close() error {
 	return o.Shutdown(func() error {
 		o.modules.Close()
+		o.commandModules.Close()
 		o.host.Close()
-		return errors.Join(o.Router.Close(), o.nodes.close())
+		return errors.Join(o.Router.Close(), o.commands.Close(), o.nodes.close())
 	})
 }

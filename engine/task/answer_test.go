@@ -16,7 +16,7 @@ import (
 
 // everyAnswer returns a sample of each kind of answer, in the order of answerKinds.
 func everyAnswer() []any {
-	why := &Failure{Topology: "t", At: "main.go:3:1", Text: "oh", Cause: CauseThrown, Mirror: "Users", unreadable: true}
+	why := &Failure{Topology: "t", At: "main.go:3:1", Text: "oh", Cause: CauseThrown, Mirror: "Users", external: true}
 	why.info = errcode.Info{Code: errcode.WrongType, Name: "Inc", Want: "Long", Got: "String", Value: "a"}
 	records := []depot.Record{{Offset: 3, Millis: 5, Value: "v"}}
 	return []any{

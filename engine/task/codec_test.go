@@ -89,7 +89,8 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Pulled{Task: 1, Followed: Followed{3, []depot.Record{{Offset: 2, Value: "v"}}, []int64{2}}}, "travels", ""},
 		{&Failing{Task: 1, Reply: f}, "travels asks names", "outside"},
 		{&Skip{Task: 1, Reply: f}, "travels asks stores names", "outside"},
-		{&Configure{Task: 1, Target: "t", Name: "option", Value: int64(1), Reply: f}, "travels asks stores", "outside"},
+		{&Configure{Task: 1, Options: []Option{{Target: "t", Name: "option", Value: int64(1)}}, Version: 2, Reply: f},
+			"travels asks", "outside"},
 		{&Phase{Task: 1, Root: mb, Step: priming, Part: true, From: 2, To: 5}, "travels sent", "outside far"},
 		{&Ready{Root: mb, Step: priming, From: 1, Records: 3, Only: "it"}, "travels sent", "outside far"},
 		{&Body{Root: mb, ID: 5}, "travels sent event", ""},
@@ -188,7 +189,7 @@ func TestTraceContextTravels(t *testing.T) {
 
 // TestWireFormat notices a change to the encoding, which releases with the same protocol number must share.
 func TestWireFormat(t *testing.T) {
-	const want uint64 = 0xfc1881016c5aeb75
+	const want uint64 = 0x5e9f0d703e5fd1df
 	p := hashingProgram(t)
 	b := EncodeCatalog(nil, p)
 	add := func(encoded []byte, err error) {

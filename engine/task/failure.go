@@ -27,14 +27,14 @@ type Failure struct {
 	Mirror string
 
 	info errcode.Info
-	// unreadable is set if the statement failed for a reason other than its input, such as unreadable stored data.
-	unreadable bool
+	// external is set if the statement failed for a reason other than its input, such as unreadable stored data.
+	external bool
 }
 
 // BlamesInput reports whether a statement has failed on the record or the arguments that it was processing. It is false
 // for a failure that says nothing about them, such as a timeout, a crash, throttling or damaged storage.
 func (f *Failure) BlamesInput() bool {
-	if f.Mirror != "" || f.unreadable {
+	if f.Mirror != "" || f.external {
 		return false
 	}
 	switch f.Cause {
@@ -148,7 +148,7 @@ func failureOf(topology string, err error) *Failure {
 	f.info.Value = redact.String(f.info.Value)
 	f.Text = redact.String(err.Error())
 	migrationFailed := errors.As(err, new(pstate.MigrationError)) || errors.Is(err, ErrMigration)
-	f.unreadable = migrationFailed || errors.Is(err, storage.ErrCorrupt) || errors.Is(err, ErrAsyncTimeout)
+	f.external = migrationFailed || errors.Is(err, storage.ErrCorrupt) || errors.Is(err, ErrAsyncTimeout)
 	var pe *path.Error
 	switch {
 	case errors.As(err, &f.Schema):

@@ -373,23 +373,23 @@ func (m *Configure) Dest() int { return m.Task }
 
 func (m *Configure) run(t *Task)   { t.configure(m) }
 func (m *Configure) reply() *Reply { return &m.Reply }
-func (m *Configure) stores()       {}
 
 func (m *Configure) fields(w *wire) {
 	integer(w, &m.Task)
-	w.text(&m.Target)
-	w.text(&m.Name)
-	w.value(&m.Value)
+	integer(w, &m.Version)
+	each(w, &m.Options, func(w *wire, o *Option) {
+		w.text(&o.Target)
+		w.text(&o.Name)
+		w.value(&o.Value)
+	})
 }
 
 // ReloadOptions applies the dynamic options that were set before the thread restarted.
 func (th *Thread) ReloadOptions() error {
 	set, err := th.env.Set()
 	for _, t := range th.tasks {
-		for i := range set {
-			if t != nil {
-				t.configure(&set[i])
-			}
+		if t != nil && len(set) > 0 {
+			t.configure(&Configure{Options: set})
 		}
 	}
 	return err
@@ -400,9 +400,6 @@ func (t *Task) configure(m *Configure) {
 	// The values were checked before they were stored. An option fails only if an update has removed its target.
 	for _, o := range m.Options {
 		_ = t.setOption(o)
-	}
-	if m.Name != "" {
-		_ = t.setOption(Option{Target: m.Target, Name: m.Name, Value: m.Value})
 	}
 	for i := range t.depots {
 		t.trimLater(i)

@@ -258,7 +258,7 @@ func (s *stream) freed() {
 
 // earlier is why a record fails with another one, which stands before it in its partition.
 func (s *stream) earlier(offset int64, f *Failure) *Failure {
-	return &Failure{Topology: s.prog.Name, At: f.At, Mirror: f.Mirror, info: f.ErrorInfo(), Text: fmt.Sprintf(
-		"an earlier record in the partition (offset %d) failed, and retry mode AllAfter also retries every record after "+
-			"the failed one: %s", offset, f.Text)}
+	return &Failure{Topology: s.prog.Name, At: f.At, Mirror: f.Mirror, info: f.ErrorInfo(), external: true,
+		Text: fmt.Sprintf("an earlier record in the partition (offset %d) failed, and retry mode AllAfter also retries "+
+			"every record after the failed one: %s", offset, f.Text)}
 }

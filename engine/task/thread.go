@@ -73,7 +73,7 @@ type Env struct {
 	// Skip says which records are skipped as soon as they fail; nil skips none.
 	Skip func(w journal.Work) bool
 	// Set returns the options that were set since the module was compiled, for a thread that starts again.
-	Set func() ([]Configure, error)
+	Set func() ([]Option, error)
 	// Room is how many bytes the rows of Batches may have in the memory of a thread, 0 for what is usual.
 	Room int
 	// Memory has the other limits of each thread.

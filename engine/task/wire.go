@@ -282,7 +282,7 @@ func (w *wire) failure(f **Failure) {
 		w.text(&f.info.Want)
 		w.text(&f.info.Got)
 		w.text(&f.info.Value)
-		w.flag(&f.unreadable)
+		w.flag(&f.external)
 	})
 }
 
