@@ -28,3 +28,6 @@ func AppendsToStore(left []Message, hasSuccessor bool) (appends, rest []Message)
 	}
 	return appends, rest
 }
+
+// isStopping reports whether the thread is draining because it is about to stop.
+func (th *Thread) isStopping() bool { return th.retiring }
