@@ -96,7 +96,7 @@ func clientCalls(ctx context.Context, r *engine.Router) map[string]func() error 
 		"Progress":          func() error { return errorOf(r.Progress(ctx, "Shop", "mb")) },
 		"WaitForMicrobatch": func() error { return r.WaitForMicrobatch(ctx, "Shop", "mb", 1) },
 		"PauseMicrobatch":   func() error { return r.PauseMicrobatch(ctx, "Shop", "mb", true) },
-		"SetOption":         func() error { return r.SetOption(ctx, "Shop", "", "topology.query.timeout.millis", int64(99)) },
+		"Configure":         func() error { return r.Configure(ctx, "Shop", 1, nil) },
 	}
 }
 

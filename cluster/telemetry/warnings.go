@@ -121,7 +121,8 @@ func moduleTroubles(module string, changes []Change) (out []Trouble) {
 		work := sum[OfTopology(module, name)].Work()
 		work.Behind = float64(behind[name])
 		if ratesKnown && work.lagging() { // whether a backlog matters depends on the processing rate
-			out = append(out, Trouble{Module: module, Topology: name, Worker: -1, What: describeBacklog(work), Lagging: true})
+			what := describeBacklog(work, activityOf(name, changes))
+			out = append(out, Trouble{Module: module, Topology: name, Worker: -1, What: what, Lagging: true})
 		}
 	}
 	if at, share := hotTask(changes, sum[OfTasks(module)]); at >= 0 {
@@ -156,11 +157,3 @@ func hotTask(changes []Change, runTimes Point) (at int, share float64) {
 func (w Work) rate() float64 { return float64(w.Records) / max(1e-9, w.Time.Seconds()) }
 
 func (w Work) lagging() bool { return w.Behind >= 100 && w.Behind >= w.rate()*maxBacklogTime.Seconds() }
-
-func describeBacklog(w Work) string {
-	if w.rate() < 0.1 {
-		return fmt.Sprintf("a backlog of %.0f records is not being processed", w.Behind)
-	}
-	return fmt.Sprintf("a backlog of %.0f records will take about %v to process", w.Behind,
-		time.Duration(w.Behind/w.rate()*float64(time.Second)).Round(time.Second))
-}

@@ -85,7 +85,7 @@ type Worker struct {
 	copies  map[*outgoingCopy]bool
 	leaving bool
 
-	optionsMu sync.Mutex
+	options appliedOptions
 
 	alive      context.Context
 	cancel     context.CancelFunc

@@ -112,7 +112,7 @@ func runAsync(ctx context.Context, a *task.Async) (any, error) {
 	defer cancel()
 	v, err := a.Run(ctx)
 	if ctx.Err() == context.DeadlineExceeded {
-		err = fmt.Errorf("the function passed to Async timed out after %v (option %s)", limit, a.Option)
+		err = fmt.Errorf("%w after %v (option %s)", task.ErrAsyncTimeout, limit, a.Option)
 	}
 	return v, err
 }

@@ -2,13 +2,13 @@ package process
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // confirmTimeout is how long a starting worker waits for up-to-date dynamic options from the leading conductor.
@@ -32,17 +32,35 @@ func (p *process) options(ctx context.Context) ([]engine.Option, error) {
 	if err != nil {
 		return nil, err
 	}
-	return optionsOf(m)
+	return client.StoredOptions(m)
 }
 
-func optionsOf(m *meta.Module) ([]engine.Option, error) {
-	out := []engine.Option{}
-	for _, o := range m.Options {
-		v, err := value.FromJSON(o.Value)
-		if err != nil {
-			return nil, fmt.Errorf("option %s: %w", o.Name, err)
+// followOptions passes every change of the module's stored options to w, until ctx ends. An option therefore reaches all
+// tasks even if the command that has stored it is killed.
+func (p *process) followOptions(ctx context.Context, w *worker.Worker) {
+	// The first state must be fresh, because w may have started with later options than this node knows of.
+	q := api.StateQuery{Fresh: true}
+	for ctx.Err() == nil {
+		seen, err := p.node.Newer(ctx, q)
+		if err == nil {
+			err = p.applyOptions(seen.State, w)
 		}
-		out = append(out, engine.Option{Target: o.Target, Name: o.Name, Value: v})
+		if err != nil { // the node is unavailable, or w is about to stop
+			time.Sleep(100 * time.Millisecond)
+			continue
+		}
+		q = api.StateQuery{After: seen.State.Version}
 	}
-	return out, nil
+}
+
+func (p *process) applyOptions(s *meta.State, w *worker.Worker) error {
+	m, err := s.Module(p.spec.Module)
+	if err != nil {
+		return err
+	}
+	options, err := client.StoredOptions(m)
+	if err != nil {
+		return err
+	}
+	return w.SetOptions(s.Version, options)
 }

@@ -138,9 +138,6 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if p.spec.Replica != 0 {
 		return p.runReplica(ctx, cfg, m, launch, out)
 	}
-	if launch.Options, err = p.options(ctx); err != nil {
-		return err
-	}
 	if p.spec.Successor {
 		if order, err := p.awaitTakeover(ctx, cfg, out); err != nil || order != "run" {
 			return err
@@ -150,6 +147,10 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 		if start, err := p.restore(ctx, cfg, out); !start {
 			return err
 		}
+	}
+	// Read the options only now, because one may have been set on the previous instance during the wait.
+	if launch.Options, err = p.options(ctx); err != nil {
+		return err
 	}
 	seen, err := p.node.State(ctx, api.StateQuery{})
 	if err != nil {
@@ -162,14 +163,18 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	} else if err != nil {
 		return err
 	}
-	defer p.observe(ctx, w.Part(), cfg.Report, out)()
+	defer p.observe(ctx, w, cfg.Report, out)()
 	return p.serve(ctx, w, out)
 }
 
-// observe sends the traces and alerts of a running worker, until stop is called.
-func (p *process) observe(ctx context.Context, part engine.Part, report func(error), out io.Writer) (stop func()) {
+// observe sends the traces and alerts of a running worker, and keeps its options current, until stop is called.
+func (p *process) observe(ctx context.Context, w *worker.Worker, report func(error), out io.Writer) (stop func()) {
+	following, stopFollowing := context.WithCancel(ctx)
+	go p.followOptions(following, w)
+	part := w.Part()
 	stopTraces, stopAlerts := p.sendTraces(ctx, part, report), p.sendAlerts(part.Busy, out)
 	return func() {
+		stopFollowing()
 		stopAlerts()
 		stopTraces()
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/replicated"
@@ -43,7 +44,7 @@ func (p *process) runReplica(
 			fmt.Fprintf(out, "leads %s\n", b)
 		},
 		Health:  func(h meta.Health) { reportHealth(out, h) },
-		Started: func(started *worker.Worker) func() { return p.observe(ctx, started.Part(), w.Report, out) },
+		Started: func(started *worker.Worker) func() { return p.observe(ctx, started, w.Report, out) },
 	}
 	switch {
 	case p.isRestoring(): // a restore has no previous instance to wait for
@@ -126,7 +127,7 @@ func (p *process) group(s *meta.State) (replicated.Group, error) {
 		return replicated.Group{}, fmt.Errorf("module %s no longer has instance %d", m.Name, p.spec.Instance)
 	}
 	i := m.Instances[at]
-	options, err := optionsOf(m)
+	options, err := client.StoredOptions(m)
 	return replicated.Group{
 		Replicas: i.Replicas[p.spec.Worker], Steady: m.State == meta.Running, Options: options, Impaired: i.Impaired,
 		Copying: m.State == meta.Scaling && m.Next() != nil, Provisional: m.Provisional(i.Number),

@@ -1,0 +1,46 @@
+package telemetry
+
+import (
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// A backlog "is not being processed" only if its topology is stuck.
+func TestBacklogOfAWorkingTopology(t *testing.T) {
+	const working, stuck = "is being processed", "is not being processed"
+	type counts = task.TopologyStats
+	for name, c := range map[string]struct {
+		topology Topology
+		counts   counts
+		event    time.Duration // how long the thread has been running one of the topology's events
+		want     string
+	}{
+		"a long microbatch":        {Topology{"t", Microbatch}, counts{Events: 9, Running: 1000}, 0, working},
+		"a microbatch's retry":     {Topology{"t", Microbatch}, counts{Events: 9, Running: 1000, Failing: 1}, 0, working},
+		"a failing microbatch":     {Topology{"t", Microbatch}, counts{Events: 9, Running: 1000, Failed: 2, Failing: 1}, 0, stuck},
+		"a paused topology":        {Topology{"t", Microbatch}, counts{}, 0, stuck},
+		"a queue of hops":          {Topology{"t", Stream}, counts{Events: 9, Running: 3000}, 0, working},
+		"hops and a poison record": {Topology{"t", Stream}, counts{Events: 9, Running: 3000, Failed: 2, Failing: 1}, 0, working},
+		"only poison records":      {Topology{"t", Stream}, counts{Events: 9, Running: 5, Failed: 9, Failing: 3000}, 0, stuck},
+		"slow records":             {Topology{"t", Stream}, counts{Events: 1, Records: 1}, 5 * time.Second, "will take about 12h30m0s to process"},
+		"the first slow record":    {Topology{"t", Stream}, counts{}, time.Second, working},
+		"a blocked thread":         {Topology{"t", Stream}, counts{}, time.Hour, "is waiting, and one event has occupied thread 0 for 1h0m0s"},
+		"a long Async":             {Topology{"t", Stream}, counts{Running: 7}, 0, "has 7 in progress, but no event has finished recently"},
+	} {
+		c.counts.Behind = 3000
+		thread := task.Stats{Topologies: []counts{c.counts}}
+		if c.event > 0 {
+			thread.Late, thread.For, thread.Doing = true, c.event, &task.Busy{Topology: "t"}
+		}
+		w := Worker{
+			Module: "M", Workers: 1, NumTasks: 1, Up: 15 * time.Second, Topologies: []Topology{c.topology},
+			Threads: []task.Stats{thread},
+		}
+		got := Troubles([]Change{{&w, nil}})
+		if want := "a backlog of 3000 records " + c.want; len(got) != 1 || got[0].What != want {
+			t.Errorf("%s: got %v, want %q", name, got, want)
+		}
+	}
+}
