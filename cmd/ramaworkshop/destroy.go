@@ -51,7 +51,7 @@ destroyed.`,
 				return nothingToDestroy(args[0])
 			}
 			if err != nil {
-				return err
+				return changeFailure(cmd, err)
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Destroyed module %s and deleted its data.\n", args[0])
 			return err

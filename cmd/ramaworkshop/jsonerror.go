@@ -25,7 +25,7 @@ func tellJSON(cmd *cobra.Command, args []string, err error) {
 	var body any = struct {
 		Error string `json:"error"`
 	}{err.Error()}
-	if f := (*failure)(nil); errors.As(err, &f) {
+	if f := (*failure)(nil); errors.As(err, &f) && f.json != nil {
 		body = f.json
 	}
 	_ = printJSON(cmd.OutOrStdout(), body) // if printing fails, the exit code still reports the failure

@@ -61,6 +61,9 @@ func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 			stopExplaining := r.explainDelay(cmd, c, args[0])
 			a, err := call(cmd.Context(), c, args)
 			stopExplaining()
+			if err != nil && changes(cmd) {
+				return changeFailure(cmd, err)
+			}
 			if err != nil {
 				return err
 			}
@@ -83,10 +86,23 @@ func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 // report whether the change has taken effect.
 const changesModule, outcomeGrace = "changesModule", time.Second
 
+func changes(cmd *cobra.Command) bool {
+	_, ok := cmd.Annotations[changesModule]
+	return ok
+}
+
+// changeFailure makes a command print err even after a signal, because err says what is known about the change.
+func changeFailure(cmd *cobra.Command, err error) error {
+	if cmd.Context().Err() == nil {
+		return err
+	}
+	return &failure{error: err, code: exitUsage}
+}
+
 // withGrace returns a context that ends when the command must stop waiting for its call.
 func withGrace(cmd *cobra.Command) context.Context {
 	ctx := cmd.Context()
-	if _, changes := cmd.Annotations[changesModule]; !changes {
+	if !changes(cmd) {
 		return ctx
 	}
 	later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
