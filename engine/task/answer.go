@@ -39,7 +39,7 @@ var answerKinds = [...]answerKind{
 	answerOf(func(w *wire, v *[]any) { w.list(v) }),
 	answerOf(func(w *wire, v *[]depot.Record) { w.records(v) }),
 	answerOf(func(w *wire, v *int64) { w.long(v) }),
-	answerOf(func(w *wire, v *Answered) { w.value(&v.V) }),
+	answerOf((*wire).answered),
 	answerOf(func(w *wire, v *Offsets) {
 		w.long(&v.Start)
 		w.long(&v.End)

@@ -25,7 +25,7 @@ func everyAnswer() []any {
 		[]any{int64(1), "a", nil},
 		records,
 		int64(7),
-		Answered{"v"},
+		Answered{V: "v"},
 		Offsets{3, 9},
 		Followed{4, records, []int64{3}},
 		Update{2, diff.Diff{Kind: diff.KindResync, Value: "v"}},

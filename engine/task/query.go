@@ -138,7 +138,7 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 		return
 	}
 	q.t.journal(e)
-	q.t.th.answer(a.m.Reply, Answered{v}, nil)
+	q.t.th.answer(a.m.Reply, Answered{V: v}, nil)
 }
 
 // flowOf returns this task's state for the query that root identifies.
@@ -293,6 +293,8 @@ type Ask struct {
 
 // Answered is the result of a query.
 type Answered struct{ V any }
+
+func (w *wire) answered(a *Answered) { w.value(&a.V) }
 
 // AskFrom is the value of Ask.From for a client's query.
 const AskFrom = FromClient
