@@ -164,18 +164,3 @@ func UnconfirmedOption(ctx context.Context, module string, err error) error {
 	return fmt.Errorf("the option is stored, and every task of module %s will apply it, but not all have confirmed "+
 		"that yet: %w", module, err)
 }
-
-// SetOption sets a dynamic option on the running tasks. The caller is responsible for storing it.
-func (c *Router) SetOption(ctx context.Context, module, target, name string, v any) error {
-	r, err := c.await(ctx, module)
-	if err != nil {
-		return err
-	}
-	if err := r.checkOption(Option{Target: target, Name: name, Value: v}); err != nil {
-		return err
-	}
-	_, errs := c.fanOut(ctx, r, r.prog.Tasks, func(i int, to task.Reply) task.Message {
-		return &task.Configure{Task: i, Options: []Option{{Target: target, Name: name, Value: v}}, Reply: to}
-	})
-	return cmp.Or(errs...)
-}

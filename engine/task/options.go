@@ -363,9 +363,6 @@ type Configure struct {
 	// Version increases with every change of Options. A worker uses it to ignore a message that was overtaken.
 	Version uint64
 	Reply   Reply
-
-	Target, Name string
-	Value        any
 }
 
 // Dest implements Message.
