@@ -52,7 +52,9 @@ func (w *workerConn) hold(via *routeTable, msg queuedMessage) bool {
 			return false // a subscription outlasts an outage
 		}
 	default:
-		return false // the message of a task, which has no context
+		if !msg.ordered { // the message of a task has no context, but must not overtake the appends that are held
+			return false
+		}
 	}
 	connected := w.link.Connected()
 	w.mu.Lock()

@@ -14,7 +14,7 @@ import (
 
 // isOrdered reports whether m is an append that must keep its place.
 func isOrdered(m task.Message) bool {
-	a := task.ClientAppend(m)
+	a := task.AppendOf(m)
 	return a != nil && a.Reply != nil
 }
 

@@ -166,9 +166,9 @@ func (c *appendCall) outcome(err error) error {
 // GivenUp reports whether the caller has stopped waiting.
 func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 
-// setAppendID gives a client's append an ID, so that workers can detect duplicates. It ignores other messages.
+// setAppendID gives an append an ID, so that workers can detect duplicates. It ignores other messages.
 func (v *routeTable) setAppendID(w *queuedMessage) {
-	if a := task.ClientAppend(w.m); a != nil && a.Reply != nil {
+	if a := task.AppendOf(w.m); a != nil && a.Reply != nil {
 		a.ID, w.call = v.m.ids.assign(a, w.call)
 	}
 }

@@ -48,7 +48,7 @@ func (v *routeTable) search(w queuedMessage) {
 	}
 	v.m.searches.Add(1)
 	v.searching.Store(true)
-	a := task.ClientAppend(w.m)
+	a := task.AppendOf(w.m)
 	depot, id, n := a.Depot, a.ID, v.prog.Partitions(v.prog.Depots[a.Depot].Global)
 	s := &appendSearch{msg: w, left: n}
 	s.timeout = time.AfterFunc(unavailableTimeout, s.expire)
@@ -101,7 +101,7 @@ func (r searchReply) Answer(offset any, err error) {
 func (s *appendSearch) finish(found bool, partition int) {
 	defer s.msg.table.m.endSearch()
 	w, err := s.msg, s.err
-	a := task.ClientAppend(w.m)
+	a := task.AppendOf(w.m)
 	switch {
 	case found:
 		a.Task, w.m, err = partition, a, nil

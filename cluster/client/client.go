@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -58,8 +59,14 @@ func WorkerID(instance uint64, worker int) string {
 	return fmt.Sprintf(workerPrefix+"%d of instance %d", worker, instance)
 }
 
+// IsWorker reports whether a link's peer is a worker.
+func IsWorker(p link.Peer) bool { return strings.HasPrefix(p.ID, workerPrefix) }
+
 // Cluster locates remote modules and connects to them. It implements engine.Elsewhere.
 type Cluster struct {
+	// BeforeHold is the remote.Conn.BeforeHold of all connections. Set it before the first use.
+	BeforeHold func()
+
 	locator Map
 	host    *link.Host
 	// outage returns an error if all nodes are currently unreachable, and nil otherwise.

@@ -132,12 +132,14 @@ var (
 	depotLabels  = []string{"module", "worker", "depot"}
 	topoLabels   = []string{"module", "worker", "topology"}
 
-	workerUp     = desc("worker_up", "Whether the worker is responding.", workerLabels...)
-	workerUptime = desc("worker_uptime_seconds", "Time since the worker process started.", workerLabels...)
-	workerMemory = desc("worker_memory_bytes", "Resident memory of the worker process.", workerLabels...)
-	workerBudget = desc("worker_memory_budget_bytes", "Memory budget of the worker process.", workerLabels...)
-	workerDisk   = desc("worker_disk_bytes", "Disk space used by the worker's data.", workerLabels...)
-	workerTurns  = desc("worker_turn_seconds", "Time that a task thread spent running dataflow code for one group of "+
+	workerUp      = desc("worker_up", "Whether the worker is responding.", workerLabels...)
+	workerUptime  = desc("worker_uptime_seconds", "Time since the worker process started.", workerLabels...)
+	workerMemory  = desc("worker_memory_bytes", "Resident memory of the worker process.", workerLabels...)
+	workerBudget  = desc("worker_memory_budget_bytes", "Memory budget of the worker process.", workerLabels...)
+	workerDisk    = desc("worker_disk_bytes", "Disk space used by the worker's data.", workerLabels...)
+	workerDropped = desc("worker_dropped_appends_total", "NoAck appends of topologies that the worker gave up before "+
+		"their depot had confirmed them.", workerLabels...)
+	workerTurns = desc("worker_turn_seconds", "Time that a task thread spent running dataflow code for one group of "+
 		"events.", workerLabels...)
 	workerStores = desc("worker_store_seconds", "Time that a task thread took to store the writes from one group of "+
 		"events.", workerLabels...)
@@ -198,6 +200,7 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 	send(gauge, workerUptime, w.Up.Seconds(), self)
 	send(gauge, workerMemory, float64(w.Memory), self)
 	send(gauge, workerBudget, float64(w.MemoryBudget), self)
+	send(counter, workerDropped, float64(w.DroppedAppends), self)
 	send(gauge, workerDisk, float64(w.Disk), self)
 	if w.Group != nil {
 		w.Group.collect(out, w.Module, self)

@@ -27,6 +27,8 @@ type Worker struct {
 	Disk   int64 `json:"disk"`
 	// MemoryBudget is the worker's memory budget in bytes.
 	MemoryBudget int64 `json:"memory_budget,omitempty"`
+	// DroppedAppends counts the NoAck appends of topologies that the worker has given up.
+	DroppedAppends int64 `json:"dropped_appends,omitempty"`
 	// Depots and Topologies name the depots and topologies whose statistics are in Threads. For example,
 	// Threads[t].Depots[i] holds the statistics of the depot named Depots[i].
 	Depots     []string     `json:"depots"`

@@ -63,6 +63,9 @@ func (b Budget) setLimits(cfg *engine.Config, threads int, rows *pstate.EncodedC
 // inboxLimit returns how many bytes of client requests may be queued for each thread, given the number of threads.
 func (b Budget) inboxLimit(threads int) int { return max(b.share(16)/threads, 1<<20) }
 
+// outboxLimit returns how many bytes of unconfirmed NoAck appends make a module wait.
+func (b Budget) outboxLimit() int64 { return int64(b.share(16)) }
+
 // resultLimits returns the memory limits for the results of selects and depot reads.
 func (b Budget) resultLimits() *task.Results {
 	r := &task.Results{Largest: link.Longest, Others: b.share(16)}

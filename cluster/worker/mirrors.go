@@ -50,7 +50,11 @@ func (o *otherModules) Module(ctx context.Context, name string) (*task.Program, 
 		return nil, nil, engine.ErrModuleNotFound
 	}
 	if !o.launching.Load() {
-		return o.w.others.Module(ctx, name)
+		p, to, err := o.w.others.Module(ctx, name)
+		if err == nil {
+			to = outboxSender{&o.w.outbox, name, to}
+		}
+		return p, to, err
 	}
 	o.mu.Lock()
 	p := o.programs[name]
@@ -64,7 +68,7 @@ func (o *otherModules) Module(ctx context.Context, name string) (*task.Program, 
 		o.programs[name], o.record.Catalogs[name] = p, task.EncodeCatalog(nil, p)
 		o.mu.Unlock()
 	}
-	return p, offsetsSender{o, name, o.w.others.Assume(name, p)}, nil
+	return p, offsetsSender{o, name, outboxSender{&o.w.outbox, name, o.w.others.Assume(name, p)}}, nil
 }
 
 // launch launches the worker's module.

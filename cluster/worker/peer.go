@@ -76,6 +76,12 @@ func (p *peer) dialed() bool {
 	return p.link != nil
 }
 
+func (p *peer) connected() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.link != nil && p.link.Connected()
+}
+
 // open dials the peer and sends the queued messages. The caller must hold p.mu.
 func (p *peer) open() {
 	hello, _ := json.Marshal(client.Greeting{ // cannot fail

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
@@ -53,6 +54,8 @@ type Config struct {
 	// Print receives the output of dataflow code, and Report receives connection errors.
 	Print  func(text string)
 	Report func(error)
+	// Warn, if set, receives the problems that an operator must know of.
+	Warn func(text string)
 	// Failed, if set, is called whenever an attempt to process a record or a microbatch fails. See task.Env.
 	Failed func(task.FailedAttempt)
 	// SaveMetadata, if set, is called once to store the result of Worker.ModuleMetadata. A later update of the module
@@ -80,10 +83,19 @@ type Worker struct {
 	results *task.Results
 	inboxes map[inboxID]*inbox // for the queues of the local threads
 
+	outbox outbox
+	// receivesNoAck is set once a topology in another worker has sent a NoAck append to this one.
+	receivesNoAck atomic.Bool
+	// launched is closed when part is set, and flushed is canceled when a leaving worker has no more appends to send.
+	launched    chan struct{}
+	flushed     context.Context
+	markFlushed context.CancelFunc
+
 	mu      sync.Mutex
-	clients map[*remote.Conn]bool
+	clients map[*remote.Conn]*link.Link
 	copies  map[*outgoingCopy]bool
-	leaving bool
+	// leaving is set when Leave begins, and holding when it asks the clients to stop sending.
+	leaving, holding bool
 
 	options appliedOptions
 
@@ -96,15 +108,18 @@ type Worker struct {
 // incoming connections to [Worker.Host].
 func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (*Worker, error) {
 	w := &Worker{
-		cfg: cfg, module: m.Name, peers: make([]*peer, cfg.Workers), clients: map[*remote.Conn]bool{},
-		copies: map[*outgoingCopy]bool{}, began: time.Now(),
+		cfg: cfg, module: m.Name, peers: make([]*peer, cfg.Workers), clients: map[*remote.Conn]*link.Link{},
+		copies: map[*outgoingCopy]bool{}, began: time.Now(), launched: make(chan struct{}),
 	}
 	w.alive, w.cancel = context.WithCancel(context.Background())
+	w.flushed, w.markFlushed = context.WithCancel(w.alive)
+	w.outbox.w = w
 	w.host = link.New(link.Options{
 		Self: link.Peer{ID: client.WorkerID(cfg.Instance, cfg.Worker), Incarnation: cfg.Incarnation},
 		Dial: cfg.Dial, Accept: w.accept, Report: cfg.Report,
 	})
 	w.others = client.New(cfg.Where, w.host)
+	w.others.BeforeHold = w.flushIfLeaving
 	// Close w.others if ctx is canceled. This interrupts the launch below, which may be waiting for another module.
 	defer context.AfterFunc(ctx, w.others.Close)()
 	elsewhere := &otherModules{w: w}
@@ -135,6 +150,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	if err != nil {
 		return nil, errors.Join(err, w.Close())
 	}
+	close(w.launched)
 	w.sum = w.part.Program.Sum()
 	w.goroutines.Go(w.watchPeers)
 	if cfg.SaveMetadata != nil {
@@ -178,12 +194,32 @@ func (w *Worker) newTransport(p *task.Program) task.Transport {
 	for i := range w.peers {
 		if i != w.cfg.Worker {
 			w.peers[i] = &peer{w: w, i: i}
-			w.peers[i].conn = remote.NewConn(p, w.peers[i].send, func(m task.Message) { w.part.Deliver(m) })
+			w.peers[i].conn = remote.NewConn(p, w.peers[i].send, w.fromPeer)
+			w.peers[i].conn.OnThrottle = w.throttle
 			w.peers[i].conn.NumberCallsFrom(rand.Uint64N(1 << 48))
 			t.Conns[i] = w.peers[i].conn
 		}
 	}
+	migrates := func(d task.Depot) bool { return d.Migration != nil }
+	if w.cfg.Workers > 1 && slices.ContainsFunc(p.Depots, migrates) {
+		return forwardingTransport{t, outboxSender{&w.outbox, w.module, w.others.Assume(w.module, p)}}
+	}
 	return t
+}
+
+// fromPeer passes a message from another worker of the module to its task.
+func (w *Worker) fromPeer(m task.Message) {
+	if task.Unawaited(m) {
+		w.part.Send(m) // unlike Deliver, this works after the threads have stopped
+	} else {
+		w.part.Deliver(m)
+	}
+}
+
+func (w *Worker) warn(text string) {
+	if w.cfg.Warn != nil {
+		w.cfg.Warn(text)
+	}
 }
 
 // Part returns the part of the module that runs in this worker.
@@ -257,11 +293,11 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 			return l.Send(b)
 		}, requests.deliver)
 		w.mu.Lock()
-		w.clients[conn] = true
-		leaving := w.leaving
+		w.clients[conn] = l
+		holding := w.holding
 		w.mu.Unlock()
 		err := l.Send(task.EncodeCatalog(nil, w.part.Program))
-		if leaving {
+		if holding {
 			conn.Hold()
 		}
 		return &caller{w, conn, requests}, err
@@ -309,16 +345,21 @@ func (w *Worker) sendBusy(l *link.Link) {
 	}
 }
 
-// sendTelemetry sends the worker's metrics.
-func (w *Worker) sendTelemetry(l *link.Link) {
+// Telemetry returns the worker's metrics.
+func (w *Worker) Telemetry() telemetry.Worker {
 	t := telemetry.Worker{
 		Instance: w.cfg.Instance, Worker: w.cfg.Worker, Workers: w.cfg.Workers, Incarnation: w.cfg.Incarnation,
-		Up: time.Since(w.began), MemoryBudget: w.cfg.Memory.Bytes(),
+		Up: time.Since(w.began), MemoryBudget: w.cfg.Memory.Bytes(), DroppedAppends: w.outbox.dropped.Load(),
 	}.Of(w.part)
 	if w.cfg.Term != nil {
 		t.Group = w.cfg.Term.Group()
 	}
-	b, _ := json.Marshal(t) // cannot fail
+	return t
+}
+
+// sendTelemetry sends the worker's metrics.
+func (w *Worker) sendTelemetry(l *link.Link) {
+	b, _ := json.Marshal(w.Telemetry()) // cannot fail
 	if err := l.Send(b); err != nil {
 		w.cfg.Report(err)
 	}
@@ -394,7 +435,7 @@ func (c *caller) Receive(l *link.Link, messages [][]byte) {
 // Gone implements link.Handler.
 func (c *caller) Gone(_ *link.Link, cause error) {
 	c.w.mu.Lock()
-	client := c.w.clients[c.conn]
+	_, client := c.w.clients[c.conn]
 	delete(c.w.clients, c.conn)
 	c.w.mu.Unlock()
 	if client {

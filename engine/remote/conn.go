@@ -18,6 +18,10 @@ import (
 // Conn exchanges a module's messages with one peer process. Both processes need the same task.Program, either compiled
 // locally or obtained from task.DecodeCatalog.
 type Conn struct {
+	// BeforeHold, if set, runs in a new goroutine when the peer calls Hold. The Conn keeps sending until it returns.
+	// OnThrottle, if set, is called when the peer calls Throttle. Set both before the first Receive.
+	BeforeHold, OnThrottle func()
+
 	prog    *task.Program
 	send    func(b []byte) error
 	deliver func(m task.Message)
@@ -49,12 +53,13 @@ type call struct {
 
 // Frame types. The type is the first byte of a frame.
 const (
-	frameMessage = 1 // a message that needs no reply
-	frameRequest = 2 // a call ID and a message
-	frameReply   = 3 // a call ID and its reply
-	frameQuiet   = 4 // no payload: the sender's tasks are idle
-	frameHold    = 5 // no payload: asks a client to stop sending
-	frameLast    = 6 // no payload: the client has stopped sending
+	frameMessage  = 1 // a message that needs no reply
+	frameRequest  = 2 // a call ID and a message
+	frameReply    = 3 // a call ID and its reply
+	frameQuiet    = 4 // no payload: the sender's tasks are idle
+	frameHold     = 5 // no payload: asks a client to stop sending
+	frameLast     = 6 // no payload: the client has stopped sending
+	frameThrottle = 7 // no payload: asks a worker to begin no records for a moment
 )
 
 // ErrMalformed is returned by Receive for an invalid frame.
@@ -198,10 +203,17 @@ func (c *Conn) handleControl(kind byte) error {
 		c.peerIdle = true
 		c.mu.Unlock()
 	case frameHold:
-		c.sendMu.Lock()
-		c.held = true
-		c.sendMu.Unlock()
-		return c.send([]byte{frameLast})
+		if c.BeforeHold == nil {
+			return c.stopSending()
+		}
+		go func() {
+			c.BeforeHold()
+			_ = c.stopSending() // it fails only if the peer is gone
+		}()
+	case frameThrottle:
+		if c.OnThrottle != nil {
+			c.OnThrottle()
+		}
 	case frameLast:
 		c.markPeerStopped()
 	default:
@@ -209,6 +221,17 @@ func (c *Conn) handleControl(kind byte) error {
 	}
 	return nil
 }
+
+// stopSending obeys the peer's Hold.
+func (c *Conn) stopSending() error {
+	c.sendMu.Lock()
+	c.held = true
+	c.sendMu.Unlock()
+	return c.send([]byte{frameLast})
+}
+
+// Throttle asks the worker at the other end to begin no records for a moment.
+func (c *Conn) Throttle() { _ = c.send([]byte{frameThrottle}) } // the caller repeats it
 
 // Waits reports whether any call is awaiting a reply.
 func (c *Conn) Waits() bool {

@@ -3,7 +3,6 @@ package sched
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
 
@@ -16,6 +15,8 @@ type doorstep struct {
 	on   bool
 	kept []task.Message
 	to   func(m task.Message)
+	// stopped is set by keepAppends.
+	stopped bool
 }
 
 // close lets what comes wait.
@@ -25,13 +26,29 @@ func (d *doorstep) close() {
 	d.mu.Unlock()
 }
 
+// keepAppends makes a door that is not in use keep the appends for storeAppends.
+func (d *doorstep) keepAppends() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.stopped = true
+}
+
+// takeKept removes and returns the messages that are waiting.
+func (d *doorstep) takeKept() []task.Message {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	kept := d.kept
+	d.kept = nil
+	return kept
+}
+
 // take keeps a message, or passes it on where there is somebody; false when the group is not
 // handing over.
 func (d *doorstep) take(m task.Message) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch {
-	case !d.on:
+	case !d.on && !(d.stopped && task.Unawaited(m)):
 		return false
 	case d.to != nil:
 		d.to(m)
@@ -75,14 +92,29 @@ func (g *realPool) drain(ctx context.Context, done func() bool) error {
 		case <-ctx.Done():
 			g.door.open(g.push)
 			g.hold(false)
-			for _, w := range g.here {
-				w.push(&task.Resume{Task: w.th.ID})
-			}
+			g.resume()
 			return ctx.Err()
 		case <-time.After(time.Millisecond):
 		}
 	}
 	return nil
+}
+
+// resume makes the threads begin the work that they have postponed.
+func (g *realPool) resume() {
+	for _, w := range g.here {
+		w.push(&task.Resume{Task: w.th.ID})
+	}
+}
+
+// Throttle implements Pool.
+func (g *realPool) Throttle(d time.Duration) {
+	g.throttles.Add(1)
+	time.AfterFunc(d, func() {
+		if g.throttles.Add(-1) == 0 {
+			g.resume()
+		}
+	})
 }
 
 // handoffTo returns a function that adds a stopped thread's unhandled messages and waiting callers to e.
@@ -99,7 +131,7 @@ func handoffTo(e *task.Estate) func(left []task.Message, th *task.Thread) {
 const endless = time.Second
 
 // Leave implements Pool.
-func (g *realPool) Leave(ctx context.Context, alone bool) (*task.Estate, error) {
+func (g *realPool) Leave(ctx context.Context, alone bool, settled func() bool) (*task.Estate, error) {
 	done := g.done
 	if alone {
 		done = g.finished()
@@ -116,36 +148,20 @@ func (g *realPool) Leave(ctx context.Context, alone bool) (*task.Estate, error) 
 		case <-w.over:
 		case <-late:
 			late = time.After(0)
-			if w.forsake(e) {
+			if w.forsake() {
 				err = ErrEndless
 			}
 		}
 	}
-	g.storeAppends(true)
+	appends := g.newLastAppends(true)
+	appends.linger(settled)
+	err = errors.Join(err, appends.finish(e.Add))
 	return e, errors.Join(err, g.last(handoffTo(e)))
-}
-
-// storeAppends lets the stopped threads store the appends from task.AppendsToStore. It takes two rounds, because a
-// depot's migration can forward an append to another thread.
-func (g *realPool) storeAppends(hasSuccessor bool) {
-	for _, w := range slices.Repeat(g.here, 2) {
-		if g.onHold() || w.fate.Load() == forsaken {
-			continue
-		}
-		var appends []task.Message
-		w.mu.Lock()
-		appends, w.in = task.AppendsToStore(w.in, hasSuccessor)
-		w.mu.Unlock()
-		if len(appends) > 0 {
-			w.th.SetStopped()
-			w.runTurn(g.now(), appends)
-		}
-	}
 }
 
 // forsake gives up a turn that does not end: nothing of it is stored, so its messages can run elsewhere. It returns
 // false when the turn has ended after all.
-func (w *threadLoop) forsake(e *task.Estate) bool {
+func (w *threadLoop) forsake() bool {
 	for !w.fate.CompareAndSwap(open, forsaken) { // it is being stored
 		select {
 		case <-w.over:
@@ -154,12 +170,8 @@ func (w *threadLoop) forsake(e *task.Estate) bool {
 		}
 	}
 	w.mu.Lock()
-	left := w.in
-	w.in, w.emptied = nil, true
-	w.mu.Unlock()
-	for _, m := range append(w.turnMessages(), left...) {
-		e.Add(m)
-	}
+	defer w.mu.Unlock()
+	w.in = append(w.turnMessages(), w.in...)
 	return true
 }
 
@@ -237,7 +249,12 @@ func (g *simPool) Retire(context.Context) (*task.Estate, error) {
 }
 
 // Leave implements Pool.
-func (g *simPool) Leave(ctx context.Context, _ bool) (*task.Estate, error) { return g.Retire(ctx) }
+func (g *simPool) Leave(ctx context.Context, _ bool, _ func() bool) (*task.Estate, error) {
+	return g.Retire(ctx)
+}
+
+// Throttle implements Pool. A simulation has no other processes to wait for.
+func (*simPool) Throttle(time.Duration) {}
 
 // Pass implements Pool.
 func (g *simPool) Pass(e *task.Estate, to func(m task.Message) error) {

@@ -2,6 +2,7 @@ package sched
 
 import (
 	"context"
+	"errors"
 	"math"
 	"runtime"
 	"slices"
@@ -115,6 +116,8 @@ type realPool struct {
 	cancel  func()
 	door    doorstep
 	watch   *time.Timer // looks for turns that do not end
+	// throttles counts the calls of Throttle whose time is not over.
+	throttles atomic.Int32
 }
 
 const nanosPerMilli = int64(time.Millisecond)
@@ -168,15 +171,16 @@ func (g *realPool) push(m task.Message) {
 // Stop implements Pool.
 func (g *realPool) Stop(why error) error {
 	g.why = why
+	g.door.keepAppends()
 	g.halt()
 	g.running.Wait()
-	g.storeAppends(false)
-	return g.last(func(left []task.Message, th *task.Thread) {
+	err := g.storeAppends()
+	return errors.Join(err, g.last(func(left []task.Message, th *task.Thread) {
 		for _, m := range left {
 			task.Refuse(m, why)
 		}
 		th.Abort(why)
-	})
+	}))
 }
 
 // halt tells the workers to stop.
@@ -323,6 +327,9 @@ func (w *threadLoop) take(spare []task.Message) (ms []task.Message, ok bool) {
 		}
 		if len(w.in) > 0 || timed && wait <= 0 {
 			w.th.SetDraining(w.held)
+			if w.g.throttles.Load() > 0 {
+				w.th.Throttle()
+			}
 			ms, w.in = w.in, spare
 			w.turns++
 			w.mu.Unlock()

@@ -35,6 +35,8 @@ func (t *Task) append(m *Append) {
 	}
 	wait := &m.wait
 	*wait = waiting{reply: m.Reply, task: t, depot: m.Depot, offset: off, left: 1}
+	// Another module keeps a NoAck append in memory until it is stored, so a backlog of them belongs in the depot.
+	wait.postponed = th.backlogged && Unawaited(m) && !m.own
 	if t.tracing || m.after != nil {
 		t.traceAppend(m, wait)
 	}

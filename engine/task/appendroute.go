@@ -81,10 +81,7 @@ func (p *Program) Address(m *Append) (_ Message, err error) {
 
 // ClientAppend returns the client's append that m is or carries, or nil.
 func ClientAppend(m Message) *Append {
-	if r, ok := m.(*Route); ok {
-		m = r.Message
-	}
-	if a, ok := m.(*Append); ok && a.By == "" {
+	if a := AppendOf(m); a != nil && a.By == "" {
 		return a
 	}
 	return nil

@@ -1,27 +1,54 @@
 package task
 
-// SetStopped prepares a stopped thread for its last turns. They store the appends from AppendsToStore, but run no timer
-// and begin no record.
-func (th *Thread) SetStopped() { th.retiring, th.onlyStores = true, true }
+import "fmt"
 
-// AppendsToStore divides the messages that a stopped thread has not handled. It must store the NoAck appends of
-// topologies, which nobody would resend.
+// This file lets a module store the NoAck appends of topologies after its threads have stopped, because the sender may
+// be stopping too, and could not resend them.
+
+// AppendOf returns the append that m is or carries, or nil.
+func AppendOf(m Message) *Append {
+	if r, ok := m.(*Route); ok {
+		m = r.Message
+	}
+	a, _ := m.(*Append)
+	return a
+}
+
+// Unawaited reports whether m is a topology's NoAck append. No record waits for it, so no retry would repeat it.
+func Unawaited(m Message) bool {
+	a, ok := m.(*Append)
+	return ok && a.By != "" && a.Level == NoAck
+}
+
+// NewDepotThread opens only the depots of a thread that has stopped, or whose last turn will never be stored. The new
+// thread stores appends, and leaves their records to the next start of the module. End it with Discard.
+func NewDepotThread(env *Env, id int) (*Thread, error) {
+	p := env.Program
+	return NewThread(&Env{
+		Program: &Program{Name: p.Name, ID: p.ID, Tasks: p.Tasks, Threads: p.Threads, Depots: p.Depots, Structs: p.Structs},
+		DB:      env.DB, Spill: env.Spill, Memory: env.Memory, Print: env.Print, Epoch: env.Epoch, Began: env.Began,
+		Transport: env.Transport,
+	}, id)
+}
+
+// AppendsToStore divides the messages that stopped threads have not handled. The Unawaited appends must be stored.
 //
-// If the thread has a successor, it must also store what other modules have appended to the same partitions before
-// them, because a resent append would lose its place. Without a successor to acknowledge those appends, their records
-// fail, and storing them would make the retries create duplicates.
+// If the module has a successor, so must the earlier appends of other modules to the same partitions, because a resent
+// append would lose its place. Without a successor to acknowledge those appends, their records fail, and storing them
+// would make the retries create duplicates.
 func AppendsToStore(left []Message, hasSuccessor bool) (appends, rest []Message) {
 	type partition struct{ task, depot int }
 	lastNoAck := map[partition]int{}
 	for i, m := range left {
-		if a, ok := m.(*Append); ok && a.By != "" && a.Reply == nil {
-			lastNoAck[partition{a.Task, a.Depot}] = i
+		if Unawaited(m) {
+			lastNoAck[partition{m.Dest(), AppendOf(m).Depot}] = i
 		}
 	}
 	for i, m := range left {
 		a, ok := m.(*Append)
-		if ok && a.By != "" && (a.Reply == nil || hasSuccessor && !a.own && i < lastNoAck[partition{a.Task, a.Depot}]) {
-			appends = append(appends, m)
+		fromOtherModule := ok && a.By != "" && !a.own
+		if Unawaited(m) || hasSuccessor && fromOtherModule && i < lastNoAck[partition{a.Task, a.Depot}] {
+			appends = append(appends, a.forDepotThread())
 		} else {
 			rest = append(rest, m)
 		}
@@ -29,5 +56,24 @@ func AppendsToStore(left []Message, hasSuccessor bool) (appends, rest []Message)
 	return appends, rest
 }
 
-// isStopping reports whether the thread is draining because it is about to stop.
-func (th *Thread) isStopping() bool { return th.retiring }
+// forDepotThread returns a copy of m, because a turn that has been given up may still be using m.
+func (m *Append) forDepotThread() *Append {
+	a := &Append{Task: m.Task, Depot: m.Depot, Value: m.Value, Key: m.Key, Level: m.Level, Reply: m.Reply, By: m.By}
+	a.ID = m.ID
+	if a.Level == FullAck {
+		a.Level, a.Reply = AppendAck, unprocessedReply{a.Reply}
+	}
+	return a
+}
+
+// unprocessedReply makes the sender of a FullAck append resend it. The successor then finds the append's receipt, and
+// answers when it has processed the record.
+type unprocessedReply struct{ to Reply }
+
+// Answer implements Reply.
+func (r unprocessedReply) Answer(_ any, err error) {
+	if err == nil {
+		err = fmt.Errorf("%w (the worker shut down before it could process the record)", ErrLost)
+	}
+	r.to.Answer(nil, err)
+}

@@ -63,6 +63,9 @@ func (th *Thread) canServe(q Queue) bool {
 	if th.retiring {
 		return q == MirrorQueue
 	}
+	if Unawaited(qs.waiting[q][qs.taken[q]]) { // it is only stored, and begins no record
+		return true
+	}
 	// An append waits for the older work of records that have begun. That slows down its sender, who would otherwise
 	// begin more records than can finish before their timeout, or before an update.
 	for _, begun := range [...]Queue{streamQueue, ownAppendQueue, QueryQueue} {

@@ -134,7 +134,7 @@ func (m *wakeUp) run(t *Task) { t.streams[m.stream].catchUp(m) }
 // offer gives a source the record that was just appended.
 func (s *stream) offer(i int, r depot.Record, w *waiting, cause int64) {
 	src := &s.sources[i]
-	late := s.t.th.retiring && w.reply == nil || s.t.th.onlyStores
+	late := s.t.th.retiring && w.reply == nil || w.postponed
 	if src.next == r.Offset && !src.blocked && s.books.Pending() < s.opt.MaxExecuting && !late {
 		src.next++
 		s.begin(i, src.epoch, r, w, cause)

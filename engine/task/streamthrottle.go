@@ -24,7 +24,7 @@ func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 		return
 	case full:
 		w.refused(s.prog.Name, s.throttledError("will be processed later"))
-	case w.reply != nil && len(src.owners) >= s.t.options[src.Depot].MaxPending && !s.t.th.onlyStores:
+	case w.reply != nil && len(src.owners) >= s.t.options[src.Depot].MaxPending:
 		w.refused(s.prog.Name, s.tooManyAppendsError(len(src.owners)))
 	case w.reply == nil:
 		w.left--

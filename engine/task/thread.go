@@ -139,8 +139,8 @@ type Thread struct {
 	stopped error
 	// retiring says that nothing begins any more, but what is left of what has begun.
 	retiring bool
-	// onlyStores is set by SetStopped.
-	onlyStores bool
+	// throttled is set by Throttle.
+	throttled bool
 	// writeAt and writeEvent are the statement and the event of the running transform.
 	writeAt    dataflow.Pos
 	writeEvent int64

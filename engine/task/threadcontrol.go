@@ -67,7 +67,18 @@ func (th *Thread) Inspect(m Message) {
 
 // SetDraining turns draining on or off. A draining thread finishes its work in progress, but starts no new work. After
 // turning draining off, send the thread a Resume message.
-func (th *Thread) SetDraining(on bool) { th.retiring = on }
+func (th *Thread) SetDraining(on bool) { th.retiring, th.throttled = on, false }
+
+// Throttle makes a thread that is not about to stop drain until the next call of SetDraining. It also finishes the
+// microbatch in progress.
+func (th *Thread) Throttle() {
+	if !th.retiring {
+		th.retiring, th.throttled = true, true
+	}
+}
+
+// isStopping reports whether the thread is draining because it is about to stop.
+func (th *Thread) isStopping() bool { return th.retiring && !th.throttled }
 
 // HasUnprocessed reports whether any stream topology on this thread has records that are in progress or waiting for a
 // retry.

@@ -43,12 +43,6 @@ func (th *Thread) turnIsOver() bool {
 
 // runEvents runs the events of one turn. msgs are the messages that have arrived since the previous turn.
 func (th *Thread) runEvents(msgs []Message) {
-	if th.onlyStores {
-		for _, m := range msgs {
-			th.event(m)
-		}
-		return
-	}
 	th.backlogged = th.limit.reached || th.queues.len() > 0
 	th.limit = th.limit.next()
 	for _, m := range th.timers.due(th.now) {

@@ -13,9 +13,11 @@ type waiting struct {
 	left   int32 // how many sources have not told what became of the record
 	closed bool
 	traced bool // the record has a trace
-	task   *Task
-	depot  int
-	offset int64
+	// postponed is set if the record must not begin in the turn that stores it.
+	postponed bool
+	task      *Task
+	depot     int
+	offset    int64
 }
 
 // done takes what a source of a topology made of the record: v is the value for the appender, nil

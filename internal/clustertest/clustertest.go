@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
@@ -137,7 +138,7 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 			errs[i] = c.kill(m.Name, i)
 			continue
 		}
-		leaving.Go(func() { errs[i] = w.Leave(ctx, false) })
+		leaving.Go(func() { errs[i] = leave(ctx, w, false) })
 	}
 	leaving.Wait()
 	if err := errors.Join(errs...); err != nil {
@@ -192,7 +193,7 @@ func (c *Cluster) startWorker(
 	w, err := worker.Start(ctx, worker.Config{
 		Instance: instance, Worker: i, Workers: l.Workers, Incarnation: at.Incarnation,
 		Dir: c.workerDir(m.Name, i), Where: where, Dial: c.dialer(i), Provisional: l.After != nil,
-		Print: c.print, Report: func(error) {}, Memory: c.Memory,
+		Print: c.print, Warn: c.print, Report: func(error) {}, Memory: c.Memory,
 	}, m, l)
 	if err == nil {
 		c.Net.Listen(at.Address, w.Host())
@@ -253,10 +254,20 @@ func (c *Cluster) kill(module string, i int) error {
 	return err
 }
 
+// leave shuts a worker down gracefully. A worker with a blocked thread would exit, which frees its data directory. Here,
+// that has to wait until the thread's event has ended.
+func leave(ctx context.Context, w *worker.Worker, peersStay bool) error {
+	err := w.Leave(ctx, peersStay)
+	if errors.Is(err, sched.ErrEndless) {
+		return w.Close()
+	}
+	return err
+}
+
 // Restart shuts a worker down gracefully, as a stopping node does, and starts it again.
 func (c *Cluster) Restart(ctx context.Context, module string, i int) error {
 	c.mu.Lock()
-	err := c.running[module].workers[i].Leave(ctx, true)
+	err := leave(ctx, c.running[module].workers[i], true)
 	c.places.move(module, i, client.Worker{})
 	c.mu.Unlock()
 	return errors.Join(err, c.Revive(ctx, module, i))

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
@@ -49,6 +50,42 @@ func (c *Cluster) Scale(ctx context.Context, module string, threads int) (err er
 		return err
 	}
 	return c.start(ctx, r.m, l)
+}
+
+// RestartAll shuts down all workers and replicas of some modules, as the nodes of a stopping cluster do, and then starts
+// them again. Each module begins to shut down later than the previous one, by skew.
+func (c *Cluster) RestartAll(ctx context.Context, skew time.Duration, modules ...string) (err error) {
+	results, n := make(chan error), 0
+	for _, module := range modules {
+		for _, w := range c.running[module].workers {
+			n++
+			go func() { results <- leave(ctx, w, true) }()
+		}
+		for _, r := range c.running[module].replicas {
+			n++
+			go func() { results <- r.Leave(ctx, true) }()
+		}
+		time.Sleep(skew)
+	}
+	for range n {
+		err = errors.Join(err, <-results)
+	}
+	for _, module := range modules {
+		for i := range c.running[module].workers {
+			err = errors.Join(err, c.Revive(ctx, module, i))
+		}
+		for _, r := range c.running[module].replicas {
+			err = errors.Join(err, r.Start(ctx))
+		}
+	}
+	return err
+}
+
+// DroppedAppends returns the number of dropped appends that the first worker of a module reports in its telemetry.
+func (c *Cluster) DroppedAppends(module string) int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.running[module].servingWorkers()[0].Telemetry().DroppedAppends
 }
 
 // WhileStopped kills all workers of an unreplicated module, calls f with the directory that holds their data, and

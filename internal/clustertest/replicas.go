@@ -63,7 +63,7 @@ func (c *Cluster) newReplica(m *runningModule, w int, id uint64) *Replica {
 		Rebalance: time.Hour, KeepLog: 64 << 10,
 		Worker: worker.Config{
 			Instance: m.instance, Worker: w, Workers: m.l.Workers, Where: &c.places, Dial: r.dial, Print: c.print,
-			Dir: filepath.Join(c.dir, m.m.Name, fmt.Sprint(w, ".", r.ID)), Report: func(error) {},
+			Dir: filepath.Join(c.dir, m.m.Name, fmt.Sprint(w, ".", r.ID)), Report: func(error) {}, Warn: c.print,
 		},
 	}
 	return r

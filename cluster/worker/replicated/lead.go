@@ -224,7 +224,7 @@ func (l *leader) serve(w *worker.Worker) error {
 		select {
 		case <-changed:
 		case <-check.C:
-			if to := l.preferred(); to == 0 {
+			if to := l.preferred(); to == 0 || w.AwaitsOtherModule() {
 				currentSince = time.Now()
 			} else if time.Since(currentSince) > wait {
 				return l.handOver(w, to)

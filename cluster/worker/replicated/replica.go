@@ -100,6 +100,8 @@ type Replica struct {
 	// leaderGone is canceled when the leader disconnects during a shutdown. If the whole group is stopping, a follower
 	// waits for this before it exits.
 	leaderGone context.Context
+	// leavers has the IDs of the replicas that have reported their shutdown as its keys.
+	leavers    sync.Map
 	leaderLeft context.CancelFunc
 	closeOnce  sync.Once
 
@@ -286,8 +288,8 @@ const (
 	// handOverTimeout is how long a leader that is shutting down waits for a new leader to take over.
 	handOverTimeout = time.Second
 	// leaderExitTimeout is how long a follower waits during shutdown for its leader to finish. The timeout must be less
-	// than the 10 seconds that the supervisor allows for a shutdown.
-	leaderExitTimeout = 8 * time.Second
+	// than the 20 seconds that the supervisor allows for a shutdown.
+	leaderExitTimeout = worker.FlushTimeout + 4*time.Second
 )
 
 // Leave finishes the work in progress and closes the replica. If it returns sched.ErrEndless, the process must exit.
@@ -300,6 +302,7 @@ func (r *Replica) Leave(ctx context.Context, peersStay bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
 	r.peersStay = peersStay
 	r.leave()
+	r.transport.sayLeaving()
 	select {
 	case <-r.leadDone:
 	case <-ctx.Done():
@@ -315,13 +318,26 @@ func (r *Replica) Leave(ctx context.Context, peersStay bool) error {
 		defer cancel()
 		// Ignore a timeout, because the handover is best effort.
 		_, _ = r.driver.await(waitCtx, func(s raftState) bool { return s.leader != 0 && s.leader != r.cfg.ID })
-	case s.leader != r.cfg.ID && !peersStay:
+	case s.leader != r.cfg.ID && (!peersStay || r.leavesToo(s.leader)):
 		waitCtx, cancel := context.WithTimeout(r.leaderGone, leaderExitTimeout)
 		defer cancel()
 		// Wait for the leader to exit. If the leader is stuck, the wait times out, and this replica closes anyway.
-		_, _ = r.driver.await(waitCtx, func(s raftState) bool { return s.leader == 0 })
+		_, _ = r.driver.await(waitCtx, func(now raftState) bool {
+			return now.leader == 0 || peersStay && now.leader != s.leader
+		})
 	}
 	return r.Close()
+}
+
+// leavesToo reports whether the leader shuts down together with this replica, as when a whole cluster stops. The leader
+// then needs its quorum to store the last appends.
+func (r *Replica) leavesToo(leader uint64) bool {
+	for end := time.Now().Add(worker.StopSkew); leader != 0 && time.Now().Before(end); time.Sleep(time.Millisecond) {
+		if _, leaving := r.leavers.Load(leader); leaving {
+			return true
+		}
+	}
+	return false
 }
 
 // Close stops the replica immediately and keeps its data. It is idempotent.

@@ -113,6 +113,17 @@ func (t *transport) send(m replica.Message) bool {
 	return o != nil && o.link.Connected() && o.link.Waiting() < maxQueuedBytes && o.link.Send(m.Data) == nil
 }
 
+// sayLeaving notifies the other replicas that this one is shutting down. The notification is an empty message.
+func (t *transport) sayLeaving() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for to, o := range t.routes {
+		if !to.bulk {
+			_ = o.link.Send([]byte{}) // it fails only if the replica is gone
+		}
+	}
+}
+
 // requestDigest asks another replica for a digest of its data as of the given checkpoint. The digest covers only the
 // checkpoint's key range.
 func (t *transport) requestDigest(ctx context.Context, to meta.Replica, checkpoint uint64) client.Checked {
@@ -147,6 +158,7 @@ func (t *transport) accept(l *link.Link, greeting []byte) (link.Handler, error) 
 		return subscriber{t}, t.sendUsage(l)
 	// The caller is another replica. client.Identity.Admit has already checked that the caller has a node certificate.
 	case hello.Replica != 0:
+		t.r.leavers.Delete(hello.Replica) // it may have restarted
 		return incoming{t.r, hello.Replica}, nil
 	case !hello.Subscribe:
 		return nil, errors.New("invalid replica handshake: it contains no request for a replica")
@@ -182,7 +194,11 @@ func (in incoming) Receive(l *link.Link, messages [][]byte) {
 	var err error
 	in.r.driver.do(func(n *replica.Node, now int64) {
 		for i := 0; i < len(messages) && err == nil; i++ {
-			err = n.Step(now, messages[i])
+			if len(messages[i]) == 0 {
+				in.r.leavers.Store(in.from, true)
+			} else {
+				err = n.Step(now, messages[i])
+			}
 		}
 	})
 	if err != nil {

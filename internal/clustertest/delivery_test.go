@@ -1,0 +1,384 @@
+package clustertest_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// The tests of this file run in virtual time. In each, the module Orders copies numbers to a depot of the module Audit.
+
+// A copying is a cluster that runs Orders and Audit.
+type copying struct {
+	*clustertest.Cluster
+	t             *testing.T
+	audit, orders *engine.Module
+	// recordCost is the time that Audit takes for each copy, and begun counts the records that Orders has begun.
+	recordCost, begun atomic.Int64
+
+	mu  sync.Mutex
+	log []string
+}
+
+const copyingTasks = 2
+
+func withCopying(t *testing.T, workers, replicas int, level Option, test func(c *copying)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &copying{t: t}
+		var err error
+		c.Cluster, err = clustertest.New(t.TempDir(), workers, func(text string) {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.log = append(c.log, text)
+		})
+		c.must(err)
+		defer time.Sleep(time.Minute) // lets the timers and the long events end
+		defer c.Close()
+		c.Replication, c.Memory = replicas, worker.MinBudget
+		c.audit = c.launch(Module("Audit", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*log", Random)
+			setup.DeclareDepot("*jobs", Random)
+			topologies.Stream("log").Source("*log", "*n", Call(func() { time.Sleep(time.Duration(c.recordCost.Load())) }))
+			topologies.Stream("jobs").Source("*jobs", Keys("*events", "*millis"), ops.Range(0, "*events").Out("*i"),
+				GlobalPartition(), Call(sleepMillis, "*millis"))
+		}))
+		c.orders = c.launch(Module("Orders", func(setup *Setup, topologies *Topologies) {
+			setup.MirrorDepot("*log", "Audit", "*log")
+			setup.DeclareDepot("*in", HashBy(ops.Identity))
+			setup.DeclareDepot("*bulk", HashBy(func(any) int64 { return c.keyOfTask(1) }))
+			setup.DeclareDepot("*batched", Random)
+			setup.SetOption("*batched", "depot.microbatch.max.records", 10)
+			count := Call(func() { c.begun.Add(1) })
+			topologies.Stream("copy").Source("*in", "*n", HashPartitionOf("*log", "*n"), DepotAppend("*log", "*n", level))
+			topologies.Stream("bulk").Source("*bulk", "*text", count,
+				HashPartitionOf("*log", c.keyOfTask(0)), DepotAppend("*log", "*text", level))
+			topologies.Microbatch("batched").Source("*batched", "%mb", Invoke("%mb").Out("*text"), count,
+				HashPartitionOf("*log", c.keyOfTask(0)), DepotAppend("*log", "*text", level), ShufflePartition(),
+				Call(sleepMillis, int64(5)))
+		}))
+		test(c)
+	})
+}
+
+func sleepMillis(n int64) { time.Sleep(time.Duration(n) * time.Millisecond) }
+
+func (c *copying) keyOfTask(id int) (key int64) {
+	for value.TaskOf(key, copyingTasks) != id {
+		key++
+	}
+	return key
+}
+
+func (c *copying) must(err error) {
+	c.t.Helper()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c *copying) launch(def *ModuleDef) *engine.Module {
+	m, err := ramabridge.Module(def)
+	c.must(err)
+	c.must(c.Launch(c.t.Context(), m, engine.Launch{Tasks: copyingTasks, Threads: copyingTasks}))
+	return m
+}
+
+// startJob gives task 0 of Audit some events of the given duration.
+func (c *copying) startJob(events int64, each time.Duration) {
+	job := value.EmptyMap.Set("events", events).Set("millis", each.Milliseconds())
+	_, err := c.Append("Audit", "*jobs", job, task.AppendAck)
+	c.must(err)
+}
+
+// feed appends the numbers below n to a module's depot *in, one every 5 ms. wait waits for their acknowledgments.
+func (c *copying) feed(module string, n int64) (wait func()) {
+	var feeding sync.WaitGroup
+	feeding.Go(func() {
+		var pending []engine.Pending
+		for i := range n {
+			p, err := c.AppendAsync(c.t.Context(), module, "*in", i, task.AppendAck)
+			if err != nil {
+				c.t.Error(err)
+				return
+			}
+			pending = append(pending, p)
+			time.Sleep(5 * time.Millisecond)
+		}
+		for _, p := range pending {
+			if _, err := p.Wait(c.t.Context()); err != nil {
+				c.t.Error(err)
+				return
+			}
+		}
+	})
+	return feeding.Wait
+}
+
+// stored returns the records in each partition of a module's depot *log.
+func (c *copying) stored(module string) (partitions [copyingTasks][]any) {
+	for p := range partitions {
+		offsets, err := c.PartitionInfo(c.t.Context(), module, "*log", p)
+		c.must(err)
+		for at := offsets.Start; at < offsets.End; at += 100 {
+			records, err := c.Read(c.t.Context(), module, "*log", p, at, min(at+100, offsets.End))
+			c.must(err)
+			partitions[p] = append(partitions[p], records...)
+		}
+	}
+	return partitions
+}
+
+// expectCopies checks that *log has each number below n once and in order, and that no worker has logged a loss.
+func (c *copying) expectCopies(module string, n int64) {
+	c.t.Helper()
+	var want [copyingTasks][]any
+	for i := range n {
+		p := value.TaskOf(i, copyingTasks)
+		want[p] = append(want[p], i)
+	}
+	for p, got := range c.stored(module) {
+		if !slices.Equal(got, want[p]) {
+			c.t.Errorf("partition %d has %d records, want %d in order: %v", p, len(got), len(want[p]), got)
+		}
+	}
+	if lines := c.logged("dropped"); lines != nil {
+		c.t.Errorf("logged %q", lines)
+	}
+}
+
+func (c *copying) logged(text string) (lines []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, line := range c.log {
+		if strings.Contains(line, text) {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+var auditLoads = map[string]func(c *copying){
+	"idle":         func(*copying) {},
+	"backlog":      func(c *copying) { c.startJob(300, 100*time.Millisecond) },
+	"slow records": func(c *copying) { c.recordCost.Store(int64(100 * time.Millisecond)) },
+	"long event":   func(c *copying) { c.startJob(1, 8*time.Second) },
+}
+
+var interruptions = map[string]func(c *copying) error{
+	"update target":  func(c *copying) error { return c.Update(c.t.Context(), c.audit, nil) },
+	"update sender":  func(c *copying) error { return c.Update(c.t.Context(), c.orders, nil) },
+	"scale target":   func(c *copying) error { return c.Scale(c.t.Context(), "Audit", 1) },
+	"scale sender":   func(c *copying) error { return c.Scale(c.t.Context(), "Orders", 1) },
+	"restart target": func(c *copying) error { return c.Restart(c.t.Context(), "Audit", 0) },
+	"restart sender": func(c *copying) error { return c.Restart(c.t.Context(), "Orders", 0) },
+	"stop all":       func(c *copying) error { return c.RestartAll(c.t.Context(), 100*time.Millisecond, "Audit", "Orders") },
+	"kill target": func(c *copying) error {
+		return c.WhileStopped(c.t.Context(), "Audit", func(string) error { time.Sleep(time.Minute); return nil })
+	},
+}
+
+func TestNoAckAppendsSurviveInterruptions(t *testing.T) {
+	const records = 300
+	for interruption, interrupt := range interruptions {
+		for load, begin := range auditLoads {
+			for workers := 1; workers <= 2; workers++ {
+				t.Run(fmt.Sprintf("%s, %s, %d workers", interruption, load, workers), func(t *testing.T) {
+					if interruption == "scale target" && load == "long event" {
+						t.Skip("a scaling fails if a thread does not stop")
+					}
+					if workers == 1 || load == "idle" {
+						suite.OnlyLong(t)
+					}
+					withCopying(t, workers, 1, NoAck, func(c *copying) {
+						wait := c.feed("Orders", records)
+						time.Sleep(100 * time.Millisecond)
+						begin(c)
+						time.Sleep(400 * time.Millisecond)
+						c.must(interrupt(c))
+						wait()
+						time.Sleep(time.Minute)
+						c.expectCopies("Audit", records)
+					})
+				})
+			}
+		}
+	}
+}
+
+func TestNoAckAppendsSurviveReplicatedInterruptions(t *testing.T) {
+	const records = 300
+	moveLeader := func(module string) func(c *copying) error {
+		return func(c *copying) error {
+			old := c.Leader(module, 0)
+			return errors.Join(old.Leave(c.t.Context(), true), old.Start(c.t.Context()))
+		}
+	}
+	for name, interrupt := range map[string]func(c *copying) error{
+		"update target": interruptions["update target"], "stop all": interruptions["stop all"],
+		"move target": moveLeader("Audit"), "move sender": moveLeader("Orders"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			suite.OnlyMedium(t)
+			withCopying(t, 1, 3, NoAck, func(c *copying) {
+				wait := c.feed("Orders", records)
+				c.startJob(1, 2*time.Second)
+				time.Sleep(500 * time.Millisecond)
+				c.must(interrupt(c))
+				wait()
+				time.Sleep(10 * time.Second)
+				c.expectCopies("Audit", records)
+			})
+		})
+	}
+}
+
+// A migration moves the copies of a module's own topology to the other worker, while one of them stops.
+func TestForwardedAppendsSurviveInterruptions(t *testing.T) {
+	const records = 300
+	for _, name := range []string{"update", "restart"} {
+		withCopying(t, 2, 1, NoAck, func(c *copying) {
+			version := func(options ...Option) *ModuleDef {
+				return Module("M", func(setup *Setup, topologies *Topologies) {
+					setup.DeclareDepot("*in", HashBy(func(n int64) int64 { return c.keyOfTask(1 - value.TaskOf(n, 2)) }))
+					setup.DeclareDepot("*log", HashBy(ops.Identity), options...)
+					topologies.Stream("copy").Source("*in", "*n", Call(func(n int64) int64 { return -n - 1 }, "*n").Out("*old"),
+						DepotAppend("*log", "*old", NoAck))
+				})
+			}
+			c.launch(version())
+			m, err := ramabridge.Module(version(DepotMigration("positive", func(n int64) int64 { return max(n, -n-1) })))
+			c.must(err)
+			c.must(c.Update(c.t.Context(), m, nil))
+			wait := c.feed("M", records)
+			time.Sleep(500 * time.Millisecond)
+			if name == "update" {
+				c.must(c.Update(c.t.Context(), m, nil))
+			} else {
+				c.must(c.Restart(c.t.Context(), "M", 0))
+			}
+			wait()
+			time.Sleep(time.Minute)
+			c.expectCopies("M", records)
+		})
+	}
+}
+
+// While Audit is down, Orders stops beginning records, even though those begin on another worker than the one whose
+// memory is full.
+func TestUnconfirmedAppendsThrottleTheSender(t *testing.T) {
+	for _, depot := range []string{"*bulk", "*batched"} {
+		t.Run(depot, func(t *testing.T) { checkThrottling(t, depot) })
+	}
+}
+
+func checkThrottling(t *testing.T, depot string) {
+	withCopying(t, 2, 1, NoAck, func(c *copying) {
+		const records, recordBytes = 300, 100_000
+		c.must(c.WhileStopped(c.t.Context(), "Audit", func(string) error {
+			for range records {
+				_, err := c.AppendAsync(c.t.Context(), "Orders", depot, strings.Repeat("x", recordBytes), task.NoAck)
+				c.must(err)
+				time.Sleep(time.Millisecond)
+			}
+			time.Sleep(10 * time.Second)
+			if n := c.begun.Load(); n*recordBytes > int64(worker.MinBudget/8) || len(c.logged("begins no records")) != 1 {
+				c.t.Errorf("Orders has begun %d records, and logged %q", n, c.logged(""))
+			}
+			return nil
+		}))
+		time.Sleep(time.Minute)
+		if n := len(c.stored("Audit")[0]); n != records || c.begun.Load() != records {
+			c.t.Errorf("of %d records, %d were begun and %d stored", records, c.begun.Load(), n)
+		}
+	})
+}
+
+func TestDroppedAppendsAreCounted(t *testing.T) {
+	const records = 10
+	expectLog := func(c *copying, cause string) {
+		want := fmt.Sprintf("dropped %d NoAck appends that module Audit has not confirmed: ", records)
+		if lines := c.logged(want); len(lines) != 1 || !strings.Contains(lines[0], cause) {
+			c.t.Errorf("logged %q", c.logged(""))
+		}
+	}
+	t.Run("the target crashes with them, and stays down", func(t *testing.T) {
+		withCopying(t, 1, 1, NoAck, func(c *copying) {
+			c.startJob(1, 5*time.Second)
+			time.Sleep(time.Second)
+			for range records {
+				_, err := c.Append("Orders", "*bulk", "x", task.AppendAck)
+				c.must(err)
+			}
+			time.Sleep(time.Second)
+			c.must(c.Kill("Audit", 0))
+			time.Sleep(3 * time.Minute)
+			expectLog(c, "may or may not")
+			if n := c.DroppedAppends("Orders"); n != records {
+				c.t.Errorf("the metric is %d", n)
+			}
+		})
+	})
+	t.Run("the sender stops while the target is down", func(t *testing.T) {
+		withCopying(t, 1, 1, NoAck, func(c *copying) {
+			c.must(c.Kill("Audit", 0))
+			c.feed("Orders", records)()
+			c.must(c.Restart(c.t.Context(), "Orders", 0))
+			expectLog(c, "this worker has stopped")
+		})
+	})
+}
+
+// Close stops the modules one by one. Orders is still in an event when the module before it has stopped.
+func TestCloseKeepsAppendsBetweenModules(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &copying{t: t}
+		dir := t.TempDir()
+		open := func() *engine.Cluster {
+			cluster, err := engine.New(engine.Config{Dir: dir})
+			c.must(err)
+			for _, def := range []*ModuleDef{
+				Module("Audit", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*log", Random) }),
+				Module("Orders", func(setup *Setup, topologies *Topologies) {
+					setup.MirrorDepot("*log", "Audit", "*log")
+					setup.DeclareDepot("*in", Random)
+					topologies.Stream("copy").Source("*in", "*n", Call(sleepMillis, int64(1000)),
+						HashPartitionOf("*log", "*n"), DepotAppend("*log", "*n", NoAck))
+					topologies.Stream("direct").Source("*in", "*n", HashPartitionOf("*log", "*n"),
+						Call(sleepMillis, int64(1000)), DepotAppend("*log", "*n", NoAck))
+				}),
+			} {
+				m, err := ramabridge.Module(def)
+				c.must(err)
+				c.must(cluster.Launch(t.Context(), m, engine.Launch{Tasks: 1}))
+			}
+			return cluster
+		}
+		cluster := open()
+		_, err := cluster.Append("Orders", "*in", int64(1), task.AppendAck)
+		c.must(err)
+		time.Sleep(1500 * time.Millisecond)
+		c.must(cluster.Close())
+		cluster = open()
+		defer cluster.Close()
+		time.Sleep(time.Minute)
+		if offsets, err := cluster.PartitionInfo(t.Context(), "Audit", "*log", 0); err != nil || offsets.End != 2 {
+			t.Errorf("%d of 2 copies were stored: %v", offsets.End, err)
+		}
+	})
+}
