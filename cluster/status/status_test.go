@@ -86,7 +86,8 @@ func TestBlame(t *testing.T) {
 		{task.Failure{Cause: task.CauseBatch}, [3]Blame{BlameBatch, BlameBatch, BlameBatch}},
 	} {
 		for i, h := range []Health{{}, {Missing: silent}, {Missing: silent, Busy: blocked}} {
-			h.Failing, h.Microbatches = []Failing{{GivenUp: true, failure: &c.failure}}, []Microbatch{{Failed: 1, failure: &c.failure}}
+			h.Failing = []Failing{{GivenUp: true, failure: &c.failure}}
+			h.Microbatches = []Microbatch{{Failed: 1, failure: &c.failure}}
 			h.assignBlame(in)
 			f := h.Failing[0]
 			if f.Blame != c.want[i] || h.Microbatches[0].Blame != c.want[i] ||

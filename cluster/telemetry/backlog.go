@@ -39,8 +39,8 @@ func activityOf(topology string, changes []Change) (a activity) {
 	return a
 }
 
-// describeBacklog describes the backlog of a lagging topology. A topology can work for minutes before a record finishes,
-// as in a long microbatch or with a long queue of hops, so a rate of zero does not mean that it has stopped.
+// describeBacklog describes the backlog of a lagging topology. A topology can work for minutes before a record
+// finishes, as in a long microbatch or with a long queue of hops, so a rate of zero does not mean that it has stopped.
 func describeBacklog(w Work, a activity) string {
 	backlog := fmt.Sprintf("a backlog of %.0f records", w.Behind)
 	// Retries are not progress. A stream can fail on some records while it works on others, but a microbatch cannot.

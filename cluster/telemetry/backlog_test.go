@@ -10,6 +10,7 @@ import (
 // A backlog "is not being processed" only if its topology is stuck.
 func TestBacklogOfAWorkingTopology(t *testing.T) {
 	const working, stuck = "is being processed", "is not being processed"
+	stream, microbatch := Topology{"t", Stream}, Topology{"t", Microbatch}
 	type counts = task.TopologyStats
 	for name, c := range map[string]struct {
 		topology Topology
@@ -17,17 +18,20 @@ func TestBacklogOfAWorkingTopology(t *testing.T) {
 		event    time.Duration // how long the thread has been running one of the topology's events
 		want     string
 	}{
-		"a long microbatch":        {Topology{"t", Microbatch}, counts{Events: 9, Running: 1000}, 0, working},
-		"a microbatch's retry":     {Topology{"t", Microbatch}, counts{Events: 9, Running: 1000, Failing: 1}, 0, working},
-		"a failing microbatch":     {Topology{"t", Microbatch}, counts{Events: 9, Running: 1000, Failed: 2, Failing: 1}, 0, stuck},
-		"a paused topology":        {Topology{"t", Microbatch}, counts{}, 0, stuck},
-		"a queue of hops":          {Topology{"t", Stream}, counts{Events: 9, Running: 3000}, 0, working},
-		"hops and a poison record": {Topology{"t", Stream}, counts{Events: 9, Running: 3000, Failed: 2, Failing: 1}, 0, working},
-		"only poison records":      {Topology{"t", Stream}, counts{Events: 9, Running: 5, Failed: 9, Failing: 3000}, 0, stuck},
-		"slow records":             {Topology{"t", Stream}, counts{Events: 1, Records: 1}, 5 * time.Second, "will take about 12h30m0s to process"},
-		"the first slow record":    {Topology{"t", Stream}, counts{}, time.Second, working},
-		"a blocked thread":         {Topology{"t", Stream}, counts{}, time.Hour, "is waiting, and one event has occupied thread 0 for 1h0m0s"},
-		"a long Async":             {Topology{"t", Stream}, counts{Running: 7}, 0, "has 7 in progress, but no event has finished recently"},
+		"a long microbatch":        {microbatch, counts{Events: 9, Running: 1000}, 0, working},
+		"a microbatch's retry":     {microbatch, counts{Events: 9, Running: 1000, Failing: 1}, 0, working},
+		"a failing microbatch":     {microbatch, counts{Events: 9, Running: 1000, Failed: 2, Failing: 1}, 0, stuck},
+		"a paused topology":        {microbatch, counts{}, 0, stuck},
+		"a queue of hops":          {stream, counts{Events: 9, Running: 3000}, 0, working},
+		"hops and a poison record": {stream, counts{Events: 9, Running: 3000, Failed: 2, Failing: 1}, 0, working},
+		"only poison records":      {stream, counts{Events: 9, Running: 5, Failed: 9, Failing: 3000}, 0, stuck},
+		"slow records": {stream, counts{Events: 1, Records: 1}, 5 * time.Second,
+			"will take about 12h30m0s to process"},
+		"the first slow record": {stream, counts{}, time.Second, working},
+		"a blocked thread": {stream, counts{}, time.Hour,
+			"is waiting, and one event has occupied thread 0 for 1h0m0s"},
+		"a long Async": {stream, counts{Running: 7}, 0,
+			"has 7 in progress, but no event has finished recently"},
 	} {
 		c.counts.Behind = 3000
 		thread := task.Stats{Topologies: []counts{c.counts}}

@@ -82,8 +82,8 @@ func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 	return cmd
 }
 
-// changesModule is the annotation of a command that changes a module. After a signal, such a command has outcomeGrace to
-// report whether the change has taken effect.
+// changesModule is the annotation of a command that changes a module. After a signal, such a command has outcomeGrace
+// to report whether the change has taken effect.
 const changesModule, outcomeGrace = "changesModule", time.Second
 
 func changes(cmd *cobra.Command) bool {

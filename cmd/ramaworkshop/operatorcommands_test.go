@@ -78,7 +78,8 @@ func checkOptions(m meters) {
 	}
 
 	// This is all that a command does if it is killed right after its commit point.
-	if _, err := c.Node().Do(m.Context(), &meta.SetOption{Module: "Meters", Name: queryTimeout, Value: []byte("12")}); err != nil {
+	commit := &meta.SetOption{Module: "Meters", Name: queryTimeout, Value: []byte("12")}
+	if _, err := c.Node().Do(m.Context(), commit); err != nil {
 		m.Fatal(err)
 	}
 	await("12ms")
@@ -134,8 +135,8 @@ func TestCommandsOvertakeAFullInbox(t *testing.T) {
 	}
 	record := fmt.Sprintf(`{"k": "a", "pad": %q}`, padding)
 	body := `{"ackLevel": "none", "data": [` + strings.Repeat(record+",", records-1) + record + "]}"
-	request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, m.baseURL()+"/rest/Meters/depot/*in/appendBatch",
-		strings.NewReader(body))
+	request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost,
+		m.baseURL()+"/rest/Meters/depot/*in/appendBatch", strings.NewReader(body))
 	go func() {
 		if response, err := http.DefaultClient.Do(request); err == nil {
 			response.Body.Close()

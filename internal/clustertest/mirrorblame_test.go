@@ -58,7 +58,8 @@ func faultyUsers(broken bool) *ModuleDef {
 
 // usersCalls has a request for each object of faultyUsers. Those that throw are the only ones that blame their input.
 var usersCalls = []string{
-	"$$p", "*migrated", "*reads", "*hops", "*forwards", "*waits", "*throws", "reads", "hops", "waits", "timesOut", "throws",
+	"$$p", "*migrated", "*reads", "*hops", "*forwards", "*waits", "*throws",
+	"reads", "hops", "waits", "timesOut", "throws",
 }
 
 // callMirror declares a mirror of an object, and returns a statement that uses it with the value *k.
