@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -75,6 +76,10 @@ func TestWallClockJumps(t *testing.T) {
 	advance(0)
 	wallMillis.Add(-hour)
 	advance(2 * time.Minute)
+	suite.Eventually(t, "the record times out", func() bool {
+		fs, _ := Engine(c).Failing(t.Context(), "M", "t")
+		return len(fs) > 0
+	})
 	if fs, err := Engine(c).Failing(t.Context(), "M", "t"); err != nil || len(fs) != 1 ||
 		!errors.Is(fs[0].Why, task.ErrTimeout) || fs[0].NextMillis != wallMillis.Load()+100 {
 		t.Errorf("failing: %+v, %v", fs, err)

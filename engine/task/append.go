@@ -34,15 +34,15 @@ func (t *Task) append(m *Append) {
 		t.trimLater(m.Depot)
 	}
 	wait := &m.wait
-	*wait = waiting{reply: m.Reply, task: t, depot: m.Depot, offset: off, left: 1}
+	*wait = waiting{reply: m.Reply, task: t, depot: m.Depot, offset: off, left: 1, byTopology: m.By != "", own: m.own}
 	// Another module keeps a NoAck append in memory until it is stored, so a backlog of them belongs in the depot.
 	wait.postponed = th.backlogged && Unawaited(m) && !m.own
+	t.noteCrowding(m)
 	if t.tracing || m.after != nil {
 		t.traceAppend(m, wait)
 	}
 	if m.Level != FullAck {
 		wait.reply = nil
-		th.answer(m.Reply, Acks{}, nil)
 	}
 	rec := depot.Record{Offset: off, Millis: th.day(), Value: m.Value}
 	for _, r := range th.env.Program.find().readers[m.Depot] {
@@ -56,6 +56,7 @@ func (t *Task) append(m *Append) {
 	for _, r := range th.env.Program.find().batchers[m.Depot] {
 		t.microbatch(r.topology).came()
 	}
+	t.paceAppend(m, off)
 	if wait.left--; wait.left == 0 && !wait.closed {
 		wait.answer(Acks{}, nil)
 	}

@@ -45,6 +45,7 @@ func (h *host) Async(
 		a.TimeoutMillis, a.Option = t.parts[i].(*query).opt.AsyncMillis, queryAsyncTimeout
 	}
 	h.p.hops = append(h.p.hops, a)
+	h.marks |= markAsync
 	return nil
 }
 

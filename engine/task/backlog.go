@@ -26,7 +26,7 @@ func (s *stream) catchUpNext() {
 	if len(b.queue) == 0 {
 		return
 	}
-	for n, capacity := len(b.queue), s.room(); n > 0 && capacity > 0; n-- {
+	for n, capacity := len(b.queue), s.capacity(); n > 0 && capacity > 0; n-- {
 		src := &s.sources[b.queue[0]]
 		b.queue = b.queue[1:]
 		if src.next >= src.depot.Next() {
@@ -34,7 +34,7 @@ func (s *stream) catchUpNext() {
 			continue
 		}
 		b.queue = append(b.queue, src.index)
-		if !src.blocked {
+		if !src.blocked && s.room(src) > 0 {
 			s.wake(src.index, s.t.th.now)
 			capacity--
 		}

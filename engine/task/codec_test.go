@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
@@ -106,6 +107,9 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Migrations{Task: 1, Reply: f}, "travels asks", "outside"},
 		{&Broken{Task: 1}, "travels", ""},
 		{&silenceReport{Task: 1, Module: "Users"}, "travels sent", ""},
+		{&probe{Task: 1}, "travels sent", "far"},
+		{&probeAnswer{Asker: Root{Task: 1}, Keys: []topology.Key{{Offset: 3}}}, "travels sent", "far"},
+		{&visitCheck{Root: Root{Task: 1, Topology: 2}}, "travels sent", ""},
 		{&Preview{Task: 1, Most: 10, Room: 100, Reply: f}, "travels asks names", "outside"},
 		{&ExportDepot{Task: 1, From: 2, To: 5, Reply: f}, "travels asks names", "outside"},
 		{&ExportPState{Task: 1, After: []any{"k"}, Reply: f}, "travels asks names", "outside"},
@@ -132,7 +136,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&applyTimer{p: &Phase{}}, "", ""},
 		{&runnerTimer{}, "", ""},
 		{&queryTimer{}, "", ""},
-		{&mirrorTimer{}, "", ""},
+		{&requestTimer{}, "", ""},
 	}
 }
 
@@ -189,7 +193,7 @@ func TestTraceContextTravels(t *testing.T) {
 
 // TestWireFormat notices a change to the encoding, which releases with the same protocol number must share.
 func TestWireFormat(t *testing.T) {
-	const want uint64 = 0x5e9f0d703e5fd1df
+	const want uint64 = 0xf494d09ec1dbb9a3
 	p := hashingProgram(t)
 	b := EncodeCatalog(nil, p)
 	add := func(encoded []byte, err error) {

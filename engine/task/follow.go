@@ -305,6 +305,11 @@ func (s *stream) pulled(m *Pulled) {
 	w := src.away
 	s.t.traceFrom(src.Depot, w.partition, m.Traced)
 	for n, r := range m.Records {
+		if s.windowIsFull() {
+			m.Records, m.Traced = m.Records[n:], nil
+			s.parked = append(s.parked, m)
+			return
+		}
 		s.dropped(m.Slot, w.next, r.Offset)
 		w.next = r.Offset + 1
 		for len(w.skip) > 0 && r.Offset >= w.skip[0].To {
@@ -322,6 +327,17 @@ func (s *stream) pulled(m *Pulled) {
 	s.dropped(m.Slot, w.next, m.Next)
 	w.next = m.Next
 	s.pull(m.Slot)
+}
+
+// resumePulls continues with the mirrored records that have waited longest, if the window has room.
+func (s *stream) resumePulls() {
+	if len(s.parked) == 0 || s.windowIsFull() {
+		return
+	}
+	for _, m := range s.parked {
+		s.t.th.timers.add(s.t.th.now, m)
+	}
+	s.parked = nil
 }
 
 // pullReply brings the answer of a Follow to the task that asked.

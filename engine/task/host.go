@@ -19,6 +19,7 @@ type host struct {
 	root  Root
 	xor   uint64 // the event's id and those of the events it caused
 	acks  []any
+	marks eventMarks
 	entry int64 // of the event, in the journal
 	// flow is that of the attempt or query, and lead leads it where that is on this task; nil in a stream topology.
 	flow *flow
@@ -30,7 +31,7 @@ type host struct {
 var _ dataflow.Host = (*host)(nil)
 
 func (h *host) begin(t *Task, p *topologyBase, root Root, id uint64) {
-	h.t, h.p, h.root, h.xor = t, p, root, id
+	h.t, h.p, h.root, h.xor, h.marks = t, p, root, id, 0
 	h.th.doing.begin(t.ID, p, root)
 }
 

@@ -134,21 +134,23 @@ type Hop struct {
 
 // Root is the record whose tree of events an event belongs to. Start is that of the thread that began
 // the tree: what is reported to a thread that has started again counts for nothing. Traced says that the events
-// leave a trace.
+// leave a trace. ForRecord is set for a query that a stream's record is waiting for.
 type Root struct {
 	Task, Topology int
 	Key            topology.Key
 	Start          uint64
 	Traced         bool
+	ForRecord      bool
 }
 
 // Done reports that an event is processed, to the task of its root.
 type Done struct {
-	Root Root
-	From int
-	Xor  uint64
-	Acks []any
-	Fail *Failure
+	Root  Root
+	From  int
+	Xor   uint64
+	Acks  []any
+	Marks eventMarks
+	Fail  *Failure
 	// Thread is that of the task, of an event of a query: what one had in memory is gone with it.
 	Thread uint64
 }
@@ -232,6 +234,7 @@ func (m *Done) fields(w *wire) {
 	integer(w, &m.From)
 	integer(w, &m.Xor)
 	w.list(&m.Acks)
+	integer(w, &m.Marks)
 	w.failure(&m.Fail)
 	integer(w, &m.Thread)
 }

@@ -5,37 +5,47 @@ import (
 	"sync/atomic"
 )
 
-// This file records in Failure.Mirror that an event has failed because of a mirrored module. Either a request to that
-// module returns an error, or the event's record times out while the module does not respond.
+// This file keeps track of the requests that topologies are waiting for, so that a census can find them. It also
+// records in Failure.Mirror that a query or a microbatch has timed out while a mirrored module did not respond.
 
-// A mirrorCall is a request to a mirrored module that a topology waits for.
-type mirrorCall struct {
-	module   string
-	topology int
-	began    int64
+// A call is a request that a topology waits for.
+type call struct {
+	root Root
+	// module is the mirrored module that receives the request, or "" for the topology's own.
+	module string
+	began  int64
 	// pending is set from the delivery of the request until its answer. A request whose batch fails is never delivered.
 	pending atomic.Bool
+	// wasOver is set if the latest requestTimer has found the call answered.
+	wasOver bool
 }
 
-// mirrorReply passes the answer to a mirrorCall on to its recipient.
+// end notes that c needs no answer any more. c may be nil.
+func (c *call) end() {
+	if c != nil {
+		c.pending.Store(false)
+	}
+}
+
+// mirrorReply passes the answer of a mirrored module on to its recipient.
 type mirrorReply struct {
-	call     *mirrorCall
+	call     *call
 	to       Reply
 	isSelect bool
 }
 
 // Answer implements Reply.
 func (r *mirrorReply) Answer(v any, err error) {
-	r.call.pending.Store(false)
+	defer r.call.end()
 	if err != nil && !r.rejects(err) {
 		err = mirrorError{err, r.call.module}
 	}
 	r.to.Answer(v, err)
 }
 
-// mirrorWatch is what a thread knows about mirrored modules that do not respond.
-type mirrorWatch struct {
-	calls []*mirrorCall // a mirrorTimer is set unless this is empty
+// requestWatch is what a thread knows about unanswered requests.
+type requestWatch struct {
+	calls []*call // a requestTimer is set unless this is empty
 	// silent has the latest report of an unanswered call for each topology.
 	silent map[string]silence
 }
@@ -55,60 +65,84 @@ const (
 // sendAway sends m to an object of a mirrored module, once the event's batch is durable.
 func (h *host) sendAway(module, object string, m Message) {
 	h.p.hops = append(h.p.hops, &Away{module, object, h.t.ID, m})
-	h.p.watchCall(module, m)
+	h.th.watchMirror(h.root, module, m)
 }
 
-// watchCall makes the topology blame a mirrored module if the request m fails or gets no answer.
+// watchCall makes the topology blame a mirrored module if the request m, which belongs to no event, fails or gets no
+// answer.
 func (p *topologyBase) watchCall(module string, m Message) {
-	th, reply := p.t.th, m.(asking).reply()
-	if *reply == nil {
-		return
-	}
-	call := &mirrorCall{module: module, topology: p.index, began: th.now}
-	_, isSelect := m.(*Select)
-	*reply = &mirrorReply{call, *reply, isSelect}
-	if th.env.Nanos == nil { // a timer would change the schedule of a simulation
-		return
-	}
-	if len(th.mirrors.calls) == 0 {
-		th.timers.addIdle(th.now+silenceMillis, &mirrorTimer{p.t.ID})
-	}
-	th.mirrors.calls = append(th.mirrors.calls, call)
+	p.t.th.watchMirror(Root{Topology: p.index}, module, m)
 }
 
-// mirrorTimer is the timer that reports a thread's unanswered calls.
-type mirrorTimer struct{ task int }
+func (th *Thread) watchMirror(root Root, module string, m Message) {
+	if reply := m.(asking).reply(); *reply != nil {
+		_, isSelect := m.(*Select)
+		*reply = &mirrorReply{th.newCall(root, module), *reply, isSelect}
+	}
+}
+
+// watchOwn lets a census find the running event's request to its own module. b receives the answer.
+func (h *host) watchOwn(b *back) *back {
+	if h.servesRecord() {
+		b.call = h.th.newCall(h.root, "")
+		b.call.pending.Store(true)
+	}
+	return b
+}
+
+// servesRecord reports whether the running event belongs to a stream's record, or to a query that one is waiting for.
+func (h *host) servesRecord() bool { return h.p.index < len(h.t.streams) || h.root.ForRecord }
+
+func (th *Thread) newCall(root Root, module string) *call {
+	c := &call{root: root, module: module, began: th.now}
+	if !th.cutsTurns() { // a timer would change the schedule of a simulation
+		return c
+	}
+	if len(th.requests.calls) == 0 {
+		th.timers.addIdle(th.now+silenceMillis, &requestTimer{task: th.ID}) // thread n runs task n
+	}
+	th.requests.calls = append(th.requests.calls, c)
+	return c
+}
+
+// requestTimer is the timer that forgets a thread's answered calls, and reports the unanswered ones.
+type requestTimer struct{ task int }
 
 // Dest implements Message.
-func (m *mirrorTimer) Dest() int { return m.task }
+func (m *requestTimer) Dest() int { return m.task }
 
-func (m *mirrorTimer) run(t *Task) {
+func (m *requestTimer) run(t *Task) {
 	th := t.th
-	isOld := func(c *mirrorCall) bool { return c.began <= th.now-silenceMillis }
-	th.mirrors.calls = slices.DeleteFunc(th.mirrors.calls, func(c *mirrorCall) bool {
-		return isOld(c) && !c.pending.Load()
+	// An answered call is kept until the next timer, because the event that continues it may still be in the inbox,
+	// where a census does not look.
+	th.requests.calls = slices.DeleteFunc(th.requests.calls, func(c *call) bool {
+		wasOver := c.wasOver
+		c.wasOver = c.began < th.now && !c.pending.Load()
+		return wasOver
 	})
 	reported := map[int]bool{}
-	for _, c := range th.mirrors.calls {
-		if isOld(c) && !reported[c.topology] && !th.retiring {
-			reported[c.topology] = true
+	for _, c := range th.requests.calls {
+		isSilent := c.module != "" && c.began <= th.now-silenceMillis && !c.wasOver
+		if isSilent && !reported[c.root.Topology] && !th.retiring {
+			reported[c.root.Topology] = true
 			t.reportSilence(c)
 		}
 	}
-	if len(th.mirrors.calls) > 0 {
+	if len(th.requests.calls) > 0 {
 		th.timers.addIdle(th.now+silenceMillis, m)
 	}
 }
 
 // reportSilence notifies every thread that can time out a record, which need not be the thread that made the call.
-func (t *Task) reportSilence(c *mirrorCall) {
+func (t *Task) reportSilence(c *call) {
 	p := t.th.env.Program
 	threads := p.Threads
-	if p.topologyQueue(c.topology) == microbatchQueue {
+	if p.topologyQueue(c.root.Topology) == microbatchQueue {
 		threads = 1 // only task 0 times out a microbatch
 	}
 	for first := range threads { // thread n runs task n
-		t.th.sends = append(t.th.sends, &silenceReport{Task: first, From: t.ID, Topology: c.topology, Module: c.module})
+		report := &silenceReport{Task: first, From: t.ID, Topology: c.root.Topology, Module: c.module}
+		t.th.sends = append(t.th.sends, report)
 	}
 }
 
@@ -136,15 +170,15 @@ func (m *silenceReport) fields(w *wire) {
 
 // noteSilence stores a silenceReport.
 func (th *Thread) noteSilence(topology, module string) {
-	if th.mirrors.silent == nil {
-		th.mirrors.silent = map[string]silence{}
+	if th.requests.silent == nil {
+		th.requests.silent = map[string]silence{}
 	}
-	th.mirrors.silent[topology] = silence{module, th.now + silenceExpiryMillis}
+	th.requests.silent[topology] = silence{module, th.now + silenceExpiryMillis}
 }
 
 // silentMirror returns the mirrored module that is not responding to a topology, or "".
 func (th *Thread) silentMirror(topology string) string {
-	if s := th.mirrors.silent[topology]; th.now < s.expires {
+	if s := th.requests.silent[topology]; th.now < s.expires {
 		return s.module
 	}
 	return ""

@@ -188,7 +188,9 @@ func (h *host) DepotAppend(
 	a := &Append{
 		Task: h.t.ID, Depot: int(o.Ref), Value: v, Level: AckLevel(level), By: "DepotAppend", Cause: h.entry,
 	}
-	if m != nil {
+	if m != nil && d.Mirror == nil {
+		a.Reply = h.watchOwn(h.later(at, "DepotAppend", m))
+	} else if m != nil {
 		a.Reply = h.later(at, "DepotAppend", m)
 	}
 	if d.Mirror == nil {
@@ -240,6 +242,8 @@ func (h *host) SelectMirror(
 type back struct {
 	env  *Env
 	page *Page
+	// call is set if a census must find the request, and it is for the module itself.
+	call *call
 }
 
 // later makes m an event that goes on with an answer.
@@ -248,11 +252,12 @@ func (h *host) later(at dataflow.Pos, why string, m *dataflow.Message) *back {
 	h.xor ^= id
 	page := &Page{Task: h.t.ID, Root: h.root, ID: id, Frames: m}
 	page.Cause = h.hopped(at, why, nil, h.t.ID, id, m)
-	return &back{h.th.env, page}
+	return &back{env: h.th.env, page: page}
 }
 
 // Answer implements Reply.
 func (b *back) Answer(v any, err error) {
+	defer b.call.end()
 	p := b.page
 	if err != nil {
 		b.env.failed(p.Root, p.Task, p.Frames.At(), err)
@@ -262,11 +267,15 @@ func (b *back) Answer(v any, err error) {
 	case Acks:
 		m := value.EmptyMap
 		for _, a := range v {
-			m = m.Set(a.Topology, a.V)
+			if marks, ok := a.V.(int64); ok && a.Topology == marksAck {
+				p.marks = eventMarks(marks)
+			} else {
+				m = m.Set(a.Topology, a.V)
+			}
 		}
 		p.Vals = []any{m}
 	case Answered:
-		p.Vals = []any{v.V}
+		p.Vals, p.marks = []any{v.V}, v.marks
 	case []any:
 		p.Vals = v
 	}

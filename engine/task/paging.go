@@ -25,6 +25,8 @@ type Page struct {
 	Cause int64 // the entry in the journal
 
 	done Done
+	// marks are those of the request that the event has waited for.
+	marks eventMarks
 }
 
 // Dest implements Message.
@@ -159,6 +161,7 @@ func (s *stream) page(m *Page) {
 func (p *topologyBase) pageOf(m *Page) func(*dataflow.Exec, *host) error {
 	th, at := p.t.th, m.Frames.At()
 	return func(x *dataflow.Exec, h *host) error {
+		h.marks |= m.marks
 		vals := m.Vals
 		if m.Rest != nil {
 			err := x.Within(h, at, func() (err error) {

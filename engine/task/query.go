@@ -55,14 +55,19 @@ type queryKey struct {
 type visitingQuery struct {
 	flow
 	began int64
+	// forRecord is the field of the same name in the query's Root.
+	forRecord bool
 }
 
 // originQuery is a query that started on this task.
 type originQuery struct {
 	coordinator
 	flow
-	m     *Ask
+	m *Ask
+	// began is when the query's timeout started. If a record waits for the query, each sign of life restarts it.
 	began int64
+	// marks are those of all its events, if a record waits for the query.
+	marks eventMarks
 	// startNanos is the query's start time, from Thread.nanos. It is used for latency statistics.
 	startNanos int64
 	results    int
@@ -87,7 +92,10 @@ func (q *query) start(m *Ask) {
 	q.lastNumber++
 	a := &originQuery{m: m, began: th.now, startNanos: th.nanos(), incarnations: map[int]uint64{}}
 	a.coordinator = coordinator{t: q.t, p: &q.topologyBase, send: q.send, result: a.addResult}
-	a.begin(Root{Task: q.t.ID, Topology: q.index, Key: topology.Key{Offset: q.lastNumber}, Start: th.start})
+	a.begin(Root{
+		Task: q.t.ID, Topology: q.index, Key: topology.Key{Offset: q.lastNumber}, Start: th.start,
+		ForRecord: m.ForRecord && th.cutsTurns(),
+	})
 	q.asked[q.lastNumber] = a
 	q.setTimer()
 	root, tree := a.startRound(0, func() { q.finish(a) })
@@ -138,7 +146,7 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 		return
 	}
 	q.t.journal(e)
-	q.t.th.answer(a.m.Reply, Answered{V: v}, nil)
+	q.t.th.answer(a.m.Reply, Answered{V: v, marks: a.marks}, nil)
 }
 
 // flowOf returns this task's state for the query that root identifies.
@@ -170,7 +178,7 @@ func (q *query) saveFlow(root Root, f *flow) {
 	case f.empty():
 		delete(q.visiting, key)
 	case l == nil:
-		q.visiting[key] = &visitingQuery{*f, q.t.th.now}
+		q.visiting[key] = &visitingQuery{*f, q.t.th.now, root.ForRecord}
 		q.setTimer()
 	}
 }
@@ -194,7 +202,7 @@ func (q *query) event(
 	q.did.Events++
 	h := &th.host
 	h.begin(q.t, &q.topologyBase, root, id)
-	h.flow, h.lead = flow, lead
+	h.flow, h.lead, h.marks = flow, lead, th.marksOf(QueryQueue)
 	h.entry = q.t.journal(journal.Entry{
 		Kind: journal.Event, Topology: q.Name, Cause: cause, At: string(at), Partition: root.Task, Offset: -1,
 		To: int(root.Key.Offset),
@@ -203,7 +211,7 @@ func (q *query) event(
 		h.meter(at)
 	}
 	err := f(th.exec, h)
-	done := &Done{Root: root, From: q.t.ID, Xor: h.xor, Thread: th.start}
+	done := &Done{Root: root, From: q.t.ID, Xor: h.xor, Marks: h.marks, Thread: th.start}
 	if err != nil {
 		done.Fail = failureOf(q.Name, err)
 		q.t.journal(journal.Entry{
@@ -275,6 +283,9 @@ func (q *query) done(d *Done) {
 			"the thread of task %d crashed while the query was running: retry the query", d.From)})
 	default:
 		a.incarnations[d.From] = d.Thread
+		if a.root.ForRecord {
+			a.began, a.marks = q.t.th.currentTime(), a.marks|d.Marks
+		}
 		a.handleDone(d)
 	}
 }
@@ -289,12 +300,22 @@ type Ask struct {
 	Args           []any
 	Reply          Reply
 	Cause          int64 // the journal entry that caused this message
+	// ForRecord is set if a stream's record is waiting for the query. Time in a queue then does not count toward the
+	// query's timeout, because the record's retry would repeat its earlier writes.
+	ForRecord bool
 }
 
 // Answered is the result of a query.
-type Answered struct{ V any }
+type Answered struct {
+	V any
+	// marks are those of the query's events, if it was asked with ForRecord.
+	marks eventMarks
+}
 
-func (w *wire) answered(a *Answered) { w.value(&a.V) }
+func (w *wire) answered(a *Answered) {
+	w.value(&a.V)
+	integer(w, &a.marks)
+}
 
 // AskFrom is the value of Ask.From for a client's query.
 const AskFrom = FromClient
@@ -318,6 +339,7 @@ func (m *Ask) fields(w *wire) {
 	integer(w, &m.From)
 	w.list(&m.Args)
 	w.long(&m.Cause)
+	w.flag(&m.ForRecord)
 }
 
 // QueryNamed returns the named query's index among all topologies, or -1 if there is no such query. Stream topologies
@@ -431,7 +453,10 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 		return err
 	}
 	answer := h.later(at, "InvokeQuery", m)
-	ask := &Ask{Task: to, Topology: i, From: h.t.ID, Args: args, Reply: answer, Cause: answer.page.Cause}
+	ask := &Ask{
+		Task: to, Topology: i, From: h.t.ID, Args: args, Reply: answer, Cause: answer.page.Cause,
+		ForRecord: h.servesRecord(),
+	}
 	if h.th.cost != nil {
 		h.th.cost.Invoke(callID{p.Name, i, h.t.ID})
 		if o.Mirror != "" || to != h.t.ID {
@@ -440,6 +465,7 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 	}
 	switch {
 	case o.Mirror == "":
+		h.watchOwn(answer)
 		h.p.hops = append(h.p.hops, ask)
 	// Ask the module that owns the query to route it, because only that module can compute the starting task.
 	case p.QueryRouted(i):

@@ -42,15 +42,13 @@ func (p *Program) QueueOf(m Message) Queue {
 		return AppendQueue
 	case *Measure:
 		return m.Queue
-	case *Ask, *queryTimer:
+	case *Ask, *queryTimer, *visitCheck:
 		return QueryQueue
-	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *mirrorTimer, *Resume, *Wake:
+	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *requestTimer, *Resume, *Wake:
 		return timerQueue
 	case *migrateTimer, *rewriteTimer:
 		return migrationQueue
-	case *streamTimeoutTimer:
-		return streamQueue
-	case *Broken:
+	case *Broken, *streamTimeoutTimer, *probe:
 		return reportQueue
 	case *Phase, *Ready, *Processed, *runnerTimer, *notifyTimer, *applyTimer:
 		return microbatchQueue
@@ -67,15 +65,11 @@ func (p *Program) QueueOf(m Message) Queue {
 	case *Route:
 		return p.QueueOf(m.Message)
 	case *Done:
-		if m.Root.Topology < len(p.Streams) {
-			return reportQueue
-		}
-		return p.topologyQueue(m.Root.Topology)
+		return p.reportQueueOf(m.Root.Topology)
+	case *probeAnswer: // it must not overtake the reports
+		return p.reportQueueOf(m.Asker.Topology)
 	case *silenceReport:
-		if m.Topology < len(p.Streams) {
-			return reportQueue
-		}
-		return p.topologyQueue(m.Topology)
+		return p.reportQueueOf(m.Topology)
 	case *Pulled:
 		if m.Topology < len(p.Streams) {
 			return timerQueue
@@ -86,6 +80,13 @@ func (p *Program) QueueOf(m Message) Queue {
 	case *Async, *Away: // a scheduler handles these, so no thread receives them
 	}
 	panic(fmt.Sprintf("task: %T has no queue", m))
+}
+
+func (p *Program) reportQueueOf(topology int) Queue {
+	if topology < len(p.Streams) {
+		return reportQueue
+	}
+	return p.topologyQueue(topology)
 }
 
 func (p *Program) topologyQueue(topology int) Queue {

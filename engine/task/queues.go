@@ -44,9 +44,6 @@ func (qs *queues) dropTaken() {
 }
 
 func (th *Thread) enqueue(m Message) {
-	if timer, ok := m.(*streamTimeoutTimer); ok {
-		timer.queuedAt = th.now
-	}
 	q := th.env.Program.QueueOf(m)
 	th.queues.waiting[q] = append(th.queues.waiting[q], m)
 	th.queues.turns[q] = append(th.queues.turns[q], th.turn)
@@ -66,8 +63,11 @@ func (th *Thread) canServe(q Queue) bool {
 	if Unawaited(qs.waiting[q][qs.taken[q]]) { // it is only stored, and begins no record
 		return true
 	}
+	if th.isOverrun() {
+		return false
+	}
 	// An append waits for the older work of records that have begun. That slows down its sender, who would otherwise
-	// begin more records than can finish before their timeout, or before an update.
+	// begin more records than can finish before an update.
 	for _, begun := range [...]Queue{streamQueue, ownAppendQueue, QueryQueue} {
 		if qs.has(begun) && qs.oldest(begun) <= qs.oldest(q) {
 			return false

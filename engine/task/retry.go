@@ -180,6 +180,9 @@ func (s *stream) fallBack(src *source, offset int64, why *Failure, waits bool) b
 		s.wake(src.index, f.next)
 	}
 	lost := s.books.Rewind(src.index, offset)
+	for _, t := range lost {
+		s.leaveWindow(t)
+	}
 	if waits {
 		for _, t := range lost {
 			w, _ := t.Owner.(*waiting)
@@ -323,6 +326,7 @@ func (t *Task) skip(m *Skip) {
 		attempt = src.failing[m.Offset].attempts
 	}
 	if tree := s.books.Close(topology.Key{Source: src.index, Offset: m.Offset, Attempt: attempt}); tree != nil {
+		s.leaveWindow(tree)
 		w, _ := tree.Owner.(*waiting)
 		src.own(m.Offset, w)
 		if tree.Traced > 0 {

@@ -98,6 +98,14 @@ type source struct {
 	// hole is the record that cannot be read, one of failing; nil without one.
 	hole *failing
 	pace pace
+	// paced is set while the source slows down its clients, and heldAcks has the answers that it has not sent yet.
+	paced    bool
+	heldAcks []heldAck
+	// awaitedEnd is the offset after the latest record that a record of this module is waiting for, and that the window
+	// has held back.
+	awaitedEnd int64
+	// unclaimed has the return values from keepUnclaimed, by offset.
+	unclaimed map[int64][]any
 }
 
 // own keeps the append of a record until its next attempt begins.
@@ -135,10 +143,14 @@ func (m *wakeUp) run(t *Task) { t.streams[m.stream].catchUp(m) }
 func (s *stream) offer(i int, r depot.Record, w *waiting, cause int64) {
 	src := &s.sources[i]
 	late := s.t.th.retiring && w.reply == nil || w.postponed
-	if src.next == r.Offset && !src.blocked && s.books.Pending() < s.opt.MaxExecuting && !late {
-		src.next++
-		s.begin(i, src.epoch, r, w, cause)
-		return
+	isNext := src.next == r.Offset && !src.blocked
+	if isNext && s.books.Pending() < s.opt.MaxExecuting && !late {
+		if !s.windowIsFull() {
+			src.next++
+			s.begin(i, src.epoch, r, w, cause)
+			return
+		}
+		s.beginPacing(src)
 	}
 	s.holdBack(src, r, w)
 }
@@ -176,7 +188,7 @@ func (s *stream) catchUp(m *wakeUp) {
 		s.books.Jump(i, first)
 		s.touch()
 	}
-	to := min(src.next+src.pace.limit(s.t.th, int64(s.room())), src.depot.End())
+	to := min(src.next+src.pace.limit(s.t.th, int64(s.room(src))), src.depot.End())
 	if from := src.next; to > from {
 		rs, err := src.depot.Records(from, to)
 		if err != nil {
@@ -200,7 +212,7 @@ func (s *stream) catchUp(m *wakeUp) {
 				src.blocked = true
 				return
 			}
-			if n+1 < len(rs) && s.t.th.turnIsOver() {
+			if n+1 < len(rs) && (s.windowIsFull() || s.t.th.turnIsOver()) {
 				src.pace.update(src.next-from, true)
 				s.more(src)
 				return
@@ -230,7 +242,7 @@ func (s *stream) dropped(i int, from, to int64) {
 
 // more looks again in the next turn where records wait and there is room.
 func (s *stream) more(src *source) {
-	if src.depot != nil && !src.blocked && src.next < src.depot.Next() && s.room() > 0 {
+	if src.depot != nil && !src.blocked && src.next < src.depot.Next() && s.room(src) > 0 {
 		s.wake(src.index, s.t.th.now)
 	}
 }

@@ -32,6 +32,7 @@ func (th *Thread) stop(err error, reply func(r Reply, v any, err error)) {
 		th.stopped = err
 	}
 	errorFor := th.outcomeErrors(err)
+	th.releaseAcks(th.answer)
 	for i, a := range th.answers {
 		reply(a.to, nil, errorFor(a.to, a.v))
 		th.answers[i] = answer{}

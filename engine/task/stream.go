@@ -29,6 +29,12 @@ type stream struct {
 	carried int
 	// deadline is when the next look at what takes too long is due, 0 without one.
 	deadline int64
+	// heardSince is a time since which every record in progress has shown a sign of life.
+	heardSince int64
+	window     window
+	// paced has the sources that slow down their clients, and parked the records of mirrors that wait for the window.
+	paced  []*source
+	parked []*Pulled
 
 	slices sliced
 
@@ -49,10 +55,11 @@ var _ topologyRuntime = (*stream)(nil)
 
 // event is what an event of the batch reports when the batch is durable.
 type event struct {
-	root Root
-	xor  uint64
-	acks []any
-	done *Done // of the message that brought it here, nil for the first event of a record
+	root  Root
+	xor   uint64
+	acks  []any
+	marks eventMarks
+	done  *Done // of the message that brought it here, nil for the first event of a record
 }
 
 func openStream(t *Task, index int) (*stream, error) {
@@ -119,7 +126,10 @@ func (s *stream) touch() {
 func (s *stream) begin(i, attempt int, r depot.Record, owner *waiting, cause int64) {
 	key := topology.Key{Source: i, Offset: r.Offset, Attempt: attempt}
 	src := &s.sources[i]
-	root := Root{s.t.ID, s.index, key, s.t.th.start, s.t.tracing && s.leavesTrace(src, r.Offset, owner)}
+	root := Root{
+		Task: s.t.ID, Topology: s.index, Key: key, Start: s.t.th.start,
+		Traced: s.t.tracing && s.leavesTrace(src, r.Offset, owner),
+	}
 	id := s.t.th.newID()
 	tree := s.books.Begin(root.Key, id, s.t.th.now, owner)
 	tree.Nanos, tree.Turn = s.t.th.turnBegan, s.t.th.turn
@@ -148,11 +158,14 @@ func (s *stream) begin(i, attempt int, r depot.Record, owner *waiting, cause int
 		}
 		return src.Program.Run(x, h, r.Value)
 	})
+	if first := &s.events[len(s.events)-1]; first.xor != id && first.marks&markAsync == 0 {
+		s.enterWindow(tree)
+	}
 }
 
 func (s *stream) done(m *Done) {
 	s.touch()
-	s.report(m.Root, m.Xor, m.Acks, m.Fail)
+	s.report(event{root: m.Root, xor: m.Xor, acks: m.Acks, marks: m.Marks}, m.Fail)
 }
 
 func (s *stream) resume(m *Hop) {
@@ -172,6 +185,9 @@ func (s *stream) run(
 	th := s.t.th
 	h := &th.host
 	h.begin(s.t, &s.topologyBase, root, id)
+	if done != nil {
+		h.marks = th.marksOf(streamQueue)
+	}
 	if root.Traced {
 		h.traced = s.traceEvent(root, id, done == nil, at)
 	}
@@ -208,7 +224,7 @@ func (s *stream) run(
 		h.traced.ends(th)
 		h.traced = nil
 	}
-	s.events = append(s.events, event{root, h.xor, h.acks, done})
+	s.events = append(s.events, event{root, h.xor, h.acks, h.marks, done})
 	h.end()
 }
 
@@ -232,7 +248,7 @@ func (s *stream) flush(b *storage.Batch) {
 		}
 		for _, e := range s.events {
 			if e.root.Task == s.t.ID {
-				s.report(e.root, e.xor, e.acks, nil)
+				s.report(e, nil)
 			}
 		}
 	}
@@ -263,6 +279,8 @@ func (s *stream) settle(storageErr error) {
 		for _, m := range s.hops {
 			if page, ok := m.(*Page); ok {
 				s.t.th.reads.drop(page.Read)
+			} else if b, ok := ReplyOf(m).(*back); ok {
+				b.call.end()
 			}
 		}
 	}
@@ -276,10 +294,12 @@ func (s *stream) settle(storageErr error) {
 		}
 		switch {
 		case e.root.Task != s.t.ID:
-			*e.done = Done{Root: e.root, From: s.t.ID, Xor: e.xor, Acks: e.acks, Fail: why}
+			*e.done = Done{Root: e.root, From: s.t.ID, Xor: e.xor, Acks: e.acks, Marks: e.marks, Fail: why}
 			s.t.th.sends = append(s.t.th.sends, e.done)
 		case why != nil:
-			s.report(e.root, e.xor, e.acks, why)
+			s.report(e, why)
+		case e.marks&markAsync != 0: // the function is called only now, which can be long after the start of the turn
+			s.hear(e.root.Key, s.t.th.currentTime())
 		}
 	}
 	for _, tree := range s.ended {
@@ -290,6 +310,8 @@ func (s *stream) settle(storageErr error) {
 	}
 	s.t.scheduleRerun()
 	s.catchUpNext()
+	s.resumePulls()
+	s.settlePacing()
 	s.expect()
 	// An append is not throttled because of the records that began while it was queued.
 	if pending := s.books.Pending(); pending < s.carried || !s.t.th.queues.hasAppends() {
@@ -311,17 +333,25 @@ func (s *stream) besides(f *Failure) *Failure {
 
 // report takes what an event of a tree reports. A tree that is complete makes progress, which
 // the batch of this turn carries.
-func (s *stream) report(r Root, xor uint64, acks []any, fail *Failure) {
-	if r.Start != s.t.th.start {
+func (s *stream) report(e event, fail *Failure) {
+	k := e.root.Key
+	tree := s.books.Find(k)
+	if tree == nil || e.root.Start != s.t.th.start {
 		return
 	}
-	k := r.Key
 	var err error
 	if fail != nil {
 		err = fail
 	}
-	tree := s.books.Report(k, xor, acks, err)
-	if tree == nil {
+	tree.Heard = s.t.th.now
+	if owner, _ := tree.Owner.(*waiting); owner != nil {
+		owner.marks |= e.marks
+	}
+	isClosed := s.books.Report(tree, e.xor, e.acks, err)
+	if fail == nil && tree.InWindow {
+		s.adjustWindow(tree, e.marks, isClosed)
+	}
+	if !isClosed {
 		return
 	}
 	if tree.Fail == nil {
@@ -332,6 +362,7 @@ func (s *stream) report(r Root, xor uint64, acks []any, fail *Failure) {
 
 // end tells who waits for a tree what became of it.
 func (s *stream) end(tree *topology.Tree) {
+	s.leaveWindow(tree)
 	k := tree.Key
 	src := &s.sources[k.Source]
 	owner, _ := tree.Owner.(*waiting)
@@ -354,6 +385,9 @@ func (s *stream) end(tree *topology.Tree) {
 		src.release(k.Offset)
 		if owner != nil {
 			v, fail = s.ackOf(src, tree.Acks) // what fails here is the appender's alone
+		}
+		if owner == nil || src.unclaimed != nil {
+			s.keepUnclaimed(src, tree)
 		}
 	case s.fails(src, tree, failureOf(s.prog.Name, fail)):
 		src.own(k.Offset, owner)

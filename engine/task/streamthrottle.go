@@ -13,6 +13,9 @@ import (
 func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	s.touch()
 	full := s.carried >= s.opt.MaxExecuting
+	// A paced source limits its appends by itself. A topology's appends are limited by its records in progress, and it
+	// would respond to an error by appending again.
+	tooManyWait := len(src.owners) >= s.t.options[src.Depot].MaxPending && !src.paced && !w.byTopology
 	switch {
 	case src.hole != nil:
 		w.refused(s.prog.Name, src.hole.why)
@@ -24,12 +27,15 @@ func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 		return
 	case full:
 		w.refused(s.prog.Name, s.throttledError("will be processed later"))
-	case w.reply != nil && len(src.owners) >= s.t.options[src.Depot].MaxPending:
+	case w.reply != nil && tooManyWait:
 		w.refused(s.prog.Name, s.tooManyAppendsError(len(src.owners)))
 	case w.reply == nil:
 		w.left--
 	default:
 		src.own(r.Offset, w)
+		if w.own && src.paced {
+			src.awaitedEnd = r.Offset + 1
+		}
 	}
 	s.more(src)
 }
@@ -46,9 +52,18 @@ func (s *stream) tooManyAppendsError(waiters int) *Failure {
 			"record was stored and will be processed later", ErrThrottled, s.t.ID, waiters)}
 }
 
-// room returns how many records of the backlog the topology may start processing now.
-func (s *stream) room() int {
-	if s.t.th.retiring {
+// room returns how many records of a source's backlog the topology may start processing now.
+func (s *stream) room(src *source) int {
+	room := s.capacity()
+	if s.t.th.retiring { // only those that records in progress are waiting for
+		return min(room, int(src.awaitedEnd-src.next))
+	}
+	return room
+}
+
+// capacity returns how many records of all its backlogs the topology may start processing, unless it is draining.
+func (s *stream) capacity() int {
+	if s.windowIsFull() {
 		return 0
 	}
 	return min(max(1, s.opt.MaxExecuting/2)-s.books.Pending(), catchUpRecords)

@@ -1,58 +1,100 @@
 package task
 
 import (
-	"cmp"
 	"fmt"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
-// streamTimeoutTimer is the timer that checks a stream topology for records that have timed out.
-type streamTimeoutTimer struct {
-	task, stream int
-	// queuedAt is when the timer was queued, or 0 if it was not. It replaces the current time, because the events that
-	// have arrived since then are queued after the timer.
-	queuedAt int64
-}
+// streamTimeoutTimer is the timer that checks a stream topology for records that have timed out or are stuck.
+type streamTimeoutTimer struct{ task, stream int }
 
 // Dest implements Message.
 func (m *streamTimeoutTimer) Dest() int { return m.task }
 
-func (m *streamTimeoutTimer) run(t *Task) { t.streams[m.stream].expire(cmp.Or(m.queuedAt, t.th.now)) }
+func (m *streamTimeoutTimer) run(t *Task) { t.streams[m.stream].expire() }
 
-// expire fails the records that had exceeded the topology's timeout at the given time.
-func (s *stream) expire(at int64) {
+// expire handles the records that have exceeded the topology's timeout. If their events may be queued, a census decides.
+func (s *stream) expire() {
+	th, timeout := s.t.th, s.opt.TimeoutMillis
 	s.deadline = 0
-	s.failRecords(at-s.opt.TimeoutMillis, CauseTimeout, fmt.Sprintf("%v: its events did not finish within "+
-		"%v", ErrTimeout,
-		time.Duration(s.opt.TimeoutMillis)*time.Millisecond))
+	s.touch()
+	if !th.cutsTurns() {
+		s.failRecords(CauseTimeout, fmt.Sprintf("%v: its events did not finish within %v", ErrTimeout, s.timeout()),
+			func(t *topology.Tree) bool { return t.Began <= th.now-timeout })
+		return
+	}
+	if s.window.open > 0 && th.now-s.window.progressAt >= stalledMillis {
+		s.window.lift()
+	}
+	s.heardSince = th.now
+	for _, t := range s.books.Open() {
+		s.heardSince = min(s.heardSince, t.Heard)
+	}
+	if s.heardSince <= th.now-timeout {
+		s.takeCensus(timeout)
+	}
 }
 
-// failRecords fails the records whose processing began at or before cutoff.
+func (s *stream) timeout() time.Duration {
+	return time.Duration(s.opt.TimeoutMillis) * time.Millisecond
+}
+
+// found implements censusTaker.
+func (s *stream) found(m *probeAnswer) {
+	for _, k := range m.Keys {
+		s.hear(k, s.t.th.now)
+	}
+	if !s.completesCensus(m) {
+		return
+	}
+	cutoff := s.census.began - s.opt.TimeoutMillis
+	s.failRecords(CauseTimeout, fmt.Sprintf("%v: it has made no progress for %v, and none of its events is queued or "+
+		"running", ErrTimeout, s.timeout()), func(t *topology.Tree) bool { return t.Heard <= cutoff })
+	s.census.resendAt = s.t.th.now + s.opt.TimeoutMillis/censusesPerTimeout
+}
+
+// hear notes a sign of life from a record.
+func (s *stream) hear(k topology.Key, at int64) {
+	if t := s.books.Find(k); t != nil {
+		t.Heard = at
+	}
+}
+
+// failRecords fails the records in progress that isLost selects.
 //
 // It spares records that began in the thread's current turn. They have sent no messages yet, so none can be lost, and
 // their writes are about to be stored.
-func (s *stream) failRecords(cutoff int64, cause Cause, text string) {
+func (s *stream) failRecords(cause Cause, text string, isLost func(*topology.Tree) bool) {
 	s.touch()
-	for t := s.books.Oldest(); t != nil && t.Began <= cutoff && t.Turn != s.t.th.turn; t = s.books.Oldest() {
-		s.books.Close(t.Key)
-		failure := &Failure{Topology: s.prog.Name, At: string(s.sources[t.Key.Source].At), Cause: cause, Text: text}
-		if cause == CauseTimeout {
-			failure.Mirror = s.t.th.silentMirror(s.prog.Name)
+	for _, t := range s.books.Open() {
+		if t.Turn == s.t.th.turn || !isLost(t) {
+			continue
 		}
-		t.Fail = failure
+		s.books.Close(t.Key)
+		t.Fail = &Failure{Topology: s.prog.Name, At: string(s.sources[t.Key.Source].At), Cause: cause, Text: text}
 		s.ended = append(s.ended, t)
 	}
 }
 
-// expect sets a timer for the timeout of the oldest record in progress.
+// expect sets a timer for the next time at which a record can time out, or the topology can count as stuck.
 func (s *stream) expect() {
-	t := s.books.Oldest()
+	th, t := s.t.th, s.books.Oldest()
 	if t == nil {
 		return
 	}
 	at := t.Began + s.opt.TimeoutMillis
+	if th.cutsTurns() {
+		at = max(at, s.heardSince+s.opt.TimeoutMillis, s.census.resendAt)
+		if len(s.paced) > 0 && s.window.open > 0 {
+			at = min(at, s.window.progressAt+pacedMillis)
+		} else if s.windowIsFull() {
+			at = min(at, s.window.progressAt+stalledMillis)
+		}
+	}
 	if s.deadline == 0 || at < s.deadline {
 		s.deadline = at
-		s.t.th.timers.add(at, &streamTimeoutTimer{task: s.t.ID, stream: s.index})
+		th.timers.add(at, &streamTimeoutTimer{task: s.t.ID, stream: s.index})
 	}
 }

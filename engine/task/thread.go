@@ -120,13 +120,18 @@ type Thread struct {
 	room    batch.Room
 	// followers wait for the next records of a depot's partition.
 	followers map[*depot.Partition][]*Follow
-	mirrors   mirrorWatch
+	requests  requestWatch
+	probes    []*probe // those of the running turn
 	host      host
 	cost      *cost.Event // the running event, nil without Env.Cost
 	// msgs are the messages that the running turn has handled.
 	msgs   []Message
 	limit  turnLimit
 	queues queues
+	// crowded has the result of measureCrowding for each queue.
+	crowded [numQueues]bool
+	// overrun is the latest source that has had too many waiting records, or nil. See isOverrun.
+	overrun *source
 	// backlogged is set if the previous turn reached its limit or left work over, and servedClients if the latest turn
 	// was one for clients.
 	backlogged, servedClients bool
@@ -349,6 +354,7 @@ func (th *Thread) Finish(err error, out func(r Reply, v any, err error)) []Messa
 	clear(th.msgs)
 	th.answers, th.msgs = th.answers[:0], th.msgs[:0]
 	th.queues.dropTaken()
+	th.answerProbes()
 	sends := th.sends
 	th.sends = nil
 	return sends
@@ -363,6 +369,7 @@ func (th *Thread) Recycle(ms []Message) {
 // Close is the thread's last turn. It closes the task globals and returns a batch with the topologies' progress, which
 // the caller applies and closes.
 func (th *Thread) Close() *storage.Batch {
+	th.releaseAcks(Reply.Answer)
 	th.closeGlobals()
 	for _, t := range th.tasks {
 		if t == nil {

@@ -95,6 +95,7 @@ func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 || th.hasLeft
 // Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
 func (th *Thread) Crash() {
 	// The queued answers and messages will never be sent, so fail them.
+	th.releaseAcks(th.answer)
 	for _, a := range th.answers {
 		a.to.Answer(nil, ErrCrashed)
 	}

@@ -60,6 +60,7 @@ type topologyBase struct {
 	did TopologyStats
 	// hashed tracks the types of the records that the topology partitions by.
 	hashed recordtype.Tracker
+	census census
 }
 
 func newTopologyBase(t *Task, index int, kind string) topologyBase {

@@ -3,6 +3,8 @@ package task
 import (
 	"maps"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
 // Transport carries a module's messages to task threads in other processes.
@@ -35,7 +37,8 @@ func (m *Broken) fields(w *wire) { integer(w, &m.Task) }
 func (m *Broken) run(t *Task) {
 	const text = "a worker of the module crashed while the record was being processed"
 	for _, s := range t.streams {
-		s.failRecords(t.th.now, CauseDied, text)
+		s.failRecords(CauseDied, text, func(*topology.Tree) bool { return true })
+		s.window.lift() // the retries wait for that worker, and must not block the records that do not need it
 	}
 	for _, m := range t.batches {
 		if m.runner != nil {

@@ -1,6 +1,9 @@
 package task
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // This file decides which events a turn runs, and when the turn ends.
 //
@@ -102,11 +105,28 @@ func (th *Thread) serve(group []Queue, next *int) {
 			return
 		}
 		*next = (*next + 1) % len(group)
-		for th.canServe(q) {
-			th.event(th.queues.take(q))
-			if th.turnIsOver() {
-				return
-			}
+		if th.canServe(q) && th.serveQueue(q) {
+			return
 		}
 	}
+}
+
+// serveQueue runs at least one message of q, and reports whether the turn is over.
+func (th *Thread) serveQueue(q Queue) (isOver bool) {
+	began, served := th.nanos(), 0
+	for !isOver && th.canServe(q) {
+		th.event(th.queues.take(q))
+		served++
+		isOver = th.turnIsOver()
+	}
+	th.measureCrowding(q, served, began)
+	return isOver
+}
+
+// cutsTurns reports whether turns have a limit, so that messages can wait in the queues.
+func (th *Thread) cutsTurns() bool { return th.env.EndsTurn != nil }
+
+// currentTime returns th.now, which is the start of the turn, plus the time that has passed since then.
+func (th *Thread) currentTime() int64 {
+	return th.now + time.Duration(th.nanos()-th.turnBegan).Milliseconds()
 }

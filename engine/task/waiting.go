@@ -15,9 +15,13 @@ type waiting struct {
 	traced bool // the record has a trace
 	// postponed is set if the record must not begin in the turn that stores it.
 	postponed bool
-	task      *Task
-	depot     int
-	offset    int64
+	// byTopology is set if a topology has appended the record, and own if that belongs to this module. marks are
+	// returned to such a topology.
+	byTopology, own bool
+	marks           eventMarks
+	task            *Task
+	depot           int
+	offset          int64
 }
 
 // done takes what a source of a topology made of the record: v is the value for the appender, nil
@@ -54,7 +58,7 @@ func (w *waiting) answer(acks Acks, err error) {
 		if w.traced {
 			w.task.traceAnswer(w, err)
 		}
-		w.task.th.answer(w.reply, acks, err)
+		w.task.th.answer(w.reply, w.withMarks(acks), err)
 		w.reply = nil
 	}
 }

@@ -32,6 +32,10 @@ type Tree struct {
 	Began, Nanos int64
 	// Turn is in which turn that was.
 	Turn uint64
+	// Heard is the time of the attempt's latest sign of life, in the units of Began.
+	Heard int64
+	// InWindow is set while the attempt counts toward the caller's limit on records that are under way.
+	InWindow bool
 	// Traced is when the attempt began for the trace of the record, 0 where that has none.
 	Traced int64
 
@@ -138,7 +142,7 @@ func (b *Books) Begin(k Key, id uint64, began int64, owner any) *Tree {
 	} else {
 		t = &Tree{}
 	}
-	*t = Tree{Key: k, Owner: owner, Acks: t.Acks[:0], Began: began, sum: id, before: b.newest}
+	*t = Tree{Key: k, Owner: owner, Acks: t.Acks[:0], Began: began, Heard: began, sum: id, before: b.newest}
 	if b.newest != nil {
 		b.newest.after = t
 	} else {
@@ -161,14 +165,15 @@ func (b *Books) Oldest() *Tree { return b.oldest }
 // Close takes a tree out of the books, whatever became of it; what still reports to it is ignored.
 // It is nil when it is not open.
 func (b *Books) Close(k Key) *Tree {
-	t := b.open(k)
+	t := b.Find(k)
 	if t != nil {
 		b.remove(t)
 	}
 	return t
 }
 
-func (b *Books) open(k Key) *Tree {
+// Find returns the open tree with the key k, or nil.
+func (b *Books) Find(k Key) *Tree {
 	if t := b.sources[k.Source].trees[k.attempt()]; t != nil && t.Key == k {
 		return t
 	}
@@ -252,23 +257,18 @@ func (b *Books) Recycle(t *Tree) {
 	}
 }
 
-// Report takes an event's report: its xor-ed ids, what it returned, and its failure. It
-// returns the tree when that is complete, or failed; the tree is closed then, and what still
-// reports to it is ignored.
-func (b *Books) Report(k Key, xor uint64, acks []any, fail error) *Tree {
-	t := b.open(k)
-	if t == nil {
-		return nil
-	}
+// Report takes the report of an event of the open tree t: its xor-ed ids, what it returned, and its failure. It reports
+// whether the tree is complete or has failed. The tree is then closed.
+func (b *Books) Report(t *Tree, xor uint64, acks []any, fail error) (isClosed bool) {
 	t.Acks = append(t.Acks, acks...)
 	t.sum ^= xor
 	if fail != nil {
 		t.Fail = fail
 	} else if t.sum != 0 {
-		return nil
+		return false
 	}
 	b.remove(t)
-	return t
+	return true
 }
 
 // Complete marks a record as processed.

@@ -28,9 +28,9 @@ func TestTreeCompletesWithTheLastReport(t *testing.T) {
 		b.Begin(k, ids[0], 0, nil)
 		order := rapid.Permutation(reports).Draw(t, "order")
 		for i, r := range order {
-			tree := b.Report(k, r, []any{int64(i)}, nil)
-			if (tree != nil) != (i == len(order)-1) {
-				t.Fatalf("complete: %v after report %d of %d", tree != nil, i+1, len(order))
+			isComplete := b.Report(b.Find(k), r, []any{int64(i)}, nil)
+			if isComplete != (i == len(order)-1) {
+				t.Fatalf("complete: %v after report %d of %d", isComplete, i+1, len(order))
 			}
 		}
 		if b.Pending() != 0 {
@@ -43,11 +43,11 @@ func TestFailureClosesATree(t *testing.T) {
 	b := topology.NewBooks(1)
 	k := topology.Key{Offset: 1, Attempt: 2}
 	b.Begin(k, 5, 0, "owner")
-	tree := b.Report(k, 1, nil, errors.New("x"))
-	if tree == nil || tree.Fail == nil || tree.Owner != "owner" {
+	tree := b.Find(k)
+	if !b.Report(tree, 1, nil, errors.New("x")) || tree.Fail == nil || tree.Owner != "owner" {
 		t.Fatalf("got %+v", tree)
 	}
-	if b.Report(k, 4, nil, nil) != nil {
+	if b.Find(k) != nil {
 		t.Error("a late report found a closed tree")
 	}
 }
