@@ -14,6 +14,8 @@
 //   - 1/8 for the input of each source of a microbatch. Further records wait for the next microbatch.
 //   - 1/16 for client requests that wait for a task thread, divided as in inboxShares. When a
 //     request's part is full, the worker stops reading from the sender.
+//   - 1/16 for the NoAck appends of topologies that other workers have yet to store. When it is full, the module
+//     begins no records, and leaves its clients' appends queued.
 //   - 1/4 for one large result, or 256 MB from a budget of 640 MB. A larger request fails.
 //   - 1/16 for all other large results. Further selects wait.
 //

@@ -1,6 +1,10 @@
 package task
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
+)
 
 // This file lets a module store the NoAck appends of topologies after its threads have stopped, because the sender may
 // be stopping too, and could not resend them.
@@ -24,11 +28,55 @@ func Unawaited(m Message) bool {
 // thread stores appends, and leaves their records to the next start of the module. End it with Discard.
 func NewDepotThread(env *Env, id int) (*Thread, error) {
 	p := env.Program
-	return NewThread(&Env{
+	th, err := NewThread(&Env{
 		Program: &Program{Name: p.Name, ID: p.ID, Tasks: p.Tasks, Threads: p.Threads, Depots: p.Depots, Structs: p.Structs},
 		DB:      env.DB, Spill: env.Spill, Memory: env.Memory, Print: env.Print, Epoch: env.Epoch, Began: env.Began,
 		Transport: env.Transport,
 	}, id)
+	if err != nil {
+		return nil, err
+	}
+	for task := range p.Layout(1).TasksOf(id) {
+		if err := th.tasks[task].saveStarts(p); err != nil {
+			th.Discard()
+			return nil, err
+		}
+	}
+	return th, nil
+}
+
+// saveStarts stores the start offsets of those sources of p that have no stored progress. Otherwise, a source that
+// starts at the end of its depot would skip the records that this task is about to store.
+func (t *Task) saveStarts(p *Program) (err error) {
+	save := func(object int, src *Source, encode func(key []byte, start int64)) {
+		d, key := t.depots[src.Depot], ProgressKey(p.ID, t.ID, object, src.Object)
+		if d == nil || err != nil {
+			return
+		}
+		var known bool
+		var start int64
+		if _, known, err = t.th.env.DB.Get(nil, key); err == nil && !known {
+			start, err = src.Start.resolve(d, &t.options[src.Depot], t.th.day())
+			encode(key, start)
+		}
+	}
+	for _, s := range p.Streams {
+		for i := range s.Sources {
+			save(s.Object, &s.Sources[i], func(key []byte, start int64) {
+				books := topology.NewBooks(1)
+				books.Start(0, start)
+				t.th.batch.Set(key, appendProgress(nil, books, 0, s.Sources[i].Retry))
+			})
+		}
+	}
+	for _, m := range p.Microbatches {
+		for i := range m.Sources {
+			save(m.Object, &m.Sources[i], func(key []byte, start int64) {
+				(&sourceCursor{key: key, from: start, to: start, dirty: true}).save(t.th.batch)
+			})
+		}
+	}
+	return err
 }
 
 // AppendsToStore divides the messages that stopped threads have not handled. The Unawaited appends must be stored.

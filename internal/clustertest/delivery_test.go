@@ -204,6 +204,8 @@ func TestNoAckAppendsSurviveInterruptions(t *testing.T) {
 					}
 					if workers == 1 || load == "idle" {
 						suite.OnlyLong(t)
+					} else if load != "long event" {
+						suite.OnlyMedium(t)
 					}
 					withCopying(t, workers, 1, NoAck, func(c *copying) {
 						wait := c.feed("Orders", records)
@@ -219,6 +221,57 @@ func TestNoAckAppendsSurviveInterruptions(t *testing.T) {
 			}
 		}
 	}
+}
+
+// An append that its record waits for is resent in the same way, and keeps its place among the others.
+func TestAwaitedAppendsSurviveInterruptions(t *testing.T) {
+	const records = 300
+	for _, interruption := range []string{"update target", "restart target"} {
+		for _, level := range []Option{AppendAck, FullAck} {
+			withCopying(t, 2, 1, level, func(c *copying) {
+				c.recordCost.Store(int64(15 * time.Millisecond))
+				wait := c.feed("Orders", records)
+				time.Sleep(500 * time.Millisecond)
+				c.must(interruptions[interruption](c))
+				wait()
+				time.Sleep(time.Minute)
+				c.expectCopies("Audit", records)
+			})
+		}
+	}
+}
+
+// A thread is given up in the middle of an event, while the module's own NoAck appends are queued on it. They are
+// the first records of their depot, whose sources have not stored a start offset yet.
+func TestBlockedThreadKeepsItsAppends(t *testing.T) {
+	const records = 20
+	withCopying(t, 1, 1, NoAck, func(c *copying) {
+		var blocked atomic.Bool
+		var processed, batched recordLog
+		c.launch(Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", HashBy(ops.Identity))
+			setup.DeclareDepot("*log", Random)
+			topologies.Stream("copy").Source("*in", "*n", DepotAppend("*log", "*n", NoAck))
+			topologies.Microbatch("batched").Source("*log", "%mb", Invoke("%mb").Out("*n"), Call(batched.add, "*n"))
+			topologies.Stream("log").Source("*log", "*n", Call(func(n int64) {
+				if blocked.CompareAndSwap(false, true) {
+					time.Sleep(30 * time.Second)
+					return
+				}
+				processed.add(n)
+			}, "*n"))
+		}))
+		wait := c.feed("M", records)
+		time.Sleep(time.Second)
+		c.must(c.Restart(c.t.Context(), "M", 0))
+		wait()
+		time.Sleep(time.Minute)
+		c.expectCopies("M", records)
+		distinct := func(l *recordLog) []int64 { return slices.Compact(slices.Sorted(slices.Values(l.all()))) }
+		if len(processed.all()) != records || len(distinct(&batched)) != records {
+			t.Errorf("processed %v, and %v in microbatches", processed.all(), batched.all())
+		}
+	})
 }
 
 func TestNoAckAppendsSurviveReplicatedInterruptions(t *testing.T) {
@@ -344,6 +397,31 @@ func TestDroppedAppendsAreCounted(t *testing.T) {
 	})
 }
 
+// In a library cluster, both modules are updated while the copies wait for a busy thread.
+func TestLibraryUpdateKeepsAppends(t *testing.T) {
+	const records = 100
+	withCopying(t, 1, 1, NoAck, func(c *copying) {
+		library, err := engine.New(engine.Config{})
+		c.must(err)
+		defer library.Close()
+		remote := c.Router
+		defer func() { c.Router = remote }()
+		c.Router = library.Router
+		for _, m := range []*engine.Module{c.audit, c.orders} {
+			c.must(library.Launch(c.t.Context(), m, engine.Launch{Tasks: copyingTasks, Threads: copyingTasks}))
+		}
+		c.startJob(2, 8*time.Second)
+		wait := c.feed("Orders", records)
+		for _, m := range []*engine.Module{c.orders, c.audit} {
+			time.Sleep(100 * time.Millisecond)
+			c.must(library.Update(c.t.Context(), m, nil))
+		}
+		wait()
+		time.Sleep(time.Minute)
+		c.expectCopies("Audit", records)
+	})
+}
+
 // Close stops the modules one by one. Orders is still in an event when the module before it has stopped.
 func TestCloseKeepsAppendsBetweenModules(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -359,7 +437,7 @@ func TestCloseKeepsAppendsBetweenModules(t *testing.T) {
 					setup.DeclareDepot("*in", Random)
 					topologies.Stream("copy").Source("*in", "*n", Call(sleepMillis, int64(1000)),
 						HashPartitionOf("*log", "*n"), DepotAppend("*log", "*n", NoAck))
-					topologies.Stream("direct").Source("*in", "*n", HashPartitionOf("*log", "*n"),
+					topologies.Stream("late").Source("*in", "*n", HashPartitionOf("*log", "*n"),
 						Call(sleepMillis, int64(1000)), DepotAppend("*log", "*n", NoAck))
 				}),
 			} {
