@@ -35,8 +35,8 @@ func (p *process) options(ctx context.Context) ([]engine.Option, error) {
 	return client.StoredOptions(m)
 }
 
-// followOptions passes every change of the module's stored options to w, until ctx ends. An option therefore reaches all
-// tasks even if the command that has stored it is killed.
+// followOptions passes every change of the module's stored options to w, until ctx ends. An option therefore reaches
+// all tasks even if the command that has stored it is killed.
 func (p *process) followOptions(ctx context.Context, w *worker.Worker) {
 	// The first state must be fresh, because w may have started with later options than this node knows of.
 	q := api.StateQuery{Fresh: true}
