@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	// FlushTimeout is how long a shutdown can last because of NoAck appends that have not been stored.
-	FlushTimeout = 12 * time.Second
+	// FlushTimeout is how long a shutdown can last because of NoAck appends that have not been stored. It includes the
+	// time in which this worker and its senders finish their records.
+	FlushTimeout = 16 * time.Second
 	// StopSkew is how far apart two nodes can begin to shut down if an operator stops them together.
 	StopSkew = 500 * time.Millisecond
 )

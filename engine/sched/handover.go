@@ -3,6 +3,7 @@ package sched
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -68,13 +69,16 @@ func (d *doorstep) open(to func(m task.Message)) {
 	d.kept, d.to = nil, to
 }
 
-// drainLimit is how long a group that hands over lets what began be finished; the rest is processed
-// again by its heir.
-const drainLimit = 3 * time.Second
+// A pool that hands over lets its records in progress finish for up to drainLimit, and its successor processes the rest
+// again. It waits only for shortDrainLimit if one event takes that long, or if other processes keep sending it events.
+const (
+	drainLimit      = 10 * time.Second
+	shortDrainLimit = 3 * time.Second
+)
 
 // Retire implements Pool.
 func (g *realPool) Retire(ctx context.Context) (*task.Estate, error) {
-	if err := g.drain(ctx, g.done); err != nil {
+	if err := g.drain(ctx, drainLimit, g.done); err != nil {
 		return nil, err
 	}
 	e := task.NewEstate(g.env)
@@ -84,10 +88,14 @@ func (g *realPool) Retire(ctx context.Context) (*task.Estate, error) {
 }
 
 // drain lets what began be finished, for a while. When ctx ends first, everything goes on.
-func (g *realPool) drain(ctx context.Context, done func() bool) error {
+func (g *realPool) drain(ctx context.Context, limit time.Duration, done func() bool) error {
 	g.door.close()
 	g.hold(true)
-	for end := time.Now().Add(drainLimit); !g.onHold() && !done() && time.Now().Before(end); {
+	isBlocked := func(w *threadLoop) bool { return w.th.TurnDuration() >= shortDrainLimit }
+	for began := time.Now(); !g.onHold() && !done() && time.Since(began) < limit; {
+		if time.Since(began) >= shortDrainLimit && slices.ContainsFunc(g.here, isBlocked) {
+			break
+		}
 		select {
 		case <-ctx.Done():
 			g.door.open(g.push)
@@ -132,11 +140,14 @@ const endless = time.Second
 
 // Leave implements Pool.
 func (g *realPool) Leave(ctx context.Context, alone bool, settled func() bool) (*task.Estate, error) {
-	done := g.done
+	done, limit := g.done, drainLimit
 	if alone {
 		done = g.finished()
 	}
-	if err := g.drain(ctx, done); err != nil {
+	if alone && len(g.here) < len(g.loops) {
+		limit = shortDrainLimit
+	}
+	if err := g.drain(ctx, limit, done); err != nil {
 		return nil, err
 	}
 	g.halt()

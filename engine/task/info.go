@@ -24,6 +24,9 @@ func (m *Info) run(t *Task) {
 		t.th.answer(m.Reply, nil, errNoPartition)
 		return
 	}
+	if !m.Overtakes {
+		t.th.releaseAcks(t.th.answer)
+	}
 	t.th.answer(m.Reply, Offsets{d.Start(), d.End()}, nil)
 }
 

@@ -54,7 +54,7 @@ func Redirect(m Message, replace func(old Reply) Reply) {
 }
 
 // Await is a request to wait until a stored record has been processed. The answer holds the topologies' ack values, as
-// for an Append. If a topology has already finished the record, its ack value is omitted.
+// for an Append. If a topology finished the record before its task started, its ack value is omitted.
 type Await struct {
 	Task, Depot int
 	Offset      int64
@@ -84,10 +84,12 @@ func (m *Await) run(t *Task) {
 		if s := t.streams[r.topology]; !s.books.Done(r.source, m.Offset) {
 			w.left++
 			s.await(&s.sources[r.source], m.Offset, w)
+		} else {
+			s.claim(&s.sources[r.source], m.Offset, w)
 		}
 	}
 	if w.left--; w.left == 0 && !w.closed {
-		w.answer(Acks{}, nil)
+		w.answer(append(Acks{}, w.acks...), nil)
 	}
 }
 

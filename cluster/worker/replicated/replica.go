@@ -288,7 +288,7 @@ const (
 	// handOverTimeout is how long a leader that is shutting down waits for a new leader to take over.
 	handOverTimeout = time.Second
 	// leaderExitTimeout is how long a follower waits during shutdown for its leader to finish. The timeout must be less
-	// than the 20 seconds that the supervisor allows for a shutdown.
+	// than the 25 seconds that the supervisor allows for a shutdown.
 	leaderExitTimeout = worker.FlushTimeout + 4*time.Second
 )
 
