@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -90,16 +89,21 @@ func TestFailureNamesMirror(t *testing.T) {
 				users.AppendAsync(t.Context(), "block", AppendAck)
 			}
 
-			_, err := c.Depot("Orders", "*in").Append(timeoutContext(t), f.key)
-			if _, ok := errors.AsType[*TopologyError](err); !ok || errors.Is(err, task.ErrTimeout) != (f.fault == "blocked") {
-				t.Fatalf("the append returns %v", err)
-			}
+			appended := c.Depot("Orders", "*in").AppendAsync(t.Context(), f.key)
 			suite.Eventually(t, "the failures name the module "+f.want, func() bool {
 				records, _ := Engine(c).Failing(t.Context(), "Orders", "stream")
 				batch, _ := Engine(c).(*engine.Cluster).Leads(t.Context(), "Orders", "batch")
-				return len(records) == 1 && records[0].Why.Mirror == f.want && batch.Why != nil && batch.Why.Mirror == f.want
+				isNamed := len(records) == 1 && records[0].Why.Mirror == f.want && records[0].OnlyWaits == (f.fault == "blocked")
+				return isNamed && batch.Why != nil && batch.Why.Mirror == f.want
 			})
-			if f.fault != "blocked" && strings.Contains(err.Error(), "(mirrored module Users)") != (f.want != "") {
+			if f.fault == "blocked" {
+				return
+			}
+			_, err := appended.Wait(timeoutContext(t))
+			if _, ok := errors.AsType[*TopologyError](err); !ok {
+				t.Fatalf("the append returns %v", err)
+			}
+			if strings.Contains(err.Error(), "(mirrored module Users)") != (f.want != "") {
 				t.Errorf("the append returns %v", err)
 			}
 		})

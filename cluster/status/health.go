@@ -28,6 +28,9 @@ type Health struct {
 	leaderReports  map[int]*telemetry.Group
 	queriedWorkers []meta.Worker
 
+	// delayed has the records that have not failed, but are overdue while a mirrored module does not respond.
+	delayed []Failing
+
 	request
 	// unanswered has the tasks that were asked, but did not answer. It is nil if no task could be asked.
 	unanswered map[int]bool

@@ -273,7 +273,11 @@ func (h *Health) collect(ctx context.Context, c *client.Opened, m *meta.Module, 
 			if r.Why != nil {
 				f.Why = r.Why.Error()
 			}
-			h.Failing = append(h.Failing, f)
+			if r.OnlyWaits {
+				h.delayed = append(h.delayed, f)
+			} else {
+				h.Failing = append(h.Failing, f)
+			}
 		}
 	}
 	for i, m := range p.Microbatches {

@@ -43,6 +43,15 @@ func (h *Health) topologyProblems(m *meta.Module) (all []Problem) {
 			all = append(all, waitingTopology(m, waiting[0].Topology, describeErrors(waiting), anyGivenUp(waiting)))
 		}
 	}
+	for _, records := range groupBy(h.delayed, func(f Failing) string { return f.Topology }) {
+		f := records[0]
+		isReported := func(p Problem) bool { return p.Kind == TopologyWaiting && p.Topology == f.Topology }
+		if !slices.ContainsFunc(all, isReported) {
+			p := waitingForMirror(m, f.Topology, f.failure.Mirror, []string{f.failure.Text}, false)
+			p.Remedies[0].Text = "The records continue when it responds. Check that module."
+			all = append(all, p)
+		}
+	}
 	for _, b := range h.Microbatches {
 		switch {
 		case !isLasting(b.failure, b.Failed):
@@ -165,7 +174,7 @@ func (h *Health) TasksOf(m *meta.Module, p Problem) []int {
 		return []int{0}
 	}
 	tasks := map[int]bool{}
-	for _, f := range h.Failing {
+	for _, f := range slices.Concat(h.Failing, h.delayed) {
 		if f.Topology == p.Topology && f.persists() {
 			tasks[f.Partition%m.Now().Tasks] = true // a mirrored depot can have more partitions
 		}

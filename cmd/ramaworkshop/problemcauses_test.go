@@ -110,10 +110,10 @@ func TestProblemOfAMirroredModule(t *testing.T) {
 		},
 	})
 
-	// The record times out on one worker, while another one waits for the stopped process.
+	// The record is overdue on one worker, while another one waits for the stopped process.
 	m.expect("", "set-option", "Meters", "ingest", "topology.stream.timeout.seconds", "3")
 	defer syscall.Kill(m.signalWorker("Users", syscall.SIGSTOP), syscall.SIGCONT)
-	m.expect("!(mirrored module Users)", "append", "Meters", "*in", `{"k": "b"}`)
+	m.expect("", "append", "Meters", "*in", `{"k": "b"}`, "--ack", "stored")
 	m.await("status", func() string { return fmt.Sprint(m.problems()) }, "waiting for the mirrored module Users")
 	neverDiscards(status.Problem{})
 }

@@ -106,6 +106,7 @@ func (w *wire) failingRecord(r *FailingRecord) {
 	w.long(&r.NextMillis)
 	w.flag(&r.GivenUp)
 	w.failure(&r.Why)
+	w.flag(&r.OnlyWaits)
 }
 
 const errorAnswer = -1

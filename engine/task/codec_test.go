@@ -193,7 +193,7 @@ func TestTraceContextTravels(t *testing.T) {
 
 // TestWireFormat notices a change to the encoding, which releases with the same protocol number must share.
 func TestWireFormat(t *testing.T) {
-	const want uint64 = 0xf494d09ec1dbb9a3
+	const want uint64 = 0x2bfcfb425ed206bb
 	p := hashingProgram(t)
 	b := EncodeCatalog(nil, p)
 	add := func(encoded []byte, err error) {

@@ -1,19 +1,24 @@
 package task
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"sync/atomic"
+	"time"
 )
 
 // This file keeps track of the requests that topologies are waiting for, so that a census can find them. It also
-// records in Failure.Mirror that a query or a microbatch has timed out while a mirrored module did not respond.
+// finds the mirrored module that does not respond, if a record takes too long or a query or a microbatch times out.
 
 // A call is a request that a topology waits for.
 type call struct {
 	root Root
 	// module is the mirrored module that receives the request, or "" for the topology's own.
 	module string
-	began  int64
+	// query is the name of the module's own query that receives the request, or "".
+	query string
+	began int64
 	// pending is set from the delivery of the request until its answer. A request whose batch fails is never delivered.
 	pending atomic.Bool
 	// wasOver is set if the latest requestTimer has found the call answered.
@@ -81,10 +86,11 @@ func (th *Thread) watchMirror(root Root, module string, m Message) {
 	}
 }
 
-// watchOwn lets a census find the running event's request to its own module. b receives the answer.
-func (h *host) watchOwn(b *back) *back {
+// watchOwn tracks the running event's request to its own module, whose answer b receives. query is "" for an append.
+func (h *host) watchOwn(b *back, query string) *back {
 	if h.servesRecord() {
 		b.call = h.th.newCall(h.root, "")
+		b.call.query = query
 		b.call.pending.Store(true)
 	}
 	return b
@@ -122,10 +128,13 @@ func (m *requestTimer) run(t *Task) {
 	})
 	reported := map[int]bool{}
 	for _, c := range th.requests.calls {
-		isSilent := c.module != "" && c.began <= th.now-silenceMillis && !c.wasOver
-		if isSilent && !reported[c.root.Topology] && !th.retiring {
+		if c.began > th.now-silenceMillis || c.wasOver || reported[c.root.Topology] {
+			continue
+		}
+		// A query of this module may be waiting for a mirror in turn.
+		if module := cmp.Or(c.module, th.silentMirror(c.query)); module != "" && !th.retiring {
 			reported[c.root.Topology] = true
-			t.reportSilence(c)
+			t.reportSilence(c.root.Topology, module)
 		}
 	}
 	if len(th.requests.calls) > 0 {
@@ -133,16 +142,15 @@ func (m *requestTimer) run(t *Task) {
 	}
 }
 
-// reportSilence notifies every thread that can time out a record, which need not be the thread that made the call.
-func (t *Task) reportSilence(c *call) {
+// reportSilence notifies every thread on which a record can begin, which need not be the thread that made the call.
+func (t *Task) reportSilence(topology int, module string) {
 	p := t.th.env.Program
 	threads := p.Threads
-	if p.topologyQueue(c.root.Topology) == microbatchQueue {
+	if p.topologyQueue(topology) == microbatchQueue {
 		threads = 1 // only task 0 times out a microbatch
 	}
 	for first := range threads { // thread n runs task n
-		report := &silenceReport{Task: first, From: t.ID, Topology: c.root.Topology, Module: c.module}
-		t.th.sends = append(t.th.sends, report)
+		t.th.sends = append(t.th.sends, &silenceReport{Task: first, From: t.ID, Topology: topology, Module: module})
 	}
 }
 
@@ -182,4 +190,22 @@ func (th *Thread) silentMirror(topology string) string {
 		return s.module
 	}
 	return ""
+}
+
+// waitingForMirror returns the oldest record in progress if FailingRecord.OnlyWaits applies to it, and otherwise nothing.
+func (s *stream) waitingForMirror() []FailingRecord {
+	th, tree := s.t.th, s.books.Oldest()
+	module := th.silentMirror(s.prog.Name)
+	if tree == nil || module == "" || th.now-tree.Began < s.opt.TimeoutMillis {
+		return nil
+	}
+	src, age := &s.sources[tree.Key.Source], time.Duration(th.now-tree.Began)*time.Millisecond
+	return []FailingRecord{{
+		Topology: s.prog.Name, Depot: th.env.Program.Depots[src.Depot].Name, Source: src.ID, Partition: s.partition(src),
+		Offset: tree.Key.Offset, OnlyWaits: true,
+		Why: &Failure{
+			Topology: s.prog.Name, At: string(src.At), Cause: CauseTimeout, Mirror: module,
+			Text: fmt.Sprintf("a record has been in progress for %v", age.Round(time.Second)),
+		},
+	}}
 }

@@ -189,7 +189,7 @@ func (h *host) DepotAppend(
 		Task: h.t.ID, Depot: int(o.Ref), Value: v, Level: AckLevel(level), By: "DepotAppend", Cause: h.entry,
 	}
 	if m != nil && d.Mirror == nil {
-		a.Reply = h.watchOwn(h.later(at, "DepotAppend", m))
+		a.Reply = h.watchOwn(h.later(at, "DepotAppend", m), "")
 	} else if m != nil {
 		a.Reply = h.later(at, "DepotAppend", m)
 	}

@@ -465,7 +465,7 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 	}
 	switch {
 	case o.Mirror == "":
-		h.watchOwn(answer)
+		h.watchOwn(answer, object)
 		h.p.hops = append(h.p.hops, ask)
 	// Ask the module that owns the query to route it, because only that module can compute the starting task.
 	case p.QueryRouted(i):

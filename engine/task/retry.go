@@ -43,6 +43,9 @@ type FailingRecord struct {
 	GivenUp bool
 	// Why is the last failure, with its statement.
 	Why *Failure
+	// OnlyWaits is set if the record has not failed, but has been in progress for longer than the topology's timeout
+	// while the module Why.Mirror is not responding. A task lists at most one such record.
+	OnlyWaits bool
 }
 
 // Failing asks for the records that fail in a topology on a task. The answer is a []FailingRecord.
@@ -304,7 +307,7 @@ func (t *Task) failing(m *Failing) {
 			})
 		}
 	}
-	t.th.answer(m.Reply, out, nil)
+	t.th.answer(m.Reply, append(out, s.waitingForMirror()...), nil)
 }
 
 // skip counts a failing record as processed, also while an attempt runs.
