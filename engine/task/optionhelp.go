@@ -3,7 +3,7 @@ package task
 // optionHelp maps the name of each dynamic option to a short description.
 var optionHelp = map[string]string{
 	"topology.stream.max.executing.per.task": "maximum number of records that one task processes at a time",
-	"topology.stream.timeout.seconds":        "timeout for one attempt to process a record",
+	"topology.stream.timeout.seconds":        "time without progress after which an attempt to process a record fails",
 	"topology.max.retries":                   "maximum retries of a failed record (-1: no limit)",
 	"topology.query.timeout.millis":          "timeout for a query",
 	"topology.microbatch.poll.new.data.frequency.millis": "delay between the first record reaching an idle topology and " +

@@ -17,7 +17,7 @@ import (
 type StreamOptions struct {
 	// MaxExecuting is how many records a task processes at a time.
 	MaxExecuting int
-	// TimeoutMillis is how long an attempt to process a record may take.
+	// TimeoutMillis is how long an attempt to process a record may show no sign of life.
 	TimeoutMillis int64
 	// MaxRetries is how often a record is tried again; below 0 without end.
 	MaxRetries int
