@@ -254,8 +254,8 @@ func (c *Cluster) kill(module string, i int) error {
 	return err
 }
 
-// leave shuts a worker down gracefully. A worker with a blocked thread would exit, which frees its data directory. Here,
-// that has to wait until the thread's event has ended.
+// leave shuts a worker down gracefully. A worker with a blocked thread would exit, which frees its data directory.
+// Here, that has to wait until the thread's event has ended.
 func leave(ctx context.Context, w *worker.Worker, peersStay bool) error {
 	err := w.Leave(ctx, peersStay)
 	if errors.Is(err, sched.ErrEndless) {
@@ -264,13 +264,18 @@ func leave(ctx context.Context, w *worker.Worker, peersStay bool) error {
 	return err
 }
 
-// Restart shuts a worker down gracefully, as a stopping node does, and starts it again.
-func (c *Cluster) Restart(ctx context.Context, module string, i int) error {
+// ShutDown shuts a worker down gracefully, as a stopping node does.
+func (c *Cluster) ShutDown(ctx context.Context, module string, i int) error {
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	err := leave(ctx, c.running[module].workers[i], true)
 	c.places.move(module, i, client.Worker{})
-	c.mu.Unlock()
-	return errors.Join(err, c.Revive(ctx, module, i))
+	return err
+}
+
+// Restart is ShutDown followed by Revive.
+func (c *Cluster) Restart(ctx context.Context, module string, i int) error {
+	return errors.Join(c.ShutDown(ctx, module, i), c.Revive(ctx, module, i))
 }
 
 // Revive starts a worker that was killed.

@@ -29,8 +29,9 @@ type copying struct {
 	*clustertest.Cluster
 	t             *testing.T
 	audit, orders *engine.Module
-	// recordCost is the time that Audit takes for each copy, and begun counts the records that Orders has begun.
-	recordCost, begun atomic.Int64
+	// recordCost and copyCost are the times that Audit and Orders take for each copy.
+	recordCost, copyCost atomic.Int64
+	begun                atomic.Int64 // the records that Orders has begun
 
 	mu  sync.Mutex
 	log []string
@@ -65,7 +66,8 @@ func withCopying(t *testing.T, workers, replicas int, level Option, test func(c 
 			setup.DeclareDepot("*batched", Random)
 			setup.SetOption("*batched", "depot.microbatch.max.records", 10)
 			count := Call(func() { c.begun.Add(1) })
-			topologies.Stream("copy").Source("*in", "*n", HashPartitionOf("*log", "*n"), DepotAppend("*log", "*n", level))
+			topologies.Stream("copy").Source("*in", "*n", HashPartitionOf("*log", "*n"),
+				Call(func() { time.Sleep(time.Duration(c.copyCost.Load())) }), DepotAppend("*log", "*n", level))
 			topologies.Stream("bulk").Source("*bulk", "*text", count,
 				HashPartitionOf("*log", c.keyOfTask(0)), DepotAppend("*log", "*text", level))
 			topologies.Microbatch("batched").Source("*batched", "%mb", Invoke("%mb").Out("*text"), count,
@@ -173,10 +175,11 @@ func (c *copying) logged(text string) (lines []string) {
 	return lines
 }
 
-var auditLoads = map[string]func(c *copying){
+var copyingLoads = map[string]func(c *copying){
 	"idle":         func(*copying) {},
 	"backlog":      func(c *copying) { c.startJob(300, 100*time.Millisecond) },
-	"slow records": func(c *copying) { c.recordCost.Store(int64(100 * time.Millisecond)) },
+	"slow records": func(c *copying) { c.recordCost.Store(int64(time.Second)) },
+	"slow sender":  func(c *copying) { c.copyCost.Store(int64(time.Second)) },
 	"long event":   func(c *copying) { c.startJob(1, 8*time.Second) },
 }
 
@@ -187,7 +190,9 @@ var interruptions = map[string]func(c *copying) error{
 	"scale sender":   func(c *copying) error { return c.Scale(c.t.Context(), "Orders", 1) },
 	"restart target": func(c *copying) error { return c.Restart(c.t.Context(), "Audit", 0) },
 	"restart sender": func(c *copying) error { return c.Restart(c.t.Context(), "Orders", 0) },
-	"stop all":       func(c *copying) error { return c.RestartAll(c.t.Context(), 100*time.Millisecond, "Audit", "Orders") },
+	"stop all": func(c *copying) error {
+		return c.RestartAll(c.t.Context(), 100*time.Millisecond, "Audit", "Orders")
+	},
 	"kill target": func(c *copying) error {
 		return c.WhileStopped(c.t.Context(), "Audit", func(string) error { time.Sleep(time.Minute); return nil })
 	},
@@ -196,7 +201,7 @@ var interruptions = map[string]func(c *copying) error{
 func TestNoAckAppendsSurviveInterruptions(t *testing.T) {
 	const records = 300
 	for interruption, interrupt := range interruptions {
-		for load, begin := range auditLoads {
+		for load, begin := range copyingLoads {
 			for workers := 1; workers <= 2; workers++ {
 				t.Run(fmt.Sprintf("%s, %s, %d workers", interruption, load, workers), func(t *testing.T) {
 					if interruption == "scale target" && load == "long event" {
@@ -213,6 +218,8 @@ func TestNoAckAppendsSurviveInterruptions(t *testing.T) {
 						begin(c)
 						time.Sleep(400 * time.Millisecond)
 						c.must(interrupt(c))
+						c.recordCost.Store(0)
+						c.copyCost.Store(0)
 						wait()
 						time.Sleep(time.Minute)
 						c.expectCopies("Audit", records)
@@ -323,7 +330,9 @@ func TestForwardedAppendsSurviveInterruptions(t *testing.T) {
 			if name == "update" {
 				c.must(c.Update(c.t.Context(), m, nil))
 			} else {
-				c.must(c.Restart(c.t.Context(), "M", 0))
+				c.must(c.ShutDown(c.t.Context(), "M", 1))
+				time.Sleep(time.Second)
+				c.must(c.Revive(c.t.Context(), "M", 1)) // worker 0 has kept routing and processing
 			}
 			wait()
 			time.Sleep(time.Minute)

@@ -52,8 +52,8 @@ func (c *Cluster) Scale(ctx context.Context, module string, threads int) (err er
 	return c.start(ctx, r.m, l)
 }
 
-// RestartAll shuts down all workers and replicas of some modules, as the nodes of a stopping cluster do, and then starts
-// them again. Each module begins to shut down later than the previous one, by skew.
+// RestartAll shuts down all workers and replicas of some modules, as the nodes of a stopping cluster do, and then
+// starts them again. Each module begins to shut down later than the previous one, by skew.
 func (c *Cluster) RestartAll(ctx context.Context, skew time.Duration, modules ...string) (err error) {
 	results, n := make(chan error), 0
 	for _, module := range modules {
