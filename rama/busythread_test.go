@@ -688,3 +688,54 @@ func TestCloseDoesNotDoubleQueuedMirrorAppends(t *testing.T) {
 		}
 	})
 }
+
+// The threads that store the last appends know no topologies, so they must not trim what those have yet to process.
+func TestCloseDoesNotTrimUnprocessedRecords(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir, w, batched := t.TempDir(), &slowWork{cost: busyCost}, &slowWork{}
+		open := func() *Cluster {
+			c := NewCluster(OnDisk(dir))
+			noError(t, c.Launch(t.Context(), busyModule(func(setup *Setup, topologies *Topologies) {
+				setup.DeclareDepot("*copies", Random)
+				setup.SetOption("*in", "depot.max.entries.per.partition", 10)
+				topologies.Stream("copy").Source("*in", "*n", DepotAppend("*copies", "*n", NoAck))
+				topologies.Stream("slow").Source("*copies", "*n", Call(w.do, "*n"))
+				topologies.Microbatch("mb").Source("*in", "%mb", Invoke("%mb").Out("*n"), Call(batched.do, "*n"))
+			}), Launch{Tasks: busyTasks, Threads: 1}))
+			return c
+		}
+		c := open()
+		noError(t, c.PauseMicrobatch(t.Context(), "M", "mb"))
+		time.Sleep(time.Hour) // virtual time, in which a trim becomes due
+		noError(t, errors.Join(awaitAppends(t, appendNumbers(t, c.Depot("M", "*in"), busyRecords, FullAck))...))
+		noError(t, c.Close())
+		if w.calls() == busyRecords {
+			t.Fatal("no copy was queued, so the test proves nothing")
+		}
+		c = open()
+		defer c.Close()
+		noError(t, c.ResumeMicrobatch(t.Context(), "M", "mb"))
+		time.Sleep(time.Minute)
+		batched.check(t, busyRecords, true)
+	})
+}
+
+// A worker puts a Measure between the appends of other modules, which must not make them wait for a backlog of events.
+func TestMeasureDoesNotDelayMirrorAppends(t *testing.T) {
+	w := &slowWork{cost: busyCost}
+	module := func() *ModuleDef {
+		return busyStream(SourceOptions{}, ops.Range(0, busyRecords).Out("*i"), GlobalPartition(), Call(w.do, "*i"))
+	}
+	onBusyThread(t, module, func(t *testing.T, c *Cluster) {
+		part, err := Engine(c).(*engine.Cluster).Part("M")
+		noError(t, err)
+		appendNumbers(t, c.Depot("M", "*in"), 1, AppendAck)
+		time.Sleep(longestBusyWait)
+		start, reported := time.Now(), make(chan struct{})
+		part.Deliver(&task.Measure{Queue: task.MirrorQueue, Report: func(task.Stats) { close(reported) }})
+		<-reported
+		if waited := time.Since(start); waited > longestBusyWait || w.calls() == busyRecords {
+			t.Errorf("the Measure waited %v, for %d events", waited, w.calls())
+		}
+	})
+}

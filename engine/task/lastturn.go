@@ -36,7 +36,10 @@ func NewDepotThread(env *Env, id int) (*Thread, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The thread must not trim, because it knows neither the topologies' progress nor the options that were set later.
+	th.timers = timers{}
 	for task := range p.Layout(1).TasksOf(id) {
+		th.tasks[task].trims = nil
 		if err := th.tasks[task].saveStarts(p); err != nil {
 			th.Discard()
 			return nil, err

@@ -60,7 +60,10 @@ func (th *Thread) canServe(q Queue) bool {
 	if th.retiring {
 		return q == MirrorQueue
 	}
-	if Unawaited(qs.waiting[q][qs.taken[q]]) { // it is only stored, and begins no record
+	// A topology's NoAck append is only stored, and begins no record. A worker puts a Measure between such appends.
+	next := qs.waiting[q][qs.taken[q]]
+	_, isMeasure := next.(*Measure)
+	if Unawaited(next) || isMeasure && q == MirrorQueue {
 		return true
 	}
 	if th.isOverrun() {

@@ -35,6 +35,12 @@ func (s *stream) keepUnclaimed(src *source, tree *topology.Tree) {
 
 // claim passes the return values of a processed record to w, if they are known.
 func (s *stream) claim(src *source, offset int64, w *waiting) {
+	isRecord := func(t *topology.Tree) bool { return t.Key.Source == src.index && t.Key.Offset == offset }
+	if s.t.th.cutsTurns() && slices.ContainsFunc(s.ended, isRecord) { // it has finished in the running turn
+		w.left++
+		s.await(src, offset, w)
+		return
+	}
 	acks, ok := src.unclaimed[offset]
 	if !ok {
 		return
