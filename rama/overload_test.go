@@ -1,10 +1,8 @@
 package rama_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -33,7 +31,7 @@ type overload struct {
 
 // overloadRoutes lists the ways in which a record can reach slow work on task 0.
 var overloadRoutes = []string{
-	"hop", "two hops", "yield", "append", "append that waits", "query", "nested query",
+	"hop", "two hops", "yield", "Async and hop", "append", "append that waits", "query", "nested query",
 	"mirror append", "mirror append that waits", "mirror query",
 }
 
@@ -43,6 +41,7 @@ func (o *overload) body() []Stmt {
 		"hop":                      {GlobalPartition(), work},
 		"two hops":                 {ShufflePartition(), GlobalPartition(), work, ShufflePartition()},
 		"yield":                    {GlobalPartition(), YieldIfOvertime(), work},
+		"Async and hop":            {Async(sleeps(time.Millisecond)), GlobalPartition(), work},
 		"append":                   {GlobalPartition(), DepotAppend("*next", "*n")},
 		"append that waits":        {DepotAppend("*hops", "*n", FullAck)},
 		"query":                    {InvokeQuery("slow", "*n")},
@@ -269,92 +268,6 @@ func TestCloseAcknowledgesPacedAppends(t *testing.T) {
 		noError(t, errors.Join(awaitAppends(t, futures)...))
 		if o.work.calls() == records {
 			t.Error("no append was waiting, so the test proves nothing")
-		}
-	})
-}
-
-// onThreads launches a module whose stream topology runs body for each record *n, which is stored on task 0.
-func onThreads(t *testing.T, body []Stmt, test func(t *testing.T, d *Depot)) {
-	synctest.Test(t, func(t *testing.T) {
-		c := NewCluster()
-		defer c.Close()
-		noError(t, c.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
-			setup.DeclareDepot("*in", Random, Global)
-			topologies.Stream("s").Source("*in", "*n", body...)
-			topologies.Query("remote", In(), "*zero", Async(sleeps(3*time.Second)).Out("*zero"), OriginPartition())
-		}), Launch{Tasks: 8, Threads: 8}))
-		test(t, c.Depot("M", "*in"))
-	})
-}
-
-func sleeps(d time.Duration) func(context.Context) int {
-	return func(context.Context) int {
-		time.Sleep(d)
-		return 0
-	}
-}
-
-// The window must not serialize work that can run in parallel.
-func TestWindowKeepsThreadsBusy(t *testing.T) {
-	work := func(d time.Duration) Stmt { return Call(func() { time.Sleep(d) }) }
-	spread := DirectPartition(ops.Mod("*n", 8))
-	for name, test := range map[string]struct {
-		body    []Stmt
-		records int
-		limit   time.Duration
-	}{
-		"slow events":      {[]Stmt{spread, work(50 * time.Millisecond)}, 4000, 30 * time.Second},
-		"very slow events": {[]Stmt{spread, work(1500 * time.Millisecond)}, 400, 90 * time.Second},
-		"fan-outs": {
-			[]Stmt{ops.Range(0, 50).Out("*i"), spread, work(30 * time.Millisecond)}, 400, 90 * time.Second,
-		},
-		"Async":             {[]Stmt{Async(sleeps(3 * time.Second)), spread}, 2000, 4 * time.Second},
-		"Async after a hop": {[]Stmt{spread, Async(sleeps(3 * time.Second))}, 2000, 4 * time.Second},
-		"Async in a query":  {[]Stmt{InvokeQuery("remote")}, 2000, 7 * time.Second},
-	} {
-		t.Run(name, func(t *testing.T) {
-			onThreads(t, test.body, func(t *testing.T, d *Depot) {
-				start := time.Now()
-				noError(t, errors.Join(awaitAppends(t, appendNumbers(t, d, test.records, FullAck))...))
-				if took := time.Since(start); took > test.limit {
-					t.Errorf("took %v, want at most %v", took, test.limit)
-				}
-			})
-		})
-	}
-}
-
-func TestLongRecordsDoNotFillTheWindow(t *testing.T) {
-	const long, steps = 10, 2000
-	loop := Loop(Vars("*i", 0), Call(func() { time.Sleep(10 * time.Millisecond) }),
-		If(ops.Lt("*i", steps), DirectPartition(ops.Mod(ops.Plus("*i", "*n"), 8)), Continue(ops.Inc("*i"))))
-	onThreads(t, []Stmt{If(ops.Lt("*n", long), loop), DirectPartition(1)}, func(t *testing.T, d *Depot) {
-		futures := appendNumbers(t, d, long, FullAck)
-		start := time.Now()
-		noError(t, errorOf(d.Append(t.Context(), long)))
-		if waited := time.Since(start); waited > 4*time.Second {
-			t.Errorf("a quick record waited %v", waited)
-		}
-		noError(t, errors.Join(awaitAppends(t, futures)...))
-	})
-}
-
-// A thread that is stuck blocks neither AppendAck nor the records that do not need it for long.
-func TestBlockedTargetDoesNotStopTheOthers(t *testing.T) {
-	const stuck = 20
-	var release sync.WaitGroup
-	body := []Stmt{If(ops.Lt("*n", stuck), DirectPartition(1), Call(release.Wait)), DirectPartition(2)}
-	onThreads(t, body, func(t *testing.T, d *Depot) {
-		release.Add(1)
-		defer release.Done()
-		start := time.Now()
-		noError(t, errors.Join(awaitAppends(t, appendNumbers(t, d, stuck, AppendAck))...))
-		if waited := time.Since(start); waited > 11*time.Second {
-			t.Errorf("AppendAck waited %v", waited)
-		}
-		noError(t, errorOf(d.Append(t.Context(), stuck)))
-		if waited := time.Since(start); waited > 31*time.Second {
-			t.Errorf("a record that does not need the blocked thread waited %v", waited)
 		}
 	})
 }

@@ -37,7 +37,7 @@ func (t *Task) append(m *Append) {
 	*wait = waiting{reply: m.Reply, task: t, depot: m.Depot, offset: off, left: 1, byTopology: m.By != "", own: m.own}
 	// Another module keeps a NoAck append in memory until it is stored, so a backlog of them belongs in the depot.
 	wait.postponed = th.backlogged && Unawaited(m) && !m.own
-	t.noteCrowding(m)
+	began := th.startTiming(m.queue())
 	if t.tracing || m.after != nil {
 		t.traceAppend(m, wait)
 	}
@@ -55,6 +55,9 @@ func (t *Task) append(m *Append) {
 	}
 	for _, r := range th.env.Program.find().batchers[m.Depot] {
 		t.microbatch(r.topology).came()
+	}
+	if wait.byTopology {
+		t.noteCrowding(m, began)
 	}
 	t.paceAppend(m, off)
 	if wait.left--; wait.left == 0 && !wait.closed {

@@ -26,17 +26,20 @@ func (s *stream) catchUpNext() {
 	if len(b.queue) == 0 {
 		return
 	}
-	for n, capacity := len(b.queue), s.capacity(); n > 0 && capacity > 0; n-- {
+	for n, woken := len(b.queue), 0; n > 0; n-- {
 		src := &s.sources[b.queue[0]]
+		if woken >= s.room(src) && len(s.paced) == 0 {
+			return
+		}
 		b.queue = b.queue[1:]
 		if src.next >= src.depot.Next() {
 			delete(b.queued, src.index)
 			continue
 		}
 		b.queue = append(b.queue, src.index)
-		if !src.blocked && s.room(src) > 0 {
+		if !src.blocked && woken < s.room(src) {
 			s.wake(src.index, s.t.th.now)
-			capacity--
+			woken++
 		}
 	}
 }

@@ -10,8 +10,9 @@ import (
 // This file tells a lost event from a slow one. Before a task times out a record, it takes a census: it asks every
 // thread which of its records have an event that is queued there, or a request that has not been answered. A thread
 // answers at the end of a turn, so the reports of the events that it has run arrive first. A record is therefore lost
-// only if all threads have answered, none knows it, and no report has come meanwhile. A thread that is blocked delays the
-// census, and one that has crashed causes a Broken.
+// only if all threads have answered, none knows it, and no report has come meanwhile. A thread that is blocked delays
+// the census, and one that has crashed causes a Broken. A request cannot be lost, because its transport answers it with
+// an error.
 //
 // The queries that a record invokes are treated like the record. A thread that does not cut its turns has no queues,
 // and takes no census.

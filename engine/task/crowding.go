@@ -16,29 +16,30 @@ const (
 	markAsync
 )
 
-// A queue is crowded if it holds more than crowdedTime of work for at least crowdedRecords different records. A shorter
-// queue could run empty, and leave its thread idle.
+// A queue is crowded if it holds more than crowdedTime of work for at least crowdedRecords different records, or more
+// than longQueueTime for two. A shorter queue could run empty, and leave its thread idle. A longer one could outlast the
+// time for which an update waits.
 const (
 	crowdedTime    = 500 * time.Millisecond
 	crowdedRecords = 8
+	longQueueTime  = 4 * time.Second
 )
 
 // measureCrowding notes whether q is crowded, after the thread has run the given number of its messages since began.
 func (th *Thread) measureCrowding(q Queue, served int, began int64) {
 	waiting := th.queues.waiting[q][th.queues.taken[q]:]
-	th.crowded[q] = false
-	if len(waiting) < crowdedRecords {
-		return
-	}
 	work := time.Duration(th.nanos()-began) / time.Duration(served) * time.Duration(len(waiting))
-	th.crowded[q] = work > crowdedTime && servesManyRecords(waiting)
+	th.crowded[q] = work > crowdedTime && serves(waiting, crowdedRecords) || work > longQueueTime && serves(waiting, 2)
 }
 
-// servesManyRecords reports whether evenly spaced samples of a queue belong to different records or queries. That is
-// not the case if a few records have each sent thousands of events.
-func servesManyRecords(waiting []Message) bool {
-	step := len(waiting) / crowdedRecords
-	for i := 1; i < crowdedRecords; i++ {
+// serves reports whether n evenly spaced samples of a queue belong to different records or queries. That is not the
+// case if fewer records have each sent thousands of events.
+func serves(waiting []Message, n int) bool {
+	if len(waiting) < n {
+		return false
+	}
+	step := (len(waiting) - 1) / (n - 1)
+	for i := 1; i < n; i++ {
 		previous, isEvent := waiting[(i-1)*step].(rooted)
 		next, isAlsoEvent := waiting[i*step].(rooted)
 		if isEvent && isAlsoEvent && previous.root() == next.root() {
@@ -48,12 +49,25 @@ func servesManyRecords(waiting []Message) bool {
 	return true
 }
 
-// marksOf returns the marks of an event that waited in q.
-func (th *Thread) marksOf(q Queue) eventMarks {
+// startTiming returns the argument for marksOf. It reads the clock only if that is necessary.
+func (th *Thread) startTiming(q Queue) (began int64) {
 	if th.crowded[q] {
-		return markCrowded
+		return th.nanos()
 	}
 	return 0
+}
+
+// marksOf returns the marks of a message that waited in q, and has run since began. A quick one is not marked, because
+// it is not the reason why q is crowded.
+func (th *Thread) marksOf(q Queue, began int64) eventMarks {
+	if !th.crowded[q] {
+		return 0
+	}
+	waiting := len(th.queues.waiting[q]) - th.queues.taken[q]
+	if time.Duration(th.nanos()-began)*time.Duration(waiting) < crowdedTime/2 {
+		return 0
+	}
+	return markCrowded
 }
 
 // marksAck is the name of an entry of Acks that only a topology receives. Its value is the marks of the append and of
@@ -62,14 +76,11 @@ const marksAck = ""
 
 // noteCrowding marks a topology's append if it has waited in a crowded queue, or if its record must wait for more
 // records than fit into a window.
-func (t *Task) noteCrowding(m *Append) {
-	if m.By == "" {
-		return
-	}
-	m.wait.marks = t.th.marksOf(t.th.env.Program.QueueOf(m))
+func (t *Task) noteCrowding(m *Append, began int64) {
+	m.wait.marks = t.th.marksOf(m.queue(), began)
 	for _, r := range t.th.env.Program.find().readers[m.Depot] {
 		s := t.streams[r.topology]
-		if src := &s.sources[r.source]; src.paced && src.unbegun() > int64(s.window.limit) {
+		if src := &s.sources[r.source]; src.paced && src.unbegun() > int64(s.window.limit)+1 {
 			m.wait.marks |= markCrowded
 		}
 	}

@@ -134,13 +134,13 @@ type Hop struct {
 
 // Root is the record whose tree of events an event belongs to. Start is that of the thread that began
 // the tree: what is reported to a thread that has started again counts for nothing. Traced says that the events
-// leave a trace. ForRecord is set for a query that a stream's record is waiting for.
+// leave a trace. ForRecord is that of a query's Ask.
 type Root struct {
 	Task, Topology int
 	Key            topology.Key
 	Start          uint64
 	Traced         bool
-	ForRecord      bool
+	ForRecord      uint8
 }
 
 // Done reports that an event is processed, to the task of its root.

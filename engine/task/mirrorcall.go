@@ -97,7 +97,7 @@ func (h *host) watchOwn(b *back, query string) *back {
 }
 
 // servesRecord reports whether the running event belongs to a stream's record, or to a query that one is waiting for.
-func (h *host) servesRecord() bool { return h.p.index < len(h.t.streams) || h.root.ForRecord }
+func (h *host) servesRecord() bool { return h.p.index < len(h.t.streams) || h.root.ForRecord > 0 }
 
 func (th *Thread) newCall(root Root, module string) *call {
 	c := &call{root: root, module: module, began: th.now}
@@ -192,7 +192,7 @@ func (th *Thread) silentMirror(topology string) string {
 	return ""
 }
 
-// waitingForMirror returns the oldest record in progress if FailingRecord.OnlyWaits applies to it, and otherwise nothing.
+// waitingForMirror returns the oldest record in progress, if FailingRecord.OnlyWaits applies to it.
 func (s *stream) waitingForMirror() []FailingRecord {
 	th, tree := s.t.th, s.books.Oldest()
 	module := th.silentMirror(s.prog.Name)

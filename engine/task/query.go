@@ -55,7 +55,7 @@ type queryKey struct {
 type visitingQuery struct {
 	flow
 	began int64
-	// forRecord is the field of the same name in the query's Root.
+	// forRecord is set if a record is waiting for the query.
 	forRecord bool
 }
 
@@ -92,10 +92,10 @@ func (q *query) start(m *Ask) {
 	q.lastNumber++
 	a := &originQuery{m: m, began: th.now, startNanos: th.nanos(), incarnations: map[int]uint64{}}
 	a.coordinator = coordinator{t: q.t, p: &q.topologyBase, send: q.send, result: a.addResult}
-	a.begin(Root{
-		Task: q.t.ID, Topology: q.index, Key: topology.Key{Offset: q.lastNumber}, Start: th.start,
-		ForRecord: m.ForRecord && th.cutsTurns(),
-	})
+	a.begin(Root{Task: q.t.ID, Topology: q.index, Key: topology.Key{Offset: q.lastNumber}, Start: th.start})
+	if th.cutsTurns() {
+		a.root.ForRecord = m.ForRecord
+	}
 	q.asked[q.lastNumber] = a
 	q.setTimer()
 	root, tree := a.startRound(0, func() { q.finish(a) })
@@ -178,7 +178,7 @@ func (q *query) saveFlow(root Root, f *flow) {
 	case f.empty():
 		delete(q.visiting, key)
 	case l == nil:
-		q.visiting[key] = &visitingQuery{*f, q.t.th.now, root.ForRecord}
+		q.visiting[key] = &visitingQuery{*f, q.t.th.now, root.ForRecord > 0}
 		q.setTimer()
 	}
 }
@@ -202,7 +202,8 @@ func (q *query) event(
 	q.did.Events++
 	h := &th.host
 	h.begin(q.t, &q.topologyBase, root, id)
-	h.flow, h.lead, h.marks = flow, lead, th.marksOf(QueryQueue)
+	h.flow, h.lead = flow, lead
+	began := th.startTiming(QueryQueue)
 	h.entry = q.t.journal(journal.Entry{
 		Kind: journal.Event, Topology: q.Name, Cause: cause, At: string(at), Partition: root.Task, Offset: -1,
 		To: int(root.Key.Offset),
@@ -211,7 +212,7 @@ func (q *query) event(
 		h.meter(at)
 	}
 	err := f(th.exec, h)
-	done := &Done{Root: root, From: q.t.ID, Xor: h.xor, Marks: h.marks, Thread: th.start}
+	done := &Done{Root: root, From: q.t.ID, Xor: h.xor, Marks: h.marks | th.marksOf(QueryQueue, began), Thread: th.start}
 	if err != nil {
 		done.Fail = failureOf(q.Name, err)
 		q.t.journal(journal.Entry{
@@ -283,7 +284,7 @@ func (q *query) done(d *Done) {
 			"the thread of task %d crashed while the query was running: retry the query", d.From)})
 	default:
 		a.incarnations[d.From] = d.Thread
-		if a.root.ForRecord {
+		if a.root.ForRecord > 0 {
 			a.began, a.marks = q.t.th.currentTime(), a.marks|d.Marks
 		}
 		a.handleDone(d)
@@ -300,10 +301,14 @@ type Ask struct {
 	Args           []any
 	Reply          Reply
 	Cause          int64 // the journal entry that caused this message
-	// ForRecord is set if a stream's record is waiting for the query. Time in a queue then does not count toward the
-	// query's timeout, because the record's retry would repeat its earlier writes.
-	ForRecord bool
+	// ForRecord is above 0 if a stream's record is waiting for the query. Time in a queue then does not count toward the
+	// query's timeout, because the record's retry would repeat its earlier writes. Each nested query has one less, so
+	// that an endless recursion still times out.
+	ForRecord uint8
 }
+
+// maxRecordQueries is Ask.ForRecord for a query that a stream topology invokes itself.
+const maxRecordQueries = 8
 
 // Answered is the result of a query.
 type Answered struct {
@@ -339,7 +344,7 @@ func (m *Ask) fields(w *wire) {
 	integer(w, &m.From)
 	w.list(&m.Args)
 	w.long(&m.Cause)
-	w.flag(&m.ForRecord)
+	integer(w, &m.ForRecord)
 }
 
 // QueryNamed returns the named query's index among all topologies, or -1 if there is no such query. Stream topologies
@@ -453,9 +458,11 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 		return err
 	}
 	answer := h.later(at, "InvokeQuery", m)
-	ask := &Ask{
-		Task: to, Topology: i, From: h.t.ID, Args: args, Reply: answer, Cause: answer.page.Cause,
-		ForRecord: h.servesRecord(),
+	ask := &Ask{Task: to, Topology: i, From: h.t.ID, Args: args, Reply: answer, Cause: answer.page.Cause}
+	if h.p.index < len(h.t.streams) {
+		ask.ForRecord = maxRecordQueries
+	} else if h.root.ForRecord > 0 {
+		ask.ForRecord = h.root.ForRecord - 1
 	}
 	if h.th.cost != nil {
 		h.th.cost.Invoke(callID{p.Name, i, h.t.ID})

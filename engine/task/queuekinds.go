@@ -53,13 +53,7 @@ func (p *Program) QueueOf(m Message) Queue {
 	case *Phase, *Ready, *Processed, *runnerTimer, *notifyTimer, *applyTimer:
 		return microbatchQueue
 	case *Append:
-		if m.own {
-			return ownAppendQueue
-		}
-		if m.By != "" {
-			return MirrorQueue
-		}
-		return AppendQueue
+		return m.queue()
 	case *Await, *FindAppend, *owed: // these follow the append that they ask about
 		return AppendQueue
 	case *Route:
@@ -80,6 +74,16 @@ func (p *Program) QueueOf(m Message) Queue {
 	case *Async, *Away: // a scheduler handles these, so no thread receives them
 	}
 	panic(fmt.Sprintf("task: %T has no queue", m))
+}
+
+func (m *Append) queue() Queue {
+	switch {
+	case m.own:
+		return ownAppendQueue
+	case m.By != "":
+		return MirrorQueue
+	}
+	return AppendQueue
 }
 
 func (p *Program) reportQueueOf(topology int) Queue {

@@ -101,7 +101,7 @@ type source struct {
 	// paced is set while the source slows down its clients, and heldAcks has the answers that it has not sent yet.
 	paced    bool
 	heldAcks []heldAck
-	// awaitedEnd is the offset after the latest record that a record of this module is waiting for, and that the window
+	// awaitedEnd is the offset after the latest record that a record of another topology is waiting for, and that the window
 	// has held back.
 	awaitedEnd int64
 	// unclaimed has the return values from keepUnclaimed, by offset.
@@ -145,7 +145,9 @@ func (s *stream) offer(i int, r depot.Record, w *waiting, cause int64) {
 	late := s.t.th.retiring && w.reply == nil || w.postponed
 	isNext := src.next == r.Offset && !src.blocked
 	if isNext && s.books.Pending() < s.opt.MaxExecuting && !late {
-		if !s.windowIsFull() {
+		// A record that another one is waiting for is limited by that record's window, which may be this one.
+		isAwaited := w.own && w.reply != nil
+		if isAwaited || !s.windowIsFull() {
 			src.next++
 			s.begin(i, src.epoch, r, w, cause)
 			return

@@ -158,7 +158,7 @@ func (s *stream) begin(i, attempt int, r depot.Record, owner *waiting, cause int
 		}
 		return src.Program.Run(x, h, r.Value)
 	})
-	if first := &s.events[len(s.events)-1]; first.xor != id && first.marks&markAsync == 0 {
+	if s.events[len(s.events)-1].xor != id {
 		s.enterWindow(tree)
 	}
 }
@@ -185,9 +185,7 @@ func (s *stream) run(
 	th := s.t.th
 	h := &th.host
 	h.begin(s.t, &s.topologyBase, root, id)
-	if done != nil {
-		h.marks = th.marksOf(streamQueue)
-	}
+	began := th.startTiming(streamQueue)
 	if root.Traced {
 		h.traced = s.traceEvent(root, id, done == nil, at)
 	}
@@ -215,6 +213,9 @@ func (s *stream) run(
 				h.traced.Failed = s.failed.Text
 			}
 		}
+	}
+	if done != nil {
+		h.marks |= th.marksOf(streamQueue, began)
 	}
 	th.limit.streamEvents++
 	if s.failed != nil {
@@ -348,7 +349,7 @@ func (s *stream) report(e event, fail *Failure) {
 		owner.marks |= e.marks
 	}
 	isClosed := s.books.Report(tree, e.xor, e.acks, err)
-	if fail == nil && tree.InWindow {
+	if fail == nil && (tree.InWindow || !isClosed || e.marks != 0) {
 		s.adjustWindow(tree, e.marks, isClosed)
 	}
 	if !isClosed {

@@ -73,7 +73,7 @@ func (th *Thread) isOverrun() bool {
 // are stuck.
 func (s *stream) settlePacing() {
 	th := s.t.th
-	isStuck := s.window.open > 0 && th.now-s.window.progressAt >= pacedMillis
+	isStuck := s.books.Pending() > 0 && th.now-s.window.progressAt >= pacedMillis
 	stillPaced := s.paced[:0]
 	for _, src := range s.paced {
 		src.paced = src.unbegun() > 0 && !src.blocked && !isStuck

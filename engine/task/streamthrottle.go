@@ -33,7 +33,7 @@ func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 		w.left--
 	default:
 		src.own(r.Offset, w)
-		if w.own && src.paced {
+		if w.byTopology && src.paced {
 			src.awaitedEnd = r.Offset + 1
 		}
 	}
@@ -54,17 +54,16 @@ func (s *stream) tooManyAppendsError(waiters int) *Failure {
 
 // room returns how many records of a source's backlog the topology may start processing now.
 func (s *stream) room(src *source) int {
-	room := s.capacity()
+	if s.windowIsFull() {
+		return 0
+	}
+	limit := max(1, s.opt.MaxExecuting/2)
+	if src.paced { // without the window, these records would have begun as new ones
+		limit = s.opt.MaxExecuting
+	}
+	room := min(limit-s.books.Pending(), catchUpRecords)
 	if s.t.th.retiring { // only those that records in progress are waiting for
 		return min(room, int(src.awaitedEnd-src.next))
 	}
 	return room
-}
-
-// capacity returns how many records of all its backlogs the topology may start processing, unless it is draining.
-func (s *stream) capacity() int {
-	if s.windowIsFull() {
-		return 0
-	}
-	return min(max(1, s.opt.MaxExecuting/2)-s.books.Pending(), catchUpRecords)
 }

@@ -8,14 +8,23 @@ import (
 )
 
 // streamTimeoutTimer is the timer that checks a stream topology for records that have timed out or are stuck.
-type streamTimeoutTimer struct{ task, stream int }
+type streamTimeoutTimer struct {
+	task, stream int
+	at           int64
+}
 
 // Dest implements Message.
 func (m *streamTimeoutTimer) Dest() int { return m.task }
 
-func (m *streamTimeoutTimer) run(t *Task) { t.streams[m.stream].expire() }
+func (m *streamTimeoutTimer) run(t *Task) {
+	s := t.streams[m.stream]
+	if m.at == s.deadline || !t.th.cutsTurns() { // otherwise, an earlier timer has replaced this one
+		s.expire()
+	}
+}
 
-// expire handles the records that have exceeded the topology's timeout. If their events may be queued, a census decides.
+// expire handles the records that have exceeded the topology's timeout. If their events can be queued, a census
+// decides.
 func (s *stream) expire() {
 	th, timeout := s.t.th, s.opt.TimeoutMillis
 	s.deadline = 0
@@ -25,8 +34,8 @@ func (s *stream) expire() {
 			func(t *topology.Tree) bool { return t.Began <= th.now-timeout })
 		return
 	}
-	if s.window.open > 0 && th.now-s.window.progressAt >= stalledMillis {
-		s.window.lift()
+	if s.windowIsFull() && th.now >= s.window.reliefAt() {
+		s.relieveWindow()
 	}
 	s.heardSince = th.now
 	for _, t := range s.books.Open() {
@@ -87,14 +96,15 @@ func (s *stream) expect() {
 	at := t.Began + s.opt.TimeoutMillis
 	if th.cutsTurns() {
 		at = max(at, s.heardSince+s.opt.TimeoutMillis, s.census.resendAt)
-		if len(s.paced) > 0 && s.window.open > 0 {
+		if len(s.paced) > 0 {
 			at = min(at, s.window.progressAt+pacedMillis)
-		} else if s.windowIsFull() {
-			at = min(at, s.window.progressAt+stalledMillis)
+		}
+		if s.windowIsFull() {
+			at = min(at, s.window.reliefAt())
 		}
 	}
 	if s.deadline == 0 || at < s.deadline {
 		s.deadline = at
-		th.timers.add(at, &streamTimeoutTimer{task: s.t.ID, stream: s.index})
+		th.timers.add(at, &streamTimeoutTimer{task: s.t.ID, stream: s.index, at: at})
 	}
 }

@@ -2,6 +2,7 @@ package task
 
 import (
 	"math"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
@@ -15,9 +16,17 @@ type window struct {
 	limit int
 	// open counts the trees whose field InWindow is set.
 	open int
-	// progressAt is when an event last reported success, or when the window ceased to be empty.
+	// progressAt is when an event that follows a record's first one last succeeded, or when the topology was last idle.
 	progressAt int64
-	round      windowRound
+	// crowdedAt is when an event last reported a crowded queue.
+	crowdedAt int64
+	// finishedTurn is the turn in which the youngest of the finished records began.
+	finishedTurn uint64
+	// callsAsync is set once a record has called an Async function.
+	callsAsync bool
+	// relievedAt is when relieveWindow last ran, and probedAt when it last made room in a window without progress.
+	relievedAt, probedAt int64
+	round                windowRound
 }
 
 // A windowRound lasts until the records that were open at its start have left the window. The limit grows at most once
@@ -37,12 +46,11 @@ const (
 	quickRoundMillis = 50
 	// A window that has been empty for idleMillis starts over, because the next burst can have other records.
 	idleMillis = 5_000
-	// A record that is still making unhindered progress after longRecordMillis, as a yielding loop does, leaves the
-	// window so that it does not block the others.
+	// A record can leave the window early if it has waited asyncMillis for an Async function, or if it is older than
+	// longRecordMillis. No record does so within calmMillis of a report of a crowded queue.
+	asyncMillis      = 50
 	longRecordMillis = 1_000
-	// If no event has reported for stalledMillis, the window no longer limits anything. Its records may be waiting for
-	// a blocked thread that other records do not need, or for one of those records.
-	stalledMillis = 30_000
+	calmMillis       = 10_000
 )
 
 // windowIsFull reports whether the next record must wait.
@@ -58,11 +66,13 @@ func (s *stream) windowIsFull() bool {
 // enterWindow counts a record whose first event has caused others.
 func (s *stream) enterWindow(tree *topology.Tree) {
 	w, th := &s.window, s.t.th
-	if w.open == 0 {
+	if oldest := s.books.Oldest(); w.open == 0 && oldest.Turn == th.turn { // the topology was idle
 		if w.limit == 0 || th.now-w.progressAt > idleMillis {
 			w.limit = firstWindow
 		}
-		w.progressAt = th.now
+		w.progressAt, w.relievedAt = th.now, th.now
+	}
+	if w.open == 0 {
 		w.round = windowRound{began: th.now, turn: th.turn}
 	}
 	tree.InWindow = true
@@ -98,21 +108,75 @@ func (s *stream) leaveWindow(tree *topology.Tree) {
 
 // adjustWindow handles the report of an event that has succeeded. isLast is set if that has completed the tree.
 func (s *stream) adjustWindow(tree *topology.Tree, marks eventMarks, isLast bool) {
-	w, now := &s.window, s.t.th.now
-	w.progressAt = now
-	isCrowded := marks&markCrowded != 0
+	w, th := &s.window, s.t.th
+	if tree.Turn != th.turn {
+		w.progressAt = th.now
+	}
+	isCrowded, wasInAsync := marks&markCrowded != 0, tree.InAsync
+	tree.InAsync = marks&markAsync != 0
+	w.callsAsync = w.callsAsync || tree.InAsync
 	if isCrowded {
-		w.round.crowded = true
+		w.round.crowded, w.crowdedAt = true, th.now
 	}
-	if isCrowded && isLast {
-		w.limit = max(1, min(w.limit, w.open)-1) // so that no other record replaces this one
-	}
-	runsLong := !isCrowded && tree.Turn != s.t.th.turn && now-tree.Began > longRecordMillis
-	if runsLong && marks&markAsync != 0 {
+	isCalm := th.now-w.crowdedAt >= calmMillis
+	runsLong := isCalm && tree.Turn != th.turn && th.now-tree.Began > longRecordMillis
+	if runsLong && tree.InAsync {
 		w.lift() // the record has been waiting for another topology's Async function, and so will the others
 	}
-	if isLast || runsLong || marks&markAsync != 0 {
+	switch {
+	case isLast:
+		if isCrowded {
+			w.limit = max(1, min(w.limit, w.open)-1) // so that no other record replaces this one
+		}
+		w.finishedTurn = max(w.finishedTurn, tree.Turn)
 		s.leaveWindow(tree)
+	case wasInAsync && !tree.InAsync && !tree.InWindow: // its next events can be queued again
+		s.enterWindow(tree)
+	case runsLong && !wasInAsync: // it is making unhindered progress, as a yielding loop does
+		s.leaveWindow(tree)
+	}
+}
+
+// reliefAt returns when relieveWindow is due, if the window stays full.
+func (w *window) reliefAt() int64 {
+	pause := int64(longRecordMillis)
+	if w.callsAsync {
+		pause = asyncMillis
+	}
+	return max(w.relievedAt+pause, w.crowdedAt+calmMillis)
+}
+
+// relieveWindow removes the records that are waiting for something other than a crowded queue, such as an Async
+// function, a blocked thread, or one of the records that the window holds back.
+//
+// A record that younger ones have overtaken is such a record. If there is none, the events may also be deep in a queue,
+// from where no report has come yet. Then only one further record may begin, which shows whether others can pass.
+func (s *stream) relieveWindow() {
+	w, now := &s.window, s.t.th.now
+	w.relievedAt = now
+	var old []*topology.Tree
+	// If events are queued here, a record's function may have returned already.
+	isCaughtUp := !s.t.th.crowded[streamQueue]
+	for _, tree := range s.books.Open() {
+		isOld := now-tree.Began >= longRecordMillis
+		waitsForAsync := tree.InAsync && now-tree.Heard >= asyncMillis && isCaughtUp
+		switch {
+		case !tree.InWindow:
+		case waitsForAsync, isOld && tree.Turn < w.finishedTurn:
+			s.leaveWindow(tree)
+		case isOld:
+			old = append(old, tree)
+		}
+	}
+	if len(old) == 0 || now-w.probedAt < longRecordMillis {
+		return
+	}
+	if slices.ContainsFunc(s.paced, func(src *source) bool { return src.next < src.awaitedEnd }) {
+		w.lift() // the records in the window may be waiting for those outside it
+	}
+	for ; len(old) > 0 && s.windowIsFull(); old = old[1:] {
+		w.probedAt, w.round.crowded = now, true // this is no reason to grow
+		s.leaveWindow(old[0])
 	}
 }
 

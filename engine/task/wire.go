@@ -194,7 +194,7 @@ func (w *wire) root(r *Root) {
 	w.key(&r.Key)
 	integer(w, &r.Start)
 	w.flag(&r.Traced)
-	w.flag(&r.ForRecord)
+	integer(w, &r.ForRecord)
 }
 
 func (w *wire) path(c **path.Compiled) {

@@ -36,6 +36,8 @@ type Tree struct {
 	Heard int64
 	// InWindow is set while the attempt counts toward the caller's limit on records that are under way.
 	InWindow bool
+	// InAsync is set while the attempt's latest event is one that has called an Async function.
+	InAsync bool
 	// Traced is when the attempt began for the trace of the record, 0 where that has none.
 	Traced int64
 
