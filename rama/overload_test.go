@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -268,6 +269,27 @@ func TestCloseAcknowledgesPacedAppends(t *testing.T) {
 		noError(t, errors.Join(awaitAppends(t, futures)...))
 		if o.work.calls() == records {
 			t.Error("no append was waiting, so the test proves nothing")
+		}
+	})
+}
+
+// The loss of a worker fails the records in progress. Those must stay few, or each further loss repeats the backlog.
+func TestLostWorkersRepeatFewRecords(t *testing.T) {
+	const records, losses = 2000, 3
+	o := &overload{route: "hop", work: &slowWork{cost: 50 * time.Millisecond}}
+	o.run(t, func(t *testing.T, c *Cluster) {
+		part, err := Engine(c).(*engine.Cluster).Part("M")
+		noError(t, err)
+		futures := appendNumbers(t, c.Depot("M", "*in"), records, FullAck)
+		for range losses {
+			time.Sleep(15 * time.Second)
+			for id := range overloadThreads {
+				part.Deliver(&task.Broken{Task: id})
+			}
+		}
+		noError(t, errors.Join(awaitAppends(t, futures)...))
+		if repeated := o.begun.Load() - records; repeated == 0 || repeated > 30*losses {
+			t.Errorf("%d records were repeated", repeated)
 		}
 	})
 }

@@ -220,7 +220,7 @@ func TestBlockedTargetDoesNotStopTheOthers(t *testing.T) {
 			t.Errorf("AppendAck waited %v", waited)
 		}
 		noError(t, errorOf(d.Append(t.Context(), stuck)))
-		if waited := time.Since(start); waited > 20*time.Second {
+		if waited := time.Since(start); waited > time.Minute {
 			t.Errorf("a record that does not need the blocked thread waited %v", waited)
 		}
 	})

@@ -168,7 +168,9 @@ func (s *stream) relieveWindow() {
 			old = append(old, tree)
 		}
 	}
-	if len(old) == 0 || now-w.probedAt < longRecordMillis {
+	// The pause grows during an outage, after which all the records that have begun are retried at once.
+	pause := max(longRecordMillis, (now-w.progressAt)/8)
+	if len(old) == 0 || now-w.probedAt < pause {
 		return
 	}
 	if slices.ContainsFunc(s.paced, func(src *source) bool { return src.next < src.awaitedEnd }) {

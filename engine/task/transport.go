@@ -35,10 +35,9 @@ func (m *Broken) Dest() int { return m.Task }
 func (m *Broken) fields(w *wire) { integer(w, &m.Task) }
 
 func (m *Broken) run(t *Task) {
-	const text = "a worker of the module crashed while the record was being processed"
+	const text = "a worker of the module stopped or crashed while the record was being processed"
 	for _, s := range t.streams {
 		s.failRecords(CauseDied, text, func(*topology.Tree) bool { return true })
-		s.window.lift() // the retries wait for that worker, and must not block the records that do not need it
 	}
 	for _, m := range t.batches {
 		if m.runner != nil {
@@ -49,8 +48,8 @@ func (m *Broken) run(t *Task) {
 		if q, ok := p.(*query); ok {
 			for _, n := range slices.Sorted(maps.Keys(q.asked)) {
 				q.answer(q.asked[n], nil, &Failure{
-					Topology: q.Name, Cause: CauseDied, Text: "a worker of the module crashed while the query was running: retry " +
-						"the query",
+					Topology: q.Name, Cause: CauseDied,
+					Text: "a worker of the module stopped or crashed while the query was running: retry the query",
 				})
 			}
 		}
