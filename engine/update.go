@@ -163,13 +163,13 @@ func (c *Cluster) handOver(
 
 // Leave ends what this process runs of a module, after what has begun. Who waits for an answer, and who asks from then
 // on, is told to ask its successor in another process. alone says that the module's other processes go on. With
-// sched.ErrEndless the process has to end, without Close. See sched.Pool.Leave for settled.
-func (c *Cluster) Leave(ctx context.Context, module string, alone bool, settled func() bool) error {
+// sched.ErrEndless the process has to end, without Close.
+func (c *Cluster) Leave(ctx context.Context, module string, alone bool) error {
 	r := (*c.modules.Load())[module]
 	if r == nil {
 		return fmt.Errorf("module %q: %w in this process", module, ErrModuleNotFound)
 	}
-	estate, err := r.pool.Leave(ctx, alone, settled)
+	estate, err := r.pool.Leave(ctx, alone)
 	if estate != nil {
 		r.pool.Pass(estate, task.Succeeded)
 	}

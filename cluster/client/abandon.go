@@ -21,7 +21,7 @@ func (w queuedMessage) caller() task.Reply {
 // markQueued lets the caller withdraw an append that cannot have been stored.
 func (w queuedMessage) markQueued() {
 	a, ok := w.caller().(engine.Withdrawable)
-	if ok && task.ClientAppend(w.m) != nil && !w.call.mayBeStored() {
+	if ok && task.AppendOf(w.m) != nil && !w.call.mayBeStored() {
 		a.Queued()
 	}
 }

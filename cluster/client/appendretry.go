@@ -169,6 +169,9 @@ func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 // setAppendID gives an append an ID, so that workers can detect duplicates. It ignores other messages.
 func (v *routeTable) setAppendID(w *queuedMessage) {
 	if a := task.AppendOf(w.m); a != nil && a.Reply != nil {
-		a.ID, w.call = v.m.ids.assign(a, w.call)
+		var id depot.AppendID
+		if id, w.call = v.m.ids.assign(a, w.call); !task.Unawaited(a) { // a worker's outbox has its own IDs
+			a.ID = id
+		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 	"sync"
 	"time"
 
@@ -59,14 +59,8 @@ func WorkerID(instance uint64, worker int) string {
 	return fmt.Sprintf(workerPrefix+"%d of instance %d", worker, instance)
 }
 
-// IsWorker reports whether a link's peer is a worker.
-func IsWorker(p link.Peer) bool { return strings.HasPrefix(p.ID, workerPrefix) }
-
 // Cluster locates remote modules and connects to them. It implements engine.Elsewhere.
 type Cluster struct {
-	// BeforeHold is the remote.Conn.BeforeHold of all connections. Set it before the first use.
-	BeforeHold func()
-
 	locator Map
 	host    *link.Host
 	// outage returns an error if all nodes are currently unreachable, and nil otherwise.
@@ -74,7 +68,7 @@ type Cluster struct {
 	// ctx is canceled by Close.
 	ctx    context.Context
 	cancel context.CancelFunc
-	// assumed has the names that were passed to Assume as its keys.
+	// assumed has the names that were passed to Assume, or that Queue expects, as its keys.
 	assumed sync.Map
 
 	mu      sync.Mutex
@@ -133,6 +127,34 @@ func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
 	defer m.mu.Unlock()
 	m.fallback = v
 	return v
+}
+
+// Queue returns a Sender for appends that an engine.AsyncReply addresses once the module is available. If the module
+// does not exist, they wait for it if it is expected, and otherwise fail.
+func (c *Cluster) Queue(name string, expected bool) task.Sender {
+	if expected {
+		c.assumed.Store(name, true)
+	}
+	return unaddressed{c.module(name)}
+}
+
+// AwaitsAppends reports whether a connected worker has yet to answer an append.
+func (c *Cluster) AwaitsAppends() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, m := range c.modules {
+		m.mu.Lock()
+		v := m.latest
+		m.mu.Unlock()
+		if v != nil && slices.ContainsFunc(v.conns, (*workerConn).awaitsAppends) {
+			return true
+		}
+	}
+	return false
+}
+
+func (w *workerConn) awaitsAppends() bool {
+	return w != nil && w.appends.Load() > 0 && w.link.Connected()
 }
 
 func (c *Cluster) module(name string) *module {

@@ -133,7 +133,6 @@ func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 func (m *module) dial(place *Place, i int) *workerConn {
 	instance, worker := place.Instance, place.Workers[i]
 	w := &workerConn{Worker: worker, instance: instance, catalog: make(chan []byte, 1), responded: make(chan struct{})}
-	w.beforeHold = m.c.BeforeHold
 	hello, _ := json.Marshal(Greeting{Module: m.name, Instance: instance, Identity: place.Identity}) // cannot fail
 	w.link = m.c.host.Dial(worker.Address, WorkerID(instance, i), hello, w)
 	return w

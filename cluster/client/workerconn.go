@@ -23,7 +23,6 @@ type workerConn struct {
 	respondedOnce sync.Once     // guards the closing of the responded channel
 	conn          atomic.Pointer[remote.Conn]
 	prog          *task.Program
-	beforeHold    func() // see Cluster.BeforeHold
 	// appends counts the appends that are held for the connection or in flight on it. dropped is set when a newer route
 	// table no longer uses the connection.
 	appends atomic.Int64
@@ -84,7 +83,6 @@ func (w *workerConn) awaitCatalog(ctx context.Context) error {
 		}
 		w.prog = p
 		conn := remote.NewConn(p, w.send, func(task.Message) {})
-		conn.BeforeHold = w.beforeHold
 		w.receiveMu.Lock()
 		defer w.receiveMu.Unlock()
 		w.conn.Store(conn)

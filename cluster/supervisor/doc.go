@@ -17,10 +17,12 @@
 //	damaged REASON     like "stopped", and the replica has to be replaced
 //	pong               the worker is responsive
 //	warn MESSAGE       a record or a microbatch has failed
+//	outbox MESSAGE     NoAck appends of topologies are delayed or lost
 //	alert              a retry has failed or a task thread is blocked, so the node should ask for problems
 //
 // The worker prints "pong" once at startup, and then after each "ping". It prints "alert" at most once a second.
-// Neither line is logged. The "warn" lines are also copied to the node's own log, with a rate limit.
+// Neither line is logged. The "warn" and "outbox" lines are also copied to the node's own log, the former with a rate
+// limit.
 //
 // All other output, including standard error, goes to the worker's log with the node's secrets removed (package
 // redact). The supervisor sends these commands on standard input:

@@ -45,3 +45,9 @@ func (w *worker) warn(log *logFile, text string) {
 	}
 	w.logger().Warn("processing failed", attrs...)
 }
+
+// warnOfOutbox writes a report about a worker's NoAck appends to its log and to the node's. The worker limits the rate.
+func (w *worker) warnOfOutbox(log *logFile, text string) {
+	log.writeLine("WARN " + text)
+	w.logger().Warn("appends are undelivered", "detail", string(escape(nil, []byte(text))), "log", w.want.Log)
+}

@@ -411,6 +411,9 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (failu
 			line = nil
 		case word == "":
 			line = nil
+		case word == "outbox" && rest != "":
+			w.warnOfOutbox(log, w.s.secrets.String(rest))
+			line = nil
 		case word == "warn" && rest != "":
 			w.warn(log, w.s.secrets.String(rest))
 			line = nil

@@ -61,6 +61,7 @@ func (w *Worker) backUp(ctx context.Context, c *backup.Conn) error {
 		return fmt.Errorf("the workers did not all pause within %v", freezeLimit)
 	}
 	thaw()
+	w.outbox.warnOfBackup()
 	if err := c.Send(ctx, backup.Resumed, nil); err != nil {
 		return err
 	}

@@ -52,7 +52,7 @@ func (o *otherModules) Module(ctx context.Context, name string) (*task.Program, 
 	if !o.launching.Load() {
 		p, to, err := o.w.others.Module(ctx, name)
 		if err == nil {
-			to = outboxSender{&o.w.outbox, name, to}
+			to = outboxSender{&o.w.outbox, name, p, to}
 		}
 		return p, to, err
 	}
@@ -68,7 +68,7 @@ func (o *otherModules) Module(ctx context.Context, name string) (*task.Program, 
 		o.programs[name], o.record.Catalogs[name] = p, task.EncodeCatalog(nil, p)
 		o.mu.Unlock()
 	}
-	return p, offsetsSender{o, name, outboxSender{&o.w.outbox, name, o.w.others.Assume(name, p)}}, nil
+	return p, offsetsSender{o, name, outboxSender{&o.w.outbox, name, p, o.w.others.Assume(name, p)}}, nil
 }
 
 // launch launches the worker's module.

@@ -39,9 +39,6 @@ func (r *requestHandler) deliver(m task.Message) {
 	if route, ok := m.(*task.Route); ok {
 		route.Redirects = true
 	}
-	if task.Unawaited(m) {
-		w.receivesNoAck.Store(true)
-	}
 	in := w.inboxes[inboxID{w.part.Program.ThreadOf(to), w.part.Program.QueueOf(m)}]
 	w.fromClient(m)
 	if in != nil && size > 0 {

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -38,6 +39,8 @@ type outgoingCopy struct {
 	successor uint64
 	// verify starts verifying the copied data.
 	verify func()
+	// outbox returns the saved appends of the copied tasks. They are sent last, and start with outboxPrefix.
+	outbox func() [][]byte
 }
 
 // startCopy starts sending data to a new worker during scaling. The new worker's greeting lists the tasks to copy.
@@ -48,6 +51,7 @@ func (w *Worker) startCopy(l *link.Link, greeting client.Greeting) (link.Handler
 	}
 	c := &outgoingCopy{Copy: data, done: make(chan struct{}), successor: greeting.CopyFor}
 	c.verify = func() { w.goroutines.Go(func() { data.Verify(w.alive) }) }
+	c.outbox = func() [][]byte { return w.outbox.rowsFor(greeting.Copy) }
 	w.mu.Lock()
 	w.copies[c] = true
 	w.mu.Unlock()
@@ -101,6 +105,12 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 	for {
 		b, err := c.Next(ctx)
 		if errors.Is(err, io.EOF) {
+			for _, row := range c.outbox() {
+				if err := l.Send(row); err != nil {
+					l.Close()
+					return err
+				}
+			}
 			_ = l.Send(c.Checksum()) // the next Send reports any error
 			if err = l.Send([]byte(copyComplete)); err == nil {
 				// Wait until the receiver has handled all messages. An error is ignored, because the receiver closes
@@ -238,6 +248,9 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 	host.Close()
 	for _, s := range sources {
 		s.intake.Close()
+		if err == nil {
+			err = writeRows(db, s.outbox)
+		}
 	}
 	f.verifying.Wait()
 	return errors.Join(err, db.Close())
@@ -261,6 +274,7 @@ type source struct {
 	*incomingCopy
 	worker int
 	intake *storage.Intake
+	outbox [][]byte
 	// The verified channel is closed when the verification has succeeded. It is nil until caughtUp arrives.
 	verified chan struct{}
 	done     bool
@@ -290,7 +304,9 @@ func (f *source) Receive(l *link.Link, messages [][]byte) {
 			f.countDown(&f.incomplete, func() { f.end(nil) })
 			return
 		default:
-			if err := f.intake.Take(b); err != nil {
+			if bytes.HasPrefix(b, outboxPrefix) {
+				f.outbox = append(f.outbox, bytes.Clone(b))
+			} else if err := f.intake.Take(b); err != nil {
 				f.end(err)
 				l.Close()
 				return

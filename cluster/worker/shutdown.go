@@ -6,42 +6,32 @@ import (
 	"maps"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-const (
-	// FlushTimeout is how long a shutdown can last because of NoAck appends that have not been stored. It includes the
-	// time in which this worker and its senders finish their records.
-	FlushTimeout = 16 * time.Second
-	// StopSkew is how far apart two nodes can begin to shut down if an operator stops them together.
-	StopSkew = 500 * time.Millisecond
-)
+// FlushTimeout is how long after the start of a shutdown a worker still waits for the answers to its NoAck appends.
+const FlushTimeout = 16 * time.Second
 
 // Leave shuts the worker down gracefully: it finishes the in-flight events, and redirects pending requests to the
 // worker's successor. Set peersStay if the module's other workers keep running. If Leave returns sched.ErrEndless, the
 // process must exit.
 func (w *Worker) Leave(ctx context.Context, peersStay bool) error {
 	deadline := time.Now().Add(FlushTimeout)
-	w.mu.Lock()
-	w.leaving = true
-	w.mu.Unlock()
-	if peersStay && w.receivesNoAck.Load() {
-		time.Sleep(StopSkew) // keep serving, in case the senders are about to stop too
-	}
 	w.endBackpressure()
 	w.mu.Lock()
-	w.holding = true
+	w.leaving = true
 	for c := range w.clients {
 		c.Hold()
 	}
 	w.mu.Unlock()
 	w.awaitClientsPaused(ctx)
 	w.dialPeers(ctx)
-	err := w.engine.Leave(ctx, w.module, peersStay, func() bool {
-		return w.settled() || time.Now().After(deadline) || w.isDefunct() || ctx.Err() != nil
-	})
-	w.markFlushed()
+	err := w.engine.Leave(ctx, w.module, peersStay)
+	// An append that is saved without its answer can be resent only while its receipt lives.
+	for w.outbox.bytes.Load() > 0 && w.others.AwaitsAppends() && time.Now().Before(deadline) && ctx.Err() == nil {
+		time.Sleep(time.Millisecond)
+	}
+	err = errors.Join(err, w.outbox.save())
 	// This worker may be in the middle of copying its data to other workers. Finish those copies only if the threads
 	// stopped cleanly. After an error, a thread may still be writing.
 	if err == nil {
@@ -57,44 +47,12 @@ func (w *Worker) Leave(ctx context.Context, peersStay bool) error {
 	}
 	if errors.Is(err, sched.ErrEndless) { // skip w.Close, which would wait for the stuck thread
 		w.cancel()
-		w.others.Close()
-		w.outbox.logDrops()
+		w.disconnect()
+		w.outbox.dropUnsaved()
 		w.host.Close()
 		return err
 	}
 	return errors.Join(err, w.Close())
-}
-
-// settled reports whether a worker whose threads have stopped may exit: its NoAck appends are stored, and no other
-// worker will send it more.
-func (w *Worker) settled() bool {
-	if w.outbox.bytes.Load() > 0 {
-		return false
-	}
-	w.markFlushed()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for c, l := range w.clients {
-		select {
-		case <-c.Held():
-		default:
-			if client.IsWorker(l.Peer()) && l.Connected() {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-// flushIfLeaving runs when another worker asks this one to stop sending. A worker that is leaving could not resend its
-// NoAck appends to that worker's successor, so it delivers them first.
-func (w *Worker) flushIfLeaving() {
-	w.mu.Lock()
-	leaving := w.leaving
-	w.mu.Unlock()
-	if leaving {
-		<-w.flushed.Done()
-	}
 }
 
 // dialPeers opens the links that a worker lacks if it has only just started. Without them, its peers would not learn
@@ -144,12 +102,12 @@ func (w *Worker) Close() error {
 	w.cancel()
 	w.endBackpressure()
 	w.goroutines.Wait()
-	w.others.Close()
+	w.disconnect()
 	var err error
 	if w.engine != nil {
 		err = w.engine.Close()
 	}
-	w.outbox.logDrops()
+	w.outbox.dropUnsaved()
 	w.host.Close()
 	return err
 }

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
@@ -54,7 +53,7 @@ type Config struct {
 	// Print receives the output of dataflow code, and Report receives connection errors.
 	Print  func(text string)
 	Report func(error)
-	// Warn, if set, receives the problems that an operator must know of.
+	// Warn, if set, receives the reports about NoAck appends that are delayed or lost.
 	Warn func(text string)
 	// Failed, if set, is called whenever an attempt to process a record or a microbatch fails. See task.Env.
 	Failed func(task.FailedAttempt)
@@ -84,18 +83,13 @@ type Worker struct {
 	inboxes map[inboxID]*inbox // for the queues of the local threads
 
 	outbox outbox
-	// receivesNoAck is set once a topology in another worker has sent a NoAck append to this one.
-	receivesNoAck atomic.Bool
-	// launched is closed when part is set, and flushed is canceled when a leaving worker has no more appends to send.
-	launched    chan struct{}
-	flushed     context.Context
-	markFlushed context.CancelFunc
+	// launched is closed when part is set.
+	launched chan struct{}
 
 	mu      sync.Mutex
-	clients map[*remote.Conn]*link.Link
+	clients map[*remote.Conn]bool
 	copies  map[*outgoingCopy]bool
-	// leaving is set when Leave begins, and holding when it asks the clients to stop sending.
-	leaving, holding bool
+	leaving bool
 
 	options appliedOptions
 
@@ -108,20 +102,18 @@ type Worker struct {
 // incoming connections to [Worker.Host].
 func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (*Worker, error) {
 	w := &Worker{
-		cfg: cfg, module: m.Name, peers: make([]*peer, cfg.Workers), clients: map[*remote.Conn]*link.Link{},
+		cfg: cfg, module: m.Name, peers: make([]*peer, cfg.Workers), clients: map[*remote.Conn]bool{},
 		copies: map[*outgoingCopy]bool{}, began: time.Now(), launched: make(chan struct{}),
 	}
 	w.alive, w.cancel = context.WithCancel(context.Background())
-	w.flushed, w.markFlushed = context.WithCancel(w.alive)
-	w.outbox.w = w
+	w.outbox.w, w.outbox.lanes = w, map[partitionID]*lane{}
 	w.host = link.New(link.Options{
 		Self: link.Peer{ID: client.WorkerID(cfg.Instance, cfg.Worker), Incarnation: cfg.Incarnation},
 		Dial: cfg.Dial, Accept: w.accept, Report: cfg.Report,
 	})
 	w.others = client.New(cfg.Where, w.host)
-	w.others.BeforeHold = w.flushIfLeaving
 	// Close w.others if ctx is canceled. This interrupts the launch below, which may be waiting for another module.
-	defer context.AfterFunc(ctx, w.others.Close)()
+	defer context.AfterFunc(ctx, w.disconnect)()
 	elsewhere := &otherModules{w: w}
 	config := engine.Config{
 		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: elsewhere, Transport: w.newTransport,
@@ -140,6 +132,9 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	}
 	if err == nil {
 		w.engine, err = openEngine(ctx, config)
+	}
+	if err == nil {
+		err = w.outbox.resume(m)
 	}
 	if err == nil {
 		err = elsewhere.launch(ctx, m, l)
@@ -202,7 +197,7 @@ func (w *Worker) newTransport(p *task.Program) task.Transport {
 	}
 	migrates := func(d task.Depot) bool { return d.Migration != nil }
 	if w.cfg.Workers > 1 && slices.ContainsFunc(p.Depots, migrates) {
-		return forwardingTransport{t, outboxSender{&w.outbox, w.module, w.others.Assume(w.module, p)}}
+		return forwardingTransport{t, outboxSender{&w.outbox, w.module, p, w.others.Assume(w.module, p)}}
 	}
 	return t
 }
@@ -293,11 +288,11 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 			return l.Send(b)
 		}, requests.deliver)
 		w.mu.Lock()
-		w.clients[conn] = l
-		holding := w.holding
+		w.clients[conn] = true
+		leaving := w.leaving
 		w.mu.Unlock()
 		err := l.Send(task.EncodeCatalog(nil, w.part.Program))
-		if holding {
+		if leaving {
 			conn.Hold()
 		}
 		return &caller{w, conn, requests}, err
@@ -435,7 +430,7 @@ func (c *caller) Receive(l *link.Link, messages [][]byte) {
 // Gone implements link.Handler.
 func (c *caller) Gone(_ *link.Link, cause error) {
 	c.w.mu.Lock()
-	_, client := c.w.clients[c.conn]
+	client := c.w.clients[c.conn]
 	delete(c.w.clients, c.conn)
 	c.w.mu.Unlock()
 	if client {

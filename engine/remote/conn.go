@@ -18,9 +18,8 @@ import (
 // Conn exchanges a module's messages with one peer process. Both processes need the same task.Program, either compiled
 // locally or obtained from task.DecodeCatalog.
 type Conn struct {
-	// BeforeHold, if set, runs in a new goroutine when the peer calls Hold. The Conn keeps sending until it returns.
-	// OnThrottle, if set, is called when the peer calls Throttle. Set both before the first Receive.
-	BeforeHold, OnThrottle func()
+	// OnThrottle, if set, is called when the peer calls Throttle. Set it before the first Receive.
+	OnThrottle func()
 
 	prog    *task.Program
 	send    func(b []byte) error
@@ -203,13 +202,10 @@ func (c *Conn) handleControl(kind byte) error {
 		c.peerIdle = true
 		c.mu.Unlock()
 	case frameHold:
-		if c.BeforeHold == nil {
-			return c.stopSending()
-		}
-		go func() {
-			c.BeforeHold()
-			_ = c.stopSending() // it fails only if the peer is gone
-		}()
+		c.sendMu.Lock()
+		c.held = true
+		c.sendMu.Unlock()
+		return c.send([]byte{frameLast})
 	case frameThrottle:
 		if c.OnThrottle != nil {
 			c.OnThrottle()
@@ -220,14 +216,6 @@ func (c *Conn) handleControl(kind byte) error {
 		return ErrMalformed
 	}
 	return nil
-}
-
-// stopSending obeys the peer's Hold.
-func (c *Conn) stopSending() error {
-	c.sendMu.Lock()
-	c.held = true
-	c.sendMu.Unlock()
-	return c.send([]byte{frameLast})
 }
 
 // Throttle asks the worker at the other end to begin no records for a moment.

@@ -139,7 +139,7 @@ func handoffTo(e *task.Estate) func(left []task.Message, th *task.Thread) {
 const endless = time.Second
 
 // Leave implements Pool.
-func (g *realPool) Leave(ctx context.Context, alone bool, settled func() bool) (*task.Estate, error) {
+func (g *realPool) Leave(ctx context.Context, alone bool) (*task.Estate, error) {
 	done, limit := g.done, drainLimit
 	if alone {
 		done = g.finished()
@@ -164,9 +164,7 @@ func (g *realPool) Leave(ctx context.Context, alone bool, settled func() bool) (
 			}
 		}
 	}
-	appends := g.newLastAppends(true)
-	appends.linger(settled)
-	err = errors.Join(err, appends.finish(e.Add))
+	err = errors.Join(err, g.newLastAppends(true).finish(e.Add))
 	return e, errors.Join(err, g.last(handoffTo(e)))
 }
 
@@ -260,7 +258,7 @@ func (g *simPool) Retire(context.Context) (*task.Estate, error) {
 }
 
 // Leave implements Pool.
-func (g *simPool) Leave(ctx context.Context, _ bool, _ func() bool) (*task.Estate, error) {
+func (g *simPool) Leave(ctx context.Context, _ bool) (*task.Estate, error) {
 	return g.Retire(ctx)
 }
 

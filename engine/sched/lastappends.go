@@ -2,7 +2,6 @@ package sched
 
 import (
 	"errors"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -74,15 +73,6 @@ func (l *lastAppends) turn(id int, appends []task.Message) []task.Message {
 	now := l.g.now()
 	th.SetClock(now, l.g.clock.NowMillis())
 	return commitTurn(env, th, th.Run(now, appends), task.Reply.Answer)
-}
-
-// linger keeps storing the appends that arrive, until settled returns true.
-func (l *lastAppends) linger(settled func() bool) {
-	for !settled() {
-		time.Sleep(time.Millisecond)
-		l.store(l.g.door.takeKept())
-	}
-	l.store(l.g.door.takeKept())
 }
 
 // finish calls unhandled for each message that has not been stored.

@@ -37,9 +37,7 @@ type Pool interface {
 	Retire(ctx context.Context) (*task.Estate, error)
 	// Leave is Retire for a process that is about to exit and be replaced. alone means that the module's other
 	// processes keep running. After ErrEndless, the process must exit without calling Stop.
-	//
-	// When the threads have stopped, Leave keeps storing the NoAck appends of topologies until settled returns true.
-	Leave(ctx context.Context, alone bool, settled func() bool) (*task.Estate, error)
+	Leave(ctx context.Context, alone bool) (*task.Estate, error)
 	// Throttle keeps the threads from storing clients' appends and from beginning records, for the given time.
 	Throttle(d time.Duration)
 	// Pass calls to with the messages in e, then with those queued since Retire, and then with every later message. If

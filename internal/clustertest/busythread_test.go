@@ -102,7 +102,7 @@ func TestLeaveEndlessDuringBacklog(t *testing.T) {
 			waits = append(waits, p)
 		}
 		time.Sleep(6 * time.Second)
-		if err := c.Leave(t.Context(), "Slow", false, func() bool { return true }); !errors.Is(err, sched.ErrEndless) {
+		if err := c.Leave(t.Context(), "Slow", false); !errors.Is(err, sched.ErrEndless) {
 			t.Errorf("Leave returned %v", err)
 		}
 		for i, w := range waits {

@@ -304,7 +304,7 @@ func TestLeaveEndless(t *testing.T) {
 		waits = append(waits, p)
 	}
 	awaitBusy(t, part, task.Busy{Topology: "s", Depot: "*d"})
-	if err := c.Leave(t.Context(), "Endless", false, func() bool { return true }); !errors.Is(err, sched.ErrEndless) {
+	if err := c.Leave(t.Context(), "Endless", false); !errors.Is(err, sched.ErrEndless) {
 		t.Errorf("it leaves with %v", err)
 	}
 	for i, w := range waits {

@@ -3,6 +3,7 @@ package clustertest_test
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
@@ -396,14 +398,249 @@ func TestDroppedAppendsAreCounted(t *testing.T) {
 			}
 		})
 	})
-	t.Run("the sender stops while the target is down", func(t *testing.T) {
+	t.Run("the sender is closed while the target is down", func(t *testing.T) {
 		withCopying(t, 1, 1, NoAck, func(c *copying) {
 			c.must(c.Kill("Audit", 0))
 			c.feed("Orders", records)()
-			c.must(c.Restart(c.t.Context(), "Orders", 0))
-			expectLog(c, "this worker has stopped")
+			c.must(c.Kill("Orders", 0))
+			expectLog(c, "could not save them")
 		})
 	})
+	t.Run("the sender loses its quorum in a crash", func(t *testing.T) {
+		withCopying(t, 1, 3, NoAck, func(c *copying) {
+			for _, r := range c.Replicas("Audit", 0) {
+				c.must(r.Leave(c.t.Context(), true))
+			}
+			c.copyRange(0, records)
+			leader := c.Leader("Orders", 0)
+			for _, r := range c.Replicas("Orders", 0) {
+				if r != leader {
+					c.must(r.Kill())
+				}
+			}
+			c.must(leader.Leave(c.t.Context(), true))
+			expectLog(c, "could not save them")
+		})
+	})
+	t.Run("the target of saved appends is destroyed", func(t *testing.T) {
+		withCopying(t, 1, 1, NoAck, func(c *copying) {
+			c.shutDown("Audit")
+			c.feed("Orders", records)()
+			c.must(c.Update(c.t.Context(), c.withoutMirror(), ordersObjects))
+			c.Forget("Audit")
+			for range 2 {
+				time.Sleep(5 * time.Second)
+				c.must(c.Restart(c.t.Context(), "Orders", 0))
+			}
+			expectLog(c, engine.ErrModuleNotFound.Error())
+		})
+	})
+}
+
+// shutDown stops the workers of an unreplicated module one by one, and revive starts them again.
+func (c *copying) shutDown(module string) {
+	for i := range c.Addresses(module) {
+		c.must(c.ShutDown(c.t.Context(), module, i))
+	}
+}
+
+func (c *copying) revive(module string) {
+	for i := range c.Addresses(module) {
+		c.must(c.Revive(c.t.Context(), module, i))
+	}
+}
+
+// copyRange makes Orders copy the numbers from first to below end.
+func (c *copying) copyRange(first, end int64) {
+	for i := first; i < end; i++ {
+		p, err := c.AppendAsync(c.t.Context(), "Orders", "*in", i, task.FullAck)
+		c.must(err)
+		_, err = p.Wait(c.t.Context())
+		c.must(err)
+	}
+}
+
+// withoutMirror returns a version of Orders that has only the depot *in. It lacks ordersObjects.
+func (c *copying) withoutMirror() *engine.Module {
+	m, err := ramabridge.Module(Module("Orders", func(setup *Setup, _ *Topologies) {
+		setup.DeclareDepot("*in", HashBy(ops.Identity))
+	}))
+	c.must(err)
+	return m
+}
+
+var ordersObjects = []string{"*bulk", "*batched"}
+
+// Audit is down while Orders is replaced, and stays down for longer than a receipt lives.
+func TestOutboxOutlivesItsWorker(t *testing.T) {
+	restart := func(c *copying) { c.shutDown("Orders"); c.revive("Orders") }
+	for name, replace := range map[string]func(c *copying){
+		"restart": func(c *copying) { restart(c); restart(c) },
+		"crash": func(c *copying) {
+			restart(c)
+			c.must(c.WhileStopped(c.t.Context(), "Orders", func(string) error { return nil }))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withCopying(t, 2, 1, NoAck, func(c *copying) {
+				c.copyRange(0, 10)
+				c.must(c.ShutDown(c.t.Context(), "Audit", 0))
+				c.copyRange(10, 20)
+				began := time.Now()
+				replace(c)
+				if took := time.Since(began); took >= worker.FlushTimeout {
+					c.t.Errorf("Orders waited %v for a module that is down", took)
+				}
+				c.copyRange(20, 30)
+				c.must(c.ShutDown(c.t.Context(), "Audit", 1))
+				c.shutDown("Orders")
+				time.Sleep(2 * depot.ReceiptLife)
+				c.revive("Orders")
+				c.copyRange(30, 40)
+				c.revive("Audit")
+				time.Sleep(10 * time.Second)
+				c.expectCopies("Audit", 40)
+				c.expectNothingSaved()
+			})
+		})
+	}
+}
+
+// Audit is unreachable while the old workers of Orders stop. The new ones need it for their launch.
+func TestScalingMovesTheOutbox(t *testing.T) {
+	for _, threads := range [][2]int{{2, 1}, {1, 2}} {
+		t.Run(fmt.Sprintf("from %d to %d workers", threads[0], threads[1]), func(t *testing.T) {
+			withCopying(t, 2, 1, NoAck, func(c *copying) {
+				c.must(c.Scale(c.t.Context(), "Orders", threads[0]))
+				c.copyRange(0, 10)
+				time.Sleep(time.Second)
+				time.AfterFunc(10*time.Second, c.Isolate("Audit"))
+				time.Sleep(time.Second)
+				c.copyRange(10, 20)
+				c.must(c.Scale(c.t.Context(), "Orders", threads[1]))
+				c.copyRange(20, 30)
+				time.Sleep(10 * time.Second)
+				c.expectCopies("Audit", 30)
+				if c.logged("saved") == nil {
+					c.t.Error("the old workers have saved nothing")
+				}
+				c.expectNothingSaved()
+			})
+		})
+	}
+}
+
+// expectNothingSaved checks that a new worker of Orders finds no appends in its store.
+func (c *copying) expectNothingSaved() {
+	c.shutDown("Audit")
+	before := len(c.logged("saved"))
+	c.must(c.WhileStopped(c.t.Context(), "Orders", func(string) error { return nil }))
+	c.shutDown("Orders")
+	if lines := c.logged("saved")[before:]; len(lines) > 0 {
+		c.t.Errorf("logged %q", lines)
+	}
+}
+
+func TestSavedAppendsOutliveTheirMirror(t *testing.T) {
+	withCopying(t, 1, 1, NoAck, func(c *copying) {
+		c.shutDown("Audit")
+		c.copyRange(0, 10)
+		c.must(c.Update(c.t.Context(), c.withoutMirror(), ordersObjects))
+		c.revive("Audit")
+		time.Sleep(10 * time.Second)
+		c.expectCopies("Audit", 10)
+	})
+}
+
+// Audit stores the appends after their sender has gone, so the next worker cannot know that they are stored.
+func TestSavedAppendsAreStoredOnce(t *testing.T) {
+	const records = 20
+	for _, how := range []string{"stop", "crash while resending"} {
+		for _, pause := range []string{"short", "long", "receipts expire"} {
+			t.Run(how+", "+pause, func(t *testing.T) {
+				withCopying(t, 1, 1, NoAck, func(c *copying) {
+					if how != "stop" {
+						c.shutDown("Audit")
+						c.copyRange(0, records)
+						c.shutDown("Orders")
+						c.revive("Audit")
+					}
+					c.startJob(1, 25*time.Second)
+					time.Sleep(time.Second)
+					if how == "stop" {
+						c.copyRange(0, records)
+						c.shutDown("Orders")
+					} else {
+						c.revive("Orders")
+						time.Sleep(time.Second)
+						c.must(c.Kill("Orders", 0))
+					}
+					time.Sleep(time.Minute)
+					c.expectCopies("Audit", records)
+					if pause != "short" {
+						c.shutDown("Audit")
+						time.Sleep(2 * depot.ReceiptLife)
+						c.revive("Audit")
+					}
+					if pause == "receipts expire" {
+						c.expireReceipts()
+					}
+					before := c.stored("Audit")
+					c.revive("Orders")
+					time.Sleep(10 * time.Second)
+					if after := c.stored("Audit"); !reflect.DeepEqual(before, after) {
+						c.t.Errorf("the depot had %v, and now has %v", before, after)
+					}
+					if lines := c.logged("got no answer"); len(lines) > 0 != (pause == "receipts expire") {
+						c.t.Errorf("logged %q", c.logged(""))
+					}
+					c.expectNothingSaved()
+				})
+			})
+		}
+	}
+}
+
+// expireReceipts makes Audit delete the receipts of idle clients, which a partition does when it stores an append.
+func (c *copying) expireReceipts() {
+	for range 2 {
+		for range 30 { // enough to reach each of the randomly chosen partitions
+			_, err := c.Append("Audit", "*log", "other", task.AppendAck)
+			c.must(err)
+		}
+		time.Sleep(depot.ReceiptLife + time.Minute)
+	}
+}
+
+// The nodes stop one after another, so Orders loses its quorum while Audit is down. The leader's node is the first,
+// the second or the last.
+func TestReplicatedOutboxSurvivesSequentialStop(t *testing.T) {
+	for leaderAt := range 3 {
+		t.Run(fmt.Sprint(leaderAt), func(t *testing.T) {
+			withCopying(t, 1, 3, NoAck, func(c *copying) {
+				c.copyRange(0, 10)
+				for _, r := range c.Replicas("Audit", 0) {
+					c.must(r.Leave(c.t.Context(), true))
+				}
+				c.copyRange(10, 20)
+				leader := c.Leader("Orders", 0)
+				isLeader := func(r *clustertest.Replica) bool { return r == leader }
+				followers := slices.DeleteFunc(slices.Clone(c.Replicas("Orders", 0)), isLeader)
+				for _, r := range slices.Insert(followers, leaderAt, leader) {
+					c.must(r.Leave(c.t.Context(), true))
+					time.Sleep(5 * time.Second)
+				}
+				for _, module := range []string{"Orders", "Audit"} {
+					for _, r := range c.Replicas(module, 0) {
+						c.must(r.Start(c.t.Context()))
+					}
+				}
+				c.copyRange(20, 30)
+				time.Sleep(10 * time.Second)
+				c.expectCopies("Audit", 30)
+			})
+		})
+	}
 }
 
 // In a library cluster, both modules are updated while the copies wait for a busy thread.
@@ -465,7 +702,7 @@ func TestCloseKeepsAppendsBetweenModules(t *testing.T) {
 		defer cluster.Close()
 		time.Sleep(time.Minute)
 		if offsets, err := cluster.PartitionInfo(t.Context(), "Audit", "*log", 0); err != nil || offsets.End != 2 {
-			t.Errorf("%d of 2 copies were stored: %v", offsets.End, err)
+			c.t.Errorf("%d of 2 copies were stored: %v", offsets.End, err)
 		}
 	})
 }

@@ -81,6 +81,30 @@ func (c *Cluster) RestartAll(ctx context.Context, skew time.Duration, modules ..
 	return err
 }
 
+// Isolate makes the workers of an unreplicated module unreachable, until reconnect is called.
+func (c *Cluster) Isolate(module string) (reconnect func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	addresses, workers := c.Addresses(module), c.running[module].workers
+	for _, at := range addresses {
+		c.Net.Listen(at, nil)
+		c.Net.Break(at)
+	}
+	return func() {
+		for i, at := range addresses {
+			c.Net.Listen(at, workers[i].Host())
+		}
+	}
+}
+
+// Forget destroys a module whose workers have stopped.
+func (c *Cluster) Forget(module string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.running, module)
+	c.places.set(module, nil)
+}
+
 // DroppedAppends returns the number of dropped appends that the first worker of a module reports in its telemetry.
 func (c *Cluster) DroppedAppends(module string) int64 {
 	c.mu.Lock()

@@ -125,7 +125,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 		Identity: p.identity, Dir: p.spec.Dir, Memory: budget, RowCache: rowCache, Where: client.Nodes{Client: p.node},
 		Dial:  client.Dial(p.clientTLS),
 		Print: func(text string) { io.WriteString(p.log, text) }, Report: func(err error) { fmt.Fprintln(p.log, err) },
-		Warn: func(text string) { fmt.Fprintln(out, "warn", strings.ReplaceAll(text, "\n", `\n`)) },
+		Warn: func(text string) { fmt.Fprintln(out, "outbox", strings.ReplaceAll(text, "\n", `\n`)) },
 	}
 	p.failures = newFailureLog(time.Now)
 	go p.failures.write(ctx, out)

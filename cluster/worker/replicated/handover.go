@@ -79,6 +79,31 @@ func (l *leader) handOver(w *worker.Worker, target uint64) error {
 	return w.Leave(l.term.alive, true)
 }
 
+// losesQuorum reports whether the group has no quorum without the replicas that are shutting down.
+func (l *leader) losesQuorum() bool {
+	voters, staying := 1, 1
+	for _, f := range l.driver.status().Followers {
+		if f.Voter {
+			voters++
+		}
+		if _, leaving := l.leavers.Load(f.ID); f.Voter && f.Active && !leaving {
+			staying++
+		}
+	}
+	return staying <= voters/2
+}
+
+// stopWithQuorum stops the Worker while the followers that are shutting down wait for it, so that it can still save its
+// outbox. This ends the term.
+func (l *leader) stopWithQuorum(w *worker.Worker) error {
+	defer l.transfer(0)
+	l.transport.notify(noticeLeaving)
+	err := w.Leave(l.term.alive, true)
+	l.transport.notify(noticeStopped)
+	sleep(l.leadCtx, handOverTimeout) // let the followers exit, or they could elect a leader once more
+	return err
+}
+
 // transfer hands the leadership to the target replica, or to any replica if target is 0. This ends the term.
 func (l *leader) transfer(target uint64) {
 	l.driver.do(func(n *replica.Node, now int64) {

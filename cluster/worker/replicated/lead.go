@@ -223,8 +223,12 @@ func (l *leader) serve(w *worker.Worker) error {
 		}
 		select {
 		case <-changed:
+		case <-l.newLeaver:
+			if w.UsesOutbox() && l.losesQuorum() {
+				return l.stopWithQuorum(w)
+			}
 		case <-check.C:
-			if to := l.preferred(); to == 0 || w.AwaitsOtherModule() {
+			if to := l.preferred(); to == 0 {
 				currentSince = time.Now()
 			} else if time.Since(currentSince) > wait {
 				return l.handOver(w, to)

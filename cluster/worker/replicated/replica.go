@@ -101,7 +101,9 @@ type Replica struct {
 	// waits for this before it exits.
 	leaderGone context.Context
 	// leavers has the IDs of the replicas that have reported their shutdown as its keys.
-	leavers    sync.Map
+	leavers sync.Map
+	// newLeaver is signaled after an ID has been added to leavers.
+	newLeaver  chan struct{}
 	leaderLeft context.CancelFunc
 	closeOnce  sync.Once
 
@@ -143,7 +145,7 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	}
 	cfg.CheckEvery = cmp.Or(cfg.CheckEvery, defaultCheckEvery)
 	r := &Replica{cfg: cfg, db: db, leadDone: make(chan struct{}), groupChanged: make(chan struct{})}
-	r.exportReady = make(chan struct{})
+	r.exportReady, r.newLeaver = make(chan struct{}), make(chan struct{}, 1)
 	began := time.Now()
 	var node *replica.Node
 	if r.reset, err = g.Replicas[at].Reset, r.claim(g.Replicas[at].Opened); err == nil && r.reset.Term != 0 {
@@ -287,6 +289,8 @@ func (r *Replica) watchGroup() (Group, <-chan struct{}) {
 const (
 	// handOverTimeout is how long a leader that is shutting down waits for a new leader to take over.
 	handOverTimeout = time.Second
+	// stopSkew is how far apart two nodes can begin to shut down if an operator stops them together.
+	stopSkew = 500 * time.Millisecond
 	// leaderExitTimeout is how long a follower waits during shutdown for its leader to finish. The timeout must be less
 	// than the 25 seconds that the supervisor allows for a shutdown.
 	leaderExitTimeout = worker.FlushTimeout + 4*time.Second
@@ -302,7 +306,7 @@ func (r *Replica) Leave(ctx context.Context, peersStay bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
 	r.peersStay = peersStay
 	r.leave()
-	r.transport.sayLeaving()
+	r.transport.notify(noticeLeaving)
 	select {
 	case <-r.leadDone:
 	case <-ctx.Done():
@@ -329,10 +333,10 @@ func (r *Replica) Leave(ctx context.Context, peersStay bool) error {
 	return r.Close()
 }
 
-// leavesToo reports whether the leader shuts down together with this replica, as when a whole cluster stops. The leader
-// then needs its quorum to store the last appends.
+// leavesToo reports whether the leader stops its Worker together with this replica, as when a whole cluster stops. The
+// leader then needs its quorum to store the last appends.
 func (r *Replica) leavesToo(leader uint64) bool {
-	for end := time.Now().Add(worker.StopSkew); leader != 0 && time.Now().Before(end); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(stopSkew); leader != 0 && time.Now().Before(end); time.Sleep(time.Millisecond) {
 		if _, leaving := r.leavers.Load(leader); leaving {
 			return true
 		}

@@ -113,13 +113,19 @@ func (t *transport) send(m replica.Message) bool {
 	return o != nil && o.link.Connected() && o.link.Waiting() < maxQueuedBytes && o.link.Send(m.Data) == nil
 }
 
-// sayLeaving notifies the other replicas that this one is shutting down. The notification is an empty message.
-func (t *transport) sayLeaving() {
+// A notice is a message between replicas that is shorter than any Raft message.
+const (
+	noticeLeaving = "l" // the sender is shutting down, or is a leader that stops its Worker
+	noticeStopped = "s" // the leader's Worker has stopped, and its replica keeps running
+)
+
+// notify sends a notice to the other replicas.
+func (t *transport) notify(notice string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for to, o := range t.routes {
 		if !to.bulk {
-			_ = o.link.Send([]byte{}) // it fails only if the replica is gone
+			_ = o.link.Send([]byte(notice)) // it fails only if the replica is gone
 		}
 	}
 }
@@ -194,9 +200,18 @@ func (in incoming) Receive(l *link.Link, messages [][]byte) {
 	var err error
 	in.r.driver.do(func(n *replica.Node, now int64) {
 		for i := 0; i < len(messages) && err == nil; i++ {
-			if len(messages[i]) == 0 {
+			switch string(messages[i]) {
+			case noticeLeaving:
 				in.r.leavers.Store(in.from, true)
-			} else {
+				select {
+				case in.r.newLeaver <- struct{}{}:
+				default:
+				}
+			case noticeStopped:
+				if in.r.leavers.Delete(in.from); in.r.leadCtx.Err() != nil {
+					in.r.leaderLeft()
+				}
+			default:
 				err = n.Step(now, messages[i])
 			}
 		}
