@@ -151,3 +151,37 @@ func TestFailedQueryOfARecordIsForgotten(t *testing.T) {
 		}
 	})
 }
+
+// During an outage, a worker reports the loss again and again. The records that are retried afterwards must stay few.
+func TestOutageDoesNotBeginTheBacklog(t *testing.T) {
+	const records, reports = 3000, 10
+	synctest.Test(t, func(t *testing.T) {
+		var isDown atomic.Bool
+		isDown.Store(true)
+		s := &lossyScheduler{loses: func(task.Message) bool { return isDown.Load() }}
+		old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return s }})
+		c := NewCluster()
+		runenv.Set(old)
+		defer c.Close()
+		var latest atomic.Int64
+		noError(t, c.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random, Global)
+			note := func(n int64) { latest.Store(max(n, latest.Load())) }
+			topologies.Stream("s").Source("*in", "*n", Call(note, "*n"), DirectPartition(1))
+		}), Launch{Tasks: 2, Threads: 2}))
+		part, err := Engine(c).(*engine.Cluster).Part("M")
+		noError(t, err)
+		futures := appendNumbers(t, c.Depot("M", "*in"), records, FullAck)
+		for range reports {
+			time.Sleep(500 * time.Millisecond)
+			part.Deliver(&task.Broken{})
+		}
+		if begun := latest.Load(); begun > 10*reports {
+			t.Errorf("%d records have begun during the outage", begun)
+		}
+		isDown.Store(false)
+		time.Sleep(time.Second)
+		part.Deliver(&task.Broken{})
+		noError(t, errors.Join(awaitAppends(t, futures)...))
+	})
+}

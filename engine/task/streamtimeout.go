@@ -82,6 +82,7 @@ func (s *stream) failRecords(cause Cause, text string, isLost func(*topology.Tre
 			continue
 		}
 		s.books.Close(t.Key)
+		s.window.round.keepsLimit = true
 		t.Fail = &Failure{Topology: s.prog.Name, At: string(s.sources[t.Key.Source].At), Cause: cause, Text: text}
 		s.ended = append(s.ended, t)
 	}

@@ -35,8 +35,9 @@ type windowRound struct {
 	began     int64
 	turn      uint64
 	remaining int
-	// wasFull is set if the limit has kept a record waiting, and crowded if an event has reported a crowded queue.
-	wasFull, crowded bool
+	// wasFull is set if the limit has kept a record waiting. keepsLimit is set if the limit must not grow anyway, because
+	// a queue was crowded, or because records have left the window without making progress.
+	wasFull, keepsLimit bool
 }
 
 const (
@@ -97,7 +98,7 @@ func (s *stream) leaveWindow(tree *topology.Tree) {
 	if w.round.remaining > 0 {
 		return
 	}
-	if w.round.wasFull && !w.round.crowded && w.limit < s.opt.MaxExecuting {
+	if w.round.wasFull && !w.round.keepsLimit && w.limit < s.opt.MaxExecuting {
 		w.limit *= 2
 		if th.now-w.round.began < quickRoundMillis {
 			w.limit *= 2
@@ -116,7 +117,7 @@ func (s *stream) adjustWindow(tree *topology.Tree, marks eventMarks, isLast bool
 	tree.InAsync = marks&markAsync != 0
 	w.callsAsync = w.callsAsync || tree.InAsync
 	if isCrowded {
-		w.round.crowded, w.crowdedAt = true, th.now
+		w.round.keepsLimit, w.crowdedAt = true, th.now
 	}
 	isCalm := th.now-w.crowdedAt >= calmMillis
 	runsLong := isCalm && tree.Turn != th.turn && th.now-tree.Began > longRecordMillis
@@ -177,7 +178,7 @@ func (s *stream) relieveWindow() {
 		w.lift() // the records in the window may be waiting for those outside it
 	}
 	for ; len(old) > 0 && s.windowIsFull(); old = old[1:] {
-		w.probedAt, w.round.crowded = now, true // this is no reason to grow
+		w.probedAt, w.round.keepsLimit = now, true
 		s.leaveWindow(old[0])
 	}
 }
