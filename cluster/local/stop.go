@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// shutdownTimeout is the time limit for a graceful shutdown, in which the workers finish their in-flight work.
-const shutdownTimeout = 30 * time.Second
+// shutdownTimeout is the time limit for a graceful shutdown, in which the workers finish their in-flight work. It
+// exceeds the 30 seconds after which a node exits by itself.
+const shutdownTimeout = 35 * time.Second
 
 // Stop shuts down the nodes and keeps their data, so that Up can restart them. It signals all nodes at the same time,
 // so that none continues without the others. It returns the names of the nodes that were running.

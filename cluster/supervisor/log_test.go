@@ -67,6 +67,7 @@ func TestWarningsReachTheNode(t *testing.T) {
 		t.Errorf("the worker's log is:\n%s", text)
 	}
 	if text := nodeLog(); strings.Contains(text, "\x1b") ||
+		!strings.Contains(text, `msg="appends are undelivered" module=m worker=0 detail="saved 2 NoAck appends"`) ||
 		strings.Count(text, `level=WARN msg="processing failed" module=m worker=0 failure="record`) != warningsPerMinute {
 		t.Errorf("the node's log is:\n%s", text)
 	}

@@ -142,7 +142,7 @@ type Config struct {
 	// FirstPause and LongestPause bound the exponential backoff between restarts of a crashing worker. The backoff is
 	// reset once the worker has run for LongestPause. The defaults are 100 ms and 30 s.
 	FirstPause, LongestPause time.Duration
-	// Patience is the time limit for a worker's graceful shutdown. The default is 25 s.
+	// Patience is the time limit for a worker's graceful shutdown. The default is 20 s.
 	Patience time.Duration
 	// Heartbeat is how often the supervisor probes a worker (default 1 s).
 	//
@@ -180,7 +180,7 @@ func New(cfg Config) *Supervisor {
 	}
 	def(&cfg.FirstPause, 100*time.Millisecond)
 	def(&cfg.LongestPause, 30*time.Second)
-	def(&cfg.Patience, 25*time.Second)
+	def(&cfg.Patience, 20*time.Second)
 	def(&cfg.Heartbeat, time.Second)
 	def(&cfg.FreezeLimit, 30*time.Second)
 	if cfg.LogLen == 0 {

@@ -80,6 +80,7 @@ func fakeWorkerMain() {
 			for n := range 3 * warningsPerMinute {
 				fmt.Printf("warn record %d \x1b[2J\n", n)
 			}
+			fmt.Println("outbox saved 2 NoAck appends")
 		case "deaf":
 			fmt.Println("ready 127.0.0.1:1")
 			select {}

@@ -244,25 +244,7 @@ func (o *outbox) logDrops() {
 	o.mu.Unlock()
 	for _, module := range slices.Sorted(maps.Keys(unlogged)) {
 		d := unlogged[module]
-		o.w.warn(fmt.Sprintf("dropped %s that module %s has not confirmed: %v; check its depots for missing records",
+		o.w.warn(fmt.Sprintf("%s to module %s may be lost: %v; check its depots for missing records",
 			plural.Count(d.count, "NoAck append"), module, d.cause))
-	}
-}
-
-// forwardingTransport passes the NoAck appends that a depot's migration moves to another worker through the outbox. The
-// link between two workers would not resend them after a restart.
-type forwardingTransport struct {
-	task.Transport
-	own task.Sender
-}
-
-// Send implements task.Transport.
-func (t forwardingTransport) Send(thread int, ms []task.Message) {
-	for i, m := range ms {
-		if task.Unawaited(m) && task.ReplyOf(m) == nil {
-			t.own.Send(m)
-		} else {
-			t.Transport.Send(thread, ms[i:i+1])
-		}
 	}
 }

@@ -40,7 +40,11 @@ func (r *requestHandler) deliver(m task.Message) {
 		route.Redirects = true
 	}
 	in := w.inboxes[inboxID{w.part.Program.ThreadOf(to), w.part.Program.QueueOf(m)}]
-	w.fromClient(m)
+	if w.serves(r.l) {
+		w.part.Deliver(m)
+	} else {
+		w.fromClient(m)
+	}
 	if in != nil && size > 0 {
 		in.add(int(size)+requestBytes, to, w.part.Deliver)
 	}

@@ -6,11 +6,13 @@ import (
 	"maps"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine/remote"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
 // FlushTimeout is how long after the start of a shutdown a worker still waits for the answers to its NoAck appends.
-const FlushTimeout = 16 * time.Second
+const FlushTimeout = 12 * time.Second
 
 // Leave shuts the worker down gracefully: it finishes the in-flight events, and redirects pending requests to the
 // worker's successor. Set peersStay if the module's other workers keep running. If Leave returns sched.ErrEndless, the
@@ -18,15 +20,11 @@ const FlushTimeout = 16 * time.Second
 func (w *Worker) Leave(ctx context.Context, peersStay bool) error {
 	deadline := time.Now().Add(FlushTimeout)
 	w.endBackpressure()
-	w.mu.Lock()
-	w.leaving = true
-	for c := range w.clients {
-		c.Hold()
-	}
-	w.mu.Unlock()
-	w.awaitClientsPaused(ctx)
+	w.allDraining.Store(!peersStay)
+	w.pauseClients(ctx)
 	w.dialPeers(ctx)
 	err := w.engine.Leave(ctx, w.module, peersStay)
+	w.allDraining.Store(false)
 	// An append that is saved without its answer can be resent only while its receipt lives.
 	for w.outbox.bytes.Load() > 0 && w.others.AwaitsAppends() && time.Now().Before(deadline) && ctx.Err() == nil {
 		time.Sleep(time.Millisecond)
@@ -37,7 +35,7 @@ func (w *Worker) Leave(ctx context.Context, peersStay bool) error {
 	if err == nil {
 		err = w.finishCopies(ctx)
 	}
-	w.awaitClientsPaused(ctx) // wait again, for clients that connected in the meantime
+	w.pauseClients(ctx) // again, for clients that connected in the meantime
 	// Wait for each link to send its queued messages. A link to a peer that has exited may never finish, so limit the
 	// wait.
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
@@ -74,13 +72,18 @@ func (w *Worker) dialPeers(ctx context.Context) {
 	}
 }
 
-// awaitClientsPaused waits up to a second for the clients to confirm that they have stopped sending.
-func (w *Worker) awaitClientsPaused(ctx context.Context) {
+// pauseClients asks the clients to stop sending, and waits up to a second for their confirmations.
+func (w *Worker) pauseClients(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	w.mu.Lock()
+	w.leaving = true
 	clients := maps.Clone(w.clients)
 	w.mu.Unlock()
+	maps.DeleteFunc(clients, func(_ *remote.Conn, l *link.Link) bool { return w.serves(l) })
+	for c := range clients {
+		c.Hold()
+	}
 	for c := range clients {
 		select {
 		case <-c.Held():

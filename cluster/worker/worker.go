@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
@@ -85,9 +86,11 @@ type Worker struct {
 	outbox outbox
 	// launched is closed when part is set.
 	launched chan struct{}
+	// allDraining is set while this worker finishes its records together with all other workers of the module.
+	allDraining atomic.Bool
 
 	mu      sync.Mutex
-	clients map[*remote.Conn]bool
+	clients map[*remote.Conn]*link.Link
 	copies  map[*outgoingCopy]bool
 	leaving bool
 
@@ -102,7 +105,7 @@ type Worker struct {
 // incoming connections to [Worker.Host].
 func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (*Worker, error) {
 	w := &Worker{
-		cfg: cfg, module: m.Name, peers: make([]*peer, cfg.Workers), clients: map[*remote.Conn]bool{},
+		cfg: cfg, module: m.Name, peers: make([]*peer, cfg.Workers), clients: map[*remote.Conn]*link.Link{},
 		copies: map[*outgoingCopy]bool{}, began: time.Now(), launched: make(chan struct{}),
 	}
 	w.alive, w.cancel = context.WithCancel(context.Background())
@@ -288,11 +291,11 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 			return l.Send(b)
 		}, requests.deliver)
 		w.mu.Lock()
-		w.clients[conn] = true
+		w.clients[conn] = l
 		leaving := w.leaving
 		w.mu.Unlock()
 		err := l.Send(task.EncodeCatalog(nil, w.part.Program))
-		if leaving {
+		if leaving && !w.serves(l) {
 			conn.Hold()
 		}
 		return &caller{w, conn, requests}, err
@@ -430,7 +433,7 @@ func (c *caller) Receive(l *link.Link, messages [][]byte) {
 // Gone implements link.Handler.
 func (c *caller) Gone(_ *link.Link, cause error) {
 	c.w.mu.Lock()
-	client := c.w.clients[c.conn]
+	_, client := c.w.clients[c.conn]
 	delete(c.w.clients, c.conn)
 	c.w.mu.Unlock()
 	if client {

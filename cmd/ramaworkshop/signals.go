@@ -45,8 +45,9 @@ type signals struct {
 
 type signalsKey struct{}
 
-// shutdownTimeout is how long a command may take to exit after a signal.
-const shutdownTimeout = 20 * time.Second
+// shutdownTimeout is how long a command may take to exit after a signal. A node needs the longest: up to 6 seconds for
+// its HTTP requests, and then 20 for its workers.
+const shutdownTimeout = 30 * time.Second
 
 // catchSignals returns the root context for all commands. A termination signal cancels the context.
 func catchSignals() context.Context {

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
@@ -161,7 +162,7 @@ func (c *copying) expectCopies(module string, n int64) {
 			c.t.Errorf("partition %d has %d records, want %d in order: %v", p, len(got), len(want[p]), got)
 		}
 	}
-	if lines := c.logged("dropped"); lines != nil {
+	if lines := c.logged("may be lost"); lines != nil {
 		c.t.Errorf("logged %q", lines)
 	}
 }
@@ -194,6 +195,9 @@ var interruptions = map[string]func(c *copying) error{
 	"restart sender": func(c *copying) error { return c.Restart(c.t.Context(), "Orders", 0) },
 	"stop all": func(c *copying) error {
 		return c.RestartAll(c.t.Context(), 100*time.Millisecond, "Audit", "Orders")
+	},
+	"stop target first": func(c *copying) error {
+		return c.RestartAll(c.t.Context(), 2*time.Second, "Audit", "Orders")
 	},
 	"kill target": func(c *copying) error {
 		return c.WhileStopped(c.t.Context(), "Audit", func(string) error { time.Sleep(time.Minute); return nil })
@@ -343,6 +347,39 @@ func TestForwardedAppendsSurviveInterruptions(t *testing.T) {
 	}
 }
 
+// A migration forwards both appends of an event to the other worker. The update must not make a record fail.
+func TestForwardedAppendsKeepTheirOrder(t *testing.T) {
+	const records = 200
+	withCopying(t, 2, 1, NoAck, func(c *copying) {
+		version := func(options ...Option) *ModuleDef {
+			return Module("M", func(setup *Setup, topologies *Topologies) {
+				setup.DeclareDepot("*in", HashBy(func(int64) int64 { return c.keyOfTask(0) }))
+				setup.DeclareDepot("*log", HashBy(func(n int64) int64 { return c.keyOfTask(int(min(max(n+1, 0), 1))) }), options...)
+				topologies.Stream("copy").Source("*in", "*n", Call(sleepMillis, int64(6)),
+					Call(func(n int64) int64 { return -2*n - 1 }, "*n").Out("*first"),
+					Call(func(n int64) int64 { return -2*n - 2 }, "*n").Out("*second"),
+					DepotAppend("*log", "*first", NoAck), DepotAppend("*log", "*second", AppendAck))
+			})
+		}
+		c.launch(version())
+		m, err := ramabridge.Module(version(DepotMigration("positive", func(n int64) int64 { return max(n, -n-1) })))
+		c.must(err)
+		c.must(c.Update(c.t.Context(), m, nil))
+		wait := c.feed("M", records)
+		time.Sleep(500 * time.Millisecond)
+		c.must(c.Update(c.t.Context(), m, nil))
+		wait()
+		time.Sleep(time.Minute)
+		var want []any
+		for n := range int64(2 * records) {
+			want = append(want, n)
+		}
+		if got := c.stored("M")[1]; !slices.Equal(got, want) {
+			t.Errorf("stored %v", got)
+		}
+	})
+}
+
 // While Audit is down, Orders stops beginning records, even though those begin on another worker than the one whose
 // memory is full.
 func TestUnconfirmedAppendsThrottleTheSender(t *testing.T) {
@@ -376,7 +413,7 @@ func checkThrottling(t *testing.T, depot string) {
 func TestDroppedAppendsAreCounted(t *testing.T) {
 	const records = 10
 	expectLog := func(c *copying, cause string) {
-		want := fmt.Sprintf("dropped %d NoAck appends that module Audit has not confirmed: ", records)
+		want := fmt.Sprintf("%d NoAck appends to module Audit may be lost: ", records)
 		if lines := c.logged(want); len(lines) != 1 || !strings.Contains(lines[0], cause) {
 			c.t.Errorf("logged %q", c.logged(""))
 		}
@@ -539,6 +576,38 @@ func (c *copying) expectNothingSaved() {
 	if lines := c.logged("saved")[before:]; len(lines) > 0 {
 		c.t.Errorf("logged %q", lines)
 	}
+}
+
+// Audit is too busy even to read the appends while Orders is updated.
+func TestUpdateOutwaitsABlockedTarget(t *testing.T) {
+	const records = 200
+	withCopying(t, 1, 1, NoAck, func(c *copying) {
+		c.startJob(1, 30*time.Second)
+		time.Sleep(time.Second)
+		for range records {
+			_, err := c.Append("Orders", "*bulk", strings.Repeat("x", 20_000), task.AppendAck)
+			c.must(err)
+		}
+		time.Sleep(time.Second)
+		c.must(c.Update(c.t.Context(), c.orders, nil))
+		time.Sleep(time.Minute)
+		if n := len(c.stored("Audit")[0]); n != records || c.logged("may be lost") != nil {
+			t.Errorf("stored %d records, and logged %q", n, c.logged(""))
+		}
+	})
+}
+
+func TestBackupReportsSavedAppends(t *testing.T) {
+	withCopying(t, 1, 1, NoAck, func(c *copying) {
+		c.shutDown("Audit")
+		c.copyRange(0, 10)
+		c.must(c.Restart(c.t.Context(), "Orders", 0))
+		_, err := c.Backup(c.t.Context(), "Orders", backup.At(t.TempDir(), "Orders"))
+		c.must(err)
+		if c.logged("omits 10 NoAck appends") == nil {
+			t.Errorf("logged %q", c.logged(""))
+		}
+	})
 }
 
 func TestSavedAppendsOutliveTheirMirror(t *testing.T) {

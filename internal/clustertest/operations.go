@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 )
@@ -71,6 +72,9 @@ func (c *Cluster) RestartAll(ctx context.Context, skew time.Duration, modules ..
 		err = errors.Join(err, <-results)
 	}
 	for _, module := range modules {
+		for i := range c.running[module].workers {
+			c.places.move(module, i, client.Worker{})
+		}
 		for i := range c.running[module].workers {
 			err = errors.Join(err, c.Revive(ctx, module, i))
 		}

@@ -292,7 +292,7 @@ const (
 	// stopSkew is how far apart two nodes can begin to shut down if an operator stops them together.
 	stopSkew = 500 * time.Millisecond
 	// leaderExitTimeout is how long a follower waits during shutdown for its leader to finish. The timeout must be less
-	// than the 25 seconds that the supervisor allows for a shutdown.
+	// than the 20 seconds that the supervisor allows for a shutdown.
 	leaderExitTimeout = worker.FlushTimeout + 4*time.Second
 )
 
