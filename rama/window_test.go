@@ -225,3 +225,38 @@ func TestBlockedTargetDoesNotStopTheOthers(t *testing.T) {
 		}
 	})
 }
+
+func TestBurstBesideAWaitingRecordIsSlowedDown(t *testing.T) {
+	const records = 12_000
+	w := &slowWork{cost: 5 * time.Millisecond}
+	body := []Stmt{If(ops.Lt("*n", 0), Async(sleeps(25*time.Second))).Else(DirectPartition(1), Call(w.do, "*n"))}
+	withStream(t, body, func(t *testing.T, d *Depot) {
+		d.AppendAsync(t.Context(), -1)
+		time.Sleep(12 * time.Second)
+		noError(t, errors.Join(awaitAppends(t, appendNumbers(t, d, records, AppendAck))...))
+		if w.calls() < records*9/10 {
+			t.Errorf("the appends have returned after %d of %d records", w.calls(), records)
+		}
+	})
+}
+
+// Another topology waits for a record at the end of a slow backlog. Only that record may be repeated by an update.
+func TestAwaitedRecordDoesNotBeginTheBacklog(t *testing.T) {
+	const records = 300
+	var begun atomic.Int64
+	declare := func(_ *Setup, topologies *Topologies) {
+		topologies.Stream("s").Source("*a", "*n", If(ops.Gt("*n", -1), Call(func() { begun.Add(1) })),
+			DirectPartition(1), takes(300*time.Millisecond))
+		topologies.Stream("other").Source("*b", "*n", DepotAppend("*a", -1, FullAck))
+	}
+	onEightThreads(t, declare, func(t *testing.T, c *Cluster, module *ModuleDef) {
+		futures := appendNumbers(t, c.Depot("M", "*a"), records, FullAck)
+		futures = append(futures, appendNumbers(t, c.Depot("M", "*b"), 1, FullAck)...)
+		time.Sleep(20 * time.Second)
+		noError(t, c.Update(t.Context(), module))
+		noError(t, errors.Join(awaitAppends(t, futures)...))
+		if begun.Load() != records {
+			t.Errorf("%d records have begun %d times", records, begun.Load())
+		}
+	})
+}

@@ -17,8 +17,8 @@ const (
 )
 
 // A queue is crowded if it holds more than crowdedTime of work for at least crowdedRecords different records, or more
-// than longQueueTime for two. A shorter queue could run empty, and leave its thread idle. A longer one could outlast the
-// time for which an update waits.
+// than longQueueTime for two. A shorter queue could run empty, and leave its thread idle. A longer one could outlast
+// the time for which an update waits.
 const (
 	crowdedTime    = 500 * time.Millisecond
 	crowdedRecords = 8

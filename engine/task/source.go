@@ -101,8 +101,8 @@ type source struct {
 	// paced is set while the source slows down its clients, and heldAcks has the answers that it has not sent yet.
 	paced    bool
 	heldAcks []heldAck
-	// awaitedEnd is the offset after the latest record that a record of another topology is waiting for, and that the window
-	// has held back.
+	// awaitedEnd is the offset after the latest record that a record of another topology is waiting for, and that the
+	// window has held back.
 	awaitedEnd int64
 	// unclaimed has the return values from keepUnclaimed, by offset.
 	unclaimed map[int64][]any

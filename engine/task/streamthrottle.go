@@ -62,8 +62,13 @@ func (s *stream) room(src *source) int {
 		limit = s.opt.MaxExecuting
 	}
 	room := min(limit-s.books.Pending(), catchUpRecords)
-	if s.t.th.retiring { // only those that records in progress are waiting for
-		return min(room, int(src.awaitedEnd-src.next))
+	if !s.t.th.retiring {
+		return room
 	}
-	return room
+	// A draining thread only catches up to a record that another one is waiting for, and only if it can do so soon.
+	distance := int(src.awaitedEnd - src.next)
+	if distance > s.window.limit && s.window.crowdedAt > 0 {
+		return 0
+	}
+	return min(room, distance)
 }

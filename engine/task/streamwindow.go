@@ -16,9 +16,9 @@ type window struct {
 	limit int
 	// open counts the trees whose field InWindow is set.
 	open int
-	// progressAt is when an event that follows a record's first one last succeeded, or when the topology was last idle.
+	// progressAt is when a record last had an event after its first one, or last began without having waited.
 	progressAt int64
-	// crowdedAt is when an event last reported a crowded queue.
+	// crowdedAt is when an event last reported a crowded queue, or 0 if none has.
 	crowdedAt int64
 	// finishedTurn is the turn in which the youngest of the finished records began.
 	finishedTurn uint64
@@ -67,14 +67,15 @@ func (s *stream) windowIsFull() bool {
 // enterWindow counts a record whose first event has caused others.
 func (s *stream) enterWindow(tree *topology.Tree) {
 	w, th := &s.window, s.t.th
-	if oldest := s.books.Oldest(); w.open == 0 && oldest.Turn == th.turn { // the topology was idle
-		if w.limit == 0 || th.now-w.progressAt > idleMillis {
-			w.limit = firstWindow
-		}
-		w.progressAt, w.relievedAt = th.now, th.now
+	nothingWaits := len(s.backlog.queue) == 0
+	if w.limit == 0 || nothingWaits && w.open == 0 && th.now-w.progressAt > idleMillis {
+		*w = window{limit: firstWindow, progressAt: th.now, callsAsync: w.callsAsync}
+	}
+	if nothingWaits {
+		w.progressAt = th.now
 	}
 	if w.open == 0 {
-		w.round = windowRound{began: th.now, turn: th.turn}
+		w.round, w.relievedAt = windowRound{began: th.now, turn: th.turn}, th.now
 	}
 	tree.InWindow = true
 	w.open++
@@ -170,11 +171,12 @@ func (s *stream) relieveWindow() {
 		}
 	}
 	// The pause grows during an outage, after which all the records that have begun are retried at once.
-	pause := max(longRecordMillis, (now-w.progressAt)/8)
-	if len(old) == 0 || now-w.probedAt < pause {
+	silence := now - w.progressAt
+	if len(old) == 0 || silence < longRecordMillis || now-w.probedAt < max(longRecordMillis, silence/8) {
 		return
 	}
-	if slices.ContainsFunc(s.paced, func(src *source) bool { return src.next < src.awaitedEnd }) {
+	isAwaited := func(src *source) bool { return src.next < src.awaitedEnd }
+	if silence >= 2*longRecordMillis && slices.ContainsFunc(s.paced, isAwaited) {
 		w.lift() // the records in the window may be waiting for those outside it
 	}
 	for ; len(old) > 0 && s.windowIsFull(); old = old[1:] {

@@ -775,3 +775,44 @@ func TestCloseKeepsAppendsBetweenModules(t *testing.T) {
 		}
 	})
 }
+
+// In an update, followers can be asked to leave just before their leaders. The leaders must still finish their records.
+func TestFollowersThatLeaveFirstDoNotHurryAnUpdate(t *testing.T) {
+	withCopying(t, 2, 3, NoAck, func(c *copying) {
+		var begun atomic.Int64
+		c.launch(Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.MirrorDepot("*log", "Audit", "*log")
+			setup.DeclareDepot("*in", HashBy(ops.Identity))
+			topologies.Stream("s").Source("*in", "*n", Call(func() { begun.Add(1) }),
+				HashPartitionOf("*log", "*n"), DepotAppend("*log", "*n", NoAck),
+				ops.Range(0, 30).Out("*i"), DirectPartition(1), Call(sleepMillis, int64(200)))
+		}))
+		_, err := c.Append("M", "*in", c.keyOfTask(0), task.AppendAck)
+		c.must(err)
+		time.Sleep(500 * time.Millisecond) // virtual time
+		var leaving sync.WaitGroup
+		for worker := range 2 {
+			leader := c.Leader("M", worker)
+			for _, r := range c.Replicas("M", worker) {
+				leaving.Go(func() {
+					if r == leader {
+						time.Sleep(20 * time.Millisecond)
+					}
+					if err := r.Leave(c.t.Context(), false); err != nil {
+						t.Error(err)
+					}
+				})
+			}
+		}
+		leaving.Wait()
+		for worker := range 2 {
+			for _, r := range c.Replicas("M", worker) {
+				c.must(r.Start(c.t.Context()))
+			}
+		}
+		time.Sleep(20 * time.Second)
+		if begun.Load() != 1 {
+			t.Errorf("the record has begun %d times", begun.Load())
+		}
+	})
+}

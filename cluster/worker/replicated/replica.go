@@ -306,7 +306,9 @@ func (r *Replica) Leave(ctx context.Context, peersStay bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
 	r.peersStay = peersStay
 	r.leave()
-	r.transport.notify(noticeLeaving)
+	if peersStay { // otherwise, every follower waits for its leader anyway
+		r.transport.notify(noticeLeaving)
+	}
 	select {
 	case <-r.leadDone:
 	case <-ctx.Done():
