@@ -15,7 +15,7 @@ func TestRecordAfterAFailedOneIsNotBlamed(t *testing.T) {
 	launched(t, c, sourced(SourceOptions{Retry: AllAfter}, nil, Keys("*k"), If(ops.Eq("*k", "bad"), Throw("invalid"))), 1)
 	for _, key := range []string{"bad", "good"} {
 		_, err := c.Depot("M", "*in").Append(t.Context(), M{"k": key})
-		if f, ok := errors.AsType[*task.Failure](err); !ok || f.BlamesInput() != (key == "bad") {
+		if f, ok := errors.AsType[*task.Failure](err); !ok || task.BlamesInput(f) != (key == "bad") {
 			t.Errorf("the record %q fails with %#v", key, err)
 		}
 	}

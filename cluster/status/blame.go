@@ -40,7 +40,7 @@ func (h *Health) blame(f *task.Failure) Blame {
 		return BlameWorker
 	case f.Cause == task.CauseBatch:
 		return BlameBatch
-	case f.BlamesInput(), f.Cause == task.CauseUnread:
+	case task.BlamesInput(f), f.Cause == task.CauseUnread:
 		return BlameRecord
 	case len(h.absentWorkers()) > 0:
 		return BlameWorker

@@ -33,7 +33,7 @@ type Failure struct {
 
 // BlamesInput reports whether a statement has failed on the record or the arguments that it was processing. It is false
 // for a failure that says nothing about them, such as a timeout, a crash, throttling or damaged storage.
-func (f *Failure) BlamesInput() bool {
+func BlamesInput(f *Failure) bool {
 	if f.Mirror != "" || f.external {
 		return false
 	}

@@ -23,5 +23,5 @@ func (r *mirrorReply) rejects(err error) bool {
 		return true
 	}
 	f, ok := errors.AsType[*Failure](err)
-	return ok && !r.isSelect && f.BlamesInput()
+	return ok && !r.isSelect && BlamesInput(f)
 }

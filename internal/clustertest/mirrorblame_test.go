@@ -145,7 +145,7 @@ func checkBlame(t *testing.T, object string) {
 		f, ok := errors.AsType[*task.Failure](err)
 		if !ok {
 			t.Errorf("%s: got %v, want a failure", where, err)
-		} else if got := fmt.Sprint("input ", f.BlamesInput(), ", mirror ", f.Mirror); got != want {
+		} else if got := fmt.Sprint("input ", task.BlamesInput(f), ", mirror ", f.Mirror); got != want {
 			t.Errorf("%s: got %q, want %q: %v", where, got, want, err)
 		}
 	}
