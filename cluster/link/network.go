@@ -43,7 +43,12 @@ func Network(tlsConfig *tls.Config) func(ctx context.Context, addr string) (Conn
 			return nil, err
 		}
 		stop := context.AfterFunc(dialCtx, func() { raw.Close() })
-		c, refusal, err := dialTCP(dialCtx, creds, addr, raw)
+		// A node's certificate has the name that all nodes share, and need not list the node's address.
+		serverName := addr
+		if tlsConfig != nil && tlsConfig.ServerName != "" {
+			serverName = tlsConfig.ServerName
+		}
+		c, refusal, err := dialTCP(dialCtx, creds, serverName, raw)
 		if inTime := stop(); inTime && err == nil && refusal == "" {
 			c.keepAlive(keepaliveInterval)
 			return c, nil
@@ -59,10 +64,10 @@ func Network(tlsConfig *tls.Config) func(ctx context.Context, addr string) (Conn
 	}
 }
 
-func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr string, raw net.Conn) (
+func dialTCP(ctx context.Context, creds credentials.TransportCredentials, serverName string, raw net.Conn) (
 	c *tcpConn, refusal string, err error,
 ) {
-	stream, _, err := creds.ClientHandshake(ctx, addr, raw)
+	stream, _, err := creds.ClientHandshake(ctx, serverName, raw)
 	if err != nil {
 		return nil, "", err
 	}

@@ -52,6 +52,26 @@ func TestListenRequiresCertificate(t *testing.T) {
 	}
 }
 
+// The certificate must match the configured name of the server, and not the address that is dialed.
+func TestDialVerifiesServerName(t *testing.T) {
+	server, client := mutualTLS(t)
+	listed := listen(t, serverFunc(func(c Conn) { c.Close() }), server)
+	unlisted := strings.Replace(listed, "127.0.0.1", "localhost", 1)
+	for _, test := range []struct {
+		addr, serverName string
+		connects         bool
+	}{{unlisted, "127.0.0.1", true}, {listed, "another name", false}} {
+		client.ServerName = test.serverName
+		c, err := Network(client)(timeoutCtx(t), test.addr)
+		if err == nil {
+			c.Close()
+		}
+		if (err == nil) != test.connects {
+			t.Errorf("dial %s as %q: %v", test.addr, test.serverName, err)
+		}
+	}
+}
+
 // A worker's old address may now belong to another kind of server. The dialer must keep retrying until it learns the
 // new address, so the error must not be one that ends the link.
 func TestDialAnotherServer(t *testing.T) {
