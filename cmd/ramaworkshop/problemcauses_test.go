@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -113,9 +114,13 @@ func TestProblemOfAMirroredModule(t *testing.T) {
 	// The record is overdue on one worker, while another one waits for the stopped process.
 	m.expect("", "set-option", "Meters", "ingest", "topology.stream.timeout.seconds", "3")
 	defer syscall.Kill(m.signalWorker("Users", syscall.SIGSTOP), syscall.SIGCONT)
-	m.expect("", "append", "Meters", "*in", `{"k": "b"}`, "--ack", "stored")
+	record := filepath.Join(t.TempDir(), "record.jsonl")
+	if err := os.WriteFile(record, []byte(`{"k": "b"}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	m.expect("", "append", "Meters", "*in", "--file", record, "--ack", "stored")
 	m.await("status", func() string { return fmt.Sprint(m.problems()) }, "waiting for the mirrored module Users")
-	neverDiscards(status.Problem{})
+	matchesAll(t, fmt.Sprintf("%#v", m.status("Meters").Problems), "!skip|Filter", `"status", "Users"`)
 }
 
 // TestProblemOfAMirroredDepot restarts a worker during a microbatch, whose records it must then fetch again.
