@@ -170,7 +170,8 @@ func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 func (v *routeTable) setAppendID(w *queuedMessage) {
 	if a := task.AppendOf(w.m); a != nil && a.Reply != nil {
 		var id depot.AppendID
-		if id, w.call = v.m.ids.assign(a, w.call); !task.Unawaited(a) { // a worker's outbox has its own IDs
+		id, w.call = v.m.ids.assign(a, w.call)
+		if !task.Unawaited(a) { // a worker's outbox has its own IDs
 			a.ID = id
 		}
 	}

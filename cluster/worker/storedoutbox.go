@@ -84,7 +84,8 @@ func writeRows(db *storage.DB, rows [][]byte) error {
 		} else {
 			b.Delete(row)
 		}
-		if size += len(row); size >= batchBytes || i == len(rows)-1 {
+		size += len(row)
+		if size >= batchBytes || i == len(rows)-1 {
 			if err := db.Apply(b); err != nil {
 				return err
 			}
@@ -171,7 +172,8 @@ func (a *outgoing) Address(p *task.Program) (task.Message, error) {
 	if d < 0 || a.to.partition >= p.Partitions(p.Depots[d].Global) {
 		return nil, fmt.Errorf("partition %d of %s no longer exists", a.to.partition, a.to.depot)
 	}
-	if a.asking = a.receiptMayBeGone(); a.asking {
+	a.asking = a.receiptMayBeGone()
+	if a.asking {
 		return &task.FindAppend{Task: a.to.partition, Depot: d, ID: a.id, Reply: a}, nil
 	}
 	return &task.Append{
@@ -209,7 +211,8 @@ const deleteDelay = 100 * time.Millisecond
 
 // deleteSoon deletes a saved append from the store. The caller holds o.mu.
 func (o *outbox) deleteSoon(a *outgoing) {
-	if o.obsolete = append(o.obsolete, a.key()); len(o.obsolete) > 1 {
+	o.obsolete = append(o.obsolete, a.key())
+	if len(o.obsolete) > 1 {
 		return
 	}
 	time.AfterFunc(deleteDelay, func() {

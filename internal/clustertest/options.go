@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// SetOption implements engine.Client. The module's launch options stand in for those that the conductors store.
+// SetOption implements engine.Client. The module's launch options replace those that the conductors store.
 func (c *Cluster) SetOption(ctx context.Context, module, target, name string, v any) error {
 	o := engine.Option{Target: target, Name: name, Value: v}
 	if err := c.CheckOption(ctx, module, o); err != nil {

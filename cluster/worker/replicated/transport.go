@@ -208,7 +208,8 @@ func (in incoming) Receive(l *link.Link, messages [][]byte) {
 				default:
 				}
 			case noticeStopped:
-				if in.r.leavers.Delete(in.from); in.r.leadCtx.Err() != nil {
+				in.r.leavers.Delete(in.from)
+				if in.r.leadCtx.Err() != nil {
 					in.r.leaderLeft()
 				}
 			default:
