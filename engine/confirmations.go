@@ -3,6 +3,8 @@ package engine
 import (
 	"fmt"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 )
 
 // Confirmations decides which warnings of an update the module has accepted. Both fields have the form of
@@ -19,7 +21,7 @@ func (c *Confirmations) Warning(object, name, detail string) Change {
 	if slices.Contains(c.Given[object], name) {
 		w.Action = ActionConfirm
 	} else {
-		w.Detail += fmt.Sprintf(". To accept this, add setup.ConfirmTypeChange(%q, %q)", object, name)
+		w.Detail += ". To accept this, add " + recordtype.Confirmation(object, name)
 	}
 	return w
 }

@@ -94,7 +94,9 @@ func (u *evolution) evolve(b *storage.Batch, finished finished) error {
 	return pstate.Join(errs...)
 }
 
-func isObject(name string) bool { return strings.HasPrefix(name, "*") || strings.HasPrefix(name, "$$") }
+func isObject(name string) bool { return strings.HasPrefix(name, "*") || isPState(name) }
+
+func isPState(name string) bool { return strings.HasPrefix(name, "$$") }
 
 // deletable returns what is wrong with the objects that an update says to delete.
 func (n *numbers) deletable(del []string) error {
@@ -222,7 +224,7 @@ type evolution struct {
 	num *numbers
 	// incompatible joins the reasons to refuse the new version, other than its record types.
 	incompatible error
-	// abandoned holds the object of each warning that ends when the running migrations finish.
+	// abandoned holds the object of each refusal that ends when the running migrations finish.
 	abandoned []string
 	report    typeReport
 	confirmed *Confirmations
@@ -230,6 +232,7 @@ type evolution struct {
 	reverted map[string]bool
 	// findings holds the results of checkPartitioners and checkMigrations, and overlapsAndGaps those of checkFeeds.
 	findings, overlapsAndGaps []Change
+	sample                    sampler
 	// depots identifies the program's depots, and feeds lists what its sources write to.
 	depots []lineage.Object
 	feeds  []lineage.Feed
@@ -267,8 +270,7 @@ func (u *evolution) remove(del []string, b *storage.Batch) {
 	u.num.forget(b, u.prog, u.m.Name)
 }
 
-// refusal returns all reasons why the new version cannot use the data, or nil.
-func (u *evolution) refusal() error {
-	return pstate.Join(u.incompatible, u.report.refused, pstate.Join(u.report.blocked()...), u.lateConversions(u.old),
-		u.refusedWarnings())
+// conflicts returns the reasons why the new version cannot use the data, or nil.
+func (u *evolution) conflicts() error {
+	return pstate.Join(u.incompatible, u.report.refused, pstate.Join(u.report.blocked()...), u.lateConversions(u.old))
 }

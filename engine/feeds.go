@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// This file describes a module to package lineage, and turns the findings into warnings.
+// This file describes a module to package lineage, and turns the findings into refusals and warnings.
 
 func (n *numbers) identify(name string) lineage.Object {
 	return lineage.Object{Name: name, ID: fmt.Sprint(n.objects[name])}
@@ -213,7 +213,7 @@ func (u *evolution) record(data *updateData) *lineage.Update {
 	return update
 }
 
-// findingTexts holds the warning for each kind of finding. The arguments are the records and their depot.
+// findingTexts holds the message for each kind of finding. The arguments are the records and their depot.
 var findingTexts = map[lineage.Kind]string{
 	lineage.Repeated: "would receive %s of %s again, so a record can count twice: give it a new name to rebuild it, " +
 		"or keep the previous topology and source",
@@ -253,15 +253,23 @@ func (u *evolution) checkFeeds(data *updateData) {
 		case lineage.Resumed:
 			w.KeepsData = true
 		case lineage.Trimmed, lineage.Recreated: // an incomplete rebuild loses data only if it replaces the original
-			w.KeepsData = !slices.ContainsFunc(u.old.names(), func(o string) bool { return isObject(o) && !u.num.used[o] })
+			w.KeepsData = !u.removesTargetOf(f.Depot)
 		}
-		u.overlapsAndGaps = append(u.overlapsAndGaps, w)
+		u.overlapsAndGaps = append(u.overlapsAndGaps, w.DamagesIf(!w.KeepsData))
 	}
+}
+
+// removesTargetOf reports whether the new version lacks an object that has received the records of a depot.
+func (u *evolution) removesTargetOf(depot lineage.Object) bool {
+	return slices.ContainsFunc(u.oldHistory().Links(), func(l lineage.Link) bool {
+		return l.Depot.String() == depot.String() && l.Target.Module == "" && u.old.shapes[l.Target.Name] != nil &&
+			!u.num.used[l.Target.Name]
+	})
 }
 
 // assumeProgress replaces offsets that are outdated or missing, as they are for a module that is down. It assumes that
 // every depot has records and that no source has a backlog, so that an update that would repeat or miss them still
-// gets its warning.
+// gets its refusal.
 func (d *updateData) assumeProgress() {
 	depots := map[int]map[int]task.Offsets{}
 	for name, object := range d.u.old.objects {

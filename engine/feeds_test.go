@@ -43,30 +43,31 @@ func wired(sources string) (*ModuleDef, []string) {
 	}), objects
 }
 
-// Each version receives three records. The dry run and the update of the last one must have the same warnings.
+// Each version receives three records. The dry run and the update of the last one must have the same findings.
 func TestOverlapsAndGaps(t *testing.T) {
 	const direct, indirect = "a Beginning *in $$p", "r Beginning *in *x, a Beginning *x $$p"
-	var warnings []string
+	var findings []string
 	defer func(old func(string)) { value.Warn = old }(value.Warn)
-	value.Warn = func(text string) { warnings = append(warnings, strings.TrimPrefix(text, "module M: ")) }
+	value.Warn = func(text string) { findings = append(findings, "warn "+strings.TrimPrefix(text, "module M: ")) }
 	for _, tc := range [][]string{
-		{direct, "b Day *in $$p", "$$p would receive up to 3 records"},
-		{"a - *in $$p", "b Day *in $$p", direct, "$$p would receive up to 6 records"},
+		{direct, "b Day *in $$p", "refuse $$p would receive up to 3 records"},
+		{"a - *in $$p", "b Day *in $$p", direct, "refuse $$p would receive up to 6 records"},
 		{direct, "b End *in $$p", ""},
 		{direct, "b Beginning *in $$q", ""},
-		{direct, "a Beginning *in $$q", "$$q would miss 3 records of *in that the omitted or deleted"},
-		{direct, "a - *in $$p", direct, "$$p would receive 3 records of *in again"},
-		{direct, "a - *in $$p", "a End *in $$p", "$$p would miss 3 records"},
-		{"a - *in $$p", "a End *in $$p", "b End *in $$p", direct, "$$p would receive 6 records"},
-		{direct, "a - *y $$p", "b Beginning *in $$q", "$$q would miss up to 3 records of an earlier depot *in"},
-		{"a Beginning *m1 $$p", "a Beginning *m2 $$p", "$$p would receive up to 3 records of *in of module Other"},
-		{"a Beginning *m1 $$p", "a - *m1 $$p", "a End *m2 $$p", "$$p would miss up to 3 records of *in of module Other"},
-		{indirect, "s Beginning *in *x, a Beginning *x $$p", "$$p would receive up to 3 records of *in again"},
-		{indirect, "s Beginning *in *y, a End *y $$p", "$$p would receive up to 3 records of *in again"},
-		{indirect, direct, "$$p would receive up to 3 records of *in again"},
-		{direct, indirect, "$$p would receive up to 3 records of *in again"},
-		{direct + ", r End *in *x", indirect, "$$p would receive up to 3 records of *in again"},
+		{direct, "a Beginning *in $$q", "refuse $$q would miss 3 records of *in that the omitted or deleted"},
+		{direct, "a - *in $$p", direct, "refuse $$p would receive 3 records of *in again"},
+		{direct, "a - *in $$p", "a End *in $$p", "refuse $$p would miss 3 records"},
+		{"a - *in $$p", "a End *in $$p", "b End *in $$p", direct, "refuse $$p would receive 6 records"},
+		{direct, "a - *y $$p", "b Beginning *in $$q", "refuse $$q would miss up to 3 records of an earlier depot *in"},
+		{"a Beginning *m1 $$p", "a Beginning *m2 $$p", "refuse $$p would receive up to 3 records of *in of module Other"},
+		{"a Beginning *m1 $$p", "a - *m1 $$p", "a End *m2 $$p", "refuse $$p would miss up to 3 records of *in of module Other"},
+		{indirect, "s Beginning *in *x, a Beginning *x $$p", "refuse $$p would receive up to 3 records of *in again"},
+		{indirect, "s Beginning *in *y, a End *y $$p", "refuse $$p would receive up to 3 records of *in again"},
+		{indirect, direct, "refuse $$p would receive up to 3 records of *in again"},
+		{direct, indirect, "refuse $$p would receive up to 3 records of *in again"},
+		{direct + ", r End *in *x", indirect, "refuse $$p would receive up to 3 records of *in again"},
 		{direct, "r End *in *x, a Beginning *x $$p", ""},
+		{direct, "a - *y $$p", "a - *y $$p, b Beginning *in $$q", "warn $$q would miss up to 3 records of an earlier depot"},
 		{indirect, indirect + ", b Beginning *x $$q", ""},
 	} {
 		ctx, sim, want := context.Background(), sched.NewSim(1), tc[len(tc)-1]
@@ -86,18 +87,28 @@ func TestOverlapsAndGaps(t *testing.T) {
 			launch.After, err = c.ModuleMetadata(ctx, "M")
 			p.must(err)
 			plan, err := c.Check(p.built(next), launch)
-			p.must(err)
-			objects, planned, warnings = kept, nil, nil
+			if plan == nil || !plan.Compatible {
+				t.Fatal(err)
+			}
+			objects, planned, findings = kept, nil, nil
+			accepting := p.built(next)
+			accepting.Confirmed = map[string][]string{}
 			for _, change := range plan.Changes {
-				if change.Action == engine.ActionWarn {
+				if change.Name != "" {
 					detail := strings.Replace(change.Detail, ". The count can change until the running version stops", "", 1)
-					planned = append(planned, change.Object+" "+detail)
+					planned = append(planned, change.Action+" "+change.Object+" "+detail)
+					accepting.Confirmed[change.Object] = append(accepting.Confirmed[change.Object], change.Name)
 				}
 			}
-			p.must(c.Update(ctx, p.built(next), launch.Delete))
+			if refusal := c.Update(ctx, p.built(next), launch.Delete); refusal != nil {
+				for line := range strings.Lines(strings.TrimPrefix(refusal.Error(), "update M: ")) {
+					findings = append(findings, "refuse "+strings.TrimSpace(line))
+				}
+				p.must(c.Update(ctx, accepting, launch.Delete))
+			}
 		}
-		if !slices.Equal(planned, warnings) || !strings.Contains(fmt.Sprint(warnings), want) || want == "" && warnings != nil {
-			t.Errorf("%q: the dry run has %q, and the update %q", tc, planned, warnings)
+		if !slices.Equal(planned, findings) || !strings.Contains(fmt.Sprint(findings), want) || want == "" && findings != nil {
+			t.Errorf("%q: the dry run has %q, and the update %q", tc, planned, findings)
 		}
 		p.must(c.Close())
 	}

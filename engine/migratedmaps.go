@@ -1,79 +1,80 @@
 package engine
 
 import (
-	"context"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A rowSampler returns the values of some rows that one structure of a PState has on a task.
-type rowSampler func(ctx context.Context, p *task.PState, node, task int) ([]any, error)
+// This file checks what a migration does to the Maps and the structs of an object that may hold both.
 
-// storedRows is storedSampler for PStates.
-func (c *Cluster) storedRows(prog *task.Program) rowSampler {
-	return func(_ context.Context, p *task.PState, node, t int) (rows []any, err error) {
-		sampleEnds(c.db, append(storage.ObjectPrefix(prog.ID, t, storage.SpaceRows, p.Object), byte(node)), prog.Tasks,
-			func(_, row []byte) {
-				v, _ := value.Decode(row) // nil after an error
-				rows = append(rows, v)
-			})
-		return rows, nil
-	}
-}
-
-// remoteRows is remoteSampler for PStates.
-func (c *Router) remoteRows(module string) rowSampler {
-	return func(ctx context.Context, p *task.PState, node, t int) ([]any, error) {
-		page, err := c.PStatePage(ctx, module, p.Name, t, nil)
-		return p.MigratedRows(node, page.Entries), err
-	}
-}
-
-// checkMigratedMaps warns of the Maps that a struct would misread, unless a sample shows that their migration converts
+// checkMigratedMaps reports the Maps that a struct would misread, unless a sample shows that their migration converts
 // them.
-func (u *evolution) checkMigratedMaps(records depotSampler, rows rowSampler) {
-	check := func(object string, convert func(node int, v any) (any, error), sample func(node int) ([]any, error)) {
-		var unresolved []recordtype.Problem
-		for _, p := range u.report.expected[object] {
-			values, _ := sample(p.Node) // after an error, the problem stays unresolved
-			values = slices.DeleteFunc(values, func(v any) bool { return !p.Affects(v) })
-			resolved, _ := askOldVersion(func(ctx context.Context) (bool, error) { // the function may hang
-				return len(values) > 0 && !slices.ContainsFunc(values[:min(len(values), sampledRecords)], func(v any) bool {
-					out, err := convert(p.Node, v)
-					return ctx.Err() != nil || err == nil && p.Affects(out)
-				}), nil
-			})
-			if !resolved {
-				unresolved = append(unresolved, p.Problem)
-			}
+func (u *evolution) checkMigratedMaps(c conversion) {
+	var unresolved []recordtype.Problem
+	for _, p := range u.report.expected[c.object] {
+		if p.Node != c.Node {
+			continue
 		}
-		unresolved = slices.CompactFunc(unresolved, func(a, b recordtype.Problem) bool { return a.Change == b.Change })
-		u.findings = appendErrors(u.findings, ActionWarn, updateErrors(object, unresolved))
+		sample, _ := u.inputOf(c) // after an error, the problem stays unresolved
+		affected := slices.DeleteFunc(sample.Values, func(v any) bool { return !p.Affects(v) })
+		outcomes := convertAll(c.Convert, affected)
+		remains := slices.ContainsFunc(outcomes, func(o outcome) bool { return o.err == nil && p.Affects(o.after) })
+		if remains || len(affected) == 0 || len(outcomes) < len(affected) {
+			p.Damages = p.Damages && remains
+			unresolved = append(unresolved, p.Problem)
+		}
 	}
-	for _, d := range u.prog.Depots {
-		check(d.Name, func(_ int, v any) (any, error) { return d.Migration.Stored(v) }, func(int) (all []any, err error) {
-			partitions, err := records(&d, sampledRecords)
-			for _, t := range slices.Sorted(maps.Keys(partitions)) {
-				all = append(all, partitions[t]...)
-			}
-			return all, err
-		})
+	unresolved = slices.CompactFunc(unresolved, func(a, b recordtype.Problem) bool { return a.Change == b.Change })
+	u.findings = append(u.findings, doubts(c.object, unresolved)...)
+}
+
+// skippedStructs and a migration's ID form the name of the confirmation that a map parameter is not meant for structs.
+const skippedStructs = "skipped structs of migration "
+
+// selectingMaps records the parameter of a migration in migrationRecords.TakesMap. It returns the migration unchanged,
+// unless an earlier release has begun to pass structs to its map parameter.
+func (u *evolution) selectingMaps(object string, m *recordtype.Migration) *recordtype.Migration {
+	key, name := object+" "+m.ID(), skippedStructs+m.ID()
+	if begun := u.begunIn(object, m.ID()); begun != nil && m.TakesMap() {
+		if _, recorded := begun.types.TakesMap[key]; !recorded && !slices.Contains(u.m.Confirmed[object], name) {
+			return m.WithStructs(recordtype.Confirmation(object, name))
+		}
 	}
-	for _, p := range u.prog.PStates {
-		check(p.Name, p.Convert, func(node int) ([]any, error) {
-			return askOldVersion(func(ctx context.Context) (all []any, err error) {
-				for t := 0; t < u.prog.Partitions(p.Global) && len(all) < sampleRows && err == nil; t++ {
-					var some []any
-					some, err = rows(ctx, &p, node, t)
-					all = append(all, some...)
-				}
-				return all, err
-			})
-		})
+	u.num.types.TakesMap[key] = m.TakesMap()
+	return m
+}
+
+// checkSkippedStructs refuses a new map parameter that may be meant for the stored structs too.
+func (u *evolution) checkSkippedStructs(c conversion, m *recordtype.Migration) {
+	key := c.object + " " + m.ID()
+	stored := map[string]bool{}
+	for f := range u.old.types.held[c.object] {
+		if f.Node == c.Node && f.Role == recordtype.Value && !f.OfMap() {
+			stored[f.Record.Short()] = true
+		}
 	}
+	if len(stored) == 0 || !u.num.types.TakesMap[key] || u.old.types.TakesMap[key] && !c.Begins {
+		return
+	}
+	names := strings.Join(slices.Sorted(maps.Keys(stored)), ", ")
+	sample, _ := u.inputOf(c) // after an error, it is incomplete
+	skipped := slices.DeleteFunc(slices.Clone(sample.Values), func(v any) bool { return !m.HasStructForMap(v) })
+	var seen recordtype.Tracker
+	for _, v := range sample.Values {
+		seen.Note(0, recordtype.Value, v)
+	}
+	seen.Drain(func(f recordtype.Fact) { delete(stored, f.Record.Short()) })
+	// The facts do not show whether a struct is a whole value, or lies inside a Map that the function receives.
+	insideMaps := len(skipped) == 0 && len(stored) == 0
+	if insideMaps || sample.Complete && tryOn(m.WithStructs(key).Apply, skipped).Unchanged == len(skipped) {
+		return
+	}
+	w := u.confirmed.Warning(c.object, skippedStructs+m.ID(), fmt.Sprintf("would keep its structs (%s) unconverted, "+
+		"%d of %s, because the function of migration %q takes a map, which selects only Maps. To convert the structs too, "+
+		"write any in place of the map; they then arrive as *Record", names, len(skipped), describeSample(sample), m.ID()))
+	u.note(w.refused())
 }

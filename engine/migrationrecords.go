@@ -2,7 +2,6 @@ package engine
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,7 +9,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // migrationRecords holds what later versions and releases must know to continue the declared migrations as they began.
@@ -24,6 +24,9 @@ type migrationRecords struct {
 	Inputs map[string]*recordtype.Catalog `json:"inputs,omitempty"`
 	// RoutesUnconverted holds depot.Definition.RoutesUnconverted, by depot.
 	RoutesUnconverted map[string]bool `json:"routes_unconverted,omitempty"`
+	// TakesMap holds the result of recordtype.Migration.TakesMap, by object and ID. A migration has no entry while it
+	// passes structs to a map parameter, because v0.12.0 or earlier began it.
+	TakesMap map[string]bool `json:"takes_map,omitempty"`
 	// Past holds the latest maxPastMigrations that each object no longer declares, oldest first.
 	Past map[string][]migrationName `json:"past,omitempty"`
 	// Before holds the encoded shape that each object had before its unfinished migration.
@@ -52,7 +55,7 @@ func (u *evolution) continueMigrations() {
 	u.recordShapesBefore()
 	old, next := &u.old.types, &u.num.types
 	next.Originals, next.Results, next.Inputs = dormant(u, old.Originals), dormant(u, old.Results), dormant(u, old.Inputs)
-	next.RoutesUnconverted = map[string]bool{}
+	next.TakesMap, next.RoutesUnconverted = dormant(u, old.TakesMap), map[string]bool{}
 	for _, p := range u.prog.PStates {
 		if p.Mirror == nil {
 			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration {
@@ -104,8 +107,9 @@ func (u *evolution) input(object string, m *recordtype.Migration) (input *record
 	return input
 }
 
-// restricted returns a migration that skips the records of its result type that it must not convert.
+// restricted returns a migration that skips the records that it must not convert.
 func (u *evolution) restricted(object string, m *recordtype.Migration) *recordtype.Migration {
+	m = u.selectingMaps(object, m)
 	if m.Takes() == "" {
 		return m
 	}
@@ -133,7 +137,7 @@ func (u *evolution) restricted(object string, m *recordtype.Migration) *recordty
 	return m.With(original, results)
 }
 
-// checkMigrations warns of the migrations that lose or mix data, and returns the refusals of those that would not visit
+// checkMigrations notes the migrations that lose or mix data, and returns the refusals of those that would not visit
 // all rows. A worker does not check this, because an earlier release may have accepted its version.
 func (u *evolution) checkMigrations() (refused error) {
 	for _, object := range slices.Sorted(maps.Keys(u.evolved)) {
@@ -147,14 +151,14 @@ func (u *evolution) checkMigrations() (refused error) {
 			refused = pstate.Join(refused, pstate.Join(e.Ineffective...))
 		}
 		for _, key := range e.Dropped {
-			u.note(u.confirmed.Warning(object, "key "+key, fmt.Sprintf("would lose the values of the key %q, because the "+
-				"struct that its migration takes has no field with that key: add one, or a tag `rama:\"KEY\"`", key)))
+			u.checkDroppedKey(object, key)
 		}
 		for _, id := range e.Abandoned {
-			state, advice := "unfinished", "Wait until it is done, or keep its ID to fix its function"
+			state, advice := "unfinished", "Let the previous version run until Migrations reports that it is done. "
 			if failed {
-				state, advice = "failed", pstate.FailedMigrationAdvice(id, u.old.shapeBefore(object) != nil)
+				state, advice = "failed", ""
 			}
+			advice += pstate.FailedMigrationAdvice(id, u.old.shapeBefore(object) != nil)
 			w := u.confirmed.Warning(object, abandonedPrefix+id, fmt.Sprintf("replaces the %s migration %q. "+
 				"The rows that it has not reached keep their old form, so the new function receives both converted and "+
 				"unconverted values. %s", state, id, advice))
@@ -166,34 +170,38 @@ func (u *evolution) checkMigrations() (refused error) {
 			default: // even after a failure, because the running version may have fixed the function
 				u.abandoned = append(u.abandoned, object)
 			}
-			u.note(w)
+			u.note(w.refused())
 		}
 	}
 	return refused
 }
 
-// checkIdempotence warns of a new depot migration that changes its own result, because new records pass through it too.
-func (u *evolution) checkIdempotence(sample depotSampler) {
-	for _, d := range u.prog.Depots {
-		m := d.Migration
-		if m == nil || m.Undoes || m.Gen == generationOf(u.old.shapes[d.Name]) {
-			continue
-		}
-		partitions, _ := u.migratedSample(&d, sample) // after an error, there is nothing to test
-		changed, _ := askOldVersion(func(ctx context.Context) (bool, error) {
-			for _, t := range slices.Sorted(maps.Keys(partitions)) {
-				for _, once := range partitions[t] {
-					if twice, err := m.Fn(once); ctx.Err() != nil || err == nil && !value.Equal(once, twice) {
-						return ctx.Err() == nil, nil
-					}
-				}
-			}
-			return false, nil
-		})
-		if changed {
-			u.note(u.confirmed.Warning(d.Name, "non-idempotent migration "+m.ID, fmt.Sprintf("has a migration %q that "+
-				"changes a sampled record again after converting it. New records also pass through the function, so make it "+
-				"return those that have the new form unchanged", m.ID)))
-		}
+// checkDroppedKey refuses a migration whose parameter has no field for a fixed key. One that merely continues, with
+// the same types, gets a warning.
+func (u *evolution) checkDroppedKey(object, key string) {
+	begins := generationOf(u.num.shapes[object]) > generationOf(u.old.shapes[object])
+	edited := u.unfinished[object] && u.old.types.Catalog != nil && !u.old.types.Catalog.Equal(u.catalog)
+	global, _ := u.num.shapes[object].Get("global")
+	sample, _ := u.sampleOf(task.Sample{Object: object}, global == true) // after an error, it is incomplete
+	w := u.confirmed.Warning(object, "key "+key, fmt.Sprintf("would lose the values of the key %q, because the struct "+
+		"that its migration takes has no field with that key, and the PState has %s: add the field, or a tag `rama:\"KEY\"`",
+		key, describeSize(sample)))
+	w.KeepsData = isEmpty(sample)
+	u.note(w.DamagesIf(!w.KeepsData && (begins || edited)))
+}
+
+// checkIdempotence refuses a new depot migration that changes its own result, because new records pass through it too.
+func (u *evolution) checkIdempotence(c conversion) {
+	i := slices.IndexFunc(u.prog.Depots, func(d task.Depot) bool { return d.Name == c.object })
+	if i < 0 || !c.Begins || u.prog.Depots[i].Migration.Undoes {
+		return
+	}
+	convert := u.prog.Depots[i].Migration.Fn
+	once, _, _ := u.sampleEnd(&u.prog.Depots[i], false) // after an error, there is nothing to test
+	if t := tryOn(convert, once); t.Changed+t.Dropped > 0 {
+		w := u.confirmed.Warning(c.object, "non-idempotent migration "+c.ID, fmt.Sprintf("has a migration %q that changes "+
+			"%d of %s again after converting them. New records also pass through the function, so make it return those "+
+			"that have the new form unchanged", c.ID, t.Changed+t.Dropped, plural.Count(len(once), "sampled record")))
+		u.note(w.DamagesIf(true))
 	}
 }

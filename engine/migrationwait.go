@@ -1,189 +1,136 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// This file lets an update wait for the migrations that it would abandon.
+// This file lets an update wait for the migrations that it would abandon. The wait has no time limit, because a slow
+// migration cannot be told from one that hangs.
 
-// abandonedPrefix and a migration's ID form the Change.Name of the warning about abandoning it. The prefix must not
-// change, because modules pass it to ConfirmTypeChange.
+// abandonedPrefix and a migration's ID form the Change.Name of the refusal to abandon it. The prefix must not change,
+// because modules pass it to ConfirmTypeChange.
 const abandonedPrefix = "unfinished migration "
 
-// AbandonsMigration reports whether c warns that a new migration replaces an unfinished or failed one.
+// AbandonsMigration reports whether c is the refusal to replace an unfinished or failed migration.
 func (c Change) AbandonsMigration() bool {
-	return c.Action == ActionWarn && strings.HasPrefix(c.Name, abandonedPrefix)
+	return c.Action == ActionRefuse && strings.HasPrefix(c.Name, abandonedPrefix)
 }
 
-// blockedAfter replaces MigrationWait.StallAfter if another migration has failed, which blocks those that follow it.
-const blockedAfter = 3 * time.Second
+// ErrMigrationStopped means that an awaited migration cannot finish until the module is repaired.
+var ErrMigrationStopped = errors.New("cannot finish")
 
-// A MigrationWait describes the wait for the migrations of some depots and PStates.
-type MigrationWait struct {
-	Module  string
-	Objects []string
-	// Interval is the pause between two polls. StallAfter is how long the wait continues without progress.
-	Interval, StallAfter time.Duration
-	// Advanced reports whether the module has rewritten a row since the previous call, or since the wait began. It is
-	// called if the tasks do not answer: a turn with very slow rows looks like one whose function has hung.
-	Advanced func() (bool, error)
-	// Report is optional. It receives the awaited migrations that are still running, whenever there is progress.
-	Report func(running []Migrating)
-}
+const (
+	maxPollPause   = 500 * time.Millisecond
+	reportInterval = 5 * time.Second
+)
 
-// AwaitMigrations waits until each migration has finished, failed or stalled, and returns the objects of those that
-// have finished. The progress of any migration of the module counts, because a task runs them one after another.
-// An error counts as a failure only if the running version has caused it.
-func (c *Router) AwaitMigrations(ctx context.Context, w MigrationWait) (finished []string, err error) {
-	var last []Migrating
-	for {
-		now, err := c.nextProgress(ctx, w, last)
+// AwaitMigrations waits until the migrations of some depots and PStates have finished, or one of them cannot. report
+// may be nil. It receives a line of progress every few seconds, from another goroutine.
+func (c *Router) AwaitMigrations(ctx context.Context, module string, objects []string, report func(string)) error {
+	var progress atomic.Value
+	progress.Store(strings.Join(objects, ", ") + ": the tasks have not answered yet")
+	if report != nil && c.sched.RealTime() {
+		defer repeat(reportInterval, func() { report(progress.Load().(string)) })()
+	}
+	for pause := time.Duration(0); ; pause = min(2*pause+time.Millisecond, maxPollPause) {
+		if sim, ok := c.sched.(*sched.Sim); ok {
+			sim.Advance(pause.Milliseconds())
+		} else {
+			time.Sleep(pause)
+		}
+		all, err := c.migrations(ctx, module, currentError)
 		switch {
 		case ctx.Err() != nil:
-			return nil, ctx.Err()
-		case moduleIsGone(err):
-			return nil, err
-		case err != nil:
-			if advanced, err := w.Advanced(); !advanced {
-				return finished, err
-			}
+			return ctx.Err()
+		case errors.Is(err, ErrModuleNotFound), errors.Is(err, task.ErrClosed):
+			return err
+		case err != nil: // a worker may be restarting
+			progress.Store(fmt.Sprintf("%s: the progress is unknown: %v", strings.Join(objects, ", "), err))
 			continue
-		case slices.Equal(now, last) && !c.waitsForMicrobatch(ctx, w, now):
-			return finished, nil
 		}
-		var running []Migrating
-		last, finished = now, nil
-		for _, m := range now {
-			switch {
-			case !slices.Contains(w.Objects, m.Object):
-			case m.Done == m.Tasks:
-				finished = append(finished, m.Object)
-			case m.Err == "":
-				running = append(running, m)
+		var running []string
+		for i, m := range all {
+			if m.Done == m.Tasks || !slices.Contains(objects, m.Object) {
+				continue
 			}
+			if obstacle := c.obstacle(ctx, module, all[:i+1]); obstacle != "" {
+				return fmt.Errorf("the migration of %s %w, because %s", m.Object, ErrMigrationStopped, obstacle)
+			}
+			running = append(running, fmt.Sprintf("%s: %s migrated, %d of %s done", m.Object,
+				plural.Count(int(m.Rows), "row"), m.Done, plural.Count(m.Tasks, "task")))
 		}
 		if running == nil {
-			return finished, nil
+			return nil
 		}
-		if w.Report != nil {
-			w.Report(running)
-		}
+		progress.Store(strings.Join(running, "; "))
 	}
 }
 
-func (m Migrating) running() bool { return m.Done < m.Tasks && m.Err == "" }
-
-// waitsForMicrobatch reports whether an awaited migration is only held up by a slow microbatch. A topology's PStates
-// are not migrated while it has unapplied writes.
-func (c *Router) waitsForMicrobatch(ctx context.Context, w MigrationWait, all []Migrating) bool {
-	p, err := c.ProgramContext(ctx, w.Module)
-	if err != nil || !c.sched.RealTime() {
-		return false
-	}
-	for i, topology := range p.Microbatches {
-		awaited, failed := false, false
-		for _, m := range all {
-			owned := func(s task.PState) bool { return s.Name == m.Object && s.Owner == len(p.Streams)+i }
-			if slices.ContainsFunc(p.PStates, owned) {
-				awaited = awaited || m.running() && slices.Contains(w.Objects, m.Object)
-				failed = failed || m.Err != ""
+// repeat calls f at an interval, until the returned function is called.
+func repeat(interval time.Duration, f func()) (stop func()) {
+	ticker, done := time.NewTicker(interval), make(chan struct{})
+	var running sync.WaitGroup
+	running.Go(func() {
+		for {
+			select {
+			case <-ticker.C:
+				f()
+			case <-done:
+				return
 			}
 		}
-		if !awaited || failed {
-			continue
-		}
-		poll, cancel := context.WithTimeout(ctx, w.StallAfter)
-		tasks, _ := c.Progress(poll, w.Module, topology.Name) // the next poll deals with tasks that do not answer
-		cancel()
-		if !slices.ContainsFunc(tasks, func(t task.Progressed) bool { return t.Why != nil }) {
-			return true
-		}
+	})
+	return func() {
+		ticker.Stop()
+		close(done)
+		running.Wait()
 	}
-	return false
 }
 
-func moduleIsGone(err error) bool {
-	return errors.Is(err, ErrModuleNotFound) || errors.Is(err, task.ErrClosed)
-}
-
-// nextProgress polls the tasks until their progress differs from last, or the time is up. In the second case, it fails
-// if any poll has failed, because a worker that has just restarted has had no time to make progress.
-func (c *Router) nextProgress(ctx context.Context, w MigrationWait, last []Migrating) ([]Migrating, error) {
-	limit := w.StallAfter
-	if slices.ContainsFunc(last, func(m Migrating) bool { return m.Err != "" }) {
-		limit = blockedAfter
+// obstacle returns the failure that blocks the last of some migrations, or "". A task migrates its depots in the order
+// of their declarations, and likewise each topology's PStates. These also wait for the writes of a failing microbatch.
+func (c *Router) obstacle(ctx context.Context, module string, migrations []Migrating) string {
+	p, err := c.ProgramContext(ctx, module)
+	if err != nil {
+		return ""
 	}
-	window, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	expired := func() bool { return c.sched.RealTime() && window.Err() != nil }
-	var failure error
-	// A simulation runs during each poll, so only the number of polls limits it.
-	for range limit / w.Interval {
-		if c.sched.RealTime() {
-			time.Sleep(w.Interval)
+	ownerOf := func(m Migrating) int {
+		if i := slices.IndexFunc(p.PStates, func(s task.PState) bool { return s.Name == m.Object }); i >= 0 {
+			return p.PStates[i].Owner
 		}
-		final := expired()
-		poll, cancel := context.WithTimeout(ctx, w.StallAfter)
-		now, err := c.migrations(poll, w.Module, currentError)
-		cancel()
-		changed := err == nil && (last == nil || !slices.Equal(now, last))
-		if changed || moduleIsGone(err) {
-			return now, err
-		}
-		failure = cmp.Or(failure, err)
-		if final || err != nil && expired() {
-			break
+		return -1
+	}
+	owner := ownerOf(migrations[len(migrations)-1])
+	for _, m := range migrations {
+		if m.Err != "" && ownerOf(m) == owner {
+			return "of this failure: " + m.Err
 		}
 	}
-	return last, failure
-}
-
-// awaitHosted is AwaitMigrations for a module that runs entirely in this process.
-func (c *Cluster) awaitHosted(ctx context.Context, prog *task.Program, objects []string) error {
-	// After ten seconds, the scheduler too reports that a function is stuck.
-	w := MigrationWait{Module: prog.Name, Objects: objects, Interval: 10 * time.Millisecond, StallAfter: 10 * time.Second}
-	if !c.sched.RealTime() {
-		w.StallAfter = blockedAfter // no function is slow in virtual time
-	}
-	rows := rewrittenRows(prog)
-	w.Advanced = func() (bool, error) {
-		before := rows
-		rows = rewrittenRows(prog)
-		return rows != before, nil
-	}
-	_, err := c.AwaitMigrations(ctx, w)
-	return err
-}
-
-// rewrittenRows counts the rows that a module's migrations have visited in this process, even in an unfinished turn.
-func rewrittenRows(prog *task.Program) (rows int64) {
-	for _, d := range prog.Depots {
-		if d.Migration != nil {
-			rows += d.Migration.Rewritten()
+	if owner >= len(p.Streams) {
+		name := p.Topology(owner).Name
+		if progress, _ := c.Leads(ctx, module, name); progress.Why != nil && task.BlamesInput(progress.Why) {
+			return fmt.Sprintf("its topology is failing: %v", progress.Why)
 		}
 	}
-	for _, p := range prog.PStates {
-		if p.Mirror == nil {
-			rows += p.Rewritten()
-		}
-	}
-	return rows
+	return ""
 }
 
 // MigrationFacts is what the result of ModuleMetadata says about the migrations, even if the tasks do not answer.
 type MigrationFacts struct {
 	// Failed holds the objects whose migration has stopped at an error.
 	Failed map[string]bool
-	// Rewritten counts the rows that the workers have visited since they started.
-	Rewritten int64
 	// Unfinished lists the objects whose migration is not known to have finished.
 	Unfinished []string
 }
@@ -194,7 +141,7 @@ func ReadMigrationFacts(module string, metadata []byte) (MigrationFacts, error) 
 	if err != nil {
 		return MigrationFacts{}, err
 	}
-	facts := MigrationFacts{Failed: map[string]bool{}, Rewritten: num.progress.Rewritten}
+	facts := MigrationFacts{Failed: map[string]bool{}}
 	for name, object := range num.objects {
 		facts.Failed[name] = num.progress.Failed[object]
 	}
@@ -206,8 +153,8 @@ func ReadMigrationFacts(module string, metadata []byte) (MigrationFacts, error) 
 	return facts, nil
 }
 
-// WithFinishedMigrations adds the result of AwaitMigrations to that of ModuleMetadata, which lists no migration as
-// finished while a task is slow to answer.
+// WithFinishedMigrations adds the objects of AwaitMigrations to the result of ModuleMetadata, which lists no migration
+// as finished while a task is slow to answer.
 func WithFinishedMigrations(module string, metadata []byte, objects []string) ([]byte, error) {
 	num, listed, err := readMetadata(module, metadata)
 	if err != nil {

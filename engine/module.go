@@ -31,6 +31,8 @@ type Module struct {
 	Confirmed map[string][]string
 	// RefuseWarnings refuses an update, or a launch on existing data, whose plan has a warning.
 	RefuseWarnings bool
+	// Waiting is optional. It is called with the progress of the migrations that an update is waiting for.
+	Waiting func(progress string)
 	// Errs are mistakes that were met while the module was built.
 	Errs []error
 	// Rebuild runs the module's definition again, as a new worker process would. It may be nil.
@@ -116,6 +118,8 @@ type Launch struct {
 	// data, and Delete are the objects whose data the update deletes.
 	After  []byte
 	Delete []string
+	// TryMigrations makes Router.Check report what the migrations do to a sample of the data.
+	TryMigrations bool
 	// Options are those that were set while the module ran, where they are kept elsewhere than with its data.
 	Options []Option
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// As in Rama, a migration starts whenever its ID differs from that of the previous version. This file warns if the ID
-// has run before, as when an older version is deployed again.
+// As in Rama, a migration starts whenever its ID differs from that of the previous version. This file finds an ID
+// that has run before, as when an older version is deployed again.
 
 const maxPastMigrations = 64
 
@@ -49,15 +49,17 @@ func (u *evolution) recordPastMigrations() {
 	}
 }
 
-func (u *evolution) checkRepeatedMigrations() {
-	for _, object := range slices.Sorted(maps.Keys(u.old.types.Past)) {
-		shape := u.num.shapes[object]
-		for _, m := range migrationsIn(shape) {
-			if generationOf(shape) > generationOf(u.old.shapes[object]) && slices.Contains(u.old.types.Past[object], m) {
-				u.note(u.confirmed.OneTimeWarning(object, "repeated migration "+m.ID, fmt.Sprintf("would run migration %q "+
-					"again, on data that it has already converted: remove the migration, or give it a new ID if you intend to "+
-					"repeat it", m.ID)))
-			}
-		}
+// checkRepeated refuses a migration that has run before, unless it is known to change no value this time.
+func (u *evolution) checkRepeated(c conversion) {
+	if !c.Begins || !slices.Contains(u.old.types.Past[c.object], migrationName{c.Place, c.ID}) {
+		return
 	}
+	sample, err := u.inputOf(c)
+	t := tryOn(c.Convert, sample.Values)
+	effect := fmt.Sprintf(", and change or fail for %d of %s", t.Values-t.Unchanged-t.Unfinished, describeSample(sample))
+	w := u.confirmed.OneTimeWarning(c.object, "repeated migration "+c.ID, fmt.Sprintf("would run migration %q again, on "+
+		"data that it has already converted%s: remove the migration and keep its new schema, or give it a new ID if you "+
+		"intend to repeat it", c.ID, choose(err == nil, effect, "")))
+	w.KeepsData = sample.Complete && t.Unchanged == t.Values
+	u.note(w.DamagesIf(!w.KeepsData))
 }

@@ -34,9 +34,6 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 		return nil, err
 	}
 	num.readProgress(c.db)
-	if r := (*c.modules.Load())[module]; r != nil {
-		num.progress.Rewritten = rewrittenRows(r.prog)
-	}
 	var finished []any
 	for _, m := range ms {
 		if m.Done == m.Tasks {
@@ -122,18 +119,26 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	if u.old.outdated || !data.known() {
 		data.assumeProgress()
 	}
-	c.planUpdate(u, c.remoteSampler(m.Name), c.remoteRows(m.Name), data)
+	c.planUpdate(u, c.remoteSampler(m.Name), data)
+	if l.TryMigrations {
+		u.findings = append(u.findings, u.trials()...)
+	}
 	if err = u.refusal(); err != nil {
 		err = fmt.Errorf("update %s: %w", m.Name, err)
 	}
-	gone := u.old.removedSources(u.num, u.prog)
-	return &Readings{Gone: gone, New: u.old.addedSources(u.prog), Changes: u.changes(), Confirmed: u.confirmed}, err
+	return &Readings{
+		Gone: u.old.removedSources(u.num, u.prog), New: u.old.addedSources(u.prog), Changes: u.changes(),
+		Confirmed: u.confirmed, Compatible: u.conflicts() == nil,
+	}, err
 }
+
+// checkTimeout limits each step of a check that may hang.
+const checkTimeout = 5 * time.Second
 
 // askOldVersion limits the wait for the running version of a module, which may be stuck on the bug that the update is
 // meant to fix. Looking up a module ignores the context, so the request runs in a goroutine.
 func askOldVersion[T any](request func(ctx context.Context) (T, error)) (zero T, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout)
 	defer cancel()
 	var result T
 	done := make(chan error, 1)

@@ -8,7 +8,11 @@ import (
 )
 
 // Reading identifies one source depot of a topology. If Depot is empty, the Reading identifies the topology itself.
-type Reading struct{ Topology, Depot string }
+type Reading struct {
+	Topology, Depot string
+	// PStates lists the PStates that a removed topology declared.
+	PStates []string `json:",omitempty"`
+}
 
 // Readings describes how a module update changes the topologies' sources:
 //   - Gone lists the removed topologies and sources.
@@ -17,6 +21,8 @@ type Readings struct {
 	Gone, New []Reading
 	// Changes lists the other effects of the update.
 	Changes []Change `json:",omitempty"`
+	// Compatible is set if the new version can use the data. It may still be refused for what it would do to the data.
+	Compatible bool `json:",omitempty"`
 	// Confirmed applies to the warnings that the caller adds.
 	Confirmed *Confirmations `json:",omitempty"`
 }
@@ -30,7 +36,7 @@ func (n *numbers) removedSources(updated *numbers, p *task.Program) []Reading {
 		if _, kept := updated.objects[name]; kept || kind != "topology" && kind != "microbatch" {
 			continue
 		}
-		r := Reading{Topology: topology}
+		r := Reading{Topology: topology, PStates: n.ownedBy(name)}
 		for parent := range n.objects {
 			source, ok := strings.CutPrefix(name, parent+" source *")
 			if !ok {
@@ -39,7 +45,7 @@ func (n *numbers) removedSources(updated *numbers, p *task.Program) []Reading {
 			// Reduce source to the depot's name. It may be followed by " id SOURCE_ID", or by "*TARGET" for a mirror.
 			source, _, _ = strings.Cut(source, " id ")
 			source, _, _ = strings.Cut(source, "*")
-			r = Reading{strings.TrimPrefix(parent, kind+" "), "*" + source}
+			r = Reading{Topology: strings.TrimPrefix(parent, kind+" "), Depot: "*" + source}
 			if _, kept := updated.objects[parent]; !kept {
 				r = Reading{}
 			}
@@ -52,6 +58,12 @@ func (n *numbers) removedSources(updated *numbers, p *task.Program) []Reading {
 	return out
 }
 
+func (n *numbers) ownedBy(topology string) []string {
+	return slices.DeleteFunc(n.names(), func(name string) bool {
+		return n.declared == nil || n.declared.Of[name]["owner"] != topology
+	})
+}
+
 // addedSources returns the sources that are new in p and may skip existing records, because they start reading at the
 // end of their depot.
 func (n *numbers) addedSources(p *task.Program) []Reading {
@@ -60,7 +72,7 @@ func (n *numbers) addedSources(p *task.Program) []Reading {
 		d := &p.Depots[s.Depot]
 		mayHaveRecords := d.Every == 0 && (d.Object < n.next || d.Mirror != nil)
 		if mayHaveRecords && s.Object >= n.next && s.Start.From == task.FromEnd {
-			out = append(out, Reading{p.Topology(topology).Name, d.Name})
+			out = append(out, Reading{Topology: p.Topology(topology).Name, Depot: d.Name})
 		}
 	})
 	return out

@@ -37,7 +37,7 @@ func TestRemovedSources(t *testing.T) {
 	metadata, err := p.ModuleMetadata(t.Context(), "M")
 	p.must(err)
 	for want, updated := range map[string]*ModuleDef{
-		"[]": old, "[{b } {a *d} {a *m}]": only("a"), "[{b } {a }]": only("b"),
+		"[]": old, "[{b  []} {a *d []} {a *m []}]": only("a"), "[{b  []} {a  [$$p]}]": only("b"),
 	} {
 		// A refused update has a result too.
 		r, err := p.Check(p.built(updated), engine.Launch{Tasks: 4, After: metadata})

@@ -23,8 +23,6 @@ type storedProgress struct {
 	Failed map[int]bool `json:"failed"`
 	// Unconverted holds the objects whose data has not changed since their migration began.
 	Unconverted map[int]bool `json:"unconverted"`
-	// Rewritten is MigrationFacts.Rewritten. No task stores it.
-	Rewritten int64 `json:"rewritten,omitempty"`
 }
 
 // known is false until readProgress, and for metadata that v0.6.0 or earlier saved with the conductors or in a backup.
@@ -75,7 +73,6 @@ func (p *storedProgress) merge(other storedProgress) {
 		maps.Copy(partitions, other.Sources[object])
 		p.Committed[object] = max(p.Committed[object], other.Committed[object])
 	}
-	p.Rewritten += other.Rewritten
 	maps.Copy(p.Failed, other.Failed)
 	maps.DeleteFunc(p.Unconverted, func(object int, _ bool) bool { return !other.Unconverted[object] })
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -109,31 +110,18 @@ func (n *numbers) readFacts(db *storage.DB) error {
 	return nil
 }
 
-// A sample reads at most this many rows, and about this many bytes, from each end of a structure, over all tasks.
-const (
-	sampleRows  = 1024
-	sampleBytes = 1 << 20
-)
-
-func sampleEnds(db *storage.DB, prefix []byte, tasks int, note func(key, row []byte)) {
-	it, err := db.Iter(prefix, storage.After(prefix))
-	if err != nil {
-		return
-	}
-	defer it.Close()
-	for _, direction := range [][2]func() bool{{it.First, it.Next}, {it.Last, it.Prev}} {
-		rows, bytes := max(1, sampleRows/tasks), sampleBytes/tasks
-		for move := direction[0]; rows > 0 && bytes > 0 && move(); move = direction[1] {
-			note(it.Key()[len(prefix):], it.Value())
-			rows, bytes = rows-1, bytes-len(it.Value())
-		}
-	}
-}
+// sampleRows is how many rows numbers.sample reads from each end of a structure, over all tasks.
+const sampleRows = 1024
 
 // sample notes the first and last rows of a partition that was written without facts. It ignores rows that it cannot
 // read, because they must not prevent a launch.
-func (n *numbers) sample(db *storage.DB, name string, task int, t *recordtype.Tracker) {
-	ends := func(prefix []byte, note func(key, row []byte)) { sampleEnds(db, prefix, n.tasks, note) }
+func (n *numbers) sample(db *storage.DB, name string, partition int, t *recordtype.Tracker) {
+	ends := func(prefix []byte, note func(key, row []byte)) {
+		rows := max(1, sampleRows/n.tasks)
+		task.SampleEnds(db, prefix, storage.After(prefix), rows, rows, n.tasks, func(key, row []byte) {
+			note(key[len(prefix):], row)
+		})
+	}
 	noteValue := func(node int, encoded []byte) {
 		if t.Concerns(encoded) {
 			if v, err := value.Decode(encoded); err == nil {
@@ -142,13 +130,14 @@ func (n *numbers) sample(db *storage.DB, name string, task int, t *recordtype.Tr
 		}
 	}
 	if strings.HasPrefix(name, "*") {
-		ends(storage.ObjectPrefix(n.id, task, storage.SpaceDepot, n.objects[name]), func(_, row []byte) {
+		ends(storage.ObjectPrefix(n.id, partition, storage.SpaceDepot, n.objects[name]), func(_, row []byte) {
 			noteValue(0, row[min(8, len(row)):]) // after the time of the append
 		})
 		return
 	}
 	for _, node := range pstate.StoredNodes(n.shapes[name]) {
-		ends(append(storage.ObjectPrefix(n.id, task, storage.SpaceRows, n.objects[name]), byte(node)), func(key, row []byte) {
+		prefix := storage.ObjectPrefix(n.id, partition, storage.SpaceRows, n.objects[name])
+		ends(append(prefix, byte(node)), func(key, row []byte) {
 			t.NoteKeys(node, key)
 			noteValue(node, row)
 		})

@@ -32,12 +32,13 @@ func newTypeCheck(m *Module, prog *task.Program, old *numbers) typeCheck {
 
 // typeReport is the result of a typeCheck.
 type typeReport struct {
-	refused             error
-	confirmed, doubtful []error
-	pending             recordtype.Inventory
-	retired             map[string]map[string][]*recordtype.Struct
-	rehashed            map[string]bool
-	expected            map[string][]recordtype.MapProblem
+	refused   error
+	confirmed []error
+	doubtful  []Change
+	pending   recordtype.Inventory
+	retired   map[string]map[string][]*recordtype.Struct
+	rehashed  map[string]bool
+	expected  map[string][]recordtype.MapProblem
 	// unreadable holds the refusals of the objects that have missed a migration. A worker starts in spite of them.
 	unreadable map[string]error
 }
@@ -75,7 +76,7 @@ func (c *typeCheck) run() typeReport {
 			r.refused = pstate.Join(r.refused, refused)
 		}
 		r.confirmed = append(r.confirmed, updateErrors(name, result.Confirmed)...)
-		r.doubtful = append(r.doubtful, updateErrors(name, result.Doubtful)...)
+		r.doubtful = append(r.doubtful, doubts(name, result.Doubtful)...)
 		r.pending[name], r.expected[name] = result.Pending, result.Expected
 		if len(result.Retired) > 0 {
 			r.retired[name] = result.Retired
@@ -108,6 +109,15 @@ func updateErrors(object string, problems []recordtype.Problem) (errs []error) {
 	return errs
 }
 
+// doubts returns the warning or the refusal for each uncertain problem.
+func doubts(object string, problems []recordtype.Problem) []Change {
+	changes := appendErrors(nil, ActionWarn, updateErrors(object, problems))
+	for i, p := range problems {
+		changes[i] = changes[i].DamagesIf(p.Damages)
+	}
+	return changes
+}
+
 // objectCheck is the check of one depot, PState or topology.
 type objectCheck struct {
 	recordtype.Check
@@ -131,18 +141,21 @@ func (c *typeCheck) checks() (out []objectCheck) {
 	oldKeys := keyTypes(held, slices.Collect(maps.Values(c.old.shapes)))
 	// A value that selects a task matters only if it has placed data in a PState that the new version keeps.
 	keeps := map[int]bool{}
-	add := func(name, stored string, placesData bool, generation int64, migrations map[int][]*recordtype.Migration) {
+	add := func(name, stored string, placesData bool, generation int64, migrations []pstate.Conversion) {
 		facts := held[stored]
 		_, missed := baseline.Missed[name]
 		if len(facts) == 0 && !missed && !baseline.Rehashed[name] {
 			return
 		}
-		previous := generationOf(c.old.shapes[name])
 		old := cmp.Or(baseline.Omitted[name], baseline.Catalog, untyped)
 		check := recordtype.Check{
 			Object: name, Old: old, New: c.catalog, Retired: baseline.Retired[name], Keys: keys,
 			OldKeys: old.WithFields(oldKeys), PlacesData: placesData && c.prog.Tasks > 1, Confirmed: c.m.Confirmed[name],
-			Migrations: migrations, Begins: map[int]bool{0: generation > previous}, Undoes: c.evolved[name].Undoes,
+			Migrations: map[int][]*recordtype.Migration{}, Begins: map[int]bool{}, Undoes: c.evolved[name].Undoes,
+		}
+		for _, m := range migrations {
+			check.Migrations[m.Node] = append(check.Migrations[m.Node], m.Records...)
+			check.Begins[m.Node] = m.Begins
 		}
 		if baseline.Confirmed[name] != nil && !old.Equal(c.catalog) {
 			check.Leftover = baseline.Confirmed[name]
@@ -157,9 +170,6 @@ func (c *typeCheck) checks() (out []objectCheck) {
 			}
 		}
 		for _, p := range c.prog.PStates {
-			if p.Name == name {
-				check.Begins = p.BegunAfter(previous)
-			}
 			if p.Mirror == nil && c.old.shapes[p.Name] == nil && p.Schema.AcceptsAnyKey() && c.catalog.Connects(name, p.Name) {
 				check.AnyKey = p.Name
 			}
@@ -176,12 +186,12 @@ func (c *typeCheck) checks() (out []objectCheck) {
 		if p.Mirror == nil && c.old.shapes[p.Name] != nil {
 			keeps[p.Owner] = true
 			generation, _, _ := p.Migrates()
-			add(p.Name, p.Name, true, generation, p.RecordMigrations())
+			add(p.Name, p.Name, true, generation, p.Conversions(generationOf(c.old.shapes[p.Name])))
 		}
 	}
 	for _, d := range c.prog.Depots {
 		if m := d.Migration; m != nil && !m.Done && m.Records != nil {
-			add(d.Name, d.Name, len(keeps) > 0, m.Gen, map[int][]*recordtype.Migration{0: {m.Records}})
+			add(d.Name, d.Name, len(keeps) > 0, m.Gen, []pstate.Conversion{c.depotConversion(d)})
 		} else if d.Mirror == nil {
 			add(d.Name, d.Name, len(keeps) > 0, 0, nil)
 		}

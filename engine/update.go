@@ -28,28 +28,22 @@ func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
 			return fmt.Errorf("update %s: %w", m.Name, err)
 		}
 	}
-	var awaited *task.Program
 	for { // another update can start a migration during the wait
-		wait, err := c.tryUpdate(ctx, m, del, awaited)
-		if wait == nil {
-			return err
+		awaited, refusal := c.tryUpdate(ctx, m, del)
+		if awaited == nil {
+			return refusal
 		}
-		if err := c.awaitHosted(ctx, wait.prog, wait.objects); err != nil {
-			return err
+		if err := c.AwaitMigrations(ctx, m.Name, awaited, m.Waiting); errors.Is(err, ErrMigrationStopped) {
+			return fmt.Errorf("update %s: %w\n%w", m.Name, err, refusal)
+		} else if err != nil {
+			return fmt.Errorf("update %s: while waiting for the migration of %s: %w", m.Name, awaited[0], err)
 		}
-		awaited = wait.prog
 	}
 }
 
-// abandonment names the objects of a running version whose migrations an update would abandon.
-type abandonment struct {
-	prog    *task.Program
-	objects []string
-}
-
-// tryUpdate is Update without the wait. If waiting may help, it changes nothing, and returns what to wait for. awaited
-// is the version that the caller has already waited for, or nil.
-func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string, awaited *task.Program) (*abandonment, error) {
+// tryUpdate is Update without the wait. If the only reasons to refuse the update are unfinished migrations, it also
+// returns their objects.
+func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (awaited []string, err error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -79,10 +73,10 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string, awaite
 	}
 	u.remove(del, b)
 	data := u.data(nil, c.Router)
-	c.planUpdate(u, c.storedSampler(u.prog), c.storedRows(u.prog), data)
-	refused := u.incompatible != nil || u.report.refused != nil || m.RefuseWarnings && len(u.warnings()) > len(u.abandoned)
-	if old.prog != awaited && len(u.abandoned) > 0 && !refused {
-		return &abandonment{old.prog, u.abandoned}, nil
+	c.planUpdate(u, c.storedSampler(u.prog), data)
+	objections := len(u.found(ActionRefuse)) + len(u.refusedWarnings())
+	if objections > 0 && objections == len(u.abandoned) && u.conflicts() == nil {
+		return u.abandoned, u.refusal()
 	}
 	if err = u.refusal(); err == nil {
 		err = c.replace(ctx, old, u, data, b)

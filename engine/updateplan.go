@@ -22,9 +22,30 @@ type Change struct {
 	Unverified bool `json:"unverified,omitempty"`
 	// KeepsData is set for a warning about an effect that neither loses stored data nor makes the module misread it.
 	KeepsData bool `json:"keeps_data,omitempty"`
+	// Damage is set if stored data would be lost, counted twice, converted twice or separated from its keys. Such a
+	// change is a refusal, unless the user consents to it.
+	Damage bool `json:"damage,omitempty"`
+	// Trial is set for an ActionSample whose function was called.
+	Trial *Trial `json:"sample,omitempty"`
 }
 
-// RisksData reports whether c warns that stored data would be lost or misread.
+// DamagesIf turns a warning into a refusal, if its effect is known to damage data.
+func (c Change) DamagesIf(known bool) Change {
+	if known && c.Action == ActionWarn {
+		c.Action, c.Damage = ActionRefuse, true
+	}
+	return c
+}
+
+// refused turns a warning into a refusal that only the module can lift.
+func (c Change) refused() Change {
+	if c.Action == ActionWarn {
+		c.Action = ActionRefuse
+	}
+	return c
+}
+
+// RisksData reports whether c warns that stored data may be lost or misread.
 func (c Change) RisksData() bool { return c.Action == ActionWarn && !c.Unverified && !c.KeepsData }
 
 // The actions of a Change.
@@ -32,6 +53,7 @@ const (
 	ActionAdd     = "add"
 	ActionChange  = "change"
 	ActionMigrate = "migrate"
+	ActionSample  = "sample"
 	ActionDelete  = "delete"
 	ActionConfirm = "confirm"
 	ActionWarn    = "warn"
@@ -40,30 +62,37 @@ const (
 
 // planUpdate completes the checks of a new version with those that involve other modules and the stored records. An
 // update, its dry run and a launch on existing data all act on the result: u.refusal and u.changes.
-func (c *Router) planUpdate(u *evolution, sample depotSampler, rows rowSampler, data *updateData) {
+func (c *Router) planUpdate(u *evolution, sample sampler, data *updateData) {
 	mirrors := c.mirrorsOf(u.m.Name)
+	u.sample = sample
 	u.incompatible = pstate.Join(u.incompatible, u.checkMigrations(), unoffered(u.prog, mirrors))
-	u.checkRepeatedMigrations()
-	u.checkIdempotence(sample)
-	u.checkMigratedMaps(sample, rows)
-	u.checkPartitioners(sample, mirrors)
+	for _, conversion := range u.conversions() {
+		u.checkRepeated(conversion)
+		u.checkIdempotence(conversion)
+		u.checkMigratedMaps(conversion)
+		for _, m := range conversion.Records {
+			u.checkSkippedStructs(conversion, m)
+		}
+	}
+	u.checkPartitioners(data, mirrors)
 	u.checkFeeds(data)
 }
 
 func (u *evolution) note(c Change) { u.findings = append(u.findings, c) }
 
-// warnings returns the warnings of the plan, except those about something that could not be checked.
-func (u *evolution) warnings() []Change {
-	all := appendErrors(slices.Concat(u.findings, u.overlapsAndGaps), ActionWarn, u.report.doubtful)
-	return slices.DeleteFunc(all, func(c Change) bool { return c.Action != ActionWarn || c.Unverified })
+// found returns the findings that have an action, except those about something that could not be checked.
+func (u *evolution) found(action string) []Change {
+	all := slices.Concat(u.findings, u.overlapsAndGaps, u.report.doubtful)
+	return slices.DeleteFunc(all, func(c Change) bool { return c.Action != action || c.Unverified })
 }
 
-// refusedWarnings implements Module.RefuseWarnings.
-func (u *evolution) refusedWarnings() (err error) {
-	if !u.m.RefuseWarnings {
-		return nil
+// refusal returns all reasons to refuse the new version, or nil.
+func (u *evolution) refusal() error {
+	err := u.conflicts()
+	for _, c := range u.found(ActionRefuse) {
+		err = pstate.Join(err, &UpdateError{Object: c.Object, Do: c.Detail})
 	}
-	for _, c := range u.warnings() {
+	for _, c := range u.refusedWarnings() {
 		err = pstate.Join(err, &UpdateError{
 			Object: c.Object, Was: "refused because of RefuseWarnings", Do: c.Object + " " + c.Detail,
 		})
@@ -71,9 +100,16 @@ func (u *evolution) refusedWarnings() (err error) {
 	return err
 }
 
+func (u *evolution) refusedWarnings() []Change {
+	if !u.m.RefuseWarnings {
+		return nil
+	}
+	return u.found(ActionWarn)
+}
+
 // warn reports the warnings of an accepted version to a program that uses the library.
 func (u *evolution) warn() {
-	for _, c := range appendErrors(u.warnings(), ActionWarn, u.report.blocked()) {
+	for _, c := range appendErrors(u.found(ActionWarn), ActionWarn, u.report.blocked()) {
 		if value.Warn != nil {
 			value.Warn("module " + u.m.Name + ": " + c.Object + " " + c.Detail)
 		}
@@ -111,10 +147,9 @@ func (u *evolution) changes() (out []Change) {
 	for _, d := range u.catalog.Differences(u.old.types.Catalog) {
 		out = append(out, Change{Action: ActionChange, Object: "type " + d.Change, Detail: d.Was + " becomes " + d.Want})
 	}
-	out = slices.Concat(out, u.declarationChanges(), u.findings, u.overlapsAndGaps)
+	out = slices.Concat(out, u.declarationChanges(), u.findings, u.overlapsAndGaps, u.report.doubtful)
 	out = appendErrors(out, ActionConfirm, u.report.confirmed)
-	out = appendErrors(out, ActionWarn, u.report.doubtful)
-	if all, ok := u.refusal().(interface{ Unwrap() []error }); ok {
+	if all, ok := u.conflicts().(interface{ Unwrap() []error }); ok {
 		out = appendErrors(out, ActionRefuse, all.Unwrap())
 	}
 	SortChanges(out)
@@ -123,7 +158,9 @@ func (u *evolution) changes() (out []Change) {
 
 // SortChanges groups changes by their action.
 func SortChanges(changes []Change) {
-	order := []string{ActionAdd, ActionChange, ActionMigrate, ActionDelete, ActionConfirm, ActionWarn, ActionRefuse}
+	order := []string{
+		ActionAdd, ActionChange, ActionMigrate, ActionSample, ActionDelete, ActionConfirm, ActionWarn, ActionRefuse,
+	}
 	slices.SortStableFunc(changes, func(a, b Change) int {
 		return slices.Index(order, a.Action) - slices.Index(order, b.Action)
 	})

@@ -217,8 +217,8 @@ func TestRefusedPlanResumesNoMigration(t *testing.T) {
 	}
 }
 
-// The dry run and the update warn exactly if new records then miss the data of their keys.
-func TestWarningOfSeparatedData(t *testing.T) {
+// The dry run and the update refuse exactly if new records would miss the data of their keys.
+func TestRefusalOfSeparatedData(t *testing.T) {
 	by := func(key string) func(map[string]any) any { return func(r map[string]any) any { return r[key] } }
 	partitioners := []DepotPartitioner{HashBy("user"), HashBy("shop"), HashBy(by("user")), HashBy(by("shop")),
 		PartitionBy(func(v any, n int) int { return n - 1 })}
@@ -234,11 +234,9 @@ func TestWarningOfSeparatedData(t *testing.T) {
 		{[]Stmt{HashPartition("*user"), count()}, false},
 		{[]Stmt{Do(Select("$$n", Key("*user")).Out("*n")), count()}, false},
 	}
-	var warnings []string
-	defer func(old func(string)) { value.Warn = old }(value.Warn)
-	value.Warn = func(text string) { warnings = append(warnings, text) }
+	keys := []string{"user", "shop", "user", "shop", "none"}
 	for b, body := range bodies {
-		for _, versions := range [][2]int{{0, 0}, {0, 1}, {2, 2}, {2, 3}, {0, 3}, {2, 4}} {
+		for _, versions := range [][2]int{{0, 0}, {0, 1}, {2, 2}, {2, 3}, {0, 3}, {2, 4}, {0, 2}, {2, 0}} {
 			version := func(i int) *ModuleDef {
 				return Module("M", func(setup *Setup, topologies *Topologies) {
 					setup.DeclareDepot("*in", partitioners[versions[i]])
@@ -251,14 +249,13 @@ func TestWarningOfSeparatedData(t *testing.T) {
 			for i := range 8 {
 				p.store("M", "*in", value.MapOf("user", fmt.Sprint("u", i), "shop", "north"))
 			}
-			plan := p.plan(version(1), false)
-			warnings = nil
-			p.must(p.Update(context.Background(), p.built(version(1)), nil))
+			plan, _ := p.dryRun(version(1), false)
+			refusal := p.Update(context.Background(), p.built(version(1)), nil)
 			p.must(p.Close())
-			want := body.local && versions[0] != versions[1]
-			planned := slices.ContainsFunc(plan, func(line string) bool { return strings.HasPrefix(line, "warn *in") })
-			if planned != want || len(warnings) > 0 != want || versions != [2]int{} && len(plan) == 0 {
-				t.Errorf("body %d, partitioners %v: the plan is %q, and the warnings are %q", b, versions, plan, warnings)
+			want := body.local && keys[versions[0]] != keys[versions[1]]
+			planned := slices.ContainsFunc(plan, func(line string) bool { return strings.HasPrefix(line, "refuse *in") })
+			if planned != want || (refusal != nil) != want || versions != [2]int{} && len(plan) == 0 {
+				t.Errorf("body %d, partitioners %v: the plan is %q, and the update returns %v", b, versions, plan, refusal)
 			}
 		}
 	}
@@ -326,7 +323,7 @@ func TestWarningsOfOtherPlacements(t *testing.T) {
 }
 
 // A migration that changes the hashed value leaves records on the tasks of their old values.
-func TestWarningOfMigratedKeys(t *testing.T) {
+func TestRefusalOfMigratedKeys(t *testing.T) {
 	version := func(convert func(string) string, topology string, hop bool) *ModuleDef {
 		return Module("M", func(setup *Setup, topologies *Topologies) {
 			var options []Option
@@ -346,7 +343,7 @@ func TestWarningOfMigratedKeys(t *testing.T) {
 	}
 	for name, tc := range map[string]struct {
 		versions []*ModuleDef
-		warns    bool
+		refused  bool
 	}{
 		"new PState":      {[]*ModuleDef{version(nil, "", false), version(strings.ToUpper, "s", false)}, true},
 		"existing PState": {[]*ModuleDef{version(nil, "s", false), version(strings.ToUpper, "s", false)}, true},
@@ -363,14 +360,14 @@ func TestWarningOfMigratedKeys(t *testing.T) {
 		for _, next := range tc.versions[1:last] {
 			p.must(p.Update(context.Background(), p.built(next), nil))
 		}
-		if plan := strings.Join(p.plan(tc.versions[last], false), "\n"); strings.Contains(plan, "warn *in") != tc.warns {
-			t.Errorf("%s: the plan is\n%s", name, plan)
+		if plan, refusal := p.dryRun(tc.versions[last], false); (refusal != nil) != tc.refused {
+			t.Errorf("%s: the plan is %q", name, plan)
 		}
 		p.must(p.Close())
 	}
 }
 
-func TestWarningOfRepeatedRecords(t *testing.T) {
+func TestRefusalOfRepeatedRecords(t *testing.T) {
 	version := func(topology, pstate string, source SourceOptions) *ModuleDef {
 		return Module("M", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*in", Random)
@@ -390,8 +387,8 @@ func TestWarningOfRepeatedRecords(t *testing.T) {
 	p.appendThree("M")
 	p.must(p.WaitForMicrobatch(t.Context(), "M", "a", 3))
 	for name, tc := range map[string]struct {
-		next  *ModuleDef
-		warns bool
+		next    *ModuleDef
+		refused bool
 	}{
 		"renamed topology": {version("b", "$$n", replay), true},
 		"new source ID":    {version("a", "$$n", SourceOptions{Depot: "*in", ID: "2", StartFrom: Beginning}), true},
@@ -401,15 +398,15 @@ func TestWarningOfRepeatedRecords(t *testing.T) {
 		"other depot":      {version("a", "$$n", SourceOptions{Depot: "*input", StartFrom: Beginning}), false},
 	} {
 		for _, released := range []bool{false, true} {
-			if plan := strings.Join(p.plan(tc.next, released), "\n"); strings.Contains(plan, "count twice") != tc.warns {
-				t.Errorf("%s, released %v: the plan is\n%s", name, released, plan)
+			if plan, refusal := p.dryRun(tc.next, released); strings.Contains(fmt.Sprint(refusal), "count twice") != tc.refused {
+				t.Errorf("%s, released %v: the plan is %q", name, released, plan)
 			}
 		}
 	}
 }
 
 // A worker saves its metadata when it starts, so the metadata of a module that is down lacks the later records.
-func TestWarningOfRepeatedRecordsWhileDown(t *testing.T) {
+func TestRefusalOfRepeatedRecordsWhileDown(t *testing.T) {
 	version := func(topology string) *ModuleDef {
 		return Module("M", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*in", Random)
@@ -428,12 +425,11 @@ func TestWarningOfRepeatedRecordsWhileDown(t *testing.T) {
 	down.must(err)
 	for topology, want := range map[string]bool{"a": false, "b": true} {
 		r, err := down.Check(down.built(version(topology)), engine.Launch{Tasks: 4, After: saved})
-		down.must(err)
-		got := slices.ContainsFunc(r.Changes, func(c engine.Change) bool {
-			return c.RisksData() && strings.HasPrefix(c.Detail, "would receive an unknown number of records of *in again")
+		got := r != nil && slices.ContainsFunc(r.Changes, func(c engine.Change) bool {
+			return c.Damage && strings.HasPrefix(c.Detail, "would receive an unknown number of records of *in again")
 		})
-		if got != want {
-			t.Errorf("topology %s: the plan is %+v", topology, r.Changes)
+		if got != want || (err != nil) != want {
+			t.Errorf("topology %s: got %+v, %v", topology, r, err)
 		}
 	}
 }
@@ -452,8 +448,8 @@ func TestReplayCountOfMigratedDepot(t *testing.T) {
 	p.appendThree("M")
 	drop := DepotMigration("m", func(any) any { return Tombstone })
 	for want, next := range map[string]*ModuleDef{"receive 3 ": version("b"), "receive up to 3 ": version("b", drop)} {
-		if plan := strings.Join(p.plan(next, false), "\n"); !strings.Contains(plan, want) {
-			t.Errorf("the plan is\n%s\nwant %q", plan, want)
+		if plan, _ := p.dryRun(next, false); !strings.Contains(fmt.Sprint(plan), want) {
+			t.Errorf("the plan is %q, want %q", plan, want)
 		}
 	}
 }

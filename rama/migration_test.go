@@ -133,7 +133,7 @@ func TestMigrationFails(t *testing.T) {
 	}
 	append1(t, c, M{"k": "k5", "v": "n5"})
 	refused(t, c, version(in, state("$$p", MapSchema(String, String)), written), nil, `being migrated (migration "bad")`)
-	update(t, c, m("good", texts))
+	wantDamage(t, c, m("good", texts), `replaces the failed migration "bad"`)
 	finish(t, c)
 	if v, err := c.PState("M", "$$p").SelectOne(t.Context(), Key("k3")); err != nil || v != "n3" {
 		t.Errorf("got %v, %v", v, err)
@@ -317,7 +317,7 @@ func TestDepotMigrationFails(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "needs an ID") {
 		t.Errorf("got %v", err)
 	}
-	update(t, c, m(DepotMigration("good", func(n int64) int64 { return min(n, 2) })))
+	wantDamage(t, c, m(DepotMigration("good", func(n int64) int64 { return min(n, 2) })), "cannot finish")
 	finish(t, c)
 	if vs, err := c.Depot("M", "*in").Read(t.Context(), 0, 0, 5); err != nil || !Equal(vs, L{0, 1, 1, 2, 2}) {
 		t.Errorf("got %v %v", vs, err)

@@ -1,6 +1,7 @@
 package rama_test
 
 import (
+	"errors"
 	"fmt"
 	"runtime"
 	"strings"
@@ -14,7 +15,10 @@ import (
 
 func updateToFailure(t *testing.T, c *Cluster, next *ModuleDef) {
 	t.Helper()
-	update(t, c, next)
+	if refusal := c.Update(t.Context(), next); refusal != nil {
+		wantRefusal(t, refusal, "again after converting")
+		update(t, c, accepting(next, refusal))
+	}
 	for {
 		all, err := c.Migrations(t.Context(), "M")
 		if err != nil || all[0].Done == all[0].Tasks {
@@ -265,7 +269,8 @@ func TestWorkerRefusesRevertAfterLateWrite(t *testing.T) {
 func TestUndoRequiresRecordedProgress(t *testing.T) {
 	c := launchWith(t, keyedByRecord(Long), 6, 7)
 	updateToFailure(t, c, keyedByRecord(Migrated(Long, "a", failsAtSeven)))
-	updateToFailure(t, c, keyedByRecord(Migrated(Long, "b", failsAtSeven)))
+	abandons := errors.New(`setup.ConfirmTypeChange("$$p", "unfinished migration a")`)
+	updateToFailure(t, c, accepting(keyedByRecord(Migrated(Long, "b", failsAtSeven)), abandons))
 	wantRefusal(t, c.Update(t.Context(), keyedByRecord(Long)), "let it finish")
 	wantRefusal(t, c.Update(t.Context(), keyedByRecord(Migrated(Long, "undo b", ops.Inc))), "converted and unconverted")
 }

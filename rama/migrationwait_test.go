@@ -62,14 +62,17 @@ func TestUpdateWaitsForASlowMigration(t *testing.T) {
 	}
 }
 
-func TestUpdateStopsWaitingForAHungMigration(t *testing.T) {
+func TestUpdateKeepsWaitingForAHungMigration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		module, release := pricedVersions["PState"], make(chan int)
 		defer close(release)
 		c := launchWith(t, module("none", settingBit(0, 0)), 1)
 		update(t, c, module("hung", func(int) int { return <-release }))
-		err := c.Update(t.Context(), module("next", settingBit(4, 0)), UpdateOptions{RefuseWarnings: true})
-		wantRefusal(t, err, `replaces the unfinished migration "hung"`)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+		defer cancel()
+		if err := c.Update(ctx, module("next", settingBit(4, 0))); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("got %v, want the context's error", err)
+		}
 	})
 }
 

@@ -233,7 +233,8 @@ func TestSourcesOfOneDepot(t *testing.T) {
 		append1(t, c, M{})
 	}
 	c.Close()
-	c = start(t, dir, define("c", "b", ""), 1)
+	replays := errors.New(`setup.ConfirmTypeChange("$$n", "repeated records of *in")`)
+	c = start(t, dir, accepting(define("c", "b", ""), replays), 1)
 	append1(t, c, M{})
 	for _, id := range []string{"", "b", "c"} {
 		if got := total(t, c, 1, "id "+id); got != 4 {

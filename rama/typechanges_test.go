@@ -69,7 +69,22 @@ func wantWarning(t *testing.T, c *Cluster, m *ModuleDef, want string, del ...str
 	t.Helper()
 	if got := warningsOf(t, c, m, del...); !strings.Contains(got, want) || want == "" && got != "" {
 		t.Fatalf("got the warnings %q, want %q", got, want)
+	} else if strings.Count(got, "refused because of RefuseWarnings") < strings.Count(got, "ConfirmTypeChange") {
+		t.Fatalf("got the refusal %q, want only warnings", got)
 	}
+}
+
+// wantDamage expects an update to be refused by default, and to be accepted with the calls that the refusal prints. If
+// want is empty, it expects neither a refusal nor a warning.
+func wantDamage(t *testing.T, c *Cluster, m *ModuleDef, want string, del ...string) {
+	t.Helper()
+	if want == "" {
+		wantWarning(t, c, m, "", del...)
+		return
+	}
+	refusal := c.Update(t.Context(), m, UpdateOptions{Delete: del})
+	wantRefusal(t, refusal, want)
+	update(t, c, accepting(m, refusal), del...)
 }
 
 // Each case stores a value of the type that add returns, and then changes the functions around it.
@@ -93,20 +108,20 @@ func TestTypeTakesAnothersPlace(t *testing.T) {
 		want                           string
 	}{
 		"rename beside a similar struct": {asIs[cents], zeroOf[fee], asIs[balance], zeroOf[fee], "struct.cents"},
-		"rename beside an equal struct":  {asIs[cents], zeroOf[cents], asIs[balance], zeroOf[cents], "warning: read as struct{balance}"},
-		"rename to an existing struct":   {asIs[cents], zeroOf[balance], asIs[balance], zeroOf[balance], "warning: struct.cents"},
+		"rename beside an equal struct":  {asIs[cents], zeroOf[cents], asIs[balance], zeroOf[cents], "damage: read as struct{balance}"},
+		"rename to an existing struct":   {asIs[cents], zeroOf[balance], asIs[balance], zeroOf[balance], "damage: struct.cents"},
 		"both are edited":                {asIs[cents], zeroOf[fee], asIs[balance], zeroOf[tax], "struct.cents"},
 		"added field":                    {asIs[cents], zeroOf[balance], asIs[noted], zeroOf[balance], ""},
 		"added fields in both":           {asIs[cents], zeroOf[fee], asIs[noted], zeroOf[tax], ""},
 		"the other struct is edited":     {asIs[cents], zeroOf[fee], asIs[cents], zeroOf[balance], ""},
-		"existing named type":            {asIs[Paid], zeroOf[int], asIs[Purse], zeroOf[int], "warning: read as Purse{balance}"},
+		"existing named type":            {asIs[Paid], zeroOf[int], asIs[Purse], zeroOf[int], "damage: read as Purse{balance}"},
 		"named type with the same field": {asIs[Paid], zeroOf[int], asIs[Refunded], zeroOf[int], ""},
 		"no type":                        {asIs[Paid], zeroOf[int], asIs[any], zeroOf[Purse], ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := launchWith(t, module(tc.add, tc.other), 1)
-			if warning, ok := strings.CutPrefix(tc.want, "warning: "); ok {
-				wantWarning(t, c, module(tc.nextAdd, tc.nextOther), warning)
+			if damage, ok := strings.CutPrefix(tc.want, "damage: "); ok {
+				wantDamage(t, c, module(tc.nextAdd, tc.nextOther), damage)
 			} else {
 				wantOutcome(t, c.Update(t.Context(), module(tc.nextAdd, tc.nextOther)), tc.want)
 			}
@@ -124,7 +139,7 @@ func TestKeyTypeIsReplaced(t *testing.T) {
 			sourceOn("*in", Call(key).Out("*k"), LocalTransform("$$p", Key("*k"), TermVal(1))))
 	}
 	c := launchWith(t, module(zeroOf[Paid]), 1)
-	wantWarning(t, c, module(zeroOf[Refunded]), "replaced by Refunded{cents}")
+	wantDamage(t, c, module(zeroOf[Refunded]), "replaced by Refunded{cents}")
 }
 
 // A type is compared with its last version, also if a version in between did not have it.
@@ -219,7 +234,7 @@ func TestStoredRecordEqualsEditedStruct(t *testing.T) {
 			LocalTransform("$$p", Key("ann"), TermVal("*v")), LocalTransform("$$p", Key("bob"), nav, None)))
 	}
 	before, after := zeroOf[struct{ A int }], zeroOf[struct{ A, B int }]
-	wantWarning(t, launchWith(t, module(before, PredEq("*v")), 1), module(after, PredEq("*v")), "may compare")
+	wantDamage(t, launchWith(t, module(before, PredEq("*v")), 1), module(after, PredEq("*v")), "may compare")
 	update(t, launchWith(t, module(before, PredEq(1)), 1), module(after, PredEq(1)))
 }
 
@@ -252,9 +267,9 @@ func TestMigrationKeepsRecordsOfItsResultType(t *testing.T) {
 
 func TestFieldOfPartitionerFunction(t *testing.T) {
 	module := func(p DepotPartitioner, example any, opts ...Option) *ModuleDef {
-		return version(state("$$p", Long), declared(example), func(setup *Setup, s *StreamTopology) {
+		return version(state("$$p", MapSchema(Long, Long)), declared(example), func(setup *Setup, s *StreamTopology) {
 			setup.DeclareDepot("*in", p, opts...)
-			s.Source("*in", "*r", LocalTransform("$$p", TermVal(1)))
+			s.Source("*in", "*r", LocalTransform("$$p", Key(1), TermVal(1)))
 		})
 	}
 	type Order struct{ ID, Cents int }
@@ -275,7 +290,7 @@ func TestFieldOfPartitionerFunction(t *testing.T) {
 			byRecord, HashBy(func(o Order) any { return o.ID }), HashBy(func(o Order) string { return fmt.Sprint(o.ID / 86400) }),
 			PartitionBy(func(r any, n int) int { return len(fmt.Sprint(r.(*Record).Get("id"))) % n }),
 		} {
-			wantWarning(t, begin(t), module(p, Order{}), "separate new records")
+			wantDamage(t, begin(t), module(p, Order{}), "separate new records")
 		}
 		wantWarning(t, begin(t), module(HashBy(func(o Order) any { return int(o.ID) }), Order{}), "")
 	}
@@ -286,7 +301,7 @@ func TestFieldOfPartitionerFunction(t *testing.T) {
 		}
 		for _, p := range []DepotPartitioner{byRecord, HashBy("ref"), HashBy(func(o Order) any { return o.Ref })} {
 			convert := DepotMigration("m", func(r *Record) any { return Order{Ref: fmt.Sprint(r.Get("id"))} })
-			wantWarning(t, begin(t), module(p, Order{}, convert), "separate new records")
+			wantDamage(t, begin(t), module(p, Order{}, convert), "separate new records")
 		}
 	}
 	{
@@ -333,7 +348,7 @@ func TestInterfaces(t *testing.T) {
 	type Crate struct{ Content figure }
 	takes := sourceOn("*in", Call(func(f figure) int { return f.area() }, "*r").Out("*n"))
 	c := launchWith(t, version(logDepot(), takes, declared(before)), before)
-	wantWarning(t, c, version(logDepot(), takes, declared(Tile{})), "without the methods of figure")
+	wantDamage(t, c, version(logDepot(), takes, declared(Tile{})), "without the methods of figure")
 	update(t, c, version(logDepot(), declared(Tile{})))
 	c = launchWith(t, version(logDepot(), declared(Crate{}, before)), Crate{before.(figure)})
 	wantRefusal(t, c.Update(t.Context(), version(logDepot(), declared(Crate{}, Tile{}))), "Tile does not implement")
@@ -528,7 +543,7 @@ func TestFieldThatIsAKeyBecomesFloat(t *testing.T) {
 		Shelf float64
 		Box   int
 	}
-	wantWarning(t, launchWith(t, module(stored, "*shelf"), stored), module(Slot{}, "*shelf"),
+	wantDamage(t, launchWith(t, module(stored, "*shelf"), stored), module(Slot{}, "*shelf"),
 		"a source uses *shelf as a key of $$p")
 	update(t, launchWith(t, module(stored, "*box"), stored), module(Slot{}, "*box"))
 }

@@ -3,11 +3,13 @@ package rama
 import (
 	"context"
 	"fmt"
+	"os"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -15,7 +17,8 @@ import (
 // declares, exactly; their data is deleted.
 type UpdateOptions struct {
 	Delete []string
-	// RefuseWarnings refuses the update if it would print a warning, for example about records that count twice.
+	// RefuseWarnings refuses the update if it would print a warning, for example about a new PState that lacks
+	// earlier records. An update that is known to damage data is refused in any case.
 	RefuseWarnings bool
 }
 
@@ -45,6 +48,9 @@ func (c *Cluster) Update(ctx context.Context, m *ModuleDef, o ...UpdateOptions) 
 	for _, o := range o {
 		del = append(del, o.Delete...)
 		def.RefuseWarnings = def.RefuseWarnings || o.RefuseWarnings
+	}
+	def.Waiting = func(progress string) {
+		fmt.Fprintln(os.Stderr, value.Escape("The update of "+def.Name+" is waiting for the migration of "+progress))
 	}
 	return runenv.Built(def, c.c.Update(ctx, def, del))
 }

@@ -127,7 +127,7 @@ func TestUpdateTopologies(t *testing.T) {
 		}
 		append1(t, c, M{"k": 1})
 		c.Depot("M", "*in").Append(t.Context(), M{"k": 1, "bad": true}) // is tried again and again
-		update(t, c, m("b"))
+		wantDamage(t, c, m("b"), "would miss 1 record")
 		append1(t, c, M{"k": 1})
 		if got := total(t, c, 2, 1); got != 2 {
 			t.Errorf("under a new name: %d", got)

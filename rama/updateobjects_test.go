@@ -167,7 +167,7 @@ func TestUpdateSources(t *testing.T) {
 		check("launched", map[string]int64{"": 1, "a": 1, "b": 1})
 		update(t, c, m("b", ""))
 		check("in another order", map[string]int64{"": 2, "a": 1, "b": 2})
-		update(t, c, m("b", "a", "from the beginning"))
+		wantDamage(t, c, m("b", "a", "from the beginning"), "2 records of *in again")
 		check("one is gone, one is back, one is new", map[string]int64{"": 2, "a": 2, "b": 3, "from the beginning": 3})
 		update(t, c, m("", "from the beginning"))
 		check("back again", map[string]int64{"": 3, "a": 2, "b": 3, "from the beginning": 4})

@@ -96,9 +96,9 @@ func TestChainOfMigrations(t *testing.T) {
 		update(t, c, module(Migrated(Long, "fee", ops.Inc)))
 		wantSelected(t, c, "501", Key(rows-1))
 
-		// A migration that has failed can be replaced, to return to the earlier schema.
+		// A migration that has failed is replaced only if the module accepts that.
 		update(t, c, module(Migrated(String, "fails", asIs[int])))
-		wantWarning(t, c, module(Migrated(Long, "back", ops.Identity)), `replaces the failed migration "fails"`)
+		wantDamage(t, c, module(Migrated(Long, "back", ops.Identity)), `because of this failure: migration "fails"`)
 		wantSelected(t, c, "501", Key(rows-1))
 	})
 }
@@ -189,12 +189,12 @@ func TestMapsThatAreReadAsStructs(t *testing.T) {
 		}], ""},
 		{asIs[any], ""},
 	} {
-		wantWarning(t, launchWith(t, reading(asIs[Bill]), stored), reading(tc.fn), tc.want)
+		wantDamage(t, launchWith(t, reading(asIs[Bill]), stored), reading(tc.fn), tc.want)
 
 		// The Map was stored before any function took the struct.
 		c := launchWith(t, version(logDepot()), stored)
 		update(t, c, reading(asIs[Bill]))
-		wantWarning(t, c, reading(tc.fn), tc.want)
+		wantDamage(t, c, reading(tc.fn), tc.want)
 	}
 }
 
@@ -219,23 +219,41 @@ func TestLeftoverConfirmation(t *testing.T) {
 	update(t, c, version(logDepot(), declared(Purse{}), leftover, confirming("*in", "Purse.cents #2")))
 }
 
-func TestWarningOfRepeatedMigration(t *testing.T) {
-	for _, module := range []func(id string) *ModuleDef{
-		func(id string) *ModuleDef { return version(logDepot(), state("$$p", Migrated(Long, id, ops.Inc))) },
-		func(id string) *ModuleDef {
-			return version(logDepot(DepotMigration(id, ops.Identity)), state("$$p", Long))
-		},
+func TestRepeatedMigration(t *testing.T) {
+	keyed := func(id string, fn any) *ModuleDef { return keyedByRecord(Migrated(Long, id, fn)) }
+	log := func(id string, fn any) *ModuleDef {
+		return version(logDepot(DepotMigration(id, fn)), state("$$p", MapSchema(Long, Long)),
+			sourceOn("*in", LocalTransform("$$p", Key("*r"), TermVal("*r"))))
+	}
+	atMost := func(limit int) any { return func(n int) int { return min(n, limit) } }
+	for name, tc := range map[string]struct {
+		module func(id string, fn any) *ModuleDef
+		fn     any
+		// later is the number of records that are appended while the migration is absent. The middle one is 9.
+		later  int
+		expect func(*testing.T, *Cluster, *ModuleDef, string, ...string)
+		want   string
+	}{
+		"converts twice":     {keyed, ops.Inc, 0, wantDamage, "change or fail for 1 of 1 stored value"},
+		"idempotent":         {keyed, atMost(5), 0, wantWarning, "change or fail for 0 of 1 stored value"},
+		"idempotent depot":   {log, atMost(5), 0, wantWarning, "change or fail for 0 of 1 stored value"},
+		"later record":       {log, atMost(5), 1, wantDamage, "change or fail for 1 of 2 stored values"},
+		"outside the sample": {log, atMost(5), 1100, wantDamage, "change or fail for 0 of 1024 sampled values"},
 	} {
-		plain := version(logDepot(), state("$$p", Long))
-		for _, between := range []*ModuleDef{plain, module("b")} {
-			c := launchWith(t, plain, 7)
-			for _, next := range []*ModuleDef{module("a"), module("a"), between, between} {
-				wantWarning(t, c, next, "")
-				finish(t, c)
+		t.Run(name, func(t *testing.T) {
+			for _, between := range []*ModuleDef{keyedByRecord(Long), tc.module("b", ops.Identity)} {
+				c := launchWith(t, keyedByRecord(Long), 7)
+				for _, next := range []*ModuleDef{tc.module("a", tc.fn), tc.module("a", tc.fn), between, between} {
+					wantOutcome(t, c.Update(t.Context(), next), "")
+					finish(t, c)
+				}
+				for i := range tc.later {
+					append1(t, c, map[bool]int{true: 9}[i == tc.later/2])
+				}
+				tc.expect(t, c, tc.module("a", tc.fn), `migration "a" again, on data that it has already converted, and `+tc.want)
+				wantWarning(t, c, tc.module("a", tc.fn), "")
 			}
-			wantWarning(t, c, module("a"), `would run migration "a" again`)
-			wantWarning(t, c, module("a"), "")
-		}
+		})
 	}
 }
 
@@ -255,7 +273,7 @@ func TestMigrationMustConvertMisreadMaps(t *testing.T) {
 	} {
 		c := launchWith(t, version(logDepot(), sourceOn("*in", Call(asIs[struct{ Qty int }], "*r"))), M{"qty": 5})
 		migration := DepotMigration("m", func(map[any]any) any { return tc.result })
-		wantWarning(t, c, version(logDepot(migration), sourceOn("*in", Call(tc.reader, "*r"))), tc.want)
+		wantDamage(t, c, version(logDepot(migration), sourceOn("*in", Call(tc.reader, "*r"))), tc.want)
 	}
 }
 
@@ -272,7 +290,7 @@ func TestPStateMigrationMustConvertMisreadMaps(t *testing.T) {
 				fn := func(m map[string]any) any { return M{key: 1000 * m["qty"].(int64)} }
 				return module(Migrated(s, "m", fn), asIs[struct{ Count int }])
 			}
-			wantRefusal(t, c.Update(t.Context(), movedTo("qty"), UpdateOptions{RefuseWarnings: true}), `rama:"qty"`)
+			wantRefusal(t, c.Update(t.Context(), movedTo("qty")), `rama:"qty"`)
 			wantWarning(t, c, movedTo("count"), "")
 		})
 	}
@@ -320,7 +338,7 @@ func TestAddedFieldOfAnonymousStructAndKey(t *testing.T) {
 		return version(logDepot(), state("$$p", MapSchema(String, Object)), declared(after{}), sourceOn("*in", body...))
 	}
 	groups := module(LocalSelect("$$p", Subselect(MapVals)).Out("*l"), AckReturn(ops.ToSet("*l")))
-	wantRefusal(t, c.Update(t.Context(), groups, UpdateOptions{RefuseWarnings: true}), "would not equal new ones")
+	wantRefusal(t, c.Update(t.Context(), groups), "would not equal new ones")
 	wantWarning(t, c, module(LocalTransform("$$p", Key("ann", "*r"), Term(ops.Inc))), "")
 	append1(t, c, "floor")
 	wantSelected(t, c, `struct{street: "Elm", floor: 1}`, Key("ann"))
@@ -346,6 +364,6 @@ func TestCountAfterHandover(t *testing.T) {
 		if strings.HasSuffix(t.Name(), "workers") {
 			want = "would receive at least 12 records"
 		}
-		wantWarning(t, c, reading, want)
+		wantDamage(t, c, reading, want)
 	})
 }

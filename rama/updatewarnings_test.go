@@ -30,7 +30,7 @@ func TestMigrationWithoutAFieldForAFixedKey(t *testing.T) {
 		{asIs[*struct{ UserID int }], `lose the values of the key "lines"`},
 		{asIs[struct{ Lines []struct{ Price int } }], `lose the values of the key "lines.cents"`},
 	} {
-		wantWarning(t, launch(), module(Migrated(Object, "m", tc.fn)), tc.want)
+		wantDamage(t, launch(), module(Migrated(Object, "m", tc.fn)), tc.want)
 	}
 	drop := func(struct{ Lines []line }) any { return M{} }
 	wantWarning(t, launch(), module(Migrated(FixedKeys{"lines": lines}, "m", drop, KeyRemovals("user_id"))), "")
@@ -104,7 +104,7 @@ func TestOldAndNewRecordsRankTogether(t *testing.T) {
 	}
 }
 
-func TestLaunchWarnsOfARenamedPState(t *testing.T) {
+func TestLaunchRefusesARenamedPState(t *testing.T) {
 	module := func(name string) *ModuleDef {
 		return version(logDepot(), state(name, MapSchema(Long, Long)),
 			sourceOn("*in", LocalTransform(name, Key("*r"), TermVal(1))))
@@ -116,7 +116,7 @@ func TestLaunchWarnsOfARenamedPState(t *testing.T) {
 	c.Close()
 	c = NewCluster(OnDisk(dir))
 	defer c.Close()
-	wantRefusal(t, c.Launch(t.Context(), module("$$q"), Launch{Tasks: 1, RefuseWarnings: true}), "would miss 2 records")
+	wantRefusal(t, c.Launch(t.Context(), module("$$q"), Launch{Tasks: 1}), "would miss 2 records")
 }
 
 // reporting writes the records of *in to some PStates.
@@ -153,7 +153,7 @@ func TestNewPStateOnAStartedSource(t *testing.T) {
 }
 
 func TestDepotMigrationThatChangesARecordTwice(t *testing.T) {
-	const want = "changes a sampled record again"
+	const want = "again after converting them"
 	for name, tc := range map[string]struct {
 		fn   any
 		want string
@@ -170,29 +170,28 @@ func TestDepotMigrationThatChangesARecordTwice(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := launchWith(t, version(logDepot(), declared(Paid{})), Paid{5}, Paid{7})
 			next := version(logDepot(DepotMigration("m", tc.fn)), declared(Paid{}))
-			wantWarning(t, c, next, tc.want)
+			wantDamage(t, c, next, tc.want)
 			wantWarning(t, c, next, "") // the migration is no longer new
 		})
 	}
 }
 
-func TestEachWarningIsAcceptedAlone(t *testing.T) {
-	strict := UpdateOptions{RefuseWarnings: true}
+func TestEachRefusalIsAcceptedAlone(t *testing.T) {
 	replaying := func(id string) *ModuleDef {
 		return reporting(SourceOptions{ID: id, StartFrom: Beginning}, "$$p", "$$q")
 	}
 	c := launchWith(t, replaying("a"), 1)
-	both := c.Update(t.Context(), replaying("b"), strict)
+	both := c.Update(t.Context(), replaying("b"))
 	wantRefusal(t, both, "$$p would receive")
 	first, _, _ := strings.Cut(both.Error(), "\n")
-	rest := c.Update(t.Context(), accepting(replaying("b"), fmt.Errorf("%s", first)), strict)
+	rest := c.Update(t.Context(), accepting(replaying("b"), fmt.Errorf("%s", first)))
 	if wantRefusal(t, rest, "$$q would receive"); strings.Contains(rest.Error(), "$$p") {
-		t.Fatalf("the accepted warning remains: %v", rest)
+		t.Fatalf("the accepted refusal remains: %v", rest)
 	}
 	wantWarning(t, c, accepting(replaying("b"), both), "")
 	wantWarning(t, c, accepting(replaying("b"), both), "")
 	// The leftover calls do not accept another replay.
-	wantWarning(t, c, accepting(replaying("c"), both), `"repeated records of *in #2"`)
+	wantDamage(t, c, accepting(replaying("c"), both), `"repeated records of *in #2"`)
 }
 
 func TestLaunchReplacesAnUnfinishedMigration(t *testing.T) {
@@ -220,11 +219,11 @@ func TestLaunchReplacesAnUnfinishedMigration(t *testing.T) {
 			for refusal == nil && limit < 100 {
 				c.Close()
 				limit, c = limit+1, NewCluster(OnDisk(dir))
-				refusal = c.Launch(t.Context(), atLeast(limit), Launch{Tasks: 1, RefuseWarnings: true})
+				refusal = c.Launch(t.Context(), atLeast(limit), Launch{Tasks: 1})
 			}
 			defer c.Close()
 			wantRefusal(t, refusal, fmt.Sprintf(`replaces the unfinished migration "m%d". The rows that`, limit-1))
-			wantOutcome(t, c.Launch(t.Context(), atLeast(limit), Launch{Tasks: 1}), "")
+			wantOutcome(t, c.Launch(t.Context(), accepting(atLeast(limit), refusal), Launch{Tasks: 1}), "")
 			finish(t, c)
 			all, err := c.Depot("M", "*out").Read(t.Context(), 0, 0, rows)
 			if name == "PState" {

@@ -26,8 +26,10 @@ type Cluster struct {
 	Seen func(m *meta.Module)
 	// RefuseWarnings refuses an update whose dry run has a warning.
 	RefuseWarnings bool
-	// Proceed is optional. It is called after the warnings of an update's dry run have been printed, if stored data
-	// would be lost or misread. It reports whether to apply the update.
+	// AcceptDamage turns the refusals of an update that would damage stored data into warnings.
+	AcceptDamage bool
+	// Proceed is optional. It is called after the warnings of an update have been printed, if stored data may be lost or
+	// misread. It reports whether to apply the update.
 	Proceed func() bool
 }
 
@@ -112,22 +114,20 @@ func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []str
 		if err != nil {
 			return nil, err
 		}
-		if c.RefuseWarnings || c.Proceed != nil {
-			c.completePlan(ctx, u)
-		}
-		if err := u.plan.refusal(); err != nil {
-			return nil, err
-		}
+		c.completePlan(ctx, u)
 		checker.Stdout = nil // the notes of the check are printed once
-		if slices.ContainsFunc(u.plan.Changes, u.waitsFor) {
+		if slices.ContainsFunc(u.plan.Changes, u.waitsFor) && !u.refusedAfterWaiting() {
 			if awaited, err = c.awaitMigrations(ctx, u); err != nil {
 				return nil, err
 			}
 			continue
 		}
+		if err := u.plan.refusal(); err != nil {
+			return nil, err
+		}
 		warnings := slices.DeleteFunc(u.plan.Changes, func(w engine.Change) bool {
 			same := func(a engine.Change) bool {
-				return a.Object == w.Object && a.Name == w.Name && a.KeepsData == w.KeepsData
+				return a.Object == w.Object && a.Name == w.Name && a.RisksData() == w.RisksData()
 			}
 			return w.Action != engine.ActionWarn || slices.ContainsFunc(approved, same)
 		})
@@ -151,13 +151,19 @@ func (c *Cluster) printWarnings(warnings []engine.Change) {
 // preparedUpdate is an update that has been checked against a state of the cluster.
 type preparedUpdate struct {
 	*checkedModule
-	state  *meta.State
-	plan   *Plan
-	action meta.Action
-	// migrations describes the running instance. mayWait is false if the update has already waited for that instance.
+	state    *meta.State
+	plan     *Plan
+	action   meta.Action
+	toDelete []string
+	// migrations describes the running instance.
 	migrations engine.MigrationFacts
-	mayWait    bool
 	dryRun     bool
+}
+
+func (u *preparedUpdate) refusedAfterWaiting() bool {
+	return slices.ContainsFunc(u.plan.Changes, func(c engine.Change) bool {
+		return c.Action == engine.ActionRefuse && !u.waitsFor(c)
+	})
 }
 
 func (c *Cluster) prepareUpdate(
@@ -212,7 +218,7 @@ func (c *Cluster) prepareUpdate(
 	}
 	u := &preparedUpdate{checkedModule: m, state: state, plan: c.plan(ctx, m, current, update.Deployment), action: action}
 	u.plan.addStoppedReaders(state, check)
-	u.mayWait, u.dryRun = awaited.instance != current.Now().Number, dryRun
+	u.dryRun, u.toDelete = dryRun, toDelete
 	if slices.ContainsFunc(u.plan.Changes, engine.Change.AbandonsMigration) {
 		u.migrations, err = engine.ReadMigrationFacts(m.name, check.After)
 	}

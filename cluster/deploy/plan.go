@@ -28,9 +28,7 @@ type Plan struct {
 }
 
 func (p *Plan) add(changes ...engine.Change) {
-	for _, c := range changes {
-		p.Changes, p.Refused = append(p.Changes, c), p.Refused || c.Action == engine.ActionRefuse
-	}
+	p.Changes = append(p.Changes, changes...)
 }
 
 func (p *Plan) note(action, object, detail string) {
@@ -56,6 +54,14 @@ func (c *Cluster) DryRun(ctx context.Context, code *Code, toDelete []string) (*P
 		return nil, err
 	}
 	c.completePlan(ctx, u)
+	for i := range u.plan.Changes {
+		if change := &u.plan.Changes[i]; u.waitsFor(*change) {
+			change.Action, change.KeepsData = engine.ActionWarn, true
+			change.Detail = "is being migrated, so the update would wait until that migration has finished"
+		}
+	}
+	u.plan.Refused = u.plan.refusal() != nil
+	engine.SortChanges(u.plan.Changes)
 	return u.plan, nil
 }
 
@@ -76,24 +82,40 @@ func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 			continue
 		}
 		w := p.confirmed.OneTimeWarning("topology "+r.Topology, name, detail)
-		// Only a counted backlog is known to be lost. A PState that would miss records has its own warning, unless the
-		// module cannot start, so that nobody knows its backlog.
-		w.KeepsData = !r.Gone
-		w.Unverified = r.Gone && r.Left == nil && !cannotStart(u.state.Modules[u.name])
-		p.add(w)
+		// A PState that would miss records has its own refusal, unless the module cannot start, so that nobody knows its
+		// backlog. A topology without PStates has only effects that the check cannot follow.
+		pstates := u.pstatesOf(r)
+		kept := slices.ContainsFunc(pstates, func(name string) bool { return !slices.Contains(u.toDelete, name) })
+		down := cannotStart(u.state.Modules[u.name])
+		w.KeepsData = !r.Gone || pstates != nil && !kept
+		w.Unverified = r.Gone && r.Left == nil && !down
+		p.add(w.DamagesIf(r.Left != nil && pstates == nil || down && kept))
 	}
 	if _, _, err := u.state.Apply(meta.Command{Revision: meta.Revision, Do: u.action}); err != nil {
 		p.note(engine.ActionRefuse, "", err.Error())
 	}
 	for i := range p.Changes {
-		if change := &p.Changes[i]; u.waitsFor(*change) {
-			change.Detail = "is being migrated, so the update would wait. If the migration stalls, it " + change.Detail
-		} else if c.RefuseWarnings && change.Action == engine.ActionWarn {
-			change.Action, p.Refused = engine.ActionRefuse, true
+		switch change := &p.Changes[i]; {
+		case c.RefuseWarnings && change.Action == engine.ActionWarn:
+			change.Action = engine.ActionRefuse
 			change.Detail += " (to accept all warnings, omit --refuse-warnings)"
+		case c.RefuseWarnings || !change.Damage || change.Action != engine.ActionRefuse:
+		case c.AcceptDamage:
+			change.Action = engine.ActionWarn
+		default:
+			change.Detail += ", or pass --yes"
 		}
 	}
-	engine.SortChanges(p.Changes)
+}
+
+// pstatesOf returns the PStates of a topology that the update removes.
+func (u *preparedUpdate) pstatesOf(r Reading) []string {
+	for _, gone := range u.Readings.Gone {
+		if r.Gone && gone.Topology == r.Topology {
+			return gone.PStates
+		}
+	}
+	return nil
 }
 
 // plan combines the engine's findings with those about the deployment. next is the deployment of the new version.
@@ -121,7 +143,10 @@ func (c *Cluster) plan(ctx context.Context, m *checkedModule, current *meta.Modu
 		}) {
 			change.Detail += ", but the value from set-option takes precedence"
 		}
-		if !change.Unverified || !unchanged {
+		if unchanged && change.Damage { // an earlier update has done it
+			change.Action, change.Damage = engine.ActionWarn, false
+		}
+		if !change.Unverified || !unchanged || change.Action == engine.ActionSample {
 			p.add(change)
 		}
 	}

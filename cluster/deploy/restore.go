@@ -47,6 +47,10 @@ func (c *Cluster) Restore(
 	if err == nil && code.given() {
 		action.Source, action.Needs = m.source, m.Needs
 		err = c.approveNewCode(m)
+	} else if err == nil && m.Readings != nil {
+		if err = (&Plan{Module: b.Module, Changes: m.Readings.Changes}).refusal(); err != nil {
+			err = fmt.Errorf("%w\nRestore the backup with its own settings, and then update the module", err)
+		}
 	}
 	if err == nil {
 		err = c.checkOffsets(ctx, b, cyclic)
@@ -219,7 +223,7 @@ func (c *Cluster) checkCode(
 	}
 	code.Variable = cmp.Or(code.Variable, args.Module)
 	check = withBackup(check, b)
-	check.NewCode = code.given()
+	check.NewCode, check.NewSettings = code.given(), !maps.Equal(check.Settings, b.Settings)
 	switch {
 	case check.NewCode:
 	case b.Binary.OtherProtocol():
@@ -260,20 +264,21 @@ func withBackup(check inspect.Check, b *backup.Manifest) inspect.Check {
 	return check
 }
 
-// approveNewCode prints the warnings about the code that replaces a backup's. It refuses what an update would ask
-// about or wait for, and the removal of a subscription, whose backlog cannot be counted.
+// approveNewCode prints the warnings about the code that replaces a backup's. It refuses what an update would
+// refuse, ask about or wait for, and the removal of a subscription, whose backlog cannot be counted.
 func (c *Cluster) approveNewCode(m *checkedModule) error {
 	const advice = "restore the backup with code that lacks this change, and then update the module"
 	if gone := m.Readings.Gone; len(gone) > 0 {
 		return fmt.Errorf("the source removes topology %s or one of its subscriptions: %s", gone[0].Topology, advice)
 	}
-	warnings := slices.DeleteFunc(m.Readings.Changes, func(w engine.Change) bool { return w.Action != engine.ActionWarn })
-	for _, w := range warnings {
-		if w.RisksData() || w.AbandonsMigration() {
+	for _, w := range m.Readings.Changes {
+		if w.Action == engine.ActionRefuse || w.RisksData() {
 			return fmt.Errorf("%s %s\nOtherwise, %s", w.Object, w.Detail, advice)
 		}
 	}
-	c.printWarnings(warnings)
+	c.printWarnings(slices.DeleteFunc(m.Readings.Changes, func(w engine.Change) bool {
+		return w.Action != engine.ActionWarn
+	}))
 	return nil
 }
 

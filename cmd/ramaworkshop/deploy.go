@@ -112,8 +112,9 @@ func newDeploy(f *flags) *cobra.Command {
 				defer opened.Close()
 				defer warnIfNoLeader(cmd, opened.Node())()
 				c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
-				c.RefuseWarnings = refuseWarnings
-				if !yes && !asJSON && canAsk() {
+				c.RefuseWarnings, c.AcceptDamage = refuseWarnings, yes
+				if !yes && !asJSON && !dryRun && canAsk() {
+					c.AcceptDamage = true
 					c.Proceed = func() bool { return confirm(cmd, `Type "yes" to update: `) }
 				}
 				if keepsCode {
@@ -179,7 +180,7 @@ func newDeploy(f *flags) *cobra.Command {
 	fs.StringSliceVar(&del, "objects-to-delete", nil, "depots and PStates that the update deletes, such as '$$p,*d'")
 	fs.BoolVar(&dryRun, "dry-run", false, "print what the update would do or why it would be refused; change nothing")
 	fs.BoolVar(&refuseWarnings, "refuse-warnings", false, "refuse the update if its dry run has a warning")
-	fs.BoolVar(&yes, "yes", false, "on a terminal, do not ask before stored data is lost or misread")
+	fs.BoolVar(&yes, "yes", false, "apply an update that would damage stored data, without asking")
 	fs.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -12,16 +11,13 @@ import (
 )
 
 // Tombstone is what a migration makes of a record that is to be dropped.
-var Tombstone = value.NewRecord(value.RecordTypeOf("rama.Tombstone"))
+var Tombstone = recordtype.Tombstone
 
 // ErrMigration marks what the function of a migration fails with.
 var ErrMigration = errors.New("migration")
 
 // Migration makes new records of those that a depot has. Offsets stay.
 type Migration struct {
-	// rewritten is accessed atomically, and comes first to be aligned. An atomic.Int64 could not be copied.
-	rewritten int64
-
 	// ID names it: the same id goes on where it was, another one begins again.
 	ID string
 	// Fn makes a new record of an old one, or Tombstone. It is also given records that are new
@@ -43,9 +39,6 @@ type Migration struct {
 	// Undoes makes the migration skip new records, and those that the previous generation has not converted.
 	Undoes bool
 }
-
-// Rewritten counts the records that the partitions in this process have visited. Any goroutine may call it.
-func (m *Migration) Rewritten() int64 { return atomic.LoadInt64(&m.rewritten) }
 
 // moving is where a partition's records are rewritten: those from next on and before end are not.
 type moving struct {
@@ -121,6 +114,19 @@ func (p *Partition) loadMoving(m *Migration, module uint32, task, object int) (*
 // Migrating reports whether the partition has records left to rewrite.
 func (p *Partition) Migrating() bool { return p.moving != nil && !p.moving.after.done }
 
+// Frontier returns the key of the next record that the migration rewrites, and a test for the keys of the records that
+// it will not convert. Keys omit the partition's prefix. Both results are nil if no migration is running.
+func (p *Partition) Frontier() (next []byte, converted func(key []byte) bool) {
+	g := p.moving
+	if g == nil {
+		return nil, nil
+	}
+	return binary.BigEndian.AppendUint64(nil, uint64(g.now.next)), func(key []byte) bool {
+		offset := int64(binary.BigEndian.Uint64(key))
+		return offset >= g.end || offset >= g.skipFrom && offset < g.skipTo
+	}
+}
+
 // HasInheritedError reports whether the migration failed before the partition was opened, and no retry has
 // been committed since.
 func (p *Partition) HasInheritedError() bool { return p.moving != nil && p.moving.now.inheritedErr }
@@ -184,7 +190,6 @@ func (p *Partition) Rewrite(b *storage.Batch, n int) (failed error) {
 			}
 		}
 		at.rows++
-		atomic.AddInt64(&p.mig.rewritten, 1)
 		return true, nil
 	})
 	if failed != nil {

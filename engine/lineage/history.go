@@ -53,6 +53,17 @@ type History struct {
 	Past  []Past `json:"past,omitempty"`
 }
 
+// Links returns the links of the current and the ended feeds.
+func (h History) Links() (links []Link) {
+	for _, f := range h.Feeds {
+		links = append(links, f.Link)
+	}
+	for _, p := range h.Past {
+		links = append(links, p.Link)
+	}
+	return links
+}
+
 // A Start describes the existing records of a depot from the viewpoint of a new feed.
 type Start struct {
 	// Skipped holds the records that the feed will not process. If Inexact is set, it may skip more.

@@ -85,6 +85,28 @@ func (r *rows) converted(key string, v View) (bool, error) {
 	return at.skips(key, mark), err
 }
 
+// Frontier returns the key at which the migration of a structure continues, and a test for the keys of the rows that it
+// will not convert. Keys omit the prefix of the structure. Both results are nil if no migration is running there.
+func (p *Partition) Frontier(node int) (next []byte, converted func(key []byte) bool) {
+	if p.mig == nil {
+		return nil, nil
+	}
+	prefix := string([]byte{inRows, byte(node)})
+	for i, part := range p.mig.m.parts {
+		if at := p.mig.now.parts[i]; part.node() == node && !at.done {
+			next = []byte{}
+			if at.key != "" {
+				next = append([]byte(at.key[len(prefix):]), 0)
+			}
+			return next, func(key []byte) bool {
+				marked, _ := rowsOf(p).converted(prefix+string(key), Committed) // the migration reports an error
+				return marked && !part.pl.indexed()
+			}
+		}
+	}
+	return nil, nil
+}
+
 // A markScan is rows.converted for the rows of a scan. Like that scan, it ignores the writes that follow its start.
 type markScan struct {
 	*scan

@@ -3,7 +3,6 @@ package pstate
 import (
 	"fmt"
 	"slices"
-	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -34,16 +33,6 @@ type migration struct {
 	parts []part
 	// done says that there is nothing to do: it has come to its end, or the PState began with it.
 	done bool
-	// rewritten is the result of Definition.Rewritten.
-	rewritten atomic.Int64
-}
-
-// Rewritten counts the rows that the migration has visited in this process. Any goroutine may call it.
-func (d *Definition) Rewritten() int64 {
-	if d.migration == nil {
-		return 0
-	}
-	return d.migration.rewritten.Load()
 }
 
 // part is a place that is migrated.

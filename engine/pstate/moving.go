@@ -130,19 +130,25 @@ func (p *Partition) HasInheritedError() bool { return p.mig != nil && p.mig.now.
 
 // moved makes the new value of what stands at a migrated place; at is called for an error.
 func (p *Partition) moved(q *place, v any, at func() []any) (any, error) {
-	out, err := q.remake(v, &p.runs)
-	if err == nil && q.s.Kind == FixedSchema {
-		err = q.noStructures(out)
-	}
-	if err == nil {
-		if err = q.s.check(out); err != nil {
-			err = under(err, at()...)
-		}
-	}
+	out, err := q.convert(v, &p.runs, at)
 	if err != nil {
 		return nil, MigrationError{fmt.Errorf("migration %q of %s (%s): %w", q.mig.ID, p.name, keysString(at()), err)}
 	}
 	return out, nil
+}
+
+// convert is remake, followed by a check of the result against the schema.
+func (p *place) convert(v any, runs *atomic.Pointer[Migration], at func() []any) (any, error) {
+	out, err := p.remake(v, runs)
+	if err == nil && p.s.Kind == FixedSchema {
+		err = p.noStructures(out)
+	}
+	if err == nil {
+		if err = p.s.check(out); err != nil {
+			err = under(err, at()...)
+		}
+	}
+	return out, err
 }
 
 // MigrationError reports that a migration could not convert a stored value.
@@ -263,7 +269,6 @@ func (p *Partition) migratePart(part *part, at *position, n int) (did int, err e
 			rowsOf(p).put(cellKey, out)
 		}
 		p.mig.next.Rows++
-		p.mig.m.rewritten.Add(1)
 		return 0, err
 	}
 	type row struct {
@@ -302,7 +307,6 @@ func (p *Partition) migratePart(part *part, at *position, n int) (did int, err e
 			return did, err
 		}
 		p.mig.next.Rows++
-		p.mig.m.rewritten.Add(1)
 		did++
 	}
 	return did, err

@@ -65,63 +65,37 @@ func (p *place) inner() *place {
 	return nil
 }
 
-// RecordMigrations returns the unfinished migrations that can change records, by the structure whose rows they rewrite.
-func (d *Definition) RecordMigrations() map[int][]*recordtype.Migration {
+// A Conversion describes an unfinished migration of the rows of one structure.
+type Conversion struct {
+	// Place is the position of the migration in the schema, and Node the number of the structure.
+	ID, Place string
+	Node      int
+	// Begins is set if the migration is new, and will therefore visit every row.
+	Begins bool
+	// Records describes those of its functions that can change records.
+	Records []*recordtype.Migration
+	// Convert returns the new value of a row.
+	Convert func(v any) (any, error)
+}
+
+// Conversions returns the unfinished migrations. previous is the generation of the version that an update replaces.
+func (d *Definition) Conversions(previous int64) (all []Conversion) {
 	if _, _, on := d.Migrates(); !on {
 		return nil
 	}
-	out := map[int][]*recordtype.Migration{}
 	for _, part := range d.migration.parts {
+		c := Conversion{ID: part.pl.mig.ID, Place: locate(part.at), Node: part.node(), Begins: part.since > previous}
 		for p := part.pl; p != nil; p = p.inner() {
 			if p.mig.Records != nil {
-				out[part.node()] = append(out[part.node()], p.mig.Records)
+				c.Records = append(c.Records, p.mig.Records)
 			}
 		}
-	}
-	return out
-}
-
-func (d *Definition) partOf(node int) part {
-	return d.migration.parts[slices.IndexFunc(d.migration.parts, func(p part) bool { return p.node() == node })]
-}
-
-// Convert applies the migration of a structure in RecordMigrations to the value of a row.
-func (d *Definition) Convert(node int, v any) (any, error) {
-	return d.partOf(node).pl.remake(v, new(atomic.Pointer[Migration]))
-}
-
-// MigratedRows assembles the arguments of Convert from the exported entries of the previous version.
-func (d *Definition) MigratedRows(node int, entries []Entry) (rows []any) {
-	p, byPath := d.partOf(node), value.EmptyMap
-	n := len(p.way)
-	for _, e := range entries {
-		if len(e.Path) < n || len(e.Path) > n+1 ||
-			!slices.EqualFunc(p.way, e.Path[:n], func(name string, k any) bool { return name == "" || name == k }) {
-			continue
+		c.Convert = func(v any) (any, error) {
+			return part.pl.convert(v, new(atomic.Pointer[Migration]), func() []any { return nil })
 		}
-		key := value.NewList(e.Path[:n]...)
-		if len(e.Path) > n { // fixed keys beside a subindexed one are exported separately
-			row, _ := byPath.Get(key)
-			others, _ := row.(*value.Map)
-			e.Value = others.Set(e.Path[n], e.Value)
-		}
-		byPath = byPath.Set(key, e.Value)
+		all = append(all, c)
 	}
-	for _, row := range byPath.All() {
-		rows = append(rows, row)
-	}
-	return rows
-}
-
-// BegunAfter returns the structures whose rows pass through a migration that began after a generation.
-func (d *Definition) BegunAfter(generation int64) map[int]bool {
-	nodes := map[int]bool{}
-	if d.migration != nil {
-		for _, part := range d.migration.parts {
-			nodes[part.node()] = part.since > generation
-		}
-	}
-	return nodes
+	return all
 }
 
 // ReplaceMigrations replaces each migration that can change records with the result of f, if that is another one.

@@ -17,7 +17,7 @@ type UpdateError struct {
 	At string
 	// The Was field describes the stored data. The Want field describes the new declaration.
 	Was, Want string
-	// The Do field is the suggested fix.
+	// The Do field is the suggested fix. If Was is empty, it also describes what the update would do to the data.
 	Do string
 }
 
@@ -38,6 +38,9 @@ func (e *UpdateError) Error() string {
 	at := e.Object
 	if e.At != "" {
 		at += " (" + value.Cut(e.At, mostPlace) + ")"
+	}
+	if e.Was == "" {
+		return at + " " + e.Do
 	}
 	s := fmt.Sprintf("%s was %s", at, value.Cut(e.Was, mostSchema))
 	if e.Want != "" {

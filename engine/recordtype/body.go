@@ -160,9 +160,19 @@ func (c *Check) displaced(f Fact, s *shape) *Problem {
 	return nil
 }
 
+// takenInstead reports whether the functions around the object used to take the old struct of a shape, and now take
+// the next one for the first time.
+func (c *Check) takenInstead(s *shape) bool {
+	takes := func(version *Catalog, t *Struct) bool {
+		refs := version.refsIn(scope{object: c.Object, direct: c.isPState()})
+		return slices.ContainsFunc(refs, func(r Ref) bool { return r.Usage == Takes && r.is(s.record.Name, t) })
+	}
+	return takes(c.Old, s.old) && takes(c.New, s.next) && !takes(c.Old, s.next)
+}
+
 func (c *Check) displacedIn(in scope, f Fact, s *shape) *Problem {
 	name, was, now := f.Record.Name, c.Old.refsIn(in), c.New.refsIn(in)
-	p := &Problem{Change: short(name), Was: "the type " + name, Uncertain: true}
+	p := &Problem{Change: short(name), Was: "the type " + name, Uncertain: true, Damages: true}
 	uses := func(version *Catalog, refs []Ref, t *Struct, usages ...Usage) bool {
 		return slices.ContainsFunc(refs, func(r Ref) bool {
 			return slices.Contains(usages, r.Usage) && (r.is(name, t) || r.Interface && version.implements(name, r.Name))

@@ -52,8 +52,11 @@ type Problem struct {
 	Was, Want, Do string
 
 	// Uncertain is set if the problem rests on an inference about what the code does with the records, or if the previous
-	// version may have had it too. Such a problem is only a warning, and no migration has to resolve it.
+	// version may have had it too. No migration has to resolve such a problem, and it does not stop a worker.
 	Uncertain bool
+	// Damages is set for an uncertain problem that the new version introduces, and that makes the code lose or misread
+	// the values that it used to read. An update is refused for it. Other uncertain problems are warnings.
+	Damages bool
 
 	// invisible is set if correctly converted records have the same facts as unconverted ones.
 	invisible bool
@@ -62,7 +65,7 @@ type Problem struct {
 // Result is the outcome of a Check.
 type Result struct {
 	Refused, Confirmed []Problem
-	// Doubtful lists the uncertain problems. They do not prevent the update.
+	// Doubtful lists the uncertain problems.
 	Doubtful []Problem
 	// Expected lists the problems with Maps that a new migration may or may not resolve.
 	Expected []MapProblem
@@ -87,7 +90,7 @@ func (c *Check) Run(facts Facts) Result {
 			list = &r.Doubtful
 		}
 		if !slices.ContainsFunc(*list, func(q Problem) bool { return q.Change == p.Change }) {
-			p.Do += ". To accept the consequence instead, add " + confirmation(c.Object, c.confirmationOf(p))
+			p.Do += ". To accept the consequence instead, add " + Confirmation(c.Object, c.confirmationOf(p))
 			*list = append(*list, p)
 		}
 	}
@@ -147,7 +150,8 @@ func (c *Check) confirmationOf(p Problem) string {
 
 func (c *Check) confirms(p Problem) bool { return slices.Contains(c.Confirmed, c.confirmationOf(p)) }
 
-func confirmation(object, change string) string {
+// Confirmation returns the call with which a module accepts a change to an object.
+func Confirmation(object, change string) string {
 	return fmt.Sprintf("setup.ConfirmTypeChange(%q, %q)", object, change)
 }
 
@@ -174,7 +178,7 @@ func (c *Check) isCompared(version *Catalog, f Fact) bool {
 func (c *Check) problem(f Fact, s *shape) *Problem {
 	p := c.New.misfit(s.next, f, c.isKey(f))
 	if p != nil && f.Role < Key && !c.Keys[f.Record.Name] && c.New.misfit(s.next, f, false) == nil {
-		p.Uncertain = true
+		p.Uncertain, p.Damages = true, c.Old.Format > 0
 		p.Do = "the module may compare or group these records, and stored ones would not equal new ones. " +
 			"Keep the struct as it was"
 	}
@@ -183,6 +187,7 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 	case c.Pending[f]:
 		return p
 	case s.old == nil:
+		p.Damages = false
 		// A version that wrote such keys would have left one that fits.
 		p.Uncertain = f.Role < Key || f.Field != "" || slices.ContainsFunc(s.all.named(f.Record.Name), func(o *shape) bool {
 			return c.New.misfit(o.next, Fact{Record: o.record}, true) == nil
@@ -201,6 +206,7 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 		oldTypeUnknown := f.Field != "" && s.next.has(f.Field) && (s.old.isUntyped() ||
 			c.Old.Format == 0 && was != nil && was.Kind == value.KindNone && now != nil && now.Interface != "")
 		p.Uncertain = p.Uncertain || oldTypeUnknown || s.guessed
+		p.Damages = p.Damages || s.guessed && !oldTypeUnknown && c.takenInstead(s)
 		return p
 	}
 	if f.Field != "" {
@@ -309,7 +315,7 @@ func (c *Check) rekeyed(f Fact, s *shape) *Problem {
 		return nil
 	}
 	return &Problem{
-		Change: "key " + f.Record.Short() + "." + f.Field, Was: was.Go, Want: t.Go, Uncertain: true,
+		Change: "key " + f.Record.Short() + "." + f.Field, Was: was.Go, Want: t.Go, Uncertain: true, Damages: true,
 		Do: fmt.Sprintf("a source uses *%s as a key of %s, where 1.0 does not match the stored key 1. Keep the field's type",
 			f.Field, c.KeyFields[f.Field]),
 	}

@@ -111,16 +111,18 @@ func (c *Check) misreadMap(f Fact) *Problem {
 		}
 		next := successors[0]
 		p := &Problem{
-			Change: short(old.name) + "." + f.Field, Uncertain: true,
+			Change: short(old.name) + "." + f.Field, Uncertain: true, Damages: c.Old.Format > 0,
 			Was:  fmt.Sprintf("a Map with %s under the key %q", describe(f), f.Field),
 			Want: "read as " + short(next.name) + next.String(),
 			Do:   "a function that takes the struct would fail for the stored Maps. Keep the field's type",
 		}
 		if !next.has(f.Field) {
 			// A struct that only omits a field reads no wrong value, but a PState loses the value if it is written back.
-			if !c.isPState() && !slices.ContainsFunc(next.keys(), func(key string) bool { return !old.has(key) }) {
+			renamed := slices.ContainsFunc(next.keys(), func(key string) bool { return !old.has(key) })
+			if !c.isPState() && !renamed {
 				continue
 			}
+			p.Damages = p.Damages && renamed
 			p.Do = fmt.Sprintf("the struct would not receive the value. If you renamed the field, give it the tag `rama:%q`",
 				f.Field)
 		}
@@ -152,7 +154,7 @@ type MapProblem struct {
 
 func (c *Check) mapProblem(p Problem, f Fact) MapProblem {
 	p.Do += ". A test on some stored values did not show that the migration converts this key. If it does, add " +
-		confirmation(c.Object, c.confirmationOf(p))
+		Confirmation(c.Object, c.confirmationOf(p))
 	out := MapProblem{Problem: p, Fact: f}
 	if was, now := c.Old.MapKeys(c.Object), c.New.MapKeys(c.Object); !slices.Contains(now, f.Field) {
 		out.successors = slices.DeleteFunc(now, func(key string) bool { return slices.Contains(was, key) })

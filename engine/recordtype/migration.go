@@ -33,7 +33,9 @@ type Migration struct {
 	results []*Catalog
 	// all is set if every stored record of the result type is known to be unconverted, whatever its form.
 	all bool
-	fn  func(any) (any, error)
+	// skipStructs is the argument of WithStructs, or "".
+	skipStructs string
+	fn          func(any) (any, error)
 }
 
 // NewMigration describes the migration that runs call. fn is the type of its Go function, or nil. mixed is set for a
@@ -262,6 +264,9 @@ func (m *Migration) match(v any, t reflect.Type, s *selection) {
 
 // Apply calls the function with the values that it is meant for, and returns other values unchanged.
 func (m *Migration) Apply(v any) (any, error) {
+	if m.TakesMap() {
+		return m.applyToMaps(v)
+	}
 	var s selection
 	if m.takes != nil {
 		m.match(v, m.param, &s)
@@ -275,13 +280,7 @@ func (m *Migration) Apply(v any) (any, error) {
 	case s.foreign != nil:
 		return v, nil
 	}
-	out, err := m.fn(v)
-	// A function that takes a Go map can return a record only as a map, even if it does not change the record.
-	if r, ok := v.(*value.Record); ok && err == nil && m.mixed && m.param != nil && m.param.Kind() == reflect.Map &&
-		value.Equal(out, r.Map()) {
-		return v, nil
-	}
-	return out, err
+	return m.fn(v)
 }
 
 // receives reports whether the values of a fact reach the function intact.

@@ -84,6 +84,7 @@ var answerKinds = [...]answerKind{
 		w.value(&v.Key)
 	}),
 	answerOf((*wire).entryPage),
+	answerOf((*wire).sampled),
 }
 
 func (w *wire) migrating(m *Migrating) {

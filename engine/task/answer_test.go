@@ -27,7 +27,7 @@ func everyAnswer() []any {
 		int64(7),
 		Answered{V: "v"},
 		Offsets{3, 9},
-		Followed{4, records, []int64{3}},
+		Followed{4, records, []int64{3}, 1},
 		Update{2, diff.Diff{Kind: diff.KindResync, Value: "v"}},
 		[]FailingRecord{{Topology: "t", Depot: "*d", Source: "s", Partition: 1, Offset: 2, Attempts: 3, GivenUp: true,
 			Why: why, BatchFailures: 2}},
@@ -37,6 +37,7 @@ func everyAnswer() []any {
 		NewEpoch{1 << 63, 20},
 		Located{2, "k"},
 		EntryPage{Entries: []pstate.Entry{{Path: []any{"k"}, Value: "v", InSet: true}}, More: true},
+		Sampled{[]any{"v", nil}, true},
 	}
 }
 

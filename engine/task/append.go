@@ -125,6 +125,9 @@ func (t *Task) admits(d *depot.Partition, m *Append) bool {
 				}
 			}
 		}
+		for _, r := range t.th.env.Program.find().batchers[m.Depot] {
+			t.microbatch(r.topology).came()
+		}
 		t.th.answer(m.Reply, Acks{}, nil)
 		return false
 	case t.forwards(m, v):

@@ -20,7 +20,7 @@ var travellers = [...]travelling{
 	(*Phase)(nil), (*Ready)(nil), (*Body)(nil), (*Each)(nil), (*Processed)(nil), (*Pause)(nil), (*Progress)(nil),
 	(*Round)(nil), (*Packet)(nil), (*Ask)(nil), (*Route)(nil), (*Locate)(nil), (*Await)(nil), (*Migrations)(nil),
 	(*Broken)(nil), (*Preview)(nil), (*ExportDepot)(nil), (*ExportPState)(nil), (*FindAppend)(nil),
-	(*silenceReport)(nil), (*probe)(nil), (*probeAnswer)(nil), (*visitCheck)(nil),
+	(*silenceReport)(nil), (*probe)(nil), (*probeAnswer)(nil), (*visitCheck)(nil), (*Sample)(nil),
 }
 
 // EncodeMessage appends a message for a task of p. What is only known in this process is not

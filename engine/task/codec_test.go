@@ -87,7 +87,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Info{Task: 1, Reply: f}, "travels asks names", "outside"},
 		{&Replay{Task: 1}, "travels", ""},
 		{&Follow{Task: 1, From: 3, Reply: f}, "travels asks names mirrored", "outside"},
-		{&Pulled{Task: 1, Followed: Followed{3, []depot.Record{{Offset: 2, Value: "v"}}, []int64{2}}}, "travels", ""},
+		{&Pulled{Task: 1, Followed: Followed{3, []depot.Record{{Offset: 2, Value: "v"}}, []int64{2}, 1}}, "travels", ""},
 		{&Failing{Task: 1, Reply: f}, "travels asks names", "outside"},
 		{&Skip{Task: 1, Reply: f}, "travels asks stores names", "outside"},
 		{&Configure{Task: 1, Options: []Option{{Target: "t", Name: "option", Value: int64(1)}}, Version: 2, Reply: f},
@@ -105,6 +105,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Await{Task: 1, Offset: 3, Reply: f}, "travels asks names", "outside"},
 		{&FindAppend{Task: 1, ID: depot.AppendID{Client: 7, Seq: 3}, Reply: f}, "travels asks names", "outside"},
 		{&Migrations{Task: 1, Reply: f}, "travels asks", "outside"},
+		{&Sample{Task: 1, Object: "$$p", Node: 1, First: 2, Last: 3, Of: ConvertedRows, Reply: f}, "travels asks", "outside"},
 		{&Broken{Task: 1}, "travels", ""},
 		{&silenceReport{Task: 1, Module: "Users"}, "travels sent", ""},
 		{&probe{Task: 1}, "travels sent", "far"},
@@ -193,7 +194,7 @@ func TestTraceContextTravels(t *testing.T) {
 
 // TestWireFormat notices a change to the encoding, which releases with the same protocol number must share.
 func TestWireFormat(t *testing.T) {
-	const want uint64 = 0x2bfcfb425ed206bb
+	const want uint64 = 0xe97f2ce386de52a9
 	p := hashingProgram(t)
 	b := EncodeCatalog(nil, p)
 	add := func(encoded []byte, err error) {

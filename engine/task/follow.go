@@ -26,6 +26,9 @@ type Followed struct {
 	Records []depot.Record
 	// Traced are the offsets of those that leave a trace where they were appended.
 	Traced []int64
+	// From is the offset at which the partition began to read. The records between it and Next that are missing from
+	// Records have been dropped by a migration.
+	From int64
 }
 
 // Pulled is what a Follow brought to the task that asked, or why it failed. Start is that of the thread
@@ -67,6 +70,7 @@ func (w *wire) followed(f *Followed) {
 	w.long(&f.Next)
 	w.records(&f.Records)
 	each(w, &f.Traced, (*wire).long)
+	w.long(&f.From)
 }
 
 // Dest implements Message.
@@ -117,7 +121,7 @@ func (th *Thread) answerFollow(d *depot.Partition, m *Follow) {
 		th.answer(m.Reply, nil, unreadOr(err))
 		return
 	}
-	th.answer(m.Reply, Followed{to, rs, th.tasks[m.Task].tracedOf(m.Depot, from, to)}, nil)
+	th.answer(m.Reply, Followed{to, rs, th.tasks[m.Task].tracedOf(m.Depot, from, to), from}, nil)
 }
 
 // feed answers those who wait for the records that have just become durable.

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
 // This file lets a microbatch topology read a mirror (another module's depot). Records are fetched from the other
@@ -15,15 +16,17 @@ type mirrorReader struct {
 	epoch     uint64
 	next      int64 // the offset of the next record to fetch
 	buffered  []depot.Record
-	fetching  bool
+	// fetched holds the offsets that buffered covers: those of dropped records too, but not those of trimmed ones.
+	fetched  []topology.Span
+	fetching bool
 	// readErr is set if the record at the next offset is unreadable.
 	readErr *Failure
 }
 
 // Start implements recordSource.
 func (f *mirrorReader) Start() int64 {
-	if len(f.buffered) > 0 {
-		return f.buffered[0].Offset
+	if len(f.fetched) > 0 {
+		return f.fetched[0].From
 	}
 	return f.next
 }
@@ -62,7 +65,20 @@ func (f *mirrorReader) dropBefore(offset int64) {
 		n++
 	}
 	clear(f.buffered[:n])
-	f.buffered = f.buffered[n:]
+	f.buffered, f.fetched = f.buffered[n:], f.fetchedIn(offset, f.next)
+}
+
+// fetchedIn returns the part of f.fetched that lies in a range of offsets.
+func (f *mirrorReader) fetchedIn(from, to int64) (spans []topology.Span) {
+	for _, s := range f.fetched {
+		s.From, s.To = max(s.From, from), min(s.To, to)
+		if last := len(spans) - 1; last >= 0 && spans[last].To == s.From && s.From < s.To {
+			spans[last].To = s.To
+		} else if s.From < s.To {
+			spans = append(spans, s)
+		}
+	}
+	return spans
 }
 
 // openMirror opens source i, whose depot is a mirror. It creates a cursor for each partition that this task reads. The
@@ -144,9 +160,10 @@ func (m *microbatch) pulled(p *Pulled) {
 		m.rewind(&m.shares[p.Slot], *p.newEpoch)
 	} else {
 		f.buffered, f.next, f.readErr = append(f.buffered, p.Records...), p.Next, nil
+		f.fetched = append(f.fetched, topology.Span{From: p.From, To: p.Next})
 	}
 	m.t.traceFrom(m.shares[p.Slot].Depot, f.partition, p.Traced)
-	if len(p.Records) > 0 {
+	if p.From < p.Next {
 		m.came()
 	}
 	if late := m.deferredPrime; late != nil {

@@ -134,10 +134,12 @@ func (s *sourceCursor) assign(id int64, maxRecords, maxBytes int) {
 func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	from, to := s.offsetRange(id)
 	records = to - from
-	// For a mirror, count the fetched records instead, because depot trimming can leave gaps in the offsets.
+	// For a mirror, count the fetched offsets instead, because depot trimming can leave gaps.
 	if s.mirror != nil && records > 0 {
-		rs, _ := s.mirror.Records(from, to)
-		records = int64(len(rs))
+		records = 0
+		for _, span := range s.mirror.fetchedIn(from, to) {
+			records += span.To - span.From
+		}
 		// Request another microbatch if a full buffer has stopped the fetching. The buffer is freed when this task
 		// learns of the commit, which may not happen until the next microbatch starts.
 		more = !s.mirror.fetching

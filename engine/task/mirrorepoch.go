@@ -66,6 +66,7 @@ func spansBefore(spans []topology.Span, end int64) (out []topology.Span) {
 func (m *microbatch) rewind(s *sourceCursor, e NewEpoch) {
 	f := s.mirror
 	f.buffered = slices.DeleteFunc(f.buffered, func(r depot.Record) bool { return r.Offset >= e.ReusedFrom })
+	f.fetched = f.fetchedIn(0, e.ReusedFrom)
 	f.next, f.readErr, f.epoch = min(f.next, e.ReusedFrom), nil, e.Epoch
 	s.from, s.to, s.dirty = min(s.from, e.ReusedFrom), min(s.to, e.ReusedFrom), true
 	m.touch()

@@ -31,7 +31,7 @@ var (
 func (p *Program) QueueOf(m Message) Queue {
 	switch m := m.(type) {
 	case *Select, *morePages, *Read, *Follow, *Watch, *Unwatch, *Locate, *Preview, *ExportDepot, *ExportPState,
-		*Failing, *Progress, *Migrations:
+		*Failing, *Progress, *Migrations, *Sample:
 		return ReadQueue
 	case *Skip, *Configure, *Pause: // an operator often sends these because of a backlog
 		return ReadQueue

@@ -111,6 +111,34 @@ func (c *Cluster) Launch(ctx context.Context, m *engine.Module, l engine.Launch)
 	return c.start(ctx, m, l)
 }
 
+// check checks an update. Like deploy, it first waits for the migrations that the update would abandon, and then returns
+// the metadata for l.After.
+func (c *Cluster) check(ctx context.Context, m *engine.Module, l engine.Launch) (after []byte, refusal error) {
+	plan, refusal := c.Check(m, l)
+	if plan == nil {
+		return nil, refusal
+	}
+	var awaited []string
+	for _, change := range plan.Changes {
+		if change.AbandonsMigration() {
+			awaited = append(awaited, change.Object)
+		} else if change.Action == engine.ActionRefuse {
+			return nil, refusal
+		}
+	}
+	if awaited == nil {
+		return l.After, refusal
+	}
+	err := c.AwaitMigrations(ctx, m.Name, awaited, nil)
+	if err == nil {
+		l.After, err = c.modules.ModuleMetadata(ctx, m.Name)
+	}
+	if err != nil {
+		return nil, errors.Join(err, refusal)
+	}
+	return c.check(ctx, m, l)
+}
+
 // Update implements engine.Client. It replaces the module's workers.
 func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) error {
 	c.mu.Lock()
@@ -125,7 +153,7 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 		return err
 	}
 	l.Delete = del
-	if _, err := c.Check(m, l); err != nil {
+	if l.After, err = c.check(ctx, m, l); err != nil {
 		return err
 	}
 	var leaving sync.WaitGroup

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -319,6 +320,8 @@ func TestSimReplicatedRoutingAcrossUpdates(t *testing.T) {
 	simtest.EachReplicated(t, func(t *testing.T, seed int64, sim *sched.Sim) { simulateRouting(t, seed, sim, 3) })
 }
 
+var repeatedMigration = regexp.MustCompile(`repeated migration [^"]+`)
+
 func simulateRouting(t *testing.T, seed int64, sim *sched.Sim, replication int) {
 	c, err := engine.New(engine.Config{Scheduler: sim, Seed: uint64(seed)})
 	must(t, err)
@@ -336,7 +339,11 @@ func simulateRouting(t *testing.T, seed int64, sim *sched.Sim, replication int) 
 		}
 		r = routings[rng.IntN(len(routings))]
 		history = append(history, r)
-		must(t, c.Update(t.Context(), r.shop(t, false), nil))
+		next := r.shop(t, false)
+		if refusal := c.Update(t.Context(), next, nil); refusal != nil { // the history has returned to a migration
+			next.Confirmed = map[string][]string{"*orders": repeatedMigration.FindAllString(refusal.Error(), 1)}
+			must(t, c.Update(t.Context(), next, nil))
+		}
 	}
 	var acked []int
 	for n, p := range o.pending {

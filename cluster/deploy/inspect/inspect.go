@@ -65,14 +65,16 @@ type Check struct {
 	Threads  int               `json:"threads"`
 	Workers  int               `json:"workers"`
 	// After is the existing metadata that the new module must be compatible with. It comes from the backup if Restore
-	// is set, and otherwise from the running version. NewCode is set if a restore is also an update.
+	// is set, and otherwise from the running version. NewCode or NewSettings is set if a restore is also an update.
 	//
 	// Delete lists the depots and PStates to delete.
-	After   []byte   `json:"after,omitempty"`
-	Delete  []string `json:"delete,omitempty"`
-	Restore bool     `json:"restore,omitempty"`
-	NewCode bool     `json:"new_code,omitempty"`
-	// DryRun makes a refused update return a Result, whose Readings list the reasons.
+	After       []byte   `json:"after,omitempty"`
+	Delete      []string `json:"delete,omitempty"`
+	Restore     bool     `json:"restore,omitempty"`
+	NewCode     bool     `json:"new_code,omitempty"`
+	NewSettings bool     `json:"new_settings,omitempty"`
+	// DryRun makes a refused update return a Result, whose Readings list the reasons. It also tries the
+	// migrations on a sample of the data.
 	DryRun bool `json:"dry_run,omitempty"`
 	// Pending holds the catalogs of mirrored modules that will be restored or updated later. Catalog requests such a
 	// catalog, as Result.Catalog, instead of the checks.
@@ -102,6 +104,7 @@ func (c *Check) Run(cluster *client.Opened, m *engine.Module) (r *Result, err er
 		cluster.Workers().Assume(name, catalog)
 	}
 	l := engine.Launch{Tasks: c.Tasks, Threads: c.Threads, Workers: c.Workers, After: c.After, Delete: c.Delete}
+	l.TryMigrations = c.DryRun
 	r = &Result{Settings: m.Settings, Secrets: m.Secrets}
 	if c.Catalog {
 		r.Catalog, err = engine.RestoredCatalog(m, l)
@@ -110,10 +113,11 @@ func (c *Check) Run(cluster *client.Opened, m *engine.Module) (r *Result, err er
 	if c.Restore || len(c.Pending) > 0 {
 		err = c.checkMirrorSources(cluster, m, l)
 	}
-	if err == nil && (!c.Restore || c.NewCode) {
+	if err == nil && (!c.Restore || c.NewCode || c.NewSettings) {
 		r.Readings, err = cluster.Router.Check(m, l)
 	}
-	if err != nil && (!c.DryRun || r.Readings == nil) {
+	// The caller decides about the refusals of a compatible version, which a wait or the user's consent may resolve.
+	if err != nil && (r.Readings == nil || !c.DryRun && !r.Readings.Compatible) {
 		return nil, err
 	}
 	for _, mirror := range m.Mirrors {

@@ -1,0 +1,98 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// This file tests a depot's partitioner on stored records, because functions cannot be compared.
+
+// sampledRecords is about how many records of a depot are tested.
+const sampledRecords = 64
+
+// sampleEnd returns the oldest or the latest records of each partition, and the task of each record. The records are
+// as the depot's migration converts them, without those that it drops or fails for.
+func (u *evolution) sampleEnd(d *task.Depot, oldest bool) (records []any, tasks []int, err error) {
+	partitions := u.prog.Partitions(d.Global)
+	request := task.Sample{Object: d.Name, Last: max(1, sampledRecords/partitions)}
+	if oldest {
+		request.First, request.Last = request.Last, 0
+	}
+	sample, err := u.sample(request, partitions)
+	if err != nil {
+		return nil, nil, err
+	}
+	for t, part := range sample {
+		for _, record := range part.Values {
+			records, tasks = append(records, record), append(tasks, t)
+		}
+	}
+	if d.Migration == nil || d.Migration.Done || d.RoutesUnconverted {
+		return records, tasks, nil
+	}
+	outcomes, storedOn := convertAll(d.Migration.Fn, records), tasks
+	if len(outcomes) < len(records) {
+		return nil, nil, context.DeadlineExceeded
+	}
+	records, tasks = nil, nil
+	for i, o := range outcomes {
+		if o.err == nil && !value.Equal(o.after, depot.Tombstone) {
+			records, tasks = append(records, o.after), append(tasks, storedOn[i])
+		}
+	}
+	return records, tasks, nil
+}
+
+// A placement counts the sampled records of a depot, and those that are not on the task that its partitioner selects.
+// ok is false if the depot may have records, but none could be tested.
+type placement struct {
+	tested, moved int
+	ok            bool
+}
+
+func (p placement) evidence() string {
+	if p.moved == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%d of the %d that were tested belong to another task)", p.moved, p.tested)
+}
+
+// repeatedCalls is how often a partitioner must select the same task for a record, so that it does not count as random.
+const repeatedCalls = 32
+
+func (u *evolution) testPartitioner(d *task.Depot, oldest bool) (p placement) {
+	records, tasks, err := u.sampleEnd(d, oldest)
+	if err != nil || d.Partition == nil {
+		return placement{}
+	}
+	for i, record := range records {
+		if r, ok := record.(*value.Record); ok {
+			for _, t := range u.prog.Structs[value.TypeOf(r).Name] {
+				record = cmp.Or(value.Through(r, t), r) // as the clients of the new version would append it
+			}
+		}
+		to, _, err := d.PartitionOf(record, u.prog.Tasks)
+		if err != nil {
+			continue
+		}
+		calls := 1
+		if p.tested == 0 {
+			calls = repeatedCalls
+		}
+		for range calls {
+			if again, _, _ := d.PartitionOf(record, u.prog.Tasks); again != to { // it is random, or round-robin
+				return placement{}
+			}
+		}
+		if p.tested++; to != tasks[i] {
+			p.moved++
+		}
+	}
+	p.ok = p.tested > 0 || len(records) == 0
+	return p
+}
