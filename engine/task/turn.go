@@ -11,7 +11,7 @@ import (
 // the queues of queues.go. Until the thread has caught up, it then alternates between two kinds of turns: one for its
 // clients' reads and queries, and one for all other work. A turn for clients seldom has anything to store, so its
 // answers do not wait for the disk. While a slice of a migration is due, at least every second turn for other work
-// belongs to migrations alone, because an update abandons a migration that seems to have stalled.
+// belongs to migrations alone, because an update may be waiting for them.
 
 // turnLimit holds the state that decides whether the running turn has done enough.
 type turnLimit struct {

@@ -111,8 +111,8 @@ func (c *Cluster) Launch(ctx context.Context, m *engine.Module, l engine.Launch)
 	return c.start(ctx, m, l)
 }
 
-// check checks an update. Like deploy, it first waits for the migrations that the update would abandon, and then returns
-// the metadata for l.After.
+// check checks an update. Like deploy, it first waits for the migrations that the update would abandon, and then
+// returns the metadata for l.After.
 func (c *Cluster) check(ctx context.Context, m *engine.Module, l engine.Launch) (after []byte, refusal error) {
 	plan, refusal := c.Check(m, l)
 	if plan == nil {
