@@ -23,8 +23,8 @@ func (s *Setup) DeclareTypes(examples ...any) {
 	}
 }
 
-// ConfirmTypeChange accepts one warning of an update, or a change to a record type that would otherwise be refused.
-// Copy both arguments from the message. Later versions of the module can omit the call, unless the warning returns.
+// ConfirmTypeChange accepts one effect for which an update is refused or gets a warning. Copy both arguments from the
+// message. Later versions of the module can omit the call, unless the message returns.
 //
 //	setup.ConfirmTypeChange("$$accounts", "Account.fax")
 func (s *Setup) ConfirmTypeChange(object, change string) {

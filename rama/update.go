@@ -36,6 +36,9 @@ type UpdateError = engine.UpdateError
 // keys; every other change needs Migrated. A refused update changes nothing: it is an *UpdateError for each
 // object that does not fit, or what is wrong with the module. Without such a module it is
 // ErrModuleNotFound.
+//
+// An update that is known to damage stored data is refused too. If the module replaces a running migration, Update
+// waits for it until ctx ends, and prints its progress to standard error.
 func (c *Cluster) Update(ctx context.Context, m *ModuleDef, o ...UpdateOptions) error {
 	if err := c.changeable(); err != nil {
 		return err
@@ -162,7 +165,7 @@ func (o depotMigration) migration() *depot.Migration {
 // records that are new already, and every record that is appended, and leaves new ones as they
 // are. Offsets stay. Every read sees new records at once; what is stored is rewritten in the background, which
 // Migrations tells about. The same id in a later update goes on, another one begins again; the
-// option may go when all is rewritten. A function that takes a struct leaves records of other types unchanged.
+// option may go when all is rewritten. A function that takes a struct or a map leaves other values unchanged.
 func DepotMigration(id string, fn any) Option { return depotMigration{id, fn} }
 
 // Tombstone drops a record, where the function of a DepotMigration returns it: reads leave it out.
