@@ -40,6 +40,14 @@ var ingredients = []string{
 	imports, refactorings,
 }
 
+// The counts of verdicts that the default suite must include.
+const (
+	refusedDamage     = "updates refused for damage"
+	confirmedDamage   = "updates with confirmed damage"
+	ignoredWarnings   = "ignored warnings"
+	awaitedMigrations = "updates that waited for a migration"
+)
+
 // coverage counts what histories have done. An episode is the part of a history between two checks, in which nothing
 // waits for all work to finish. Two ingredients overlap if they occur in the same episode. An edit or a remedy occurs
 // only if its version is deployed.

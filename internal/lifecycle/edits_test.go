@@ -134,7 +134,7 @@ func (v *version) remedies(c engine.Change, wait func()) (out []remedy) {
 		}
 	}
 	offers(awaitMigration, "the migration has not finished", wait)
-	offers(awaitMigration, "Wait until it is done", wait)
+	offers(awaitMigration, "Let the previous version run until", wait)
 	if v.PlacedBy != "" {
 		offers(addPartitioner, "HashPartition", func() { v.PlacedBy = "" })
 	}

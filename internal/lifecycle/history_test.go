@@ -129,6 +129,8 @@ func generate(seed uint64, workers bool) history {
 	add("append")
 	if seed%3 == 0 { // an update that must be accepted, whatever came before
 		add("refactor", "update", "append")
+	} else if !workers {
+		add(pick(rng, "partitioner", pick(rng, favored...)), "force")
 	}
 	return h
 }

@@ -35,6 +35,8 @@ type ledgerVersion struct {
 	Replays bool
 	// Microbatch is the kind of the topology that owns the balances.
 	Microbatch bool
+	// Confirmed holds calls of ConfirmTypeChange.
+	Confirmed []string
 }
 
 // A counter describes the topology that counts the records.
@@ -74,6 +76,9 @@ type Booking struct {
 var Ledger = Module("Ledger", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*in", HashBy("user"){{if .Erases}}, DepotMigration("erase", func(r any) any { return r }){{end}})
 	setup.SetOption("", "topology.microbatch.poll.new.data.frequency.millis", 1)
+{{- range .Confirmed}}
+	{{.}}
+{{- end}}
 {{- if .Trims}}
 	setup.SetOption("*in", "depot.max.entries.per.partition", 3)
 	setup.SetOption("*in", "depot.trim.delay.seconds", 0.01)

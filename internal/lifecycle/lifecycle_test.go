@@ -87,7 +87,7 @@ func TestFailedHistories(t *testing.T) {
 		"simulated/1087 add-field/735 update/896",                       // stored items differed from new ones
 		"simulated/1062 partitioner/600 update/32 append/992",           // records were separated from their data
 		"simulated/1106 rename-field/563 update/98 append/245 pass/668", // a rebuilt PState was on the wrong tasks
-		// Old records became the keys of a new PState, in spite of the launch's warning.
+		// Old records became the keys of a new PState, after only a warning.
 		"simulated/930461 add-field/620 relaunch/633 add-index/40 relaunch/278",
 		// A refusal ended before the update, which then ran in spite of a warning.
 		"simulated/940534 migrate/160 update/693 partitioner/376 migrate/121 update/241 append/634",
@@ -108,6 +108,7 @@ func checkCoverage(t *testing.T, c *coverage) {
 	for _, what := range []string{
 		"acknowledged appends", "reads", "accepted updates", "refused updates", "remedy " + addTag, "remedy " + migrateDepot,
 		"remedy " + migratePState, "remedy " + rebuildPState, "remedy " + addPartitioner, "remedy " + awaitMigration,
+		refusedDamage, confirmedDamage, ignoredWarnings, awaitedMigrations,
 	} {
 		if c.counts[what] == 0 {
 			t.Errorf("the histories include no %s", what)

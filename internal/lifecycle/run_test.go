@@ -21,7 +21,7 @@ type cluster interface {
 	engine.Client
 	// plan performs a dry run of an update.
 	plan(m *engine.Module, del []string) (*engine.Readings, error)
-	// update deploys a version. refused is set if the dry run has refused it.
+	// update deploys a version. refused is set if the dry run has refused it for a reason that it does not wait for.
 	update(m *engine.Module, del []string, refused bool) error
 	// operate performs a step that depends on the kind of cluster.
 	operate(name string, rng *rand.Rand) error
@@ -50,6 +50,8 @@ type run struct {
 	// clients holds all versions that were deployed. Their clients may still exist.
 	clients []*version
 	pending []pendingAppend
+	// ignored holds the warnings of the accepted updates.
+	ignored []string
 	*coverage
 	log []string
 }
@@ -60,8 +62,9 @@ type pendingAppend struct {
 	client *version
 }
 
-// errStopped ends a history whose module has rightly refused to run on outdated data.
-var errStopped = errors.New("the module does not run on this data")
+// errStopped ends a history whose module has rightly refused to run on outdated data, or whose user has confirmed
+// damage.
+var errStopped = errors.New("the model no longer describes the data")
 
 // execute runs a history, and returns the first violation.
 func execute(h history, c *coverage) (r *run, err error) {
@@ -90,6 +93,8 @@ func execute(h history, c *coverage) (r *run, err error) {
 		r.logf("%v", s)
 		if err := r.perform(s); errors.Is(err, errStopped) {
 			break
+		} else if err != nil && r.ignored != nil {
+			return r, fmt.Errorf("%v, after the warnings %q: %w", s, r.ignored, err)
 		} else if err != nil {
 			return r, fmt.Errorf("%v: %w", s, err)
 		}
@@ -132,6 +137,8 @@ func (r *run) perform(s step) error {
 		return r.check()
 	case "update":
 		return r.update(rng)
+	case "force":
+		return r.force(rng)
 	default:
 		return r.cluster.operate(s.name, rng)
 	}
@@ -223,41 +230,20 @@ func (r *run) read(x index, keys []int) error {
 // maxRemedies is how many refusals of one version the user responds to.
 const maxRemedies = 4
 
-// update deploys the draft. If the dry run refuses it or warns, update applies a remedy that the message offers, and
-// otherwise abandons the draft.
+// update deploys the draft. The user ignores all warnings, except in the few updates that have RefuseWarnings. If the
+// update is refused, the user applies a remedy that the message offers, and otherwise abandons the draft.
 func (r *run) update(rng *rand.Rand) error {
 	defer func() { r.draft, r.edited = r.running.next(), nil }()
+	refuseWarnings := rng.IntN(8) == 0
 	for range maxRemedies {
-		v, del := r.draft, r.draft.deleted(r.running)
-		m, err := v.load()
-		var plan *engine.Readings
-		if err == nil {
-			plan, err = r.cluster.plan(m, del)
+		m, plan, err := r.dryRun(refuseWarnings)
+		if plan == nil {
+			return err
 		}
-		switch {
-		case plan == nil && v.refusedBy(err):
-			return nil
-		case plan == nil:
-			return r.failed(v, err)
+		if done, err := r.deploy(r.draft, m, plan); done || err != nil {
+			return err
 		}
-		refused := err != nil
-		if refused && !v.refusedBy(err) {
-			return r.failed(v, fmt.Errorf("a safe update was refused: %w", err))
-		}
-		objections := slices.DeleteFunc(slices.Clone(plan.Changes), func(c engine.Change) bool {
-			// A user whose topologies partition by key ignores the advice to do so.
-			heeded := v.PlacedBy != "" || !strings.Contains(c.Detail, "HashPartition")
-			return c.Action != engine.ActionRefuse && (c.Action != engine.ActionWarn || !heeded)
-		})
-		if refused || len(objections) == 0 {
-			// A refusal ends when its migration finishes, and the update must then not ignore the warnings.
-			m.RefuseWarnings = slices.ContainsFunc(objections, func(c engine.Change) bool {
-				return c.Action == engine.ActionWarn
-			})
-			if done, err := r.deploy(v, m, plan, refused); done || err != nil {
-				return err
-			}
-		}
+		objections := verdictOf(plan).objections(m)
 		if len(objections) == 0 || !r.respond(pick(rng, objections...), rng) {
 			break
 		}
@@ -265,11 +251,75 @@ func (r *run) update(rng *rand.Rand) error {
 	return nil
 }
 
+// dryRun loads and checks the draft. The plan is nil after a violation, and if the draft rightly does not compile.
+func (r *run) dryRun(refuseWarnings bool) (m *engine.Module, plan *engine.Readings, err error) {
+	v := r.draft
+	if m, err = v.load(); err == nil {
+		m.RefuseWarnings = refuseWarnings
+		plan, err = r.cluster.plan(m, v.deleted(r.running))
+	}
+	switch {
+	case err != nil && !v.refusedBy(err):
+		return nil, nil, r.failed(v, fmt.Errorf("a safe update was refused: %w", err))
+	case plan == nil:
+		return nil, nil, nil
+	}
+	objections := verdictOf(plan).objections(m)
+	if (err != nil) != (len(objections) > 0) {
+		return nil, nil, r.failed(v, fmt.Errorf("the dry run lists the objections %v, but returned %v", objections, err))
+	}
+	for _, c := range objections {
+		if c.Damage && v.PlacedBy == "" && strings.Contains(c.Detail, "HashPartition") {
+			return nil, nil, r.failed(v, fmt.Errorf("a module that partitions by key was refused: %s", c.Detail))
+		}
+	}
+	return m, plan, nil
+}
+
+// force is like update, but the user confirms the damage, which ends the history. The module must then accept its own
+// code without the confirmations, as it must after deploy --yes.
+func (r *run) force(rng *rand.Rand) error {
+	_, plan, err := r.dryRun(false)
+	if err != nil {
+		return err
+	}
+	if plan == nil || !every(verdictOf(plan).refusals, func(c engine.Change) bool { return c.Damage }) {
+		return r.update(rng)
+	}
+	v := r.draft
+	for _, c := range verdictOf(plan).refusals {
+		v.Confirmed = append(v.Confirmed, confirmation.FindString(c.Detail))
+	}
+	m, plan, err := r.dryRun(false)
+	if plan == nil {
+		return err
+	}
+	if refusals := verdictOf(plan).refusals; refusals != nil {
+		return r.failed(v, fmt.Errorf("the confirmations have not lifted %v", refusals))
+	}
+	if done, err := r.deploy(v, m, plan); !done { // records that were in flight can add a refusal
+		r.draft, r.edited = r.running.next(), nil
+		return err
+	}
+	r.counts[confirmedDamage]++
+	for range 3 {
+		r.append(r.running, rng, rng.IntN(names))
+		r.cluster.pass(rng.Int64N(150))
+		if err := r.perform(step{pick(rng, "relaunch", "update"), rng.Uint64()}); err != nil {
+			return fmt.Errorf("after confirmed damage: %w", err)
+		}
+	}
+	return errStopped
+}
+
 // refusedBy reports whether err is a valid reason not to run v.
 func (v *version) refusedBy(err error) bool {
 	var refusal *engine.UpdateError
-	if errors.As(err, &refusal) {
-		return v.risky || refusal.At == "missed migration"
+	switch {
+	case errors.Is(err, engine.ErrMigrationStopped): // the migrations of Shop do not fail
+		return false
+	case errors.As(err, &refusal):
+		return v.risky || refusal.At == "missed migration" || every(reasons(err), isRefusedWarning)
 	}
 	return err != nil && v.hasClash()
 }
@@ -280,19 +330,37 @@ func (r *run) failed(v *version, err error) error {
 }
 
 // deploy attempts an update, and reports whether it was accepted.
-func (r *run) deploy(v *version, m *engine.Module, plan *engine.Readings, refused bool) (bool, error) {
+func (r *run) deploy(v *version, m *engine.Module, plan *engine.Readings) (bool, error) {
 	if err := r.awaitAppends(func(client *version) bool { return !v.accepts(client) }); err != nil {
 		return false, err
 	}
-	err := r.cluster.update(m, v.deleted(r.running), refused)
-	if v.refusedBy(err) {
+	verdict := verdictOf(plan)
+	objections := verdict.objections(m)
+	waits := every(objections, engine.Change.AbandonsMigration)
+	err := r.cluster.update(m, v.deleted(r.running), len(objections) > 0 && !waits)
+	switch {
+	case every(reasons(err), abandonsMigration):
+		return false, r.failed(v, fmt.Errorf("the update did not wait: %w", err))
+	case v.refusedBy(err):
 		r.logf("  refused: %v", err)
 		r.counts["refused updates"]++
+		if slices.ContainsFunc(objections, func(c engine.Change) bool { return c.Damage }) {
+			r.counts[refusedDamage]++
+		}
 		return false, nil
-	} else if err != nil {
+	case err != nil:
 		return false, r.failed(v, err)
+	case len(objections) > 0 && verdict.refusals == nil:
+		return false, r.failed(v, fmt.Errorf("RefuseWarnings has accepted %v", objections))
+	case waits:
+		r.counts[awaitedMigrations]++
 	}
+	m.RefuseWarnings = false // a restore launches the module again
 	r.counts["accepted updates"]++
+	for _, c := range verdict.warnings {
+		r.counts[ignoredWarnings]++
+		r.ignored = append(r.ignored, c.Object+" "+c.Detail)
+	}
 	r.note(r.edited...)
 	for _, c := range plan.Changes {
 		r.logf("  %s %s: %s", c.Action, c.Object, c.Detail)

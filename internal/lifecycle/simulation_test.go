@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
@@ -64,9 +63,7 @@ func (s *simulation) start(contents []byte, m *engine.Module) (err error) {
 	if s.r.setup.replication > 1 {
 		l.Workers, l.ReplicationFactor = min(2, l.Threads), s.r.setup.replication
 	}
-	guarded := *m
-	guarded.RefuseWarnings = m != s.r.module // a launch has no dry run whose warnings the user could heed
-	refusal := s.Launch(s.r.ctx, &guarded, l)
+	refusal := s.Launch(s.r.ctx, m, l)
 	if refusal != nil {
 		err = s.Launch(s.r.ctx, s.r.module, l)
 	}
@@ -120,9 +117,9 @@ func (s *simulation) afterWrite(rng *rand.Rand, f func(task int)) {
 	}
 }
 
-// contents returns all keys and values of the store, as an encoded batch.
-func (s *simulation) contents() ([]byte, error) {
-	it, err := s.db.Iter(nil, nil)
+// contentsOf returns all keys and values of a store, as an encoded batch.
+func contentsOf(db *storage.DB) ([]byte, error) {
+	it, err := db.Iter(nil, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -149,14 +146,13 @@ func (s *simulation) plan(m *engine.Module, del []string) (*engine.Readings, err
 }
 
 func (s *simulation) update(m *engine.Module, del []string, refused bool) error {
-	before, err := s.contents()
+	before, err := contentsOf(s.db)
 	if err = errors.Join(err, s.r.interrupt(s.r.setup.replication > 1)); err != nil {
 		return err
 	}
 	refusal := s.Update(s.r.ctx, m, del)
-	// The old version keeps working while an update waits for the migration that it would abandon.
-	if refused && refusal != nil && !strings.Contains(refusal.Error(), "would abandon") {
-		if after, err := s.contents(); err != nil || !bytes.Equal(before, after) {
+	if refused && refusal != nil {
+		if after, err := contentsOf(s.db); err != nil || !bytes.Equal(before, after) {
 			return errors.Join(err, fmt.Errorf("the store has changed, although the update was refused: %v", refusal))
 		}
 	}
@@ -179,7 +175,7 @@ func (s *simulation) operate(name string, rng *rand.Rand) (err error) {
 	case r.setup.replication > 1: // the store is only a copy of the replicas' data
 	case name == "backup":
 		if s.backedUp, err = r.checkpoint(); err == nil {
-			s.backup, err = s.contents()
+			s.backup, err = contentsOf(s.db)
 		}
 	case name == "restore" && s.backup != nil:
 		r.note(restores)
@@ -205,7 +201,7 @@ func (s *simulation) relaunch(rng *rand.Rand) error {
 	s.afterWrite(rng, func(int) { s.halted = true })
 	s.pass(20)
 	s.halted = true
-	contents, err := s.contents()
+	contents, err := contentsOf(s.db)
 	if err = errors.Join(err, s.halt()); err != nil {
 		return err
 	}
@@ -221,10 +217,12 @@ func (s *simulation) relaunch(rng *rand.Rand) error {
 	r.draft, r.edited = r.running.next(), nil
 	if err := s.start(contents, m); v.refusedBy(err) {
 		r.logf("  refused: %v", err)
+		r.counts["refused relaunches"]++
 		return nil
 	} else if err != nil {
 		return r.failed(v, err)
 	}
+	r.counts["accepted relaunches"]++
 	if v != r.running {
 		r.note(edited...)
 		r.deployed(v, m)

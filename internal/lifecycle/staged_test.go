@@ -130,7 +130,8 @@ func crashed(t *testing.T, m *engine.Module, turns int) *storage.DB {
 // microbatch's outcome refuses that version.
 func TestNewOwnerOfStagedWrites(t *testing.T) {
 	first := counting(t, Long, Term(ops.Inc))
-	moved := build(t, func(_ *Setup, topologies *Topologies) {
+	moved := build(t, func(setup *Setup, topologies *Topologies) {
+		setup.ConfirmTypeChange("$$n", "missed records of *in")
 		topologies.Stream("other").DeclarePState("$$n", MapSchema(Long, Long))
 	})
 	outcomes := map[string]bool{}
