@@ -40,14 +40,18 @@ func TestDeployAsksOnATerminal(t *testing.T) {
 		}
 	}
 	typing := func(text string) func() string { return func() string { return text } }
-	for _, name := range strings.Fields("a b c d e f") {
+	for _, name := range strings.Fields("a b c d") {
 		write(name)
 	}
 	run(update+"a.go", 2, "nothing was changed", typing("\n"))
 	run(update+"a.go", 2, "nothing was changed", typing("\x04"))
 	run("exec "+update+"a.go", 130, "ramaworkshop: ", typing("\x03"))
 	run(update+"a.go --refuse-warnings", 2, "ConfirmTypeChange")
+	run(update+"a.go --dry-run", 2, "would be refused")
+	run(update+"a.go --json", 2, "or pass --yes")
+	l.expectShell(`ramaworkshop select Ledger '$$cents' 'Key("ann"), View(ops.Count)' | grep -x 1`, 0)
 	run(update+"a.go", 0, "is running", typing("yes\n"))
+	l.expectEventually("2\n", "select", "Ledger", "$$cents", `Key("ann"), View(ops.Count)`)
 	run(update+"a.go", 0, "is running")
 	// Neither adding nor removing these declarations endangers the stored data.
 	for _, added := range []string{
@@ -59,13 +63,15 @@ func TestDeployAsksOnATerminal(t *testing.T) {
 	}
 	run(update+"a.go", 0, "is running")
 	run(update+"b.go --yes", 0, "is running")
-	run(update+"c.go | cat", 0, "is running")
-	run(update+"d.go </dev/null", 0, "is running")
-	run("set -m; "+update+"e.go & wait $!", 0, "is running")
+	// A command that cannot ask refuses.
+	run(update+"c.go | cat", 0, "or pass --yes")
+	run(update+"c.go </dev/null", 2, "or pass --yes")
+	run("set -m; "+update+"c.go & wait $!", 2, "or pass --yes")
+	run(update+"c.go --yes </dev/null", 0, "is running")
 
 	// The update is checked again after the answer.
-	run(update+"f.go", 2, "*more was declared but is now missing", func() string {
-		l.expectShell(`sed 's/s := /setup.DeclareDepot("*more", Random); &/' e.go >more.go && `+update+"more.go", 0)
+	run(update+"d.go", 2, "*more was declared but is now missing", func() string {
+		l.expectShell(`sed 's/s := /setup.DeclareDepot("*more", Random); &/' c.go >more.go && `+update+"more.go", 0)
 		return "yes\n"
 	})
 }

@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -30,6 +31,12 @@ var Prices = Module("Prices", func(setup *Setup, topologies *Topologies) {
 	slowCall, _ := strconv.Atoi(setup.Setting("slow", "0"))
 	var calls atomic.Int64
 	setup.DeclareDepot("*in", Random)
+	if id := setup.Setting("abandon", ""); id != "" {
+		setup.ConfirmTypeChange("$$prices", "unfinished migration "+id)
+	}
+	setup.DeclareDepot("*pause", Random)
+	topologies.Stream("pause").SourceWith(SourceOptions{Depot: "*pause", Retry: NoRetry}, "*seconds",
+		Call(func(seconds int) { time.Sleep(time.Duration(seconds) * time.Second) }, "*seconds"))
 	s := topologies.Stream("core")
 	s.DeclarePState("$$prices", MapSchema(Long, Migrated(Long, id, func(n int) int {
 		if err != nil {
@@ -72,6 +79,19 @@ func (l *learner) expectPrices(rows, want int) {
 	}
 }
 
+// interruptWait interrupts an update that is waiting for the migration "2", and checks that it has changed nothing.
+func (l *learner) interruptWait(update *exec.Cmd, wait func()) {
+	l.Helper()
+	if err := update.Process.Signal(os.Interrupt); err != nil {
+		l.Fatal(err)
+	}
+	wait()
+	if update.ProcessState.ExitCode() != 130 {
+		l.Errorf("the interrupted update ended with %v", update.ProcessState)
+	}
+	l.expectShell("ramaworkshop status Prices", 0, `Setting bit = "2"`)
+}
+
 func TestDeployWaitsForAMigration(t *testing.T) {
 	for _, replicas := range []int{1, 3} {
 		t.Run(fmt.Sprint(replicas, " replicas"), func(t *testing.T) {
@@ -83,10 +103,7 @@ func TestDeployWaitsForAMigration(t *testing.T) {
 			interrupted := l.shellCommand("exec " + migratePrices(8, "0"))
 			_, output, wait := startInTerminal(t, interrupted)
 			output.expect(waitsForPrices)
-			if err := interrupted.Process.Signal(os.Interrupt); err != nil {
-				t.Fatal(err)
-			}
-			wait()
+			l.interruptWait(interrupted, wait)
 
 			_, output, wait = startInTerminal(t, l.shellCommand(migratePrices(4, "0")+" --refuse-warnings --json"))
 			output.expect("rows migrated, 0 of 2 tasks done")
@@ -98,15 +115,24 @@ func TestDeployWaitsForAMigration(t *testing.T) {
 	}
 }
 
-// The task answers between slow rows, until one row takes longer than deploy waits for an answer. The worker's count
-// of rows then shows that the migration has advanced.
+// A task does not answer during a slow row or event, which must not end the wait.
 func TestDeployWaitsForASlowMigration(t *testing.T) {
-	const rows = 110
-	l := pricesCluster(t, 1, rows, "--tasks 1")
-	l.expectShell(migratePrices(2, "200ms")+" --set slow=100", 0)
-	l.expectShell(migratePrices(4, "0")+" --set slow=0", 0,
-		waitsForPrices, "0 of 1 task done", "since the workers started", "has finished")
-	l.expectPrices(rows, 1|2|4)
+	for name, slow := range map[string]string{"row": " --set slow=20", "event": ""} {
+		t.Run(name, func(t *testing.T) {
+			const rows = 110
+			l := pricesCluster(t, 1, rows, "--tasks 1")
+			l.expectShell(migratePrices(2, "200ms")+slow, 0)
+			if slow == "" {
+				l.expectShell("echo 40 | ramaworkshop append Prices '*pause' --file - --ack stored", 0)
+			}
+			out := l.expectShell(migratePrices(4, "0")+" --set slow=0 --yes", 0,
+				waitsForPrices, "0 of 1 task done", "has finished")
+			if reports := strings.Count(out, "  $$prices: "); reports < 6 {
+				t.Errorf("the progress was reported only %d times:\n%s", reports, out)
+			}
+			l.expectPrices(rows, 1|2|4)
+		})
+	}
 }
 
 func TestDeployWaitsForARepairedMigration(t *testing.T) {
@@ -119,25 +145,54 @@ func TestDeployWaitsForARepairedMigration(t *testing.T) {
 	l.expectPrices(rows, 1|2|4)
 }
 
-func TestDeployReplacesAStalledMigration(t *testing.T) {
+// Only the module can abandon a failed migration. A user's consent does not.
+func TestDeployKeepsAFailedMigration(t *testing.T) {
+	const refusal = `replaces the failed migration "2"`
 	l := pricesCluster(t, 1, 10, "--tasks 1")
 	l.expectShell(migratePrices(2, "invalid"), 0)
-	l.expectShell(migratePrices(4, "1h")+" --refuse-warnings", 2, `replaces the failed migration "2"`)
-	l.expectShell(migratePrices(4, "1h"), 0, `Warning: $$prices replaces the failed migration "2"`)
-	l.expectShell(migratePrices(8, "0"), 0, "is not making progress", `Warning: $$prices replaces the unfinished migration`)
-	l.expectPrices(10, 1|8)
+	l.expectEventually("invalid duration", "status", "Prices")
+	for _, flags := range []string{"", " --yes", " --yes --json", " --yes --dry-run", " --refuse-warnings"} {
+		out := l.expectShell(migratePrices(4, "0")+flags, 2, "replaces the failed migration", "unfinished migration 2")
+		if strings.Contains(out, "pass --yes") {
+			t.Errorf("with the flags %q, the refusal recommends --yes:\n%s", flags, out)
+		}
+	}
+	cmd := l.shellCommand(migratePrices(4, "0"))
+	_, output, wait := startInTerminal(t, cmd)
+	output.expect(refusal)
+	wait()
+	if cmd.ProcessState.ExitCode() != 2 {
+		t.Errorf("on a terminal: %v", cmd.ProcessState)
+	}
+	l.expectShell("ramaworkshop status Prices", 0, `Setting bit = "2"`)
+	l.expectShell(migratePrices(4, "0")+" --set abandon=2", 0)
+	l.expectPrices(10, 1|4)
+}
+
+// A migration that hangs cannot be told from a slow one. The user interrupts the wait, and follows its advice.
+func TestDeployKeepsAHangingMigration(t *testing.T) {
+	l := pricesCluster(t, 1, 10, "--tasks 1")
+	l.expectShell(migratePrices(2, "1h"), 0)
+	cmd := l.shellCommand("exec " + migratePrices(8, "0") + " --yes")
+	_, output, wait := startInTerminal(t, cmd)
+	output.expect("fix it and keep its ID")
+	output.expect("$$prices: ")
+	l.interruptWait(cmd, wait)
+	l.expectShell(migratePrices(2, "0"), 0)
+	l.expectShell(migratePrices(4, "0"), 0)
+	l.expectPrices(10, 1|2|4)
 }
 
 // A worker that keeps crashing makes no progress, but its migration is intact.
-func TestDeployKeepsTheMigrationOfACrashingWorker(t *testing.T) {
+func TestDeployWaitsForACrashingWorker(t *testing.T) {
 	const rows = 2000
 	l := pricesCluster(t, 1, rows, "--tasks 1")
 	l.expectShell(migratePrices(2, "10ms"), 0)
-	crashing := fmt.Sprintf(`%s >deploy.log 2>&1 & d=$!
-		while kill -0 $d; do grep -qs 'rows migrated' deploy.log && pkill -9 -P %d; sleep 0.2; done
-		cat deploy.log; wait $d`, migratePrices(8, "0"), l.pids()[0])
-	l.expectShell(crashing, 2, "Nothing was changed")
-	l.expectShell(migratePrices(2, "0"), 0)
-	l.expectShell(migratePrices(4, "0"), 0)
+	// The worker is killed until deploy has reported its progress eight times, which takes 40 seconds.
+	crashing := fmt.Sprintf(`%s --yes >deploy.log 2>&1 & d=$!
+		until grep -qs Waiting deploy.log || ! kill -0 $d; do sleep 0.1; done
+		while kill -0 $d && [ $(grep -c '^  ..prices: ' deploy.log) -lt 8 ]; do pkill -9 -P %d; sleep 0.2; done
+		cat deploy.log; kill -0 $d`, migratePrices(4, "0"), l.pids()[0])
+	l.expectShell(crashing+" && wait $d && grep 'has finished' deploy.log", 0, waitsForPrices)
 	l.expectPrices(rows, 1|2|4)
 }

@@ -228,6 +228,14 @@ func TestNative(t *testing.T) {
 		"--set", "region=us")
 	checkOrder("us")
 
+	// A compiled module also refuses damage, and tries its migration in a dry run.
+	replaying := strings.NewReplacer(`Stream("orders")`, `Stream("again")`, "Retry: NoRetry", "StartFrom: Beginning",
+		"(String, Long)", `(String, Migrated(Long, "tens", func(n int) int { return 10 * n }))`).Replace(nativeShop)
+	writeFiles(t, app, map[string]string{"shop.go": replaying, "bad.go": "package shop\n"})
+	l.expect("!records of *orders again", update...)
+	l.expect("was tried on 1 stored value: 1 would change", append(update, "--dry-run", "--yes")...)
+	checkOrder("us")
+
 	// Update the module from compiled to interpreted and back, using a file in the workshop folder.
 	writeFiles(t, l.dir, map[string]string{"shop/shop.go": workshopShop})
 	update = []string{"deploy", "--action", "update", "--source", filepath.Join(l.dir, "shop", "shop.go")}

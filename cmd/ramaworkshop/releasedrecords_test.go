@@ -85,7 +85,8 @@ func TestReleasedRemovedNode(t *testing.T) {
 // checkWallet checks the lineage of a PState, and the marks of the rows that were written during a migration.
 func (c *releasedCluster) checkWallet() {
 	update := []string{"deploy", "--action", "update", "--source", releasedData + "seventh/wallet", "--module"}
-	if plan := string(c.run(append(update, "Recounted", "--dry-run")...)); !strings.Contains(plan, "12 records") {
+	plan := string(c.run(append(update, "Recounted", "--dry-run", "--yes")...))
+	if !strings.Contains(plan, "12 records") {
 		c.Errorf("want a warning that 12 records count twice, got:\n%s", plan)
 	}
 	c.run(append(update, "Cents")...)

@@ -67,3 +67,21 @@ func TestNewSourceOnMirror(t *testing.T) {
 	l.appendWords("Ping")
 	l.expectCounts("Pong", "$$other", 1)
 }
+
+// A setting can change the declarations as much as new code does.
+func TestRestoreWithDamagingSetting(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l, backups, source := newLearner(t), t.TempDir(), sourceFile(t, "app.go", mirrorsSource)
+	l.startCluster(1)
+	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--module", "Tail", "--set", "stream=a")
+	l.appendWords("Tail")
+	l.expect("", "backup", "Tail", "--to", backups)
+	l.expect("", "destroy", "Tail", "--yes")
+	restore := []string{"restore", "Tail", "--from", backups, "--set"}
+	l.expect("!$$own would receive", append(restore, "stream=b")...)
+	l.expect("!Restore the backup with its own settings, and then update the module", append(restore, "stream=b")...)
+	l.expect("No modules are deployed", "modules")
+	l.expect("is running", append(restore, "start=works")...)
+	l.expectCounts("Tail", "$$own", 1)
+}

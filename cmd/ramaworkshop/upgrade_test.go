@@ -374,9 +374,11 @@ func TestUpgradeOfCompiledModules(t *testing.T) {
 		t.Fatal(out, err)
 	}
 	for _, want := range []string{"would receive an unknown number of records of *words again", "with its backlog"} {
-		asks := func(c engine.Change) bool { return c.RisksData() && strings.Contains(c.Detail, want) }
-		if !slices.ContainsFunc(plan.Changes, asks) {
-			t.Errorf("no warning about data says %q: %s", want, out)
+		refuses := func(c engine.Change) bool {
+			return c.Action == engine.ActionRefuse && c.Damage && strings.Contains(c.Detail, want)
+		}
+		if !slices.ContainsFunc(plan.Changes, refuses) {
+			t.Errorf("no refusal of damage says %q: %s", want, out)
 		}
 	}
 	out, err := current.run(update("Ping", "--unset", "other", "--objects-to-delete", "$$other", "--dir", current.dir)...)
