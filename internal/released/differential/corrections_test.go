@@ -31,6 +31,9 @@ var corrections = []correction{
 	{"revision", "reads `revision` from `nodes --json`", func(d difference) bool {
 		return d.key == "[].revision has the type json.Number" && d.now == missing
 	}},
+	{"damage", "If an update that used to print a warning is now refused", func(d difference) bool {
+		return strings.HasPrefix(d.key, "refusals of damage in version ") && d.was == "0" && d.now != missing
+	}},
 }
 
 func TestManualNamesCorrections(t *testing.T) {

@@ -148,7 +148,8 @@ func (d *design) source() string {
 	fmt.Fprintf(&b, "order := func(id int, customer, item string) any {\n"+
 		"o := Order{ID: id, Customer: customer, Item: item}\nfor i := 0; i <= id%%30; i++ { o.%s++ }\nreturn o\n}\n", d.cents)
 	fmt.Fprintf(&b, "module := Module(\"Shop\", func(setup *Setup, topologies *Topologies) {\n"+
-		"setup.DeclareTypes(Order{})\nsetup.DeclareDepot(\"*orders\", HashBy(%q)%s)\n", d.hashBy, d.migration)
+		"s.confirm(setup)\nsetup.DeclareTypes(Order{})\n"+
+		"setup.DeclareDepot(\"*orders\", HashBy(%q)%s)\n", d.hashBy, d.migration)
 	for _, t := range d.topologies {
 		kind, binding, start := "Stream", `"*order"`, ""
 		if t.microbatch {

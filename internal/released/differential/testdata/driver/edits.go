@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
@@ -13,6 +14,9 @@ import (
 type shop struct {
 	p *probe
 	c *Cluster
+	// confirmed holds the object and the name of each damage that the module accepts.
+	confirmed [][2]string
+	versions  int
 }
 
 const (
@@ -32,13 +36,42 @@ func (s *shop) close() {
 }
 
 func (s *shop) restart(m *ModuleDef) {
-	s.close()
-	s.c = NewCluster(OnDisk(s.p.dir))
-	check(s.c.Launch(s.p.ctx, m, Launch{Tasks: tasks}))
+	s.deploy(func() error {
+		s.close()
+		s.c = NewCluster(OnDisk(s.p.dir))
+		return s.c.Launch(s.p.ctx, m, Launch{Tasks: tasks})
+	})
 }
 
 func (s *shop) update(m *ModuleDef, deleted ...string) {
-	check(s.c.Update(s.p.ctx, m, UpdateOptions{Delete: deleted}))
+	s.deploy(func() error { return s.c.Update(s.p.ctx, m, UpdateOptions{Delete: deleted}) })
+}
+
+// damage matches the confirmation that a refusal of known damage prints.
+var damage = regexp.MustCompile(`ConfirmTypeChange\("([^"]+)", "(` +
+	`(?:(?:repeated|missed) records|new partitioner|earlier partitioner|changed keys|non-idempotent migration)[^"]*)"\)`)
+
+// deploy applies a version, and accepts its damage if it is refused for that. The data must then equal that of a release
+// which only warned.
+func (s *shop) deploy(apply func() error) {
+	s.versions++
+	before, err := len(s.confirmed), apply()
+	if err != nil {
+		for _, match := range damage.FindAllStringSubmatch(err.Error(), -1) {
+			s.confirmed = append(s.confirmed, [2]string{match[1], match[2]})
+		}
+	}
+	if len(s.confirmed) > before {
+		err = apply()
+	}
+	check(err)
+	s.p.show(fmt.Sprint("refusals of damage in version ", s.versions), len(s.confirmed)-before)
+}
+
+func (s *shop) confirm(setup *Setup) {
+	for _, c := range s.confirmed {
+		setup.ConfirmTypeChange(c[0], c[1])
+	}
 }
 
 func (s *shop) await(what string, done func() bool) {
