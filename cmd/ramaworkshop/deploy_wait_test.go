@@ -115,19 +115,28 @@ func TestDeployWaitsForAMigration(t *testing.T) {
 	}
 }
 
+// whileWaiting returns a script that runs a command as soon as an update waits, and then awaits that update. The command
+// finds the update's process ID in $update, and its output in deploy.log.
+func whileWaiting(update, command string) string {
+	return fmt.Sprintf(`%s >deploy.log 2>&1 & update=$!
+		until grep -qs Waiting deploy.log || ! kill -0 $update; do sleep 0.1; done
+		%s
+		wait $update; status=$?; cat deploy.log; exit $status`, update, command)
+}
+
 // A task does not answer during a slow row or event, which must not end the wait.
 func TestDeployWaitsForASlowMigration(t *testing.T) {
-	for name, slow := range map[string]string{"row": " --set slow=20", "event": ""} {
+	for name, slow := range map[string]struct{ flags, command string }{
+		"row":   {" --set slow=20", "true"},
+		"event": {"", "echo 40 | ramaworkshop append Prices '*pause' --file - --ack stored"},
+	} {
 		t.Run(name, func(t *testing.T) {
 			const rows = 110
 			l := pricesCluster(t, 1, rows, "--tasks 1")
-			l.expectShell(migratePrices(2, "200ms")+slow, 0)
-			if slow == "" {
-				l.expectShell("echo 40 | ramaworkshop append Prices '*pause' --file - --ack stored", 0)
-			}
-			out := l.expectShell(migratePrices(4, "0")+" --set slow=0 --yes", 0,
+			l.expectShell(migratePrices(2, "200ms")+slow.flags, 0)
+			out := l.expectShell(whileWaiting(migratePrices(4, "0")+" --set slow=0 --yes", slow.command), 0,
 				waitsForPrices, "0 of 1 task done", "has finished")
-			if reports := strings.Count(out, "  $$prices: "); reports < 6 {
+			if reports := strings.Count(out, "  $$prices: "); reports < 7 {
 				t.Errorf("the progress was reported only %d times:\n%s", reports, out)
 			}
 			l.expectPrices(rows, 1|2|4)
@@ -189,10 +198,8 @@ func TestDeployWaitsForACrashingWorker(t *testing.T) {
 	l := pricesCluster(t, 1, rows, "--tasks 1")
 	l.expectShell(migratePrices(2, "10ms"), 0)
 	// The worker is killed until deploy has reported its progress eight times, which takes 40 seconds.
-	crashing := fmt.Sprintf(`%s --yes >deploy.log 2>&1 & d=$!
-		until grep -qs Waiting deploy.log || ! kill -0 $d; do sleep 0.1; done
-		while kill -0 $d && [ $(grep -c '^  ..prices: ' deploy.log) -lt 8 ]; do pkill -9 -P %d; sleep 0.2; done
-		cat deploy.log; kill -0 $d`, migratePrices(4, "0"), l.pids()[0])
-	l.expectShell(crashing+" && wait $d && grep 'has finished' deploy.log", 0, waitsForPrices)
+	crash := fmt.Sprintf(`while kill -0 $update && [ $(grep -c '^  ..prices: ' deploy.log) -lt 8 ]; do
+		pkill -9 -P %d; sleep 0.2; done`, l.pids()[0])
+	l.expectShell(whileWaiting(migratePrices(4, "0")+" --yes", crash), 0, waitsForPrices, "has finished")
 	l.expectPrices(rows, 1|2|4)
 }
