@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -128,8 +129,19 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	}
 	return &Readings{
 		Gone: u.old.removedSources(u.num, u.prog), New: u.old.addedSources(u.prog), Changes: u.changes(),
-		Confirmed: u.confirmed, Compatible: u.conflicts() == nil,
+		Confirmed: u.confirmed, Compatible: u.conflicts() == nil, After: u.withRepartitioned(l.After),
 	}, err
+}
+
+// withRepartitioned marks the depots in the old metadata whose new partitioner has not placed all their records. It
+// returns nil if no mark is missing.
+func (u *evolution) withRepartitioned(metadata []byte) []byte {
+	num, finished, err := readMetadata(u.m.Name, metadata)
+	if err != nil || num.declared == nil || maps.Equal(num.declared.Repartitioned, u.num.declared.Repartitioned) {
+		return nil
+	}
+	num.declared.Repartitioned = u.num.declared.Repartitioned
+	return value.Encode(nil, value.NewList(num.bytes(), finished))
 }
 
 // checkTimeout limits each step of a check that may hang.

@@ -23,6 +23,8 @@ type Readings struct {
 	Changes []Change `json:",omitempty"`
 	// Compatible is set if the new version can use the data. It may still be refused for what it would do to the data.
 	Compatible bool `json:",omitempty"`
+	// After, if set, replaces Launch.After for the new workers. It adds what only the check has learned about the data.
+	After []byte `json:",omitempty"`
 	// Confirmed applies to the warnings that the caller adds.
 	Confirmed *Confirmations `json:",omitempty"`
 }

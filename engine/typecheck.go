@@ -174,6 +174,7 @@ func (c *typeCheck) checks() (out []objectCheck) {
 				check.AnyKey = p.Name
 			}
 		}
+		check.Rebuilt = c.catalog.WithFields(keyTypes(nil, c.rebuiltFrom(name)))
 		check.KeyFields = map[string]string{}
 		for _, v := range c.keyVars[name] {
 			if c.old.shapes[v.pstate] != nil {
@@ -203,6 +204,21 @@ func (c *typeCheck) checks() (out []objectCheck) {
 		add(s.Name, "microbatch "+s.Name, keeps[len(c.prog.Streams)+i], 0, nil)
 	}
 	return out
+}
+
+// rebuiltFrom returns the shapes of the new PStates that a new source fills with the stored records of a depot.
+func (c *typeCheck) rebuiltFrom(depot string) (shapes []*value.Map) {
+	eachSource(c.prog, func(topology, _ int, s *task.Source) {
+		if c.prog.Depots[s.Depot].Name != depot || s.Object < c.old.next || s.Start.From == task.FromEnd {
+			return
+		}
+		for _, p := range c.prog.PStates {
+			if p.Mirror == nil && p.Owner == topology && c.old.shapes[p.Name] == nil && c.catalog.Connects(depot, p.Name) {
+				shapes = append(shapes, p.Shape())
+			}
+		}
+	})
+	return shapes
 }
 
 // facts returns a copy of the old version's facts. For a PState that was written without facts, it assumes that every

@@ -172,6 +172,20 @@ func TestEditedStructBecomesKey(t *testing.T) {
 	}
 }
 
+func TestEditedStructIsReplayedIntoKeys(t *testing.T) {
+	var old any
+	{
+		type Item struct{ Sku string }
+		old = Item{"pen"}
+	}
+	type Item struct{ Sku, Color string }
+	c := launchWith(t, version(logDepot(), declared(old)), old)
+	update(t, c, version(logDepot(), declared(Item{})))
+	wantDamage(t, c, version(logDepot(), state("$$p", MapSchema(ClassOf(Item{}), Long)), func(_ *Setup, s *StreamTopology) {
+		s.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "*r", LocalTransform("$$p", Key("*r"), TermVal(1)))
+	}), "now used in keys")
+}
+
 func TestStoredRecordEqualsEditedStruct(t *testing.T) {
 	var stored, other any
 	{

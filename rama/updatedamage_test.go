@@ -113,6 +113,20 @@ func TestDamageIsRefusedOnce(t *testing.T) {
 	}
 }
 
+// The workers must learn from the check that the stored records are misplaced.
+func TestAcceptedPartitionerIsNotRefusedAgain(t *testing.T) {
+	to := func(task int) *ModuleDef {
+		return version(state("$$p", MapSchema(Long, Long)), func(setup *Setup, s *StreamTopology) {
+			setup.DeclareDepot("*in", PartitionBy(func(any, int) int { return task }))
+			s.Source("*in", "*r", LocalTransform("$$p", Key("*r"), TermVal(1)))
+		})
+	}
+	hereAndOnWorkers(t, to(0), func(t *testing.T, c *Cluster) {
+		wantDamage(t, c, to(1), "selects another task for 12 of 12")
+		update(t, c, to(1))
+	})
+}
+
 // An event that blocks its thread stops the migration too, but only for a while.
 func TestUpdateWaitsDuringASlowEvent(t *testing.T) {
 	module := func(id string, bit int) *ModuleDef {

@@ -194,9 +194,11 @@ func (c *Cluster) prepareUpdate(
 	if err != nil {
 		return nil, err
 	}
-	args, err := json.Marshal(meta.Args{
-		Module: code.Variable, After: check.After, Delete: toDelete, Pending: check.Pending,
-	})
+	next := meta.Args{Module: code.Variable, After: check.After, Delete: toDelete, Pending: check.Pending}
+	if m.Readings.After != nil {
+		next.After = m.Readings.After
+	}
+	args, err := json.Marshal(next)
 	if err != nil {
 		return nil, err
 	}

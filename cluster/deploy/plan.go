@@ -87,9 +87,9 @@ func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 		pstates := u.pstatesOf(r)
 		kept := slices.ContainsFunc(pstates, func(name string) bool { return !slices.Contains(u.toDelete, name) })
 		down := cannotStart(u.state.Modules[u.name])
-		w.KeepsData = !r.Gone || pstates != nil && !kept
+		w.KeepsData = !r.Gone || len(pstates) > 0 && !kept
 		w.Unverified = r.Gone && r.Left == nil && !down
-		p.add(w.DamagesIf(r.Left != nil && pstates == nil || down && kept))
+		p.add(w.DamagesIf(r.Left != nil && len(pstates) == 0 || down && kept))
 	}
 	if _, _, err := u.state.Apply(meta.Command{Revision: meta.Revision, Do: u.action}); err != nil {
 		p.note(engine.ActionRefuse, "", err.Error())

@@ -22,6 +22,8 @@ type Check struct {
 	Keys, OldKeys map[string]bool
 	// AnyKey names a new PState that accepts keys of any class, and that the object's records can reach.
 	AnyKey string
+	// Rebuilt holds the types in the keys of the new PStates that a new source fills with the depot's stored records.
+	Rebuilt map[string]bool
 	// KeyFields maps the fields of a depot's records that its sources use as keys to a PState that has stored them.
 	KeyFields map[string]string
 	// HashBy is the field that selects one of a depot's partitions, if any.
@@ -197,7 +199,7 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 		// A field that was removed can return with a type that does not fit its stored values.
 		f.Field != "" && !s.old.has(f.Field) && s.next.has(f.Field):
 		if c.Old.misfit(s.old, f, true) != nil && c.New.misfit(s.next, f, false) == nil && c.Keys[f.Record.Name] {
-			p.Uncertain = true
+			p.Uncertain, p.Damages = true, c.Rebuilt[f.Record.Name]
 			p.Do = "the type is now used in keys or set elements, where the records that were stored before it changed " +
 				"would not match new ones. Use another type there"
 		}

@@ -126,7 +126,9 @@ func (c *Cluster) check(ctx context.Context, m *engine.Module, l engine.Launch) 
 			return nil, refusal
 		}
 	}
-	if awaited == nil {
+	if awaited == nil && plan.After != nil {
+		return plan.After, refusal
+	} else if awaited == nil {
 		return l.After, refusal
 	}
 	err := c.AwaitMigrations(ctx, m.Name, awaited, nil)
