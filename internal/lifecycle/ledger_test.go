@@ -243,7 +243,8 @@ func (l *ledger) apply(edit string) (damaged bool) {
 	if edit == "rebuild" {
 		before, l.settled = make([]int64, l.sent), 0
 	}
-	if !relaunch && l.replacesUnfinished(edit) { // the data shows whether the update has waited, because no migration is idempotent
+	// The data shows whether the update has waited, because no migration is idempotent.
+	if !relaunch && l.replacesUnfinished(edit) {
 		l.counts[awaitedMigrations]++
 	}
 	refusals := l.deploy(edit, next, relaunch)

@@ -273,7 +273,29 @@ func (r *run) dryRun(refuseWarnings bool) (m *engine.Module, plan *engine.Readin
 			return nil, nil, r.failed(v, fmt.Errorf("a module that partitions by key was refused: %s", c.Detail))
 		}
 	}
+	if err := r.checkReplacedMigrations(objections); err != nil {
+		return nil, nil, r.failed(v, err)
+	}
 	return m, plan, nil
+}
+
+// checkReplacedMigrations expects the dry run to have objected to each replacement of a migration that is still
+// running. Unlike that of Ledger, the data would not show an abandoned one.
+func (r *run) checkReplacedMigrations(objections []engine.Change) error {
+	replaced := slices.DeleteFunc(r.draft.replacedMigrations(r.running), func(object string) bool {
+		return slices.ContainsFunc(objections, func(c engine.Change) bool { return c.Object == object })
+	})
+	if len(replaced) == 0 {
+		return nil
+	}
+	defer r.cluster.calm()()
+	all, _ := r.cluster.Migrations(r.ctx, "Shop") // a fault may keep the tasks from answering
+	for _, m := range all {
+		if m.Done < m.Tasks && slices.Contains(replaced, m.Object) {
+			return fmt.Errorf("the dry run lets the update abandon the migration %+v", m)
+		}
+	}
+	return nil
 }
 
 // force is like update, but the user confirms the damage, which ends the history. The module must then accept its own

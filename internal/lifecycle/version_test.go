@@ -212,3 +212,19 @@ func (v *version) deleted(old *version) (names []string) {
 	}
 	return names
 }
+
+// replacedMigrations returns the objects for which v has another migration than old.
+func (v *version) replacedMigrations(old *version) (objects []string) {
+	replaces := func(id, oldID int) bool { return id != 0 && oldID != 0 && id != oldID }
+	if replaces(v.Migration, old.Migration) {
+		objects = append(objects, "*in")
+	}
+	for _, x := range v.Indexes {
+		for _, y := range old.Indexes {
+			if x.Name() == y.Name() && replaces(x.Migration, y.Migration) {
+				objects = append(objects, "$$"+x.Name())
+			}
+		}
+	}
+	return objects
+}
