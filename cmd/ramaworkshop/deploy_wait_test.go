@@ -115,8 +115,8 @@ func TestDeployWaitsForAMigration(t *testing.T) {
 	}
 }
 
-// whileWaiting returns a script that runs a command as soon as an update waits, and then awaits that update. The command
-// finds the update's process ID in $update, and its output in deploy.log.
+// whileWaiting returns a script that runs a command as soon as an update waits, and then awaits that update. The
+// command finds the update's process ID in $update, and its output in deploy.log.
 func whileWaiting(update, command string) string {
 	return fmt.Sprintf(`%s >deploy.log 2>&1 & update=$!
 		until grep -qs Waiting deploy.log || ! kill -0 $update; do sleep 0.1; done

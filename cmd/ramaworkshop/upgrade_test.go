@@ -370,7 +370,7 @@ func TestUpgradeOfCompiledModules(t *testing.T) {
 	current.expect("!$$own", update("Ping", "--set", "own=strings")...)
 	var plan deploy.Plan
 	out, _ := current.run(update("Ping", "--set", "stream=renamed", "--dry-run", "--json", "--dir", current.dir)...)
-	if err := json.Unmarshal([]byte(out[max(0, strings.Index(out, "{")):]), &plan); err != nil {
+	if err := json.NewDecoder(strings.NewReader(out[max(0, strings.Index(out, "{")):])).Decode(&plan); err != nil {
 		t.Fatal(out, err)
 	}
 	for _, want := range []string{"would receive an unknown number of records of *words again", "with its backlog"} {

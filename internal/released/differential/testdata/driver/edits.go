@@ -36,7 +36,7 @@ func (s *shop) close() {
 }
 
 func (s *shop) restart(m *ModuleDef) {
-	s.deploy(func() error {
+	s.deploy(damage+"|unfinished migration", func() error { // an update would wait for the migration
 		s.close()
 		s.c = NewCluster(OnDisk(s.p.dir))
 		return s.c.Launch(s.p.ctx, m, Launch{Tasks: tasks})
@@ -44,20 +44,20 @@ func (s *shop) restart(m *ModuleDef) {
 }
 
 func (s *shop) update(m *ModuleDef, deleted ...string) {
-	s.deploy(func() error { return s.c.Update(s.p.ctx, m, UpdateOptions{Delete: deleted}) })
+	s.deploy(damage, func() error { return s.c.Update(s.p.ctx, m, UpdateOptions{Delete: deleted}) })
 }
 
-// damage matches the confirmation that a refusal of known damage prints.
-var damage = regexp.MustCompile(`ConfirmTypeChange\("([^"]+)", "(` +
-	`(?:(?:repeated|missed) records|new partitioner|earlier partitioner|changed keys|non-idempotent migration)[^"]*)"\)`)
+// damage matches the start of the confirmations that refusals of known damage print.
+const damage = "repeated records|missed records|new partitioner|earlier partitioner|changed keys|non-idempotent"
 
-// deploy applies a version, and accepts its damage if it is refused for that. The data must then equal that of a release
-// which only warned.
-func (s *shop) deploy(apply func() error) {
+// deploy applies a version. If that is refused, deploy adds the confirmations that start with a pattern, and tries
+// again. The data must then equal that of a release which only warned.
+func (s *shop) deploy(pattern string, apply func() error) {
+	confirmation := regexp.MustCompile(`ConfirmTypeChange\("([^"]+)", "((?:` + pattern + `)[^"]*)"\)`)
 	s.versions++
 	before, err := len(s.confirmed), apply()
 	if err != nil {
-		for _, match := range damage.FindAllStringSubmatch(err.Error(), -1) {
+		for _, match := range confirmation.FindAllStringSubmatch(err.Error(), -1) {
 			s.confirmed = append(s.confirmed, [2]string{match[1], match[2]})
 		}
 	}
