@@ -70,11 +70,13 @@ func (u *evolution) checkSkippedStructs(c conversion, m *recordtype.Migration) {
 	seen.Drain(func(f recordtype.Fact) { delete(stored, f.Record.Short()) })
 	// The facts do not show whether a struct is a whole value, or lies inside a Map that the function receives.
 	insideMaps := len(skipped) == 0 && len(stored) == 0
-	if insideMaps || sample.Complete && tryOn(m.WithStructs(key).Apply, skipped).Unchanged == len(skipped) {
+	unaffected := sample.Complete && tryOn(m.WithStructs(key).Apply, skipped).Unchanged == len(skipped)
+	if !c.Nested && (insideMaps || unaffected) {
 		return
 	}
-	w := u.confirmed.Warning(c.object, skippedStructs+m.ID(), fmt.Sprintf("would keep its structs (%s) unconverted, "+
-		"%d of %s, because the function of migration %q takes a map, which selects only Maps. To convert the structs too, "+
-		"write any in place of the map; they then arrive as *Record", names, len(skipped), describeSample(sample), m.ID()))
+	amount := choose(len(skipped) == 0, "", fmt.Sprintf(", %d of %s", len(skipped), describeSample(sample)))
+	w := u.confirmed.Warning(c.object, skippedStructs+m.ID(), fmt.Sprintf("would keep its structs (%s) unconverted%s, "+
+		"because the function of migration %q takes a map, which selects only Maps. To convert the structs too, write any "+
+		"in place of the map; they then arrive as *Record", names, amount, m.ID()))
 	u.note(w.refused())
 }

@@ -167,7 +167,7 @@ func (u *evolution) checkMigrations() (refused error) {
 			case failed && u.num.hasMigration(object, pstate.UndoID(id)): // an undo expects only converted values
 				refused = pstate.Join(refused, &UpdateError{Object: object, Was: "being migrated", Do: "the undo " + w.Detail})
 				continue
-			default: // even after a failure, because the running version may have fixed the function
+			case !slices.Contains(u.abandoned, object): // even after a failure: the running version may have a fix
 				u.abandoned = append(u.abandoned, object)
 			}
 			u.note(w.refused())

@@ -44,6 +44,7 @@ func (c *Router) AwaitMigrations(ctx context.Context, module string, objects []s
 	if report != nil && c.sched.RealTime() {
 		defer repeat(reportInterval, func() { report(progress.Load().(string)) })()
 	}
+	var last []Migrating
 	for pause := time.Duration(0); ; pause = min(2*pause+time.Millisecond, maxPollPause) {
 		if sim, ok := c.sched.(*sched.Sim); ok {
 			sim.Advance(pause.Milliseconds())
@@ -53,20 +54,27 @@ func (c *Router) AwaitMigrations(ctx context.Context, module string, objects []s
 		all, err := c.migrations(ctx, module, currentError)
 		switch {
 		case ctx.Err() != nil:
-			return ctx.Err()
+			return context.Cause(ctx)
 		case errors.Is(err, ErrModuleNotFound), errors.Is(err, task.ErrClosed):
 			return err
 		case err != nil: // a worker may be restarting
 			progress.Store(fmt.Sprintf("%s: the progress is unknown: %v", strings.Join(objects, ", "), err))
 			continue
 		}
+		idle := pause == maxPollPause && slices.Equal(all, last)
+		last = all
 		var running []string
-		for i, m := range all {
-			if m.Done == m.Tasks || !slices.Contains(objects, m.Object) {
+		for _, object := range objects {
+			i := slices.IndexFunc(all, func(m Migrating) bool { return m.Object == object })
+			if i < 0 {
+				return fmt.Errorf("the migration of %s %w, because the running version omits it", object, ErrMigrationStopped)
+			}
+			m := all[i]
+			if m.Done == m.Tasks {
 				continue
 			}
-			if obstacle := c.obstacle(ctx, module, all[:i+1]); obstacle != "" {
-				return fmt.Errorf("the migration of %s %w, because %s", m.Object, ErrMigrationStopped, obstacle)
+			if obstacle := c.obstacle(ctx, module, all[:i+1], idle); obstacle != "" {
+				return fmt.Errorf("the migration of %s %w, because %s", object, ErrMigrationStopped, obstacle)
 			}
 			running = append(running, fmt.Sprintf("%s: %s migrated, %d of %s done", m.Object,
 				plural.Count(int(m.Rows), "row"), m.Done, plural.Count(m.Tasks, "task")))
@@ -100,8 +108,9 @@ func repeat(interval time.Duration, f func()) (stop func()) {
 }
 
 // obstacle returns the failure that blocks the last of some migrations, or "". A task migrates its depots in the order
-// of their declarations, and likewise each topology's PStates. These also wait for the writes of a failing microbatch.
-func (c *Router) obstacle(ctx context.Context, module string, migrations []Migrating) string {
+// of their declarations, and likewise each topology's PStates. These also wait for the writes of a failing microbatch,
+// if it has any, so that failure counts only if the migrations are idle.
+func (c *Router) obstacle(ctx context.Context, module string, migrations []Migrating, idle bool) string {
 	p, err := c.ProgramContext(ctx, module)
 	if err != nil {
 		return ""
@@ -118,7 +127,7 @@ func (c *Router) obstacle(ctx context.Context, module string, migrations []Migra
 			return "of this failure: " + m.Err
 		}
 	}
-	if owner >= len(p.Streams) {
+	if idle && owner >= len(p.Streams) {
 		name := p.Topology(owner).Name
 		if progress, _ := c.Leads(ctx, module, name); progress.Why != nil && task.BlamesInput(progress.Why) {
 			return fmt.Sprintf("its topology is failing: %v", progress.Why)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -22,6 +24,9 @@ func (u *evolution) sampleEnd(d *task.Depot, oldest bool) (records []any, tasks 
 	request := task.Sample{Object: d.Name, Last: max(1, sampledRecords/partitions)}
 	if oldest {
 		request.First, request.Last = request.Last, 0
+	}
+	if slices.Contains(u.abandoned, d.Name) {
+		request.Of = task.ConvertedRows
 	}
 	sample, err := u.sample(request, partitions)
 	if err != nil {
@@ -53,6 +58,8 @@ func (u *evolution) sampleEnd(d *task.Depot, oldest bool) (records []any, tasks 
 type placement struct {
 	tested, moved int
 	ok            bool
+	// selected holds the tasks that the partitioner has selected.
+	selected map[int]bool
 }
 
 func (p placement) evidence() string {
@@ -62,14 +69,16 @@ func (p placement) evidence() string {
 	return fmt.Sprintf(" (%d of the %d that were tested belong to another task)", p.moved, p.tested)
 }
 
-// repeatedCalls is how often a partitioner must select the same task for a record, so that it does not count as random.
+// repeatedCalls is how often a partitioner must repeat its choice for a record, so that it does not count as random.
 const repeatedCalls = 32
 
-func (u *evolution) testPartitioner(d *task.Depot, oldest bool) (p placement) {
+func (u *evolution) testPartitioner(d *task.Depot, oldest bool) placement {
 	records, tasks, err := u.sampleEnd(d, oldest)
 	if err != nil || d.Partition == nil {
 		return placement{}
 	}
+	p := placement{ok: len(records) == 0, selected: map[int]bool{}}
+	misplaced := map[int]int{} // the selected tasks, by index in records
 	for i, record := range records {
 		if r, ok := record.(*value.Record); ok {
 			for _, t := range u.prog.Structs[value.TypeOf(r).Name] {
@@ -80,19 +89,18 @@ func (u *evolution) testPartitioner(d *task.Depot, oldest bool) (p placement) {
 		if err != nil {
 			continue
 		}
-		calls := 1
-		if p.tested == 0 {
-			calls = repeatedCalls
+		p.ok, p.selected[to] = true, true
+		if p.tested++; to != tasks[i] {
+			records[i], misplaced[i] = record, to
 		}
-		for range calls {
-			if again, _, _ := d.PartitionOf(record, u.prog.Tasks); again != to { // it is random, or round-robin
+	}
+	for _, i := range slices.Sorted(maps.Keys(misplaced)) {
+		for range repeatedCalls {
+			if again, _, _ := d.PartitionOf(records[i], u.prog.Tasks); again != misplaced[i] { // random, or round-robin
 				return placement{}
 			}
 		}
-		if p.tested++; to != tasks[i] {
-			p.moved++
-		}
 	}
-	p.ok = p.tested > 0 || len(records) == 0
+	p.moved = len(misplaced)
 	return p
 }

@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -129,18 +128,29 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	}
 	return &Readings{
 		Gone: u.old.removedSources(u.num, u.prog), New: u.old.addedSources(u.prog), Changes: u.changes(),
-		Confirmed: u.confirmed, Compatible: u.conflicts() == nil, After: u.withRepartitioned(l.After),
+		Confirmed: u.confirmed, Compatible: u.conflicts() == nil, After: u.withPlacement(l.After),
 	}, err
 }
 
-// withRepartitioned marks the depots in the old metadata whose new partitioner has not placed all their records. It
-// returns nil if no mark is missing.
-func (u *evolution) withRepartitioned(metadata []byte) []byte {
+// withPlacement returns the old metadata with the check's findings about partitioners, or nil if the workers would
+// derive the same declarations.Repartitioned without them.
+func (u *evolution) withPlacement(metadata []byte) []byte {
 	num, finished, err := readMetadata(u.m.Name, metadata)
-	if err != nil || num.declared == nil || maps.Equal(num.declared.Repartitioned, u.num.declared.Repartitioned) {
+	if err != nil || num.declared == nil {
 		return nil
 	}
-	num.declared.Repartitioned = u.num.declared.Repartitioned
+	old, now, differs := num.declared, u.num.declared, false
+	for name, was := range old.Of {
+		partitioner := now.Of[name][partitionerProperty]
+		derived := old.Repartitioned[name] || partitioner != was[partitionerProperty]
+		if partitioner != "" && derived != now.Repartitioned[name] {
+			was[partitionerProperty], differs = partitioner, true
+		}
+	}
+	if !differs {
+		return nil
+	}
+	old.Repartitioned = now.Repartitioned
 	return value.Encode(nil, value.NewList(num.bytes(), finished))
 }
 

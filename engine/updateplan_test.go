@@ -305,6 +305,9 @@ func TestWarningsOfOtherPlacements(t *testing.T) {
 	p := newPlanner(t, version("shop", false),
 		Module("Reader", func(setup *Setup, _ *Topologies) { setup.MirrorDepot("*m", "M", "*in") }))
 	defer p.Close()
+	for i := range 8 {
+		p.store("M", "*in", value.MapOf("user", fmt.Sprint("u", i), "shop", "north"))
+	}
 	first := KeyPartitioner(func(int, any) int { return 0 })
 	for _, step := range []struct {
 		next *ModuleDef
@@ -313,12 +316,14 @@ func TestWarningsOfOtherPlacements(t *testing.T) {
 		{version("user", false), "data of their keys in module Reader"},
 		{version("user", false, first), "warn $$p has a new key partitioner"},
 		{version("user", false, first), "warn $$p has a key partitioner, which cannot be compared"},
-		{version("user", true, first), "warn *in has records that an earlier partitioner placed"},
+		{version("user", true, first), "refuse *in has records that an earlier partitioner placed"},
 	} {
-		if plan := strings.Join(p.plan(step.next, false), "\n"); !strings.Contains(plan, step.want) {
-			t.Errorf("the plan is\n%s\nwant %q", plan, step.want)
+		if plan, _ := p.dryRun(step.next, false); !strings.Contains(fmt.Sprint(plan), step.want) {
+			t.Errorf("the plan is %q, want %q", plan, step.want)
 		}
-		p.must(p.Update(context.Background(), p.built(step.next), nil))
+		if err := p.Update(t.Context(), p.built(step.next), nil); (err != nil) != strings.HasPrefix(step.want, "refuse") {
+			t.Errorf("want %q, but the update returns %v", step.want, err)
+		}
 	}
 }
 

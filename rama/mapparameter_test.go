@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
 func TestMapParameterSelectsMaps(t *testing.T) {
@@ -24,10 +25,11 @@ func TestMapParameterSelectsMaps(t *testing.T) {
 		"drops all":           {L{junk, paid}, dropAll, skips + ", 1 of 2 stored values", "[Paid{cents: 5}]"},
 		"converts a struct":   {L{paid}, func(map[any]any) any { return junk }, skips, "[Paid{cents: 5}]"},
 		"leaves structs":      {L{junk, paid}, dropJunk, "", "[Paid{cents: 5}]"},
-		"outside the sample":  {slices.Concat(many, L{paid}, many), dropAll, "0 of 1024 sampled values", "[Paid{cents: 5}]"},
+		"outside the sample":  {slices.Concat(many, L{paid}, many), dropAll, skips + ", because", "[Paid{cents: 5}]"},
 		"struct inside a Map": {slices.Concat(L{M{"p": paid}}, many, many), dropAll, "", "[]"},
 		"other values":        {L{"text", 1, L{1}, junk}, dropAll, "", "[text 1 [1]]"},
 		"slice of maps":       {L{L{junk}, L{paid}}, func([]map[any]any) any { return 0 }, skips, "[0 [Paid{cents: 5}]]"},
+		"pointer to a map":    {L{paid}, func(*map[any]any) any { return Tombstone }, skips, "[Paid{cents: 5}]"},
 		"map of byte slices":  {L{M{"b": []byte{1}}}, func(m map[string][]byte) any { return len(m) }, "", "[1]"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -56,6 +58,14 @@ func TestMapParameterOfAPState(t *testing.T) {
 		update(t, c, doubling(func(v any) Paid { return Paid{2 * int(v.(*Record).Get("cents").(int64))} }))
 		wantSelected(t, c, "14", Key(7, "cents"))
 	})
+}
+
+func TestMapParameterInsideASplitCollection(t *testing.T) {
+	paid := func(n int) any { return M{"first": Paid{n}} }
+	c := launchWith(t, storing(MapSchema(String, Object), paid), 7)
+	elements := Migrated(Object, "elements", func(map[string]any) Paid { return Paid{} })
+	split := Migrated(MapSchema(String, elements).Subindexed(), "split", ops.Identity, MigrateToSubindexed)
+	wantRefusal(t, c.Update(t.Context(), storing(split, paid)), "would keep its structs (Paid) unconverted")
 }
 
 // A migration keeps its ID to fix its function. A new parameter must not skip the rest of the structs.

@@ -1,9 +1,11 @@
 package rama_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -55,19 +57,25 @@ func TestDamageIsRefusedOnce(t *testing.T) {
 	renamed := with(plain, func(v *userCounts) { v.topology = "u" })
 	withIDs := func(v *userCounts) { v.generatesIDs = true }
 	random := partitioned(PartitionBy(func(_ any, n int) int { return rand.IntN(n) }))
+	var calls atomic.Int64
+	inTurn := partitioned(PartitionBy(func(_ any, n int) int { return int(calls.Add(1)/100) % n }))
 	for name, tc := range map[string]struct {
 		versions []userCounts
 		records  int
 		want     string
 	}{
-		"renamed topology":          {[]userCounts{plain, renamed}, 16, "would receive 16 records of *in again"},
-		"renamed without records":   {[]userCounts{plain, renamed}, 0, ""},
-		"older version":             {[]userCounts{plain, cents, plain, cents}, 16, "16 of 16 stored values"},
-		"older version, no values":  {[]userCounts{plain, cents, plain, cents}, 0, ""},
-		"other field":               {[]userCounts{plain, partitioned(HashBy("shop"))}, 16, "new partitioner after 16 records"},
-		"other field, no records":   {[]userCounts{plain, partitioned(HashBy("shop"))}, 0, ""},
-		"other function":            {[]userCounts{partitioned(byField("user")), partitioned(byField("shop"))}, 16, "of 16"},
-		"equivalent function":       {[]userCounts{plain, partitioned(byField("user"))}, 16, ""},
+		"renamed topology":         {[]userCounts{plain, renamed}, 16, "would receive 16 records of *in again"},
+		"renamed without records":  {[]userCounts{plain, renamed}, 0, ""},
+		"older version":            {[]userCounts{plain, cents, plain, cents}, 16, "16 of 16 stored values"},
+		"older version, no values": {[]userCounts{plain, cents, plain, cents}, 0, ""},
+		"other field":              {[]userCounts{plain, partitioned(HashBy("shop"))}, 16, "new partitioner after 16 records"},
+		"other field, no records":  {[]userCounts{plain, partitioned(HashBy("shop"))}, 0, ""},
+		"other function":           {[]userCounts{partitioned(byField("user")), partitioned(byField("shop"))}, 16, "of 16"},
+		"equivalent function":      {[]userCounts{plain, partitioned(byField("user"))}, 16, ""},
+		"function after an equivalent one": {
+			[]userCounts{plain, partitioned(byField("user")), partitioned(byField("shop"))}, 16, "of 16",
+		},
+		"batches in turn":           {[]userCounts{inTurn, inTurn}, 250, ""},
 		"to Random":                 {[]userCounts{plain, partitioned(Random)}, 16, "new partitioner after 16 records"},
 		"from Random":               {[]userCounts{partitioned(Random), plain}, 16, ""},
 		"random function":           {[]userCounts{random, random}, 1, ""},
@@ -103,7 +111,7 @@ func TestDamageIsRefusedOnce(t *testing.T) {
 				refusal := deploy(next)
 				if wantOutcome(t, refusal, tc.want); refusal != nil {
 					must(t, launch(tc.versions[last-1].module()))
-					wantSelected(t, c, map[bool]string{false: "1", true: "100"}[last > 1], Key("u0"))
+					wantSelected(t, c, map[bool]string{false: "1", true: "100"}[last == 3], Key("u0"))
 					must(t, deploy(accepting(next, refusal)))
 				}
 				must(t, launch(next))
@@ -113,18 +121,52 @@ func TestDamageIsRefusedOnce(t *testing.T) {
 	}
 }
 
-// The workers must learn from the check that the stored records are misplaced.
-func TestAcceptedPartitionerIsNotRefusedAgain(t *testing.T) {
-	to := func(task int) *ModuleDef {
-		return version(state("$$p", MapSchema(Long, Long)), func(setup *Setup, s *StreamTopology) {
-			setup.DeclareDepot("*in", PartitionBy(func(any, int) int { return task }))
-			s.Source("*in", "*r", LocalTransform("$$p", Key("*r"), TermVal(1)))
+// Only the check can test a partitioner function, so the workers must learn from it whether records are misplaced.
+func TestWorkersLearnThePlacement(t *testing.T) {
+	module := func(p DepotPartitioner) *ModuleDef {
+		return version(state("$$p", FixedKeys{"seen": SetSchema(Long)}), func(setup *Setup, s *StreamTopology) {
+			setup.DeclareDepot("*in", p)
+			s.Source("*in", "*r", LocalTransform("$$p", Key("seen"), NoneElem, TermVal("*r")))
 		})
 	}
-	hereAndOnWorkers(t, to(0), func(t *testing.T, c *Cluster) {
-		wantDamage(t, c, to(1), "selects another task for 12 of 12")
-		update(t, c, to(1))
+	shifted := module(HashBy(func(n int) any { return n + 1 }))
+	hereAndOnWorkers(t, module(HashBy(ops.Identity)), func(t *testing.T, c *Cluster) {
+		update(t, c, module(HashBy(func(n int) any { return n })))
+		wantDamage(t, c, shifted, "selects another task")
+		update(t, c, shifted)
 	})
+}
+
+// The update waits, and then finds that the records are where their new keys belong.
+func TestKeysAreCheckedAfterTheWait(t *testing.T) {
+	module := func(key string, options ...Option) *ModuleDef {
+		return version(state("$$p", MapSchema(Long, Long)), func(setup *Setup, s *StreamTopology) {
+			setup.DeclareDepot("*in", HashBy(key), options...)
+			s.Source("*in", Keys("*"+key), LocalTransform("$$p", Key("*"+key), TermVal(1)))
+		})
+	}
+	rename := func(r map[string]any) any {
+		time.Sleep(50 * time.Millisecond)
+		return M{"id": cmp.Or(r["id"], r["user"])}
+	}
+	synctest.Test(t, func(t *testing.T) {
+		c := start(t, t.TempDir(), module("user"), 2)
+		for n := range 200 {
+			append1(t, c, M{"user": n})
+		}
+		update(t, c, module("id", DepotMigration("rename", rename)))
+		update(t, c, module("id", DepotMigration("next", ops.Identity)))
+	})
+}
+
+func TestUpdateDoesNotWaitForAnOmittedMigration(t *testing.T) {
+	dir := t.TempDir()
+	c := start(t, dir, keyedByRecord(Long), 1)
+	append1(t, c, 7)
+	updateToFailure(t, c, keyedByRecord(Migrated(Long, "a", failsAtSeven)))
+	must(t, c.Close())
+	c = start(t, dir, version(logDepot()), 1)
+	wantRefusal(t, c.Update(t.Context(), keyedByRecord(Migrated(Long, "b", ops.Inc))), "the running version omits it")
 }
 
 // An event that blocks its thread stops the migration too, but only for a while.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -38,8 +39,13 @@ func (c *Cluster) awaitMigrations(ctx context.Context, u *preparedUpdate) (await
 		fmt.Fprintf(c.output(), "Waiting for the migration of %s, which this update would replace. Interrupting the wait "+
 			"changes nothing. If the migration's function hangs or crashes, fix it and keep its ID.\n", names)
 	}
-	err := c.AwaitMigrations(ctx, u.name, objects, func(progress string) {
+	waiting, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	err := c.AwaitMigrations(waiting, u.name, objects, func(progress string) {
 		fmt.Fprintln(c.output(), " ", value.Escape(progress))
+		if seen, err := c.Node().State(waiting, api.StateQuery{}); err == nil && cannotStart(seen.State.Modules[u.name]) {
+			stop(fmt.Errorf("the migration of %s %w, because the module is down", names, engine.ErrMigrationStopped))
+		}
 	})
 	if errors.Is(err, engine.ErrMigrationStopped) {
 		return awaitedMigrations{}, fmt.Errorf("update %s: %w\n%w", u.name, err, u.plan.refusal())

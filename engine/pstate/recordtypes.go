@@ -72,7 +72,8 @@ type Conversion struct {
 	Node      int
 	// Begins is set if the migration is new, and will therefore visit every row.
 	Begins bool
-	// Records describes those of its functions that can change records.
+	// Records describes those of its functions that can change records. If Nested is set, some receive a row's elements.
+	Nested  bool
 	Records []*recordtype.Migration
 	// Convert returns the new value of a row.
 	Convert func(v any) (any, error)
@@ -85,6 +86,7 @@ func (d *Definition) Conversions(previous int64) (all []Conversion) {
 	}
 	for _, part := range d.migration.parts {
 		c := Conversion{ID: part.pl.mig.ID, Place: locate(part.at), Node: part.node(), Begins: part.since > previous}
+		c.Nested = part.pl.inner() != nil
 		for p := part.pl; p != nil; p = p.inner() {
 			if p.mig.Records != nil {
 				c.Records = append(c.Records, p.mig.Records)

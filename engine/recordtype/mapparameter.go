@@ -12,18 +12,25 @@ import (
 // Tombstone is what the migration of a depot returns to drop a record.
 var Tombstone = value.NewRecord(value.RecordTypeOf("rama.Tombstone"))
 
-func isCollection(t reflect.Type) bool {
-	return t != nil && (t.Kind() == reflect.Map || t.Kind() == reflect.Slice || t.Kind() == reflect.Array)
+// collectionOf returns the map, slice or array that t is or points to, or nil. t may be nil.
+func collectionOf(t reflect.Type) reflect.Type {
+	if t != nil && t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t == nil || t.Kind() != reflect.Map && t.Kind() != reflect.Slice && t.Kind() != reflect.Array {
+		return nil
+	}
+	return t
 }
 
 // TakesMap reports whether the function takes a map, or a collection of maps, without a struct in it.
 func (m *Migration) TakesMap() bool {
-	t := m.param
-	for depth := 0; m.takes == nil && isCollection(t) && depth < 2*maxPath; depth++ {
+	t := collectionOf(m.param)
+	for depth := 0; m.takes == nil && t != nil && depth < 2*maxPath; depth++ {
 		if t.Kind() == reflect.Map {
 			return true
 		}
-		t = t.Elem()
+		t = collectionOf(t.Elem())
 	}
 	return false
 }
@@ -32,7 +39,8 @@ func (m *Migration) TakesMap() bool {
 func (m *Migration) HasStructForMap(v any) bool { return m.TakesMap() && hasStructForMap(v, m.param) }
 
 func hasStructForMap(v any, t reflect.Type) (found bool) {
-	if _, isRecord := v.(*value.Record); isRecord || !isCollection(t.Elem()) {
+	t = collectionOf(t)
+	if _, isRecord := v.(*value.Record); isRecord || collectionOf(t.Elem()) == nil {
 		return isRecord && t.Kind() == reflect.Map
 	}
 	elems, entries := value.Parts(v)
@@ -56,7 +64,7 @@ func (m *Migration) WithStructs(skip string) *Migration {
 func (m *Migration) applyToMaps(v any) (any, error) {
 	hasStruct := hasStructForMap(v, m.param)
 	switch {
-	case !hasStruct && (m.param.Kind() != reflect.Map || value.KindOf(v) == value.KindMap):
+	case !hasStruct && (collectionOf(m.param).Kind() != reflect.Map || value.KindOf(v) == value.KindMap):
 		return m.fn(v)
 	case !hasStruct || m.skipStructs == "":
 		return v, nil
