@@ -217,8 +217,8 @@ func (u *evolution) record(data *updateData) *lineage.Update {
 var findingTexts = map[lineage.Kind]string{
 	lineage.Repeated: "would receive %s of %s again, so a record can count twice: give it a new name to rebuild it, " +
 		"or keep the previous topology and source",
-	lineage.Dropped: "would miss %s of %s that its previous source has not processed: keep that topology and source " +
-		"until they have no backlog, or rebuild it under a new name",
+	lineage.Dropped: "would miss %s of %s that its previous source has not processed: keep that topology and source, " +
+		"or stop their input until they have no backlog, or rebuild it under a new name",
 	lineage.Trimmed: "would miss %s of %s, because the depot is trimmed: keep the existing data and migrate it, if you " +
 		"need those records",
 	lineage.Recreated: "would miss %s of an earlier depot %s, which was deleted: keep the existing data and migrate it, " +
@@ -234,29 +234,34 @@ func (u *evolution) checkFeeds(data *updateData) {
 	update := u.record(data)
 	u.overlapsAndGaps = nil
 	for _, f := range update.Findings() {
-		// The count is one of offsets, and a migration may have left tombstones at some of them. The migrations of a
-		// mirrored or deleted depot are unknown.
-		shape := u.num.shapes[f.Depot.Name]
-		if f.Depot.Module != "" || f.Kind == lineage.Recreated || generationOf(shape) > 0 || shape.Has("migration") ||
-			u.num.types.Past[f.Depot.Name] != nil {
-			f.Bound |= lineage.AtMost
-		}
-		records := f.Bound.String() + plural.Count(f.Count, "record")
-		note := choose(data.running, ". The count can change until the running version stops", "")
-		if data.assumed {
-			records, note = "an unknown number of records", ""
-		}
-		detail := fmt.Sprintf(findingTexts[f.Kind], records, f.Depot) + note
-		name := choose(f.Kind == lineage.Repeated, "repeated", "missed") + " records of " + f.Depot.String()
-		w := u.confirmed.OneTimeWarning(f.Target.String(), name, detail)
-		switch f.Kind {
-		case lineage.Resumed:
-			w.KeepsData = true
-		case lineage.Trimmed, lineage.Recreated: // an incomplete rebuild loses data only if it replaces the original
-			w.KeepsData = !u.removesTargetOf(f.Depot)
-		}
-		u.overlapsAndGaps = append(u.overlapsAndGaps, w.DamagesIf(!w.KeepsData))
+		u.overlapsAndGaps = append(u.overlapsAndGaps, u.feedChange(f, data))
 	}
+}
+
+// feedChange returns the refusal or the warning for a finding.
+func (u *evolution) feedChange(f lineage.Finding, data *updateData) Change {
+	// The count is one of offsets, and a migration may have left tombstones at some of them. The migrations of a
+	// mirrored or deleted depot are unknown.
+	shape := u.num.shapes[f.Depot.Name]
+	if f.Depot.Module != "" || f.Kind == lineage.Recreated || generationOf(shape) > 0 || shape.Has("migration") ||
+		u.num.types.Past[f.Depot.Name] != nil {
+		f.Bound |= lineage.AtMost
+	}
+	records := f.Bound.String() + plural.Count(f.Count, "record")
+	note := choose(data.running, ". The count can change until the running version stops", "")
+	if data.assumed {
+		records, note = "an unknown number of records", ""
+	}
+	detail := fmt.Sprintf(findingTexts[f.Kind], records, f.Depot) + note
+	name := choose(f.Kind == lineage.Repeated, "repeated", "missed") + " records of " + f.Depot.String()
+	w := u.confirmed.OneTimeWarning(f.Target.String(), name, detail)
+	switch f.Kind {
+	case lineage.Resumed:
+		w.KeepsData = true
+	case lineage.Trimmed, lineage.Recreated: // an incomplete rebuild loses data only if it replaces the original
+		w.KeepsData = !u.removesTargetOf(f.Depot)
+	}
+	return w.DamagesIf(!w.KeepsData)
 }
 
 // removesTargetOf reports whether the new version lacks an object that has received the records of a depot.

@@ -118,6 +118,8 @@ type Launch struct {
 	// data, and Delete are the objects whose data the update deletes.
 	After  []byte
 	Delete []string
+	// RecheckFeeds, with After, refuses the launch if the records that have arrived since the check would damage data.
+	RecheckFeeds bool
 	// TryMigrations makes Router.Check report what the migrations do to a sample of the data.
 	TryMigrations bool
 	// Options are those that were set while the module ran, where they are kept elsewhere than with its data.

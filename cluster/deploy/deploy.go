@@ -142,6 +142,12 @@ func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []str
 	}
 }
 
+// acceptsDamageOf reports whether the user consents to damage: in advance, or when Proceed asks about these changes.
+func (c *Cluster) acceptsDamageOf(changes []engine.Change) bool {
+	asked := slices.ContainsFunc(changes, func(change engine.Change) bool { return change.Damage })
+	return c.AcceptDamage && !c.RefuseWarnings && (c.Proceed == nil || asked)
+}
+
 func (c *Cluster) printWarnings(warnings []engine.Change) {
 	for _, w := range warnings {
 		fmt.Fprintln(c.output(), "Warning:", value.Escape(w.Object+" "+w.Detail))
@@ -198,6 +204,7 @@ func (c *Cluster) prepareUpdate(
 	if m.Readings.After != nil {
 		next.After = m.Readings.After
 	}
+	next.RecheckFeeds = len(m.Readings.Gone) > 0 && !c.acceptsDamageOf(m.Readings.Changes)
 	args, err := json.Marshal(next)
 	if err != nil {
 		return nil, err
@@ -211,6 +218,7 @@ func (c *Cluster) prepareUpdate(
 		return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)
 	}
 	rollbackArgs.After, rollbackArgs.Delete, rollbackArgs.Pending = check.After, nil, nil
+	rollbackArgs.RecheckFeeds = false
 	if update.Back, err = json.Marshal(rollbackArgs); err != nil {
 		return nil, err
 	}

@@ -32,7 +32,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, excluded
 		if err := json.Unmarshal(instance.Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", module, err)
 		}
-		args.Delete, args.Pending = nil, nil
+		args.Delete, args.Pending, args.RecheckFeeds = nil, nil, false
 		fetchCtx, cancel := context.WithTimeout(ctx, restartTimeout)
 		args.After, err = c.ModuleMetadata(fetchCtx, module)
 		cancel()

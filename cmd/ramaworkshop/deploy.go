@@ -258,9 +258,9 @@ func printSubscriptionChanges(w io.Writer, all []deploy.Reading) error {
 			text = fmt.Sprintf("Topology %s was removed. Its workers did not report how many records were still unprocessed.",
 				r.Topology)
 		case *r.Left == 0:
-			text = fmt.Sprintf("Topology %s was removed. It had processed all records.", r.Topology)
+			text = fmt.Sprintf("Topology %s was removed. Shortly before, it had no backlog.", r.Topology)
 		default:
-			text = fmt.Sprintf("Topology %s was removed with %s still unprocessed.", r.Topology,
+			text = fmt.Sprintf("Topology %s was removed. Shortly before, it had a backlog of %s.", r.Topology,
 				plural.Count(int(*r.Left), "record"))
 		}
 		if _, err := fmt.Fprintln(w, text); err != nil {

@@ -174,8 +174,9 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
+	l.RecheckFeeds = true
 	if err := c.start(ctx, m, l); err != nil {
-		l.Delete = nil
+		l.Delete, l.RecheckFeeds = nil, false
 		return errors.Join(err, c.start(ctx, r.m, l))
 	}
 	return nil

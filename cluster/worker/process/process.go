@@ -118,7 +118,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	}
 	launch := engine.Launch{
 		Tasks: p.spec.Tasks, Threads: p.spec.Threads, Workers: p.spec.Workers, ID: uint32(p.spec.Instance),
-		After: p.args.After, Delete: p.args.Delete,
+		After: p.args.After, Delete: p.args.Delete, RecheckFeeds: p.args.RecheckFeeds,
 	}
 	cfg := worker.Config{
 		Instance: p.spec.Instance, Worker: p.spec.Worker, Workers: p.spec.Workers, Incarnation: p.spec.Incarnation,
