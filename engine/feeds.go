@@ -215,10 +215,10 @@ func (u *evolution) record(data *updateData) *lineage.Update {
 
 // findingTexts holds the message for each kind of finding. The arguments are the records and their depot.
 var findingTexts = map[lineage.Kind]string{
-	lineage.Repeated: "would receive %s of %s again, so a record can count twice: give it a new name to rebuild it, " +
-		"or keep the previous topology and source",
-	lineage.Dropped: "would miss %s of %s that its previous source has not processed: keep that topology and source, " +
-		"or stop their input until they have no backlog, or rebuild it under a new name",
+	lineage.Repeated: "would receive %s of %s again, so a record can count twice: keep the previous topology " +
+		"and source, or rebuild the data in a PState that has a new name",
+	lineage.Dropped: "would miss %s of %s that its previous source has not processed: if that source still " +
+		"exists, keep it, or stop its input until it has no backlog. Otherwise, rebuild the data under a new name",
 	lineage.Trimmed: "would miss %s of %s, because the depot is trimmed: keep the existing data and migrate it, if you " +
 		"need those records",
 	lineage.Recreated: "would miss %s of an earlier depot %s, which was deleted: keep the existing data and migrate it, " +

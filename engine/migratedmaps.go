@@ -76,7 +76,7 @@ func (u *evolution) checkSkippedStructs(c conversion, m *recordtype.Migration) {
 	}
 	amount := choose(len(skipped) == 0, "", fmt.Sprintf(", %d of %s", len(skipped), describeSample(sample)))
 	w := u.confirmed.Warning(c.object, skippedStructs+m.ID(), fmt.Sprintf("would keep its structs (%s) unconverted%s, "+
-		"because the function of migration %q takes a map, which selects only Maps. To convert the structs too, write any "+
-		"in place of the map; they then arrive as *Record", names, amount, m.ID()))
+		"because the function of migration %q takes a map, which selects only Maps. If it is meant for the structs too, "+
+		"write any in place of the map; they then arrive as *Record. If it is meant only for Maps, skipping them is right", names, amount, m.ID()))
 	u.note(w.refused())
 }

@@ -197,7 +197,7 @@ func (u *evolution) checkIdempotence(c conversion) {
 		return
 	}
 	convert := u.prog.Depots[i].Migration.Fn
-	once, _, _ := u.sampleEnd(&u.prog.Depots[i], false) // after an error, there is nothing to test
+	once, _, _ := u.sampleRecords(&u.prog.Depots[i], spreadRecords) // after an error, there is nothing to test
 	if t := tryOn(convert, once); t.Changed+t.Dropped > 0 {
 		w := u.confirmed.Warning(c.object, "non-idempotent migration "+c.ID, fmt.Sprintf("has a migration %q that changes "+
 			"%d of %s again after converting them. New records also pass through the function, so make it return those "+

@@ -77,7 +77,8 @@ func (u *evolution) trials() (changes []Change) {
 		switch {
 		case err != nil:
 			change.Unverified = true
-			change.Detail += fmt.Sprintf("was not tried, because the running version did not return a sample: %v", err)
+			change.Detail += fmt.Sprintf("was not tried, because the running version returned no sample within %v (%v)",
+				checkTimeout, err)
 		case len(sample.Values) == 0 && !c.Begins:
 			continue
 		default:

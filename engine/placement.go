@@ -17,13 +17,25 @@ import (
 // sampledRecords is about how many records of a depot are tested.
 const sampledRecords = 64
 
-// sampleEnd returns the oldest or the latest records of each partition, and the task of each record. The records are
-// as the depot's migration converts them, without those that it drops or fails for.
-func (u *evolution) sampleEnd(d *task.Depot, oldest bool) (records []any, tasks []int, err error) {
+// A depotPart selects the records of a sample.
+type depotPart uint8
+
+const (
+	latestRecords depotPart = iota
+	oldestRecords
+	spreadRecords
+)
+
+// sampleRecords returns some records of each partition, and the task of each record. The records are as the depot's
+// migration converts them, without those that it drops or fails for.
+func (u *evolution) sampleRecords(d *task.Depot, part depotPart) (records []any, tasks []int, err error) {
 	partitions := u.prog.Partitions(d.Global)
-	request := task.Sample{Object: d.Name, Last: max(1, sampledRecords/partitions)}
-	if oldest {
-		request.First, request.Last = request.Last, 0
+	request, n := task.Sample{Object: d.Name}, max(1, sampledRecords/partitions)
+	if part != latestRecords {
+		request.First = n
+	}
+	if part != oldestRecords {
+		request.Last = n
 	}
 	if slices.Contains(u.abandoned, d.Name) {
 		request.Of = task.ConvertedRows
@@ -32,8 +44,8 @@ func (u *evolution) sampleEnd(d *task.Depot, oldest bool) (records []any, tasks 
 	if err != nil {
 		return nil, nil, err
 	}
-	for t, part := range sample {
-		for _, record := range part.Values {
+	for t, partition := range sample {
+		for _, record := range partition.Values {
 			records, tasks = append(records, record), append(tasks, t)
 		}
 	}
@@ -72,8 +84,8 @@ func (p placement) evidence() string {
 // repeatedCalls is how often a partitioner must repeat its choice for a record, so that it does not count as random.
 const repeatedCalls = 32
 
-func (u *evolution) testPartitioner(d *task.Depot, oldest bool) placement {
-	records, tasks, err := u.sampleEnd(d, oldest)
+func (u *evolution) testPartitioner(d *task.Depot, part depotPart) placement {
+	records, tasks, err := u.sampleRecords(d, part)
 	if err != nil || d.Partition == nil {
 		return placement{}
 	}

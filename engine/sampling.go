@@ -50,7 +50,7 @@ func (c *Router) remoteSampler(module string) sampler {
 	}
 }
 
-// sampleOf returns values from both ends of all partitions.
+// sampleOf returns values from all partitions.
 func (u *evolution) sampleOf(request task.Sample, global bool) (all task.Sampled, err error) {
 	partitions := u.prog.Partitions(global)
 	request.First = max(1, sampledValues/2/partitions)

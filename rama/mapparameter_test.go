@@ -22,11 +22,15 @@ func TestMapParameterSelectsMaps(t *testing.T) {
 		// refusal is empty if the update is accepted without a confirmation.
 		refusal, want string
 	}{
-		"drops all":           {L{junk, paid}, dropAll, skips + ", 1 of 2 stored values", "[Paid{cents: 5}]"},
-		"converts a struct":   {L{paid}, func(map[any]any) any { return junk }, skips, "[Paid{cents: 5}]"},
-		"leaves structs":      {L{junk, paid}, dropJunk, "", "[Paid{cents: 5}]"},
-		"outside the sample":  {slices.Concat(many, L{paid}, many), dropAll, skips + ", because", "[Paid{cents: 5}]"},
-		"struct inside a Map": {slices.Concat(L{M{"p": paid}}, many, many), dropAll, "", "[]"},
+		"drops all":          {L{junk, paid}, dropAll, skips + ", 1 of 2 stored values", "[Paid{cents: 5}]"},
+		"converts a struct":  {L{paid}, func(map[any]any) any { return junk }, skips, "[Paid{cents: 5}]"},
+		"leaves structs":     {L{junk, paid}, dropJunk, "", "[Paid{cents: 5}]"},
+		"outside the sample": {slices.Concat(many, many, many, many, L{paid, junk}), dropAll, skips + ", because", "[Paid{cents: 5}]"},
+		"in the middle": {
+			slices.Concat(many, many, L{paid, paid, paid}, many, many), dropAll, "of 1024 sampled values",
+			"[Paid{cents: 5} Paid{cents: 5} Paid{cents: 5}]",
+		},
+		"struct inside a Map": {slices.Concat(many, many, L{M{"p": paid}}), dropAll, "", "[]"},
 		"other values":        {L{"text", 1, L{1}, junk}, dropAll, "", "[text 1 [1]]"},
 		"slice of maps":       {L{L{junk}, L{paid}}, func([]map[any]any) any { return 0 }, skips, "[0 [Paid{cents: 5}]]"},
 		"pointer to a map":    {L{paid}, func(*map[any]any) any { return Tombstone }, skips, "[Paid{cents: 5}]"},

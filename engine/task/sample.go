@@ -2,19 +2,21 @@ package task
 
 import (
 	"bytes"
+	"encoding/binary"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Sample requests rows from both ends of a depot or PState partition, for the check of an update. The answer is a
-// Sampled. Its values are as stored, so no migration function runs on the task.
+// Sample requests some rows of a depot or PState partition, for the check of an update. The answer is a Sampled. Its
+// values are as stored, so no migration function runs on the task.
 type Sample struct {
 	Task   int
 	Object string
 	// Node is the number of a PState's structure.
 	Node int
-	// First and Last limit the number of rows from each end.
+	// First and Last limit the number of rows from each end. If both are set for all rows of a depot, the sample is
+	// spread over its offsets instead.
 	First, Last int
 	Of          SampledRows
 	Reply       Reply
@@ -96,7 +98,11 @@ func (m *Sample) read(db *storage.DB, p *Program, from, to []byte, omit func(key
 		hi = append(bytes.Clone(prefix), to...)
 	}
 	s.Complete = from == nil && to == nil
-	all := SampleEnds(db, lo, hi, m.First, m.Last, p.Tasks, func(key, row []byte) {
+	sample := SampleEnds
+	if header > 0 && s.Complete && m.First > 0 && m.Last > 0 {
+		sample = sampleOffsets
+	}
+	all := sample(db, lo, hi, m.First, m.Last, p.Tasks, func(key, row []byte) {
 		if len(row) <= header || omit != nil && omit(key[len(prefix):]) { // a dropped record has only a header
 			return
 		}
@@ -133,4 +139,30 @@ func SampleEnds(db *storage.DB, lo, hi []byte, first, last, tasks int, visit fun
 		}
 	}
 	return it.Close() == nil && !more
+}
+
+// sampleOffsets is SampleEnds for a whole depot partition. It visits first+last records at equal distances, starting
+// with the latest.
+func sampleOffsets(db *storage.DB, lo, hi []byte, first, last, tasks int, visit func(key, row []byte)) (all bool) {
+	it, err := db.Iter(lo, hi)
+	if err != nil {
+		return false
+	}
+	if !it.First() {
+		return it.Close() == nil
+	}
+	offset := func() int64 { return int64(binary.BigEndian.Uint64(it.Key()[len(lo):])) }
+	oldest, latest := offset(), offset()
+	if it.Last() {
+		latest = offset()
+	}
+	stored, visited := latest-oldest+1, int64(0)
+	wanted := min(stored, int64(first+last))
+	for room := 2 * sampleBytes / tasks; visited < wanted && room > 0; visited++ {
+		if it.SeekGE(binary.BigEndian.AppendUint64(bytes.Clone(lo), uint64(latest-visited*stored/wanted))) {
+			visit(it.Key(), it.Value())
+			room -= len(it.Value())
+		}
+	}
+	return it.Close() == nil && visited == stored
 }
