@@ -113,8 +113,8 @@ type updateData struct {
 	ask      *Router
 	// running is set if the old version continues after the plan, and stale if it has done so.
 	running, stale bool
-	// assumed is set by assumeProgress.
-	assumed bool
+	// assumed is set by assumeProgress, and launch for a launch on a data directory.
+	assumed, launch bool
 }
 
 // Declares implements lineage.Data.
@@ -238,6 +238,12 @@ func (u *evolution) checkFeeds(data *updateData) {
 	}
 }
 
+// recordsOf is part of the Change.Name of each finding.
+const recordsOf = " records of "
+
+// MiscountsRecords reports whether c is about records that a kept object would miss or receive twice.
+func (c Change) MiscountsRecords() bool { return c.Damage && strings.Contains(c.Name, recordsOf) }
+
 // feedChange returns the refusal or the warning for a finding.
 func (u *evolution) feedChange(f lineage.Finding, data *updateData) Change {
 	// The count is one of offsets, and a migration may have left tombstones at some of them. The migrations of a
@@ -253,7 +259,7 @@ func (u *evolution) feedChange(f lineage.Finding, data *updateData) Change {
 		records, note = "an unknown number of records", ""
 	}
 	detail := fmt.Sprintf(findingTexts[f.Kind], records, f.Depot) + note
-	name := choose(f.Kind == lineage.Repeated, "repeated", "missed") + " records of " + f.Depot.String()
+	name := choose(f.Kind == lineage.Repeated, "repeated", "missed") + recordsOf + f.Depot.String()
 	w := u.confirmed.OneTimeWarning(f.Target.String(), name, detail)
 	switch f.Kind {
 	case lineage.Resumed:

@@ -1,10 +1,12 @@
 package engine
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/lineage"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -17,7 +19,7 @@ func (u *evolution) recheckFeeds(mirrored map[int][]task.Offsets) (err error) {
 	}
 	data := u.data(nil, nil)
 	data.storedProgress = &local.progress
-	for source, microbatch := range u.old.progress.Committed { // only the worker with task 0 stores it
+	for source, microbatch := range u.old.progress.Committed { // only the worker with task 0 knows the latest
 		data.Committed[source] = max(data.Committed[source], microbatch)
 	}
 	for i, offsets := range mirrored {
@@ -32,9 +34,10 @@ func (u *evolution) recheckFeeds(mirrored map[int][]task.Offsets) (err error) {
 		data.mirrored[u.depots[i]] = own
 	}
 	for _, f := range old.Update(u.feeds, data).Findings() {
-		f.Bound |= lineage.AtLeast
 		if c := u.feedChange(f, data); c.Damage {
-			err = pstate.Join(err, &UpdateError{Object: c.Object, Do: c.Detail})
+			err = pstate.Join(err, &UpdateError{Object: c.Object, Do: fmt.Sprintf("may miss or repeat the records of %s that "+
+				"arrived after the check: stop appending them, and repeat the update. To accept this, add %s",
+				f.Depot, recordtype.Confirmation(c.Object, c.Name))})
 		}
 	}
 	return err

@@ -57,7 +57,8 @@ func (u *evolution) checkSkippedStructs(c conversion, m *recordtype.Migration) {
 			stored[f.Record.Short()] = true
 		}
 	}
-	if len(stored) == 0 || !u.num.types.TakesMap[key] || u.old.types.TakesMap[key] && !c.Begins {
+	isNew := u.num.types.TakesMap[key] && (c.Begins || !u.old.types.TakesMap[key])
+	if len(stored) == 0 || !isNew || slices.Contains(u.abandoned, c.object) { // the awaited migration may remove them
 		return
 	}
 	names := strings.Join(slices.Sorted(maps.Keys(stored)), ", ")
@@ -77,6 +78,7 @@ func (u *evolution) checkSkippedStructs(c conversion, m *recordtype.Migration) {
 	amount := choose(len(skipped) == 0, "", fmt.Sprintf(", %d of %s", len(skipped), describeSample(sample)))
 	w := u.confirmed.Warning(c.object, skippedStructs+m.ID(), fmt.Sprintf("would keep its structs (%s) unconverted%s, "+
 		"because the function of migration %q takes a map, which selects only Maps. If it is meant for the structs too, "+
-		"write any in place of the map; they then arrive as *Record. If it is meant only for Maps, skipping them is right", names, amount, m.ID()))
+		"write any in place of the map; they then arrive as *Record. If it is meant only for Maps, skipping them is right",
+		names, amount, m.ID()))
 	u.note(w.refused())
 }

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -29,6 +30,9 @@ const (
 // sampleRecords returns some records of each partition, and the task of each record. The records are as the depot's
 // migration converts them, without those that it drops or fails for.
 func (u *evolution) sampleRecords(d *task.Depot, part depotPart) (records []any, tasks []int, err error) {
+	if slices.Contains(u.abandoned, d.Name) { // the check is repeated after the wait
+		return nil, nil, errors.New("the depot has converted and unconverted records")
+	}
 	partitions := u.prog.Partitions(d.Global)
 	request, n := task.Sample{Object: d.Name}, max(1, sampledRecords/partitions)
 	if part != latestRecords {
@@ -36,9 +40,6 @@ func (u *evolution) sampleRecords(d *task.Depot, part depotPart) (records []any,
 	}
 	if part != oldestRecords {
 		request.Last = n
-	}
-	if slices.Contains(u.abandoned, d.Name) {
-		request.Of = task.ConvertedRows
 	}
 	sample, err := u.sample(request, partitions)
 	if err != nil {

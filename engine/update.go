@@ -41,7 +41,7 @@ func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
 	}
 }
 
-// tryUpdate is Update without the wait. If the update may be accepted once some migrations have finished, it also
+// tryUpdate is Update without the wait. If the only reasons to refuse the update are unfinished migrations, it also
 // returns their objects.
 func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (awaited []string, err error) {
 	if err := ctx.Err(); err != nil {
@@ -74,8 +74,7 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (await
 	u.remove(del, b)
 	data := u.data(nil, c.Router)
 	c.planUpdate(u, c.storedSampler(u.prog), data)
-	// The sample of an object that is being migrated has rows of both forms, so its findings count only after the wait.
-	final := func(c Change) bool { return !slices.Contains(u.abandoned, c.Object) }
+	final := func(c Change) bool { return !c.AbandonsMigration() }
 	objections := append(u.found(ActionRefuse), u.refusedWarnings()...)
 	if u.abandoned != nil && u.conflicts() == nil && !slices.ContainsFunc(objections, final) {
 		return u.abandoned, u.refusal()

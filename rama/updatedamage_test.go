@@ -57,8 +57,6 @@ func TestDamageIsRefusedOnce(t *testing.T) {
 	renamed := with(plain, func(v *userCounts) { v.topology = "u" })
 	withIDs := func(v *userCounts) { v.generatesIDs = true }
 	random := partitioned(PartitionBy(func(_ any, n int) int { return rand.IntN(n) }))
-	var calls atomic.Int64
-	inTurn := partitioned(PartitionBy(func(_ any, n int) int { return int(calls.Add(1)/100) % n }))
 	for name, tc := range map[string]struct {
 		versions []userCounts
 		records  int
@@ -75,7 +73,6 @@ func TestDamageIsRefusedOnce(t *testing.T) {
 		"function after an equivalent one": {
 			[]userCounts{plain, partitioned(byField("user")), partitioned(byField("shop"))}, 16, "of 16",
 		},
-		"batches in turn":           {[]userCounts{inTurn, inTurn}, 250, ""},
 		"to Random":                 {[]userCounts{plain, partitioned(Random)}, 16, "new partitioner after 16 records"},
 		"from Random":               {[]userCounts{partitioned(Random), plain}, 16, ""},
 		"random function":           {[]userCounts{random, random}, 1, ""},
@@ -119,6 +116,20 @@ func TestDamageIsRefusedOnce(t *testing.T) {
 			})
 		}
 	}
+}
+
+// A partitioner that ignores its record looks like a new one. Only an update is refused for it.
+func TestPartitionerThatIgnoresItsRecord(t *testing.T) {
+	var hour atomic.Int64
+	byHour := userCounts{topology: "t", schema: Long}
+	byHour.partitioner = PartitionBy(func(_ any, n int) int { return int(hour.Load()) % n })
+	dir := t.TempDir()
+	c := start(t, dir, byHour.module(), 4)
+	append1(t, c, M{"user": "ann"})
+	hour.Add(1)
+	wantRefusal(t, c.Update(t.Context(), byHour.module()), "selects another task")
+	must(t, c.Close())
+	update(t, start(t, dir, byHour.module(), 4), byHour.module())
 }
 
 // Only the check can test a partitioner function, so the workers must learn from it whether records are misplaced.

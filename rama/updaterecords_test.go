@@ -229,16 +229,16 @@ func TestRepeatedMigration(t *testing.T) {
 	for name, tc := range map[string]struct {
 		module func(id string, fn any) *ModuleDef
 		fn     any
-		// later is the number of records that are appended while the migration is absent. The last but one is 9.
-		later  int
+		// later holds the records that are appended while the migration is absent.
+		later  []int
 		expect func(*testing.T, *Cluster, *ModuleDef, string, ...string)
 		want   string
 	}{
-		"converts twice":     {keyed, ops.Inc, 0, wantDamage, "change or fail for 1 of 1 stored value"},
-		"idempotent":         {keyed, atMost(5), 0, wantWarning, "change or fail for 0 of 1 stored value"},
-		"idempotent depot":   {log, atMost(5), 0, wantWarning, "change or fail for 0 of 1 stored value"},
-		"later record":       {log, atMost(5), 2, wantDamage, "change or fail for 1 of 3 stored values"},
-		"outside the sample": {log, atMost(5), 2100, wantDamage, "change or fail for 0 of 1024 sampled values"},
+		"converts twice":   {keyed, ops.Inc, nil, wantDamage, "change or fail for 1 of 1 stored value"},
+		"idempotent":       {keyed, atMost(5), nil, wantWarning, "change or fail for 0 of 1 stored value"},
+		"idempotent depot": {log, atMost(5), nil, wantWarning, "change or fail for 0 of 1 stored value"},
+		"later record":     {log, atMost(5), []int{9, 0}, wantDamage, "change or fail for 1 of 3 stored values"},
+		"too many to try":  {log, atMost(5), make([]int, 1100), wantDamage, "change or fail for 0 of 1024 sampled values"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, between := range []*ModuleDef{keyedByRecord(Long), tc.module("b", ops.Identity)} {
@@ -247,8 +247,8 @@ func TestRepeatedMigration(t *testing.T) {
 					wantOutcome(t, c.Update(t.Context(), next), "")
 					finish(t, c)
 				}
-				for i := range tc.later {
-					append1(t, c, map[bool]int{true: 9}[i == tc.later-2])
+				for _, n := range tc.later {
+					append1(t, c, n)
 				}
 				tc.expect(t, c, tc.module("a", tc.fn), `migration "a" again, on data that it has already converted, and `+tc.want)
 				wantWarning(t, c, tc.module("a", tc.fn), "")

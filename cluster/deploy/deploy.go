@@ -142,9 +142,10 @@ func (c *Cluster) approvedUpdate(ctx context.Context, code *Code, toDelete []str
 	}
 }
 
-// acceptsDamageOf reports whether the user consents to damage: in advance, or when Proceed asks about these changes.
-func (c *Cluster) acceptsDamageOf(changes []engine.Change) bool {
-	asked := slices.ContainsFunc(changes, func(change engine.Change) bool { return change.Damage })
+// acceptsLateRecords reports whether the user consents to missed or repeated records: in advance, or when Proceed asks
+// about these changes.
+func (c *Cluster) acceptsLateRecords(changes []engine.Change) bool {
+	asked := slices.ContainsFunc(changes, engine.Change.MiscountsRecords)
 	return c.AcceptDamage && !c.RefuseWarnings && (c.Proceed == nil || asked)
 }
 
@@ -204,7 +205,7 @@ func (c *Cluster) prepareUpdate(
 	if m.Readings.After != nil {
 		next.After = m.Readings.After
 	}
-	next.RecheckFeeds = len(m.Readings.Gone) > 0 && !c.acceptsDamageOf(m.Readings.Changes)
+	next.RecheckFeeds = !cannotStart(state.Modules[m.name]) && !c.acceptsLateRecords(m.Readings.Changes)
 	args, err := json.Marshal(next)
 	if err != nil {
 		return nil, err

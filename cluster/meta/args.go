@@ -11,7 +11,7 @@ type Args struct {
 	// version being replaced. The Delete field lists the depots and PStates that the update removes.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
-	// RecheckFeeds is set for an update that removes a source, unless the user has accepted the damage.
+	// RecheckFeeds is set for the update of a running module, unless the user accepts missed or repeated records.
 	RecheckFeeds bool `json:"recheck_feeds,omitempty"`
 	// Restore is the number of the instance that must load a backup, or 0 for none. It is not a boolean, because later
 	// instances inherit these Args and must not load the backup again.

@@ -279,9 +279,10 @@ func Main(ctx context.Context) error {
 	show(ctx, c, "$$items", Key("a"))
 	show(ctx, c, "$$orders", Key("a", 1))`), "true\n{\"cents\": \"2\", \"n\": 1}\ntea\n"},
 	{"depot migration", updateProgram(`setup.DeclareDepot("*in", HashBy("k"))`,
-		`appendTo(ctx, c, "*in", M{"k": "a", "v": -1}, M{"k": "a", "v": 1})`, stream+`SAMPLE DepotMigration
+		`appendTo(ctx, c, "*in", M{"k": "a", "kind": "spam"}, M{"k": "a", "v": 1})`, stream+`SAMPLE DepotMigration
 		s.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "*r", ops.Println("*r"))`,
-		`appendTo(ctx, c, "*in", M{"k": "a", "v": "2"})`), "{\"k\": \"a\", \"v\": \"1\"}\n{\"k\": \"a\", \"v\": \"2\"}\n"},
+		`appendTo(ctx, c, "*in", M{"k": "a", "kind": "spam"}, M{"k": "a", "v": 2})`),
+		"{\"k\": \"a\", \"v\": 1}\n{\"k\": \"a\", \"v\": 2}\n"},
 }
 
 // TestManualSamples checks that every Go sample of the manual runs, and has the result that the manual states.

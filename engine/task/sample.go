@@ -3,6 +3,7 @@ package task
 import (
 	"bytes"
 	"encoding/binary"
+	"math/big"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
@@ -141,25 +142,28 @@ func SampleEnds(db *storage.DB, lo, hi []byte, first, last, tasks int, visit fun
 	return it.Close() == nil && !more
 }
 
-// sampleOffsets is SampleEnds for a whole depot partition. It visits first+last records at equal distances, starting
-// with the latest.
+// sampleOffsets is SampleEnds for a whole depot partition. It steps around the offsets by the golden ratio of their
+// number, so that the visited records are spread evenly even if their size ends the sample early.
 func sampleOffsets(db *storage.DB, lo, hi []byte, first, last, tasks int, visit func(key, row []byte)) (all bool) {
 	it, err := db.Iter(lo, hi)
 	if err != nil {
 		return false
 	}
-	if !it.First() {
-		return it.Close() == nil
-	}
 	offset := func() int64 { return int64(binary.BigEndian.Uint64(it.Key()[len(lo):])) }
-	oldest, latest := offset(), offset()
-	if it.Last() {
-		latest = offset()
+	var oldest, stored int64
+	if it.First() {
+		oldest = offset()
 	}
-	stored, visited := latest-oldest+1, int64(0)
-	wanted := min(stored, int64(first+last))
+	if it.Last() {
+		stored = offset() - oldest + 1
+	}
+	step := stored * 618 / 1000
+	for stored > 1 && new(big.Int).GCD(nil, nil, big.NewInt(step), big.NewInt(stored)).Int64() > 1 {
+		step++ // a common divisor would lead back to a visited record
+	}
+	visited, wanted := int64(0), min(stored, int64(first+last))
 	for room := 2 * sampleBytes / tasks; visited < wanted && room > 0; visited++ {
-		if it.SeekGE(binary.BigEndian.AppendUint64(bytes.Clone(lo), uint64(latest-visited*stored/wanted))) {
+		if it.SeekGE(binary.BigEndian.AppendUint64(bytes.Clone(lo), uint64(oldest+visited*step%stored))) {
 			visit(it.Key(), it.Value())
 			room -= len(it.Value())
 		}

@@ -62,7 +62,7 @@ func renameWithLateRecords(t *testing.T, owner string, late int64) {
 		return false
 	}
 	err := c.Update(ctx, version("b"), nil)
-	if refused := strings.Contains(fmt.Sprint(err), "$$n would miss"); refused != (late > 0) || !refused && err != nil {
+	if refused := strings.Contains(fmt.Sprint(err), "$$n may miss"); refused != (late > 0) || !refused && err != nil {
 		t.Fatalf("the update returns %v", err)
 	}
 	topology, processed := "b", int64(1)
