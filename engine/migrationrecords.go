@@ -159,9 +159,10 @@ func (u *evolution) checkMigrations() (refused error) {
 				state, advice = "failed", ""
 			}
 			advice += pstate.FailedMigrationAdvice(id, u.old.shapeBefore(object) != nil)
+			visited := plural.Count(int(u.old.progress.Visited[u.old.objects[object]]), "row")
 			w := u.confirmed.Warning(object, abandonedPrefix+id, fmt.Sprintf("replaces the %s migration %q. "+
 				"The rows that it has not reached keep their old form, so the new function receives both converted and "+
-				"unconverted values. %s", state, id, advice))
+				"unconverted values%s. %s", state, id, choose(u.old.outdated, "", " (it has passed "+visited+")"), advice))
 			switch {
 			case w.Action != ActionWarn:
 			case failed && u.num.hasMigration(object, pstate.UndoID(id)): // an undo expects only converted values

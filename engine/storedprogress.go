@@ -21,6 +21,8 @@ type storedProgress struct {
 	Committed map[int]int64 `json:"committed"`
 	// Failed holds the objects whose migration has stopped at an error.
 	Failed map[int]bool `json:"failed"`
+	// Visited counts the rows that each object's migration has visited.
+	Visited map[int]int64 `json:"visited,omitempty"`
 	// Unconverted holds the objects whose data has not changed since their migration began.
 	Unconverted map[int]bool `json:"unconverted"`
 }
@@ -33,7 +35,7 @@ func (p *storedProgress) known() bool { return p.Depots != nil }
 func (n *numbers) readProgress(db *storage.DB) {
 	p := storedProgress{
 		Depots: map[int]map[int]task.Offsets{}, Sources: map[int]map[int]task.Position{}, Committed: map[int]int64{},
-		Failed: map[int]bool{}, Unconverted: map[int]bool{},
+		Failed: map[int]bool{}, Visited: map[int]int64{}, Unconverted: map[int]bool{},
 	}
 	for name, object := range n.objects {
 		if topology, _, isSource := strings.Cut(name, " source *"); isSource {
@@ -56,7 +58,9 @@ func (n *numbers) readProgress(db *storage.DB) {
 			p.Unconverted[object] = !slices.ContainsFunc(upTo(n.tasks), func(t int) bool { return !n.unconverted(db, name, t) })
 		}
 		for t := 0; t < n.tasks && n.shapes[name].Has("migration"); t++ {
-			if m, _ := pstate.ReadMoving(db, n.id, t, object, generationOf(n.shapes[name])); m.Err != "" {
+			m, _ := pstate.ReadMoving(db, n.id, t, object, generationOf(n.shapes[name]))
+			p.Visited[object] += m.Rows
+			if m.Err != "" {
 				p.Failed[object] = true
 			}
 		}
@@ -72,6 +76,9 @@ func (p *storedProgress) merge(other storedProgress) {
 	for object, partitions := range p.Sources {
 		maps.Copy(partitions, other.Sources[object])
 		p.Committed[object] = max(p.Committed[object], other.Committed[object])
+	}
+	for object := range p.Visited {
+		p.Visited[object] += other.Visited[object]
 	}
 	maps.Copy(p.Failed, other.Failed)
 	maps.DeleteFunc(p.Unconverted, func(object int, _ bool) bool { return !other.Unconverted[object] })

@@ -133,7 +133,7 @@ func TestMigrationFails(t *testing.T) {
 	}
 	append1(t, c, M{"k": "k5", "v": "n5"})
 	refused(t, c, version(in, state("$$p", MapSchema(String, String)), written), nil, `being migrated (migration "bad")`)
-	wantDamage(t, c, m("good", texts), `replaces the failed migration "bad"`)
+	wantDamage(t, c, m("good", texts), "converted and unconverted values (it has passed ")
 	finish(t, c)
 	if v, err := c.PState("M", "$$p").SelectOne(t.Context(), Key("k3")); err != nil || v != "n3" {
 		t.Errorf("got %v, %v", v, err)

@@ -118,6 +118,18 @@ func TestDamageIsRefusedOnce(t *testing.T) {
 	}
 }
 
+// A better partitioner does not move the records from which a new PState is built.
+func TestRebuildWithANewPartitioner(t *testing.T) {
+	c := start(t, t.TempDir(), version(logDepot()), 4)
+	for n := range 32 {
+		append1(t, c, M{"user": fmt.Sprint("u", n)})
+	}
+	counts := userCounts{topology: "counts", partitioner: HashBy("user"), schema: Long}
+	wantRefusal(t, c.Update(t.Context(), counts.module()), "has a new partitioner after 32 records")
+	counts.generatesIDs = true // it then starts with a HashPartition
+	update(t, c, counts.module())
+}
+
 // A partitioner that ignores its record looks like a new one. Only an update is refused for it.
 func TestPartitionerThatIgnoresItsRecord(t *testing.T) {
 	var hour atomic.Int64
