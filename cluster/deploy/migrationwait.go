@@ -41,11 +41,15 @@ func (c *Cluster) awaitMigrations(ctx context.Context, u *preparedUpdate) (await
 	}
 	waiting, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	wasDown := false // a worker is also down for a moment after a single crash
 	err := c.AwaitMigrations(waiting, u.name, objects, func(progress string) {
 		fmt.Fprintln(c.output(), " ", value.Escape(progress))
-		if seen, err := c.Node().State(waiting, api.StateQuery{}); err == nil && cannotStart(seen.State.Modules[u.name]) {
+		seen, err := c.Node().State(waiting, api.StateQuery{})
+		down := err == nil && cannotStart(seen.State.Modules[u.name])
+		if down && wasDown {
 			stop(fmt.Errorf("the migration of %s %w, because the module is down", names, engine.ErrMigrationStopped))
 		}
+		wasDown = down
 	})
 	if errors.Is(err, engine.ErrMigrationStopped) {
 		return awaitedMigrations{}, fmt.Errorf("update %s: %w\n%w", u.name, err, u.plan.refusal())

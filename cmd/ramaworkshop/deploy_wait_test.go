@@ -193,13 +193,13 @@ func TestDeployKeepsAHangingMigration(t *testing.T) {
 }
 
 // A worker that keeps crashing makes no progress, but its migration is intact.
-func TestDeployWaitsForACrashingWorker(t *testing.T) {
+func TestDeployKeepsTheMigrationOfACrashingWorker(t *testing.T) {
 	const rows = 2000
 	l := pricesCluster(t, 1, rows, "--tasks 1")
 	l.expectShell(migratePrices(2, "10ms"), 0)
-	// The worker is killed until deploy has reported its progress eight times, which takes 40 seconds.
-	crash := fmt.Sprintf(`while kill -0 $update && [ $(grep -c '^  ..prices: ' deploy.log) -lt 8 ]; do
-		pkill -9 -P %d; sleep 0.2; done`, l.pids()[0])
-	l.expectShell(whileWaiting(migratePrices(4, "0")+" --yes", crash), 0, waitsForPrices, "has finished")
+	crash := fmt.Sprintf(`while kill -0 $update; do pkill -9 -P %d; sleep 0.2; done`, l.pids()[0])
+	l.expectShell(whileWaiting(migratePrices(4, "0")+" --yes", crash), 2, waitsForPrices, "because the module is down")
+	l.expectShell(migratePrices(2, "0"), 0)
+	l.expectShell(migratePrices(4, "0"), 0)
 	l.expectPrices(rows, 1|2|4)
 }
