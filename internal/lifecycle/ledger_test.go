@@ -404,6 +404,7 @@ func (l *ledger) checkRenamedField() {
 }
 
 func (l *ledger) migrating(object string) bool {
+	l.sim.Advance(0) // a slice that is due could otherwise finish the migration just after the answer
 	all, err := l.Migrations(l.t.Context(), "Ledger")
 	must(l.t, err)
 	return slices.ContainsFunc(all, func(m engine.Migrating) bool { return m.Object == object && m.Done < m.Tasks })

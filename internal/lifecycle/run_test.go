@@ -372,7 +372,7 @@ func (r *run) deploy(v *version, m *engine.Module, plan *engine.Readings) (bool,
 		return false, nil
 	case err != nil:
 		return false, r.failed(v, err)
-	case len(objections) > 0 && verdict.refusals == nil:
+	case len(objections) > 0 && verdict.refusals == nil && !every(objections, restsOnLatestRecords):
 		return false, r.failed(v, fmt.Errorf("RefuseWarnings has accepted %v", objections))
 	case waits:
 		r.counts[awaitedMigrations]++

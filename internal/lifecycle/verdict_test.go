@@ -37,6 +37,11 @@ func (v verdict) objections(m *engine.Module) []engine.Change {
 	return v.refusals
 }
 
+// restsOnLatestRecords reports whether a finding can disappear when more records are appended after the dry run.
+func restsOnLatestRecords(c engine.Change) bool {
+	return strings.Contains(c.Detail, "that were tested")
+}
+
 // every reports whether there are elements, and all of them satisfy f.
 func every[T any](all []T, f func(T) bool) bool {
 	return len(all) > 0 && !slices.ContainsFunc(all, func(e T) bool { return !f(e) })
