@@ -110,7 +110,7 @@ func (n *numbers) deletable(del []string) error {
 		switch listed := slices.Contains(del, name); {
 		case !n.used[name] && !listed:
 			anew := ""
-			if strings.HasPrefix(name, "$$") {
+			if isPState(name) {
 				anew = " (if you renamed the PState, it starts empty under the new name; a new topology with StartFrom: " +
 					"Beginning can rebuild the data from a depot)"
 			}
@@ -230,7 +230,7 @@ type evolution struct {
 	confirmed *Confirmations
 	// reverted holds the objects whose failed migration is removed.
 	reverted map[string]bool
-	// findings holds the results of checkPartitioners and checkMigrations, and overlapsAndGaps those of checkFeeds.
+	// overlapsAndGaps holds the results of checkFeeds, and findings those of the other checks of planUpdate.
 	findings, overlapsAndGaps []Change
 	sample                    sampler
 	// depots identifies the program's depots, and feeds lists what its sources write to.

@@ -175,7 +175,7 @@ func (d *updateData) Start(f lineage.Feed) (out lineage.Start) {
 	})
 	isNew, limit := f.Source >= d.u.old.next, d.u.prog.Depots[source.Depot].Options.MaxEntries
 	out.Rebuilds = isNew && source.Start.From == task.FromBeginning
-	out.Ignored = !isNew && source.Start.From == task.FromBeginning && strings.HasPrefix(f.Target.Name, "$$") &&
+	out.Ignored = !isNew && source.Start.From == task.FromBeginning && isPState(f.Target.Name) &&
 		d.u.old.shapes[f.Target.Name] == nil
 	skipped := lineage.Records{}
 	for partition, at := range d.offsets(f.Depot) {

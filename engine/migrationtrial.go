@@ -39,7 +39,8 @@ func tryOn(convert func(any) (any, error), values []any) *Trial {
 	t := &Trial{Values: len(values)}
 	show := func(v any) string { return value.Cut(redact.String(value.String(v)), exampleLength) }
 	count := func(n *int, name string, o outcome) {
-		if *n++; *n > 1 {
+		*n++
+		if *n > 1 {
 			return
 		}
 		e := Example{Outcome: name, Before: show(o.before)}

@@ -103,7 +103,8 @@ func (u *evolution) testPartitioner(d *task.Depot, part depotPart) placement {
 			continue
 		}
 		p.ok, p.selected[to] = true, true
-		if p.tested++; to != tasks[i] {
+		p.tested++
+		if to != tasks[i] {
 			records[i], misplaced[i] = record, to
 		}
 	}

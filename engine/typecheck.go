@@ -5,7 +5,6 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
@@ -256,7 +255,7 @@ func keyTypes(held recordtype.Inventory, shapes []*value.Map) map[string]bool {
 		}
 	}
 	for name, facts := range held {
-		if strings.HasPrefix(name, "$$") {
+		if isPState(name) {
 			note(slices.Collect(maps.Keys(facts)))
 		}
 	}
