@@ -52,7 +52,10 @@ type Exercise struct {
 	Prompt       *lessons.Sample
 	PromptErrors []error
 
-	shared        []File // the chapter's files
+	// IsBrief is set if the learner designs the module, and writes the functions that call it.
+	IsBrief bool
+
+	shared        []File // the chapter's files, and the file of a brief
 	reference     *referenceCost
 	helpers       func() []File
 	findings      func() map[string]string
@@ -170,9 +173,9 @@ func Draft(fsys fs.FS) (*Catalog, error) {
 				o.flaws = append(o.flaws, fmt.Errorf("%s: duplicate exercise name %s, also used by %s", e.Dir, e.ID, o.Dir))
 				continue
 			}
-			e.shared, e.reference = helpers, &referenceCost{}
+			e.shared, e.reference = append(e.shared, helpers...), &referenceCost{}
 			e.findings = sync.OnceValue(e.findingMessages)
-			e.helpers = sync.OnceValue(func() []File { return needed(e.Grader, e.withWorkload(helpers)) })
+			e.helpers = sync.OnceValue(func() []File { return needed(e.Grader, e.withWorkload(e.shared)) })
 			e.Chapter, before = lessons.Name(ch), e
 			c.Exercises = append(c.Exercises, e)
 		}
@@ -264,6 +267,9 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	}
 	if text, _ := read(workloadFile); bytes.Contains(text, []byte("func Workload(")) {
 		e.Workload = trimTag(text)
+	}
+	if text, ok := read(briefFile); ok {
+		e.IsBrief, e.shared = true, []File{{briefFile, trimTag(text)}}
 	}
 	e.Prompt, e.PromptErrors = lessons.LoadPrompt(fsys, path.Join(dir, "exercise.samples"))
 	commands, _ := read("solution.sh")

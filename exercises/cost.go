@@ -17,6 +17,9 @@ import (
 // Workload performs.
 const workloadFile = "workload.go"
 
+// briefFile makes an exercise a brief. It has the declarations that the grader and the workload share.
+const briefFile = "brief.go"
+
 // reportCost is the body of the grader that measures an answer.
 const reportCost = "t.ReportCost(Workload)"
 
@@ -38,6 +41,7 @@ import "github.com/ramaworkshop/ramaworkshop/exercises/grade"
 
 func Grade(t *grade.T) { %s }
 `, statement)}
+	m.IsBrief = e.IsBrief
 	m.helpers = func() []File { return needed(m.Grader, e.withWorkload(e.shared)) }
 	return m
 }

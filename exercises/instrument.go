@@ -15,7 +15,7 @@ import (
 // there is nothing to instrument.
 //
 // If the result does not compile, the caller should report the errors of the original files.
-func Instrument(learner, grader []File) (editedLearner, extendedGrader []File, ok bool) {
+func Instrument(learner, grader []File, isBrief bool) (editedLearner, extendedGrader []File, ok bool) {
 	in := &instrumenter{fset: token.NewFileSet(), grader: grader}
 	for _, f := range learner {
 		p, err := parser.ParseFile(in.fset, f.Name, f.Text, 0)
@@ -26,6 +26,9 @@ func Instrument(learner, grader []File) (editedLearner, extendedGrader []File, o
 	}
 	for i, f := range in.files {
 		edits := in.instrumentFile(f)
+		if isBrief {
+			edits = append(edits, in.instrumentClient(f)...)
+		}
 		editedLearner = append(editedLearner, File{learner[i].Name, applyEdits(learner[i].Text, edits)})
 		ok = ok || len(edits) > 0
 	}
@@ -221,15 +224,20 @@ func definesModule(f *ast.FuncType) bool {
 
 // dataVariables returns the variables that n declares. It omits variables that hold functions or DSL definitions (see
 // isCode).
-func dataVariables(n ast.Node) (ids []*ast.Ident) {
+func dataVariables(n ast.Node) []*ast.Ident {
+	return variablesOf(n, func(value ast.Expr) bool { return !isCode(value) })
+}
+
+// variablesOf returns the variables that n declares without a value, or with one that selects accepts.
+func variablesOf(n ast.Node, selects func(value ast.Expr) bool) (ids []*ast.Ident) {
 	add := func(name ast.Expr, i int, values []ast.Expr) {
-		if id, ok := name.(*ast.Ident); ok && id.Name != "_" && (i >= len(values) || !isCode(values[i])) {
+		if id, ok := name.(*ast.Ident); ok && id.Name != "_" && (i >= len(values) || selects(values[i])) {
 			ids = append(ids, id)
 		}
 	}
 	switch n := n.(type) {
 	case *ast.DeclStmt:
-		return dataVariables(n.Decl)
+		return variablesOf(n.Decl, selects)
 	case *ast.AssignStmt:
 		for i, name := range n.Lhs {
 			if n.Tok == token.DEFINE {

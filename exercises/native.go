@@ -127,7 +127,7 @@ func main() { grade.Main(Grade) }
 `
 
 // compileGrader compiles the instrumented program. Errors are reported for the files as the learner wrote them.
-func compileGrader(ctx context.Context, dir string, own, grader []File) (program string, err error) {
+func compileGrader(ctx context.Context, dir string, own, grader []File, isBrief bool) (program string, err error) {
 	compile := func(all []File) (string, error) {
 		files := map[string][]byte{unused("harness.go", all): []byte(nativeMain)}
 		for _, f := range all {
@@ -135,7 +135,7 @@ func compileGrader(ctx context.Context, dir string, own, grader []File) (program
 		}
 		return Compile(ctx, dir, files)
 	}
-	if own, grader, ok := Instrument(own, grader); ok {
+	if own, grader, ok := Instrument(own, grader, isBrief); ok {
 		if program, err := compile(slices.Concat(own, grader)); err == nil {
 			return program, nil
 		}
@@ -161,7 +161,7 @@ func GradeNative(ctx context.Context, e *Exercise, file []byte, o Options) (*Ver
 	}
 	defer os.RemoveAll(dir)
 	own := append([]File{{"main.go", file}}, o.Beside...)
-	program, err := compileGrader(ctx, dir, own, e.GraderFor(file, o.Beside...))
+	program, err := compileGrader(ctx, dir, own, e.GraderFor(file, o.Beside...), e.IsBrief)
 	v := NewVerdict(e)
 	var wrong *CompileError
 	var broken *ToolError

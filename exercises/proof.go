@@ -19,7 +19,7 @@ import (
 // command line goes through with a real one.
 type Proof struct {
 	// Solutions, and what is right beside them, have to pass with every seed; Starts have to be not yet right;
-	// each of Wrong has to get its finding, and no two the same.
+	// each of Wrong has to get its finding, and no two the same, except in a brief.
 	Solutions, Starts, Wrong bool
 	// Costs checks the cost reports: correct answers must get one without notes, and each of Costly must get its note.
 	Costs bool
@@ -113,7 +113,7 @@ func (p Proof) Check(ctx context.Context, g Grader, c *Catalog) (bad int, err er
 				break
 			}
 			err := try(e, "wrong/"+w.Name, w.Text, func(v *Verdict) string {
-				if other := taken[w.Finding]; other != "" {
+				if other := taken[w.Finding]; other != "" && !e.IsBrief { // a brief sees only symptoms
 					return fmt.Sprintf("each wrong answer must have its own finding code, but code %s is already used by "+
 						"wrong/%s", w.Finding, other)
 				}

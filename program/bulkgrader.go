@@ -65,6 +65,7 @@ func (g *BulkGrader) Grade(
 	timeout := cmp.Or(o.Timeout, exercises.DefaultTimeout)
 	req, err := json.Marshal(gradeRequest{
 		Own: own, Grader: e.GraderFor(file, o.Beside...), Seeds: o.Seeds, Timeout: timeout, ThirdParty: e.ThirdParty,
+		IsBrief: e.IsBrief,
 	})
 	if err != nil {
 		return nil, err

@@ -21,6 +21,7 @@ type gradeRequest struct {
 	Folder      string
 	OnCluster   bool          // set for a cluster exercise
 	ThirdParty  bool          // set for an exercise of a third-party course
+	IsBrief     bool
 	Timeout     time.Duration // only for bulkJob, which has a limit for each request
 }
 
@@ -43,7 +44,7 @@ func (r gradeRequest) files() ([]interp.File, interp.CheckOptions) {
 
 // check checks the instrumented program. Problems are reported for the files as the learner wrote them.
 func (r gradeRequest) check() (*interp.Checked, []interp.Problem) {
-	if own, grader, ok := exercises.Instrument(r.Own, r.Grader); ok {
+	if own, grader, ok := exercises.Instrument(r.Own, r.Grader, r.IsBrief); ok {
 		if checked, problems := interp.Check(gradeRequest{Own: own, Grader: grader}.files()); len(problems) == 0 {
 			return checked, nil
 		}

@@ -93,7 +93,7 @@ func (g *Grader) interpreted(
 	own := ownFiles(append([]exercises.File{{Name: ownFile, Text: file}}, o.Beside...))
 	req, err := json.Marshal(gradeRequest{
 		Own: own, Grader: e.GraderFor(file, o.Beside...), Seeds: o.Seeds, Folder: o.Folder,
-		OnCluster: e.Commands != "", ThirdParty: e.ThirdParty,
+		OnCluster: e.Commands != "", ThirdParty: e.ThirdParty, IsBrief: e.IsBrief,
 	})
 	if err != nil {
 		return nil, err

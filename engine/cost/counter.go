@@ -48,6 +48,8 @@ var (
 	RowsInSequence = Counter{
 		"rows_in_sequence", "rows in sequence", func(c Counts) float64 { return c.RowsInSequence }, "row", "scans", 16,
 	}
+	// Requests is not among the Counters, because only a brief has it.
+	Requests = Counter{"requests", "requests", func(c Counts) float64 { return c.Requests }, "request", "makes", 8}
 
 	// columns are the counters that fit into Report.Table.
 	columns      = []Counter{Hops, Tasks, BytesSent, RowsRead, BytesRead, RowsWritten, BytesWritten, LongestEvent}
@@ -99,6 +101,9 @@ func formatNumber(v float64) string {
 // String describes the hops, reads and writes, for example "reads 2 rows (16 kB)". It omits counts that are 0.
 func (c Counts) String() string {
 	var parts []string
+	if c.Requests > 0 {
+		parts = append(parts, Requests.Amount(c.Requests))
+	}
 	if c.Hops > 0 {
 		parts = append(parts, fmt.Sprintf("%s (%s)", Hops.Amount(c.Hops), BytesSent.Amount(c.BytesSent)))
 	}

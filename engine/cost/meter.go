@@ -24,6 +24,8 @@ type Meter struct {
 	turn         turn
 	// coordination has the positions that were passed to Event.Coordinate.
 	coordination map[string]bool
+	// requestAt is the latest argument of Request.
+	requestAt string
 }
 
 // group holds the totals of all operations with the same module and name.
@@ -36,6 +38,13 @@ type group struct {
 	lines        map[site]*tally
 }
 
+func (g *group) add(s site, t *tally) {
+	if g.lines[s] == nil {
+		g.lines[s] = &tally{}
+	}
+	g.lines[s].add(t)
+}
+
 // site identifies a statement by its source position and by the PState that it accesses, if any.
 type site struct{ at, object string }
 
@@ -45,7 +54,7 @@ type tally struct {
 	rowsRead, bytesRead       int
 	seeks, rowsInSequence     int
 	rowsWritten, bytesWritten int
-	rowsAdded                 int
+	rowsAdded, requests       int
 	// maxRows is the most rows accessed in a single event.
 	//
 	// maxWork is the most work done in a single event, plus 1 so that 0 means "no event yet".
@@ -64,7 +73,7 @@ func (t *tally) add(o *tally) {
 	t.rowsRead, t.bytesRead = t.rowsRead+o.rowsRead, t.bytesRead+o.bytesRead
 	t.rowsWritten, t.bytesWritten = t.rowsWritten+o.rowsWritten, t.bytesWritten+o.bytesWritten
 	t.seeks, t.rowsInSequence = t.seeks+o.seeks, t.rowsInSequence+o.rowsInSequence
-	t.rowsAdded += o.rowsAdded
+	t.rowsAdded, t.requests = t.rowsAdded+o.rowsAdded, t.requests+o.requests
 	t.maxRows = max(t.maxRows, o.maxRows)
 	if o.maxWork > t.maxWork {
 		t.maxWork, t.event = o.maxWork, o.event
@@ -207,10 +216,7 @@ func (m *Meter) add(e *Event) {
 	g.maxRows = max(g.maxRows, rows)
 	g.maxChain = max(g.maxChain, m.turn.extend(e))
 	for s, t := range e.lines {
-		if g.lines[s] == nil {
-			g.lines[s] = &tally{}
-		}
-		g.lines[s].add(t)
+		g.add(s, t)
 	}
 	visited := e.op.tasks[e.module]
 	if visited == nil {

@@ -213,6 +213,8 @@ const (
 		"answer when the data is written."
 	seekLess = "This line looks up rows one by one, and a seek costs far more than the next row of a scan. Store what " +
 		"one read needs together, in one value or one range, or maintain the answer when the data is written."
+	askOnce = "This line makes the most requests, and each takes a network round trip. Store what one call needs " +
+		"together, or let a topology do the steps next to the data."
 	writeLess = "This line writes a row for each stored item. Write only what changes, and store shared data once."
 	hopLess   = "This line sends a message for each stored item. Filter or aggregate before the partitioner, or store " +
 		"the data where it is needed."
@@ -246,6 +248,8 @@ func (r *Report) Note(op *Operation, code string, c Counter, run Run, comparison
 		n.advice = writeLess
 	case BytesWritten.Name:
 		n.advice = subindexToWrite
+	case Requests.Name:
+		n.advice = askOnce
 	case Seeks.Name:
 		n.advice = seekLess
 	case RowsRead.Name:

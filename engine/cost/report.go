@@ -29,6 +29,8 @@ type Counts struct {
 	// Seeks is the number of lookups and scans. RowsInSequence is the part of RowsRead that the scans return.
 	Seeks          float64 `json:"seeks"`
 	RowsInSequence float64 `json:"rows_in_sequence"`
+	// Requests is the number of appends, selects and queries that a call makes. It is counted only in a brief.
+	Requests float64 `json:"requests,omitempty"`
 }
 
 // Without returns c minus the hops, rows and bytes of background work.
@@ -44,7 +46,7 @@ func (c Counts) Without(background Counts) Counts {
 // Line is one statement's share of an operation's cost. The number of tasks is not counted per statement, so
 // Counts.Tasks is always 0.
 type Line struct {
-	// At is the statement's source position. It is empty for a client's select.
+	// At is the statement's source position. It is empty for a client's select, except in a brief.
 	At     string `json:"at"`
 	PState string `json:"pstate,omitempty"`
 	Counts
@@ -188,6 +190,7 @@ func (t *tally) means(n float64) Counts {
 		RowsWritten: float64(t.rowsWritten) / n, BytesWritten: float64(t.bytesWritten) / n,
 		LongestEvent: float64(t.maxRows), RowsRetained: float64(t.rowsAdded) / n,
 		Seeks: float64(t.seeks) / n, RowsInSequence: float64(t.rowsInSequence) / n,
+		Requests: float64(t.requests) / n,
 	}
 }
 

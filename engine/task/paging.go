@@ -66,7 +66,7 @@ func (m *morePages) Dest() int { return m.m.Task }
 
 func (m *morePages) run(t *Task) {
 	if m.op != nil {
-		t.meter(m.op, "", 0)
+		t.meter(m.op, dataflow.Pos(t.th.env.Cost.RequestAt()), 0)
 		defer t.th.endCost()
 	}
 	t.selectOn(m)
@@ -195,7 +195,7 @@ func (t *Task) selectFor(m *Select) {
 	var op *cost.Instance
 	if env := t.th.env; env.Cost != nil {
 		op = env.Cost.Start(env.Program.Name, "select "+p.Definition().Name, 1)
-		t.meter(op, "", 0)
+		t.meter(op, dataflow.Pos(env.Cost.RequestAt()), 0)
 		t.th.cost.Arrive(1)
 		defer t.th.endCost()
 	}

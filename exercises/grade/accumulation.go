@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
@@ -21,9 +22,13 @@ func (w *Workload) skip(d time.Duration) {
 }
 
 // tickPeriods returns the intervals of the module's tick depots in ascending order.
-func (w *Workload) tickPeriods() (periods []time.Duration) {
+func (w *Workload) tickPeriods() []time.Duration {
 	def, err := ramabridge.Module(w.module)
 	w.check(err)
+	return tickPeriodsOf(def)
+}
+
+func tickPeriodsOf(def *engine.Module) (periods []time.Duration) {
 	for _, d := range def.Depots {
 		if d.Every > 0 {
 			periods = append(periods, d.Every)

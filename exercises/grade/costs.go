@@ -105,6 +105,8 @@ type Limit struct {
 	Hops, BytesSent, Tasks                         int
 	RowsRead, BytesRead, RowsWritten, BytesWritten int
 	LongestEvent, SerialHops, RowsRetained, Seeks  int
+	// Requests is the number of appends, selects and queries in a Workload.Call.
+	Requests int
 }
 
 func (l Limit) counts() cost.Counts {
@@ -113,13 +115,14 @@ func (l Limit) counts() cost.Counts {
 		RowsRead: float64(l.RowsRead), BytesRead: float64(l.BytesRead),
 		RowsWritten: float64(l.RowsWritten), BytesWritten: float64(l.BytesWritten), LongestEvent: float64(l.LongestEvent),
 		SerialHops: float64(l.SerialHops), RowsRetained: float64(l.RowsRetained), Seeks: float64(l.Seeks),
+		Requests: float64(l.Requests),
 	}
 }
 
 // limited has the counters of a Limit. Only the first exceeded limit is reported, so causes come before effects. For
 // example, rows come before bytes, because reading too many rows also reads too many bytes.
 var limited = []cost.Counter{
-	cost.RowsWritten, cost.BytesWritten, cost.RowsRead, cost.Seeks, cost.BytesRead, cost.Hops, cost.Tasks,
+	cost.Requests, cost.RowsWritten, cost.BytesWritten, cost.RowsRead, cost.Seeks, cost.BytesRead, cost.Hops, cost.Tasks,
 	cost.BytesSent, cost.LongestEvent, cost.SerialHops, cost.RowsRetained,
 }
 

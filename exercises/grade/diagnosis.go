@@ -72,6 +72,12 @@ func (o outcome) settle(options Options) {
 func (o outcome) addTrace(why history.Explanation, sources map[string][]byte) {
 	c := &o.Checks[slices.Index(o.Checks, o.failure())]
 	trace := Trace(why.Trace(history.TraceOptions{Caret: c.At, Finding: c.Finding})).WithCode(sources)
+	if c.Calls != nil && !trace.HasCaret() { // the client may be at fault, so writing last is no evidence
+		c.Suspects = nil
+		for i := range trace {
+			trace[i].Deciding, trace[i].Reason = false, ""
+		}
+	}
 	if len(trace) > 0 {
 		c.Trace = &trace
 		o.dropRepeatedAdvice(trace)

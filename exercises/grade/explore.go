@@ -55,6 +55,10 @@ func (t *T) search(faults string, s sched.Search, scenario func(t *T)) (runs int
 		}
 		s.Depth = 0
 	}
+	return t.searchFaults(faults, s, scenario)
+}
+
+func (t *T) searchFaults(faults string, s sched.Search, scenario func(t *T)) (runs int) {
 	kinds, err := sched.ParseFaults(faults)
 	if err != nil {
 		t.stop("the grader failed: Explore: " + err.Error())

@@ -29,6 +29,12 @@ type answerFacts struct {
 	advice map[string]Advice
 	// realDataOpens is runenv.RealDataOpens at the start of Run.
 	realDataOpens int64
+
+	// The other fields are for a brief. serverVariables has all variables that outlive a call of the learner's functions.
+	serverVariables []*variable
+	functions       map[string]string // the positions of the functions, by name
+	earlyGoroutine  string            // the position at which a goroutine was started before Run, or ""
+	caller          *caller           // the latest one
 }
 
 // The "answer" variable holds everything that was registered through Hooks. It is global, so calls of Run must not
@@ -101,4 +107,32 @@ func (Hooks) SetLimit(at string, limit int) int {
 		return min(limit, reducedSetLimit)
 	}
 	return limit
+}
+
+// ServerVariable registers a variable of which each web server of a brief has its own value. It is either
+// package-level, or captured by a closure. Variables that are created during a Run are ignored, because they outlive a
+// call only inside an earlier one.
+func (Hooks) ServerVariable(at, name string, pointer any) {
+	if !answer.running {
+		v := &variable{name: name, at: at, value: reflect.ValueOf(pointer).Elem()}
+		answer.serverVariables = append(answer.serverVariables, v)
+	}
+}
+
+// Function registers the source position of one of the learner's functions.
+func (Hooks) Function(at, name string) {
+	if answer.functions == nil {
+		answer.functions = map[string]string{}
+	}
+	answer.functions[name] = at
+}
+
+// Goroutine is called before the answer to a brief starts a goroutine. It stops a call that does so.
+func (Hooks) Goroutine(at string) {
+	if !answer.running {
+		answer.earlyGoroutine = at
+	} else if answer.caller != nil && answer.caller.running != nil {
+		c := answer.caller.running
+		c.abort(goroutineCode, at, "%s starts a goroutine. %s", c.function.Name, aboutGoroutines)
+	}
 }

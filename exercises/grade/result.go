@@ -36,6 +36,8 @@ type Check struct {
 	// the wrong value. Only the first failed check has them. They are pointers to keep Check comparable.
 	Trace    *Trace     `json:"trace,omitempty"`
 	Suspects *[]Suspect `json:"suspects,omitempty"`
+	// Calls lists the calls of the learner's functions in a brief, with their requests.
+	Calls *Trace `json:"calls,omitempty"`
 	// History lists the records that affected the wrong value, on indented lines. Only the first failed check has one.
 	History string `json:"history,omitempty"`
 	// At is where in the learner's file, "file:line:col". A check with a Trace has it only for a fact,
@@ -52,6 +54,11 @@ type Check struct {
 	// first slip in it, or "".
 	hasCause bool
 	slipAt   string
+}
+
+// marksClient reports whether a check of a brief is about the learner's Go code, so that the module needs no explanation.
+func (c Check) marksClient() bool {
+	return c.Calls != nil && (c.Calls.HasCaret() || c.Code == "state-in-memory")
 }
 
 // Trace is a list of statements that ran. Each has the fields At, Code, Text, Depth and Marked.

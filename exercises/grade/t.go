@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
@@ -313,7 +314,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	start := time.Now()
 	answer.running, answer.realDataOpens = true, runenv.RealDataOpens()
 	defer func() { answer = answerFacts{} }()
-	for _, v := range answer.variables {
+	for _, v := range slices.Concat(answer.variables, answer.serverVariables) {
 		v.initial = snapshot.Take(v.value)
 	}
 	var first outcome
@@ -328,7 +329,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	}
 	first, explained := checkMemory(ctx, grader, o, first)
 	var why history.Explanation
-	if !explained && first.Status == NotYet && first.Cost == nil {
+	if !explained && first.Status == NotYet && first.Cost == nil && !first.failure().marksClient() {
 		first.settle(o)
 		first, why = diagnose(ctx, grader, o, explainCollision(first))
 	}

@@ -59,6 +59,9 @@ type Workload struct {
 	sharing  snapshot.Sharing
 	// hasCache is set if the scenario calls Caches, and the module has task globals.
 	hasCache bool
+	// caller and model are set by LaunchBrief.
+	caller *caller
+	model  any
 }
 
 var scale = cost.Scale{Size: 100, LargeSize: 800, Tasks: 8, ManyTasks: 64}
@@ -73,6 +76,9 @@ const (
 	// finish.
 	maxWork = 1_000_000
 )
+
+// verification is the operation that pays for the reads with which a scenario waits. The report omits it.
+const verification = "verification"
 
 var errTooExpensive = errors.New("the run is too expensive")
 
@@ -148,7 +154,7 @@ func (w *Workload) Pass(d time.Duration) {
 func (w *Workload) Await(limit time.Duration, done func() bool) {
 	w.awaits = true
 	w.waited += w.t.Await(limit, func() (ok bool) {
-		w.meters[0].Pin(w.module.Name, "verification", func() { ok = done() })
+		w.meters[0].Pin(w.module.Name, verification, func() { ok = done() })
 		return ok
 	})
 }
@@ -190,6 +196,9 @@ func (w *Workload) now() time.Duration {
 }
 
 func (w *Workload) settle() {
+	if w.caller != nil {
+		w.caller.release()
+	}
 	if !w.t.Settle() {
 		w.check(errors.New("some records remain unprocessed after three minutes of simulated time"))
 	}
@@ -260,6 +269,10 @@ func (w *Workload) Spread(phases ...func(i int)) {
 	m.Reset()
 	for _, f := range phases {
 		w.Load(SpreadKeys, f)
+	}
+	if w.caller != nil { // a design may do part of the work at its next tick
+		w.Pass(w.wholeTicks(time.Millisecond))
+		w.settle()
 	}
 	w.report.Balance = m.Balance(w.module.Name)
 }

@@ -28,7 +28,7 @@ type checkText struct {
 }
 
 // lines returns the first sentence of the finding, the faults, want and got, the position, the deciding statement, the
-// rest of the finding, and the trace.
+// rest of the finding, the calls of a brief, and the trace.
 func (c checkText) lines() []string {
 	trace := *cmp.Or(c.Trace, &grade.Trace{})
 	if c.tracesPosition() {
@@ -43,10 +43,18 @@ func (c checkText) lines() []string {
 		first, rest = first+faults, strings.TrimPrefix(strings.Replace("\n"+rest, faults, "", 1), "\n")
 	}
 	head := slices.Concat(c.paragraph(first), c.comparison, c.position)
-	if c.inWords {
-		return append(head, traceview.Spoken(trace, c.paragraph(rest)...)...)
+	middle := c.paragraph(rest)
+	if c.Calls != nil {
+		middle = c.steps(*c.Calls, middle...)
 	}
-	return append(head, TraceLines(trace, c.width, c.paragraph(rest)...)...)
+	return append(head, c.steps(trace, middle...)...)
+}
+
+func (c checkText) steps(trace grade.Trace, advice ...string) []string {
+	if c.inWords {
+		return traceview.Spoken(trace, advice...)
+	}
+	return TraceLines(trace, c.width, advice...)
 }
 
 // tracesPosition reports whether the trace takes the place of an excerpt.

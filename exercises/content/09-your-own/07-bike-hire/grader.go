@@ -1,0 +1,77 @@
+//go:build exercise
+
+package main
+
+import (
+	"fmt"
+	"math/rand"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+func Grade(t *grade.T) {
+	unlock1, return1 := unlock.With("r1", gold, ann, 100), giveBack.With("r1", gold, 160)
+	unlock2, return2 := unlock.With("r2", gold, bob, 120), giveBack.With("r2", gold, 130)
+	unlock3, return3 := unlock.With("r3", gold, bob, 200), giveBack.With("r3", gold, 230)
+
+	t.Require(bikeHire, "the functions have the right results", "wrong-result").Play(
+		unlock1, unlock2, return2, return1, unlock3, return3,
+		// These rides overlap, end on both sides of midnight, and arrive in another order than they ended.
+		unlock.With("r4", gold, ann, 86000), unlock.With("r5", blue, ann, 86100),
+		giveBack.With("r4", gold, 86400), giveBack.With("r5", blue, 86399),
+		// The lock was offline, so this ride is older than the last one on its bike.
+		unlock.With("r6", gold, bob, 50), giveBack.With("r6", gold, 50),
+	)
+	t.Require(bikeHire, "a repeated call changes nothing", "wrong-after-repeat").Play(
+		unlock1, unlock1, unlock2, return1, return1, unlock1, unlock2, unlock3, return1, unlock1, return3, return1,
+	)
+	t.Require(bikeHire, "the results are right if calls share a microbatch", "wrong-in-one-microbatch").InOneMicrobatch(
+		unlock1, unlock2, return1, return1, unlock3, return3,
+	)
+
+	overlap := t.Require(bikeHire, "overlapping calls work as if they took turns", "wrong-after-overlap")
+	overlap.Overlap(unlock1, unlock2)
+	overlap.Overlap(unlock1, unlock1)
+	overlap.Overlap(unlock1, return1, return1)
+	overlap.Overlap(unlock1, return1, unlock3)
+	overlap.Overlap(unlock1, return1, riderOf.With(gold))
+	overlap.Overlap(unlock1, unlock.With("r7", blue, ann, 110), return1, giveBack.With("r7", blue, 170))
+
+	t.Require(bikeHire, "a call takes effect completely or not at all", "half-done").Abandon(
+		unlock1, unlock2, return1, unlock3,
+	)
+	t.Require(bikeHire, "the results are right after a request has failed", "wrong-after-error").FailRequests(
+		unlock1, riderOf.With(gold), return1, history.With(ann, 999999, 100), secondsOn.With(ann, 0),
+	)
+	t.Require(bikeHire, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
+		unlock1, unlock2, return1, unlock3,
+	)
+	t.Require(bikeHire, "the results are right after many calls", "wrong-after-random-calls").Play(randomCalls(t)...)
+
+	t.Budget(Workload, 0.07, writeLimit("Unlock"), writeLimit("Return"), readLimit("RiderOf"), readLimit("SecondsOn"),
+		grade.Limit{Operation: "History", Requests: 2, Hops: 2, Seeks: 4, RowsRead: 25, BytesRead: 2000})
+}
+
+func writeLimit(function string) grade.Limit {
+	return grade.Limit{
+		Operation: function, Requests: 3, Hops: 4, RowsRead: 25, BytesRead: 1000, RowsWritten: 25, BytesWritten: 1000,
+	}
+}
+
+func readLimit(function string) grade.Limit {
+	return grade.Limit{Operation: function, Requests: 2, Hops: 2, Seeks: 4, RowsRead: 5, BytesRead: 1000}
+}
+
+// randomCalls unlocks and returns bikes around midnight, and repeats some of the calls much later.
+func randomCalls(t *grade.T) (calls []grade.Invocation) {
+	pick := rand.New(rand.NewSource(t.Seed())).Intn
+	var returns []grade.Invocation
+	for i := range 12 {
+		ride, bike, at := fmt.Sprint("r", i), []string{gold, blue}[pick(2)], 84000+400*i
+		calls = append(calls, unlock.With(ride, bike, []string{ann, bob}[pick(2)], at))
+		returns = append(returns, giveBack.With(ride, bike, at+pick(400)))
+		calls = append(calls, returns[max(0, i-pick(2))], returns[max(0, i-1)])
+		calls = append(calls, calls[pick(len(calls))])
+	}
+	return calls
+}

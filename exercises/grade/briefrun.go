@@ -1,0 +1,191 @@
+package grade
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// briefRun is one run of a scenario of a brief.
+type briefRun struct {
+	*caller
+	requirement Requirement
+	model       *possibilities
+	// pool has the web servers. If it is empty, each call gets a new one.
+	pool []*webServer
+	// calls has those that a verdict shows: all but the reads that only confirmed the model.
+	calls []*call
+	// interrupt is for the calls of the scenario, but not for the brief's reads.
+	interrupt func(p point) error
+	// played counts the calls that Play has begun.
+	played int
+	// disturbed is set if a call may return an error.
+	disturbed bool
+
+	// The other fields say what was special about the run.
+	interrupted point
+	overlapping *call    // the call that ran at that point, or nil
+	inMemory    []string // the variables on which a failure depends
+	facts       []string // sentences for the finding
+	obstacle    string   // see Labels
+}
+
+const moduleLaunches = "the module launches"
+
+func (q Requirement) start(t *T) *briefRun {
+	r := &briefRun{caller: t.newCaller(), requirement: q, model: newPossibilities(q.brief), pool: []*webServer{{}}}
+	t.WithoutFaults(func() {
+		t.NoError(moduleLaunches, r.cluster.Launch(t.ctx, q.brief.Module, rama.Launch{Tasks: 4, Threads: 4}))
+	})
+	return r
+}
+
+// begin runs a call of the scenario on the next web server.
+func (r *briefRun) begin(in Invocation) *call {
+	server := &webServer{}
+	if len(r.pool) > 0 {
+		server = r.pool[0]
+		r.pool = append(r.pool[1:], server)
+	}
+	c := r.prepare(in, server)
+	c.interrupt, r.overtaken, r.calls = r.interrupt, nil, append(r.calls, c)
+	c.run()
+	return c
+}
+
+// send makes a call of the scenario, unless the task does not allow it. It compares its result, and those of the reads
+// that have no lag.
+func (r *briefRun) send(in Invocation) {
+	if !r.model.allow(in) {
+		return
+	}
+	if in.function.Lag > 0 {
+		r.compareAll()
+	}
+	c := r.begin(in)
+	if c.died {
+		r.release()
+		r.model.leaveOpen(in)
+		r.pool = []*webServer{{}}
+		r.compareAll()
+		return
+	}
+	// A caller repeats a call at once, and then after the cluster has recovered.
+	for attempt := 1; attempt <= 2 && r.disturbed && c.err != nil && c.fault == nil; attempt++ {
+		if attempt == 2 {
+			r.settle()
+		}
+		r.t.WithoutFaults(func() { c = r.begin(in) })
+	}
+	r.judge(c)
+	r.compareCurrent()
+}
+
+// failEvent makes a call whose nth event fails, and reports whether it has that many. The call is not repeated.
+func (r *briefRun) failEvent(in Invocation, n int) (reached bool) {
+	var c *call
+	r.disturbed = r.t.Interrupted(n, func() { c = r.begin(in) })
+	if r.disturbed {
+		r.facts = append(r.facts, "A machine crashed before an event of "+r.nameOf(c)+" began. The record was retried "+
+			"later, and nobody repeated the call.")
+	}
+	if r.disturbed && c.err != nil && c.fault == nil {
+		r.model.leaveOpen(in)
+	} else {
+		r.judge(c)
+	}
+	return r.disturbed
+}
+
+// judge compares the results of one call, or of two that have overlapped, with the model. It reports whether they have
+// ruled out a possibility.
+func (r *briefRun) judge(calls ...*call) (narrowed bool) {
+	for _, c := range calls {
+		if c.fault != nil || c.err != nil {
+			r.fail(c, nil)
+		}
+	}
+	wrong, want, narrowed := r.model.observe(calls...)
+	if wrong != nil {
+		r.fail(wrong, want)
+	}
+	return narrowed
+}
+
+// settle waits until the module has processed all records.
+func (r *briefRun) settle() {
+	r.release()
+	r.overtaken = nil
+	if a := r.refused; a != nil {
+		a.call.err = errors.Join(a.call.err, a.err)
+		r.fail(a.call, nil)
+	}
+	r.t.Settle()
+}
+
+// compareCurrent compares the reads that have no lag.
+func (r *briefRun) compareCurrent() { r.compareReads(func(f *Function) bool { return f.Lag == 0 }) }
+
+// compareAll waits for the module's work, and compares all reads.
+func (r *briefRun) compareAll() {
+	r.settle()
+	r.model.close()
+	r.compareCurrent()
+	if len(r.model.all) > 1 { // a result that lags must not decide between them
+		r.outlastTicks()
+	}
+	r.compareReads(func(f *Function) bool { return f.Lag > 0 })
+}
+
+// outlastTicks lets the longest lag pass, if the module has a tick depot that could still change a result.
+func (r *briefRun) outlastTicks() {
+	b := r.requirement.brief
+	def, err := ramabridge.Module(b.Module)
+	if err != nil || len(tickPeriodsOf(def)) == 0 {
+		return
+	}
+	var longest time.Duration
+	for _, f := range b.Functions {
+		longest = max(longest, f.Lag)
+	}
+	r.t.Pass(longest)
+	r.settle()
+}
+
+func (r *briefRun) compareReads(selects func(f *Function) bool) {
+	r.t.WithoutFaults(func() {
+		for _, in := range r.requirement.brief.Reads(r.model.all[0].model) {
+			if !selects(in.function) {
+				continue
+			}
+			if len(r.pool) == 0 {
+				r.compareRead(in, &webServer{})
+			}
+			for _, server := range r.pool {
+				r.compareRead(in, server)
+			}
+		}
+	})
+}
+
+// compareRead repeats a read until its result is correct, or its lag has passed.
+func (r *briefRun) compareRead(in Invocation, server *webServer) {
+	var c *call
+	logged := len(r.log)
+	waited := r.t.Await(in.function.Lag, func() bool {
+		if c != nil {
+			r.t.Settle()
+		}
+		r.log, c = r.log[:logged], r.prepare(in, server)
+		c.run()
+		isCorrect := func(want any) bool { return sameResult(c.result, want) }
+		return c.fault != nil || c.err == nil && slices.ContainsFunc(r.model.expected(in), isCorrect)
+	})
+	c.waited, r.calls = waited, append(r.calls, c)
+	if !r.judge(c) {
+		r.log, r.calls = r.log[:logged], r.calls[:len(r.calls)-1]
+	}
+}

@@ -1,0 +1,49 @@
+package grade
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+)
+
+// LaunchBrief is like Launch, for a scenario that uses Call.
+func (w *Workload) LaunchBrief(b *Brief, sizeUnit string) {
+	w.caller, w.model = w.t.newCaller(), b.Model()
+	w.cluster = w.caller.cluster
+	w.Launch(b.Module, sizeUnit)
+}
+
+// Call calls one of the learner's functions, and compares its result with the model, as Equal does. Within Probe, its
+// requests count toward the operation. Before a read that may lag, use AwaitCall.
+func (w *Workload) Call(in Invocation) {
+	c := w.call(in)
+	if c.fault != nil {
+		w.check(errors.New(cmp.Or(c.fault.at, answer.functions[in.function.Name]) + ": " + c.fault.text))
+	} else if c.err != nil {
+		w.check(fmt.Errorf("%s failed: %w", in, c.err))
+	}
+	if want := in.onModel(w.model); !sameResult(c.result, want) {
+		w.Equal(orEmpty(c.result), orEmpty(want), "the result of %s", in.String())
+	}
+}
+
+// AwaitCall lets time pass until a read has the correct result, for at most its lag. Within Probe, the module's work
+// counts toward the operation as in Await, but the read does not.
+func (w *Workload) AwaitCall(read Invocation) {
+	want := read.onModel(w.model)
+	verify := func(f func()) { w.meters[0].Pin(w.module.Name, verification, f) }
+	w.awaits = true
+	w.waited += w.t.Await(read.function.Lag, func() (isCorrect bool) {
+		w.settle()
+		verify(func() { isCorrect = sameResult(w.call(read).result, want) })
+		return isCorrect
+	})
+	verify(func() { w.Call(read) })
+}
+
+func (w *Workload) call(in Invocation) *call {
+	c := w.caller.prepare(in, nil)
+	c.run()
+	w.caller.log = nil
+	return c
+}

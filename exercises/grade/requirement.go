@@ -1,0 +1,273 @@
+package grade
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+)
+
+// A Requirement is a check of a brief. Its methods are kinds of scenarios, which make calls on new clusters. They compare
+// the result of each call with the model, and then those of the brief's reads. The first difference stops the grader.
+type Requirement struct {
+	t           *T
+	brief       *Brief
+	check, code string
+}
+
+// Require returns a check of a brief. code is that of the finding for a wrong result.
+func (t *T) Require(b *Brief, check, code string) Requirement {
+	t.checkClient(b)
+	return Requirement{t, b, check, code}
+}
+
+// scenario returns the function that runs f on a new cluster, and finally compares all reads.
+func (q Requirement) scenario(f func(r *briefRun)) func(t *T) {
+	return func(t *T) {
+		r := q.start(t)
+		f(r)
+		r.compareAll()
+		t.NoError(q.check, nil)
+	}
+}
+
+// Play makes the calls one after another, and compares all reads after each. A failure is shown with as few of the calls
+// as it needs.
+//
+// If the calls change one of the learner's package variables, Play repeats them on several web servers. A difference then
+// has the code "state-in-memory".
+func (q Requirement) Play(calls ...Invocation) {
+	t, last := q.t, &briefRun{}
+	play := func(calls []Invocation, arrange func(r *briefRun)) func(t *T) {
+		return q.scenario(func(r *briefRun) {
+			last = r
+			arrange(r)
+			for _, in := range calls {
+				r.played++
+				r.send(in)
+				r.compareAll()
+			}
+			r.outlastTicks()
+		})
+	}
+	require := func(arrange func(r *briefRun)) {
+		want := t.try(play(calls, arrange))
+		if want.Status == "" {
+			return
+		}
+		needed := sched.Shorten(calls[:last.played], func(with []Invocation) bool {
+			return t.ctx.Err() == nil && t.try(play(with, arrange)).Code == want.Code
+		})
+		t.searchFaults("stop", sched.Search{}, play(needed, arrange))
+	}
+	require(func(*briefRun) {})
+	t.NoError(moduleLaunches, nil)
+	t.NoError(q.check, nil)
+	changed := last.servers.changed
+	if len(changed) == 0 || t.memory.isBrief() {
+		return
+	}
+	for _, servers := range []int{aServerForEachCall, 2} {
+		separating := func(names []string) func(r *briefRun) {
+			return func(r *briefRun) { r.useServers(servers, names) }
+		}
+		if t.try(play(calls, separating(changed))).Status == "" {
+			continue
+		}
+		culprits := narrowSuspects(changed, func(others []string) bool {
+			return t.try(play(calls, separating(others))).Status == ""
+		})
+		require(func(r *briefRun) {
+			r.useServers(servers, changed)
+			r.inMemory = culprits
+		})
+	}
+}
+
+// try runs a scenario without affecting the verdict, and returns its first failed check, or the zero Check.
+func (t *T) try(scenario func(t *T)) (failed Check) {
+	x := &exploration{parent: t, ctx: t.ctx, scenario: scenario}
+	sched.Search{Seed: t.seed}.Run(t.ctx, func(tr *sched.Trial) error {
+		run := x.runOnce(tr, false)
+		if run.trial.abortReason != "" {
+			t.stop(run.trial.abortReason)
+		}
+		failed = firstFailure(run.checks)
+		return nil
+	})
+	return failed
+}
+
+// InOneMicrobatch makes the calls while the microbatch topologies are paused, so that their records share a microbatch.
+func (q Requirement) InOneMicrobatch(calls ...Invocation) {
+	q.t.Separately(q.scenario(func(r *briefRun) {
+		r.facts = append(r.facts, "The microbatch topologies were paused during these calls, so their records shared one "+
+			"microbatch.")
+		r.obstacle = "its microbatch topologies were paused"
+		r.t.Together(r.cluster, q.brief.Module, func() {
+			for _, in := range calls {
+				r.send(in)
+			}
+		})
+	}))
+}
+
+// WithFaults makes the calls once for each way to inject one of the faults, as [T.Explore] does. A call that returns an
+// error is repeated.
+func (q Requirement) WithFaults(faults string, calls ...Invocation) {
+	q.t.Explore(faults, 1, q.scenario(func(r *briefRun) {
+		r.disturbed = r.t.Faults() != ""
+		for _, in := range calls {
+			r.send(in)
+		}
+	}))
+}
+
+// atEach runs a scenario with n = 1, 2 and so on, for as long as it reports that it has an nth point.
+func (q Requirement) atEach(scenario func(r *briefRun, n int) (reached bool)) {
+	for n, reached := 1, true; reached && n <= maxPoints; n++ {
+		reached = false // a check of the module's memory skips the scenario
+		q.t.Separately(q.scenario(func(r *briefRun) { reached = scenario(r, n) }))
+	}
+}
+
+// maxPoints limits the runs of a scenario whose functions poll. Those of other functions have far fewer points.
+const maxPoints = 50
+
+// FailRequests makes the calls once for each of their requests, and lets that request fail. An append fails both before
+// and after it has been sent. If the function returns the error, the call is repeated.
+func (q Requirement) FailRequests(calls ...Invocation) {
+	q.atEach(func(r *briefRun, n int) bool {
+		r.interrupt = func(p point) error {
+			n--
+			if n != 0 {
+				return nil
+			}
+			r.disturbed, r.interrupted, r.obstacle = true, p, "the grader made a request fail"
+			return errConnection
+		}
+		for _, in := range calls {
+			r.send(in)
+		}
+		return n <= 0
+	})
+}
+
+// Abandon lets each of the calls end without a result, in every way: its web server dies between two requests, or an event
+// of its record fails before it begins. Nobody repeats that call, so it may take effect later or never, but not in part.
+func (q Requirement) Abandon(calls ...Invocation) {
+	q.atEach(func(r *briefRun, n int) bool {
+		r.interrupt = func(p point) error {
+			if p.inFlight || len(p.call.requests) == 1 {
+				return nil
+			}
+			n--
+			if n == 0 {
+				p.call.died, r.interrupted, r.obstacle = true, p, "a web server died in it"
+			}
+			return nil
+		}
+		for _, in := range calls {
+			r.send(in)
+		}
+		return n <= 0
+	})
+	for failing := range calls {
+		q.atEach(func(r *briefRun, n int) (reached bool) {
+			for i, in := range calls {
+				if i == failing {
+					reached = r.failEvent(in, n)
+				} else {
+					r.send(in)
+				}
+			}
+			return reached
+		})
+	}
+}
+
+// Overlap makes the calls, the last two of them at the same time on two web servers. One of these stops at each of its
+// points: between two requests, or while it waits for an append. The other then runs to its end, or to each of its own
+// points. The results must be those of making the two calls in one order or the other.
+func (q Requirement) Overlap(calls ...Invocation) {
+	before, pair := calls[:len(calls)-2], calls[len(calls)-2:]
+	q.overlap(before, pair[0], pair[1])
+	if pair[0].String() != pair[1].String() {
+		q.overlap(before, pair[1], pair[0])
+	}
+}
+
+// maxOverlapPoints limits the points of each overlapping call, because every pair of them takes a run.
+const maxOverlapPoints = 8
+
+func (q Requirement) overlap(before []Invocation, first, second Invocation) {
+	// The first point precedes the first request. Stopping there would not make the calls overlap, so for the second call,
+	// j == 1 means that it does not stop.
+	for i, firstPoints := 2, 2; i <= min(firstPoints, maxOverlapPoints); i++ {
+		for j, secondPoints := 1, 1; j <= min(secondPoints, maxOverlapPoints); j++ {
+			q.t.Separately(q.scenario(func(r *briefRun) {
+				for _, in := range before {
+					r.send(in)
+				}
+				firstPoints, secondPoints = r.interleave(first, second, i, j)
+			}))
+		}
+	}
+}
+
+// interleave runs first up to its ith point, second up to its jth, the rest of first, and the rest of second. It returns
+// the number of points of each call.
+func (r *briefRun) interleave(first, second Invocation, i, j int) (firstPoints, secondPoints int) {
+	a, b := r.prepare(first, r.pool[0]), r.prepare(second, &webServer{})
+	var finished []*call
+	resume, stop := iter.Pull(func(pause func(struct{}) bool) {
+		b.interrupt = func(point) error {
+			secondPoints++
+			if secondPoints == j && j > 1 {
+				b.died = !pause(struct{}{})
+			}
+			return nil
+		}
+		r.calls = append(r.calls, b)
+		b.run()
+		finished = append(finished, b)
+	})
+	defer stop()
+	a.interrupt = func(p point) error {
+		firstPoints++
+		if firstPoints == i {
+			r.interrupted, r.overlapping, r.obstacle = p, b, "two of its calls overlapped"
+			resume()
+		}
+		return nil
+	}
+	r.calls = append(r.calls, a)
+	a.run()
+	finished = append(finished, a)
+	resume()
+	if r.overlapping == nil {
+		r.judge(a)
+		r.judge(b)
+	} else {
+		r.judge(finished...)
+	}
+	r.compareCurrent()
+	r.send(first)
+	r.send(second)
+	return firstPoints, secondPoints
+}
+
+// aServerForEachCall is the argument of useServers for servers that each handle only one call.
+const aServerForEachCall = 0
+
+// useServers sends the calls to n web servers in turn, and each of the brief's reads to all of them. Only the named
+// variables are separate on each server.
+func (r *briefRun) useServers(n int, names []string) {
+	r.pool = nil
+	for range n {
+		r.pool = append(r.pool, &webServer{})
+	}
+	r.servers.separate = lists.Filter(r.servers.separate, func(v *variable) bool { return slices.Contains(names, v.name) })
+	r.obstacle = "its calls ran on several web servers"
+}
