@@ -21,6 +21,10 @@ var generalFindings = map[string]string{
 	"no-sign":         "A variable lacks its *, so it is a literal string.",
 	"state-in-memory": "State is kept in memory, where a crash loses it.",
 	"key-collision":   "Different values are joined into the same key.",
+	"signature":       "A function has another signature than in the start file.",
+	"goroutine":       "A client function starts a goroutine.",
+	"endless":         "A client function keeps making requests.",
+	"call-fails":      "A client function returns an error without a fault.",
 	"unbalanced":      "The data is not spread evenly across the tasks.",
 }
 

@@ -45,7 +45,7 @@ var routes = []*Route{
 		{Chapter: "todo-app", Minutes: 165},
 		{Chapter: "microbatches", Minutes: 115},
 		{Chapter: "going-further", Minutes: 225},
-		{Chapter: "your-own", Minutes: 255},
+		{Chapter: "your-own", Minutes: 330},
 		{Chapter: "deploy", Minutes: 135},
 		{Chapter: "design-for-scale", Minutes: 245},
 		{Chapter: "capstone", Minutes: 275},

@@ -159,6 +159,9 @@ func (g *Grader) interpreted(
 		out.Message = strings.Replace(out.Message, " at "+out.Pos, "", 1)
 		out.Pos = ""
 	}
+	if name := own.functionAt(out.Pos); e.IsBrief && name != "" {
+		out.Message = "in " + name + ", " + out.Message
+	}
 	v.Result = exercises.NotRun("it runs to "+
 		"completion", string(out.Kind), dataflow.Mistake{At: out.Pos, Text: out.Message})
 	return v, nil

@@ -1,10 +1,14 @@
 package program
 
 import (
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
 // ownFiles are the files of a learner's program, excluding the grader.
@@ -24,4 +28,19 @@ func (o ownFiles) largest() (name string, size int) {
 		}
 	}
 	return name, size
+}
+
+// functionAt returns the name of the declared function that contains a position, or "".
+func (o ownFiles) functionAt(pos string) string {
+	fset := token.NewFileSet()
+	for _, f := range o {
+		parsed, _ := parser.ParseFile(fset, f.Name, f.Text, parser.SkipObjectResolution) // an error leaves a partial tree
+		for _, d := range parsed.Decls {
+			extent := interp.CallSite{From: fset.Position(d.Pos()), To: fset.Position(d.End())}
+			if fn, ok := d.(*ast.FuncDecl); ok && extent.Contains(pos) {
+				return fn.Name.Name
+			}
+		}
+	}
+	return ""
 }

@@ -1,7 +1,6 @@
 package grade
 
 import (
-	"errors"
 	"slices"
 	"time"
 
@@ -91,6 +90,9 @@ func (r *briefRun) failEvent(in Invocation, n int) (reached bool) {
 	if r.disturbed {
 		r.facts = append(r.facts, "A machine crashed before an event of "+r.nameOf(c)+" began. The record was retried "+
 			"later, and nobody repeated the call.")
+		if last := c.requests[len(c.requests)-1]; c.err == nil && last.err != nil {
+			r.interrupted = point{request: last}
+		}
 	}
 	if r.disturbed && c.err != nil && c.fault == nil {
 		r.model.leaveOpen(in)
@@ -120,7 +122,8 @@ func (r *briefRun) settle() {
 	r.release()
 	r.overtaken = nil
 	if a := r.refused; a != nil {
-		a.call.err = errors.Join(a.call.err, a.err)
+		text, _ := explain(a.err)
+		a.call.fault = &finding{code: errorCode, at: a.at, text: "An append of " + a.call.String() + " failed: " + text}
 		r.fail(a.call, nil)
 	}
 	r.t.Settle()

@@ -211,7 +211,7 @@ func (r *briefRun) trace(f callFinding) (steps Trace) {
 // outcome says how a call has ended.
 func (c *call) outcome() string {
 	switch {
-	case c.died || c.fault != nil:
+	case c.died || c.fault != nil && c.fault.code != errorCode:
 		return "did not return"
 	case c.err != nil:
 		return "returned an error"

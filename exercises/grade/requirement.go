@@ -245,13 +245,12 @@ func (r *briefRun) interleave(first, second Invocation, i, j int) (firstPoints, 
 	r.calls = append(r.calls, a)
 	a.run()
 	finished = append(finished, a)
-	resume()
-	if r.overlapping == nil {
+	if r.overlapping == nil { // first has fewer than i points, so second has not begun
 		r.judge(a)
-		r.judge(b)
-	} else {
-		r.judge(finished...)
+		return firstPoints, 0
 	}
+	resume()
+	r.judge(finished...)
 	r.compareCurrent()
 	r.send(first)
 	r.send(second)

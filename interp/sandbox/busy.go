@@ -51,6 +51,9 @@ func jobWaits() (sleeps bool, in string) {
 func calledIn(stack string) (name string) {
 	for l := range strings.Lines(stack) {
 		if strings.HasPrefix(l, "reflect.Value.call(") {
+			if strings.Contains(name, "/yaegi/") { // compiled code has called interpreted code, which is blocked itself
+				return ""
+			}
 			return name
 		}
 		if i := strings.LastIndexByte(l, '('); i > 0 && !strings.HasPrefix(l, "\t") {

@@ -38,7 +38,7 @@ func Grade(t *grade.T) {
 	overlap.Overlap(unlock1, unlock.With("r7", blue, ann, 110), return1, giveBack.With("r7", blue, 170))
 
 	t.Require(bikeHire, "a call takes effect completely or not at all", "half-done").Abandon(
-		unlock1, unlock2, return1, unlock3,
+		unlock1, unlock2, return2, return1, unlock3,
 	)
 	t.Require(bikeHire, "the results are right after a request has failed", "wrong-after-error").FailRequests(
 		unlock1, riderOf.With(gold), return1, history.With(ann, 999999, 100), secondsOn.With(ann, 0),
