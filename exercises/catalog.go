@@ -60,6 +60,7 @@ type Exercise struct {
 	helpers       func() []File
 	findings      func() map[string]string
 	right         func() ([]Answer, []error)
+	designs       func() ([]Design, []error)
 	wrong, costly func() ([]Wrong, []error)
 	flaws         []error
 }
@@ -187,8 +188,8 @@ func Draft(fsys fs.FS) (*Catalog, error) {
 // is checked.
 func (e *Exercise) Flaws() []error { return e.flaws }
 
-// Unread returns the errors of the wrong and right answers that cannot be read. Learners do not need those answers.
-// The cause may be an unfinished solution.
+// Unread returns the errors of the wrong and right answers and the designs that cannot be read. Learners do not need
+// those. The cause may be an unfinished solution.
 func (e *Exercise) Unread() []error {
 	if e.wrong == nil {
 		return nil
@@ -277,6 +278,13 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	e.right = sync.OnceValues(func() ([]Answer, []error) {
 		return loadRight(fsys, path.Join(dir, "right"), string(e.Solution))
 	})
+	designs, hasDesigns := read(designsFile)
+	e.designs = sync.OnceValues(func() ([]Design, []error) {
+		if !hasDesigns {
+			return nil, nil
+		}
+		return e.readDesigns(designs)
+	})
 	e.costly = sync.OnceValues(func() ([]Wrong, []error) {
 		return loadWrong(fsys, path.Join(dir, "costly"), string(e.Solution), "note")
 	})
@@ -287,7 +295,8 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 		}
 		_, rightErrs := e.right()
 		_, costlyErrs := e.costly()
-		return wrong, slices.Concat(errs, rightErrs, costlyErrs)
+		_, designErrs := e.designs()
+		return wrong, slices.Concat(errs, rightErrs, costlyErrs, designErrs)
 	})
 	return e
 }

@@ -46,15 +46,15 @@ func Grade(t *grade.T) { %s }
 	return m
 }
 
-// referenceCost caches the cost report of an exercise's solution.
+// referenceCost caches the cost report of an exercise's solution, or of a named design.
 type referenceCost struct {
 	sync.Mutex
 	report *cost.Report
 }
 
 // Cost measures the cost of a learner's file that has passed the exercise, and compares it with the cost of the
-// reference solution. It returns nil if the exercise has no workload, or if the workload fails with this file. A
-// non-nil error indicates a problem with the machine, never with the file.
+// reference solution. A brief has no reference: see Compare. Cost returns nil if the exercise has no workload, or if
+// the workload fails with this file. A non-nil error indicates a problem with the machine, never with the file.
 func (e *Exercise) Cost(ctx context.Context, g Grader, file []byte, o Options) (*cost.Report, error) {
 	if e.Workload == nil {
 		return nil, nil
@@ -76,7 +76,9 @@ func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options
 	var reference *cost.Report
 	var referenceErr error
 	var measuring sync.WaitGroup
-	measuring.Go(func() { reference, referenceErr = e.referenceCost(ctx, g, m, o.Timeout) })
+	if !e.IsBrief {
+		measuring.Go(func() { reference, referenceErr = e.cachedCost(ctx, g, e.Solution, e.reference, o.Timeout) })
+	}
 	v, err := g.Grade(ctx, m, file, Options{Beside: o.Beside, Native: o.Native, Timeout: o.Timeout})
 	measuring.Wait()
 	switch {
@@ -94,20 +96,20 @@ func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options
 	return v, nil
 }
 
-func (e *Exercise) referenceCost(
-	ctx context.Context, g Grader, measurement *Exercise, timeout time.Duration,
+// cachedCost returns the cost report of one of the exercise's own programs, which it measures at most once.
+func (e *Exercise) cachedCost(
+	ctx context.Context, g Grader, source []byte, r *referenceCost, timeout time.Duration,
 ) (*cost.Report, error) {
-	r := e.reference
 	if r == nil { // e has no cache, because it was not loaded by a Catalog
 		r = &referenceCost{}
 	}
 	r.Lock()
 	defer r.Unlock()
 	if r.report == nil {
-		r.report = e.storedCost()
+		r.report = e.storedCost(source)
 	}
 	if r.report == nil {
-		v, err := g.Grade(ctx, measurement, e.Solution, Options{Timeout: timeout})
+		v, err := g.Grade(ctx, e.withGraderBody(reportCost), source, Options{Timeout: timeout})
 		if err != nil {
 			return nil, err
 		}

@@ -23,6 +23,8 @@ type Verdict struct {
 	// SolutionChecks is the number of checks that the reference solution passes, or 0 if that is not recorded. A wrong
 	// answer can get fewer checks, because a grader may stop at a failure.
 	SolutionChecks int `json:"solution_checks,omitempty"`
+	// Comparison is for the result of Exercise.Compare. A Grader does not set it.
+	Comparison *Comparison `json:"comparison,omitempty"`
 
 	// Journal is what happened in the run that the checks are of.
 	Journal []*journal.Entry `json:"-"`

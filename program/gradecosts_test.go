@@ -17,7 +17,7 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "regenerate referencecosts.txt and checkcounts.txt in package exercises")
 
-// checkStored checks a file that has a line for each exercise. Without -rewrite, the default suite measures only a
+// checkStored checks a file that has lines for each exercise. Without -rewrite, the default suite measures only a
 // sample, and the exercises that have no line.
 func checkStored(
 	t *testing.T, file string, all []*exercises.Exercise, measure func(*exercises.Exercise) (string, error),
@@ -28,7 +28,7 @@ func checkStored(
 	}
 	var lines string
 	for i, e := range all {
-		line := regexp.MustCompile(`(?m)^` + e.ID + ` .*\n`).FindString(string(stored))
+		line := regexp.MustCompile(`(?m)(^` + e.ID + ` .*\n)+`).FindString(string(stored))
 		if *rewrite || line == "" || i%suite.Size(20, 1) == 0 {
 			if line, err = measure(e); err != nil {
 				t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 // translation is the result of translating Go source to Clojure. On success, lines is set. On failure, problem holds
 // the error message. Both are empty while the translation runs.
 type translation struct {
-	input   any // the Go input: a *stepper.SourceFile or an *exercises.Exercise
+	input   any // the Go input: a *stepper.SourceFile or a *[]exercises.File
 	lines   []stepper.TranslatedLine
 	problem string
 }

@@ -24,6 +24,8 @@ func (s *exerciseScreen) measured(r *cost.Report) {
 	s.recorded.LineReport = r
 	if n := len(r.Notes); n > 0 && strings.HasPrefix(s.ui.notice, "✓ passed.") {
 		s.ui.notice = "✓ passed, with " + plural.Count(n, "note") + " on cost. Press 9 to read, or n to continue."
+	} else if s.exercise.Attempt.Comparison.HasOthers() && strings.HasPrefix(s.ui.notice, "✓ passed. Press n") {
+		s.ui.notice = "✓ passed. Press 9 to compare designs, s to read them, or n to continue."
 	}
 }
 

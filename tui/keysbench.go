@@ -22,7 +22,8 @@ func (s *exerciseScreen) keys() keymap {
 		why:  s.exercise.CheckReason, do: s.showCheck,
 	}
 	return slices.Concat(under("Exercise", append(edit, s.benchKeys()...)...), s.workbench.keys(),
-		under("Panes", check, s.costAction()), under("Popups", append(s.hintKeys(), s.stopNodesAction())...),
+		under("Panes", check, s.costAction()),
+		under("Popups", append(s.hintKeys(), s.nextDesignAction(), s.stopNodesAction())...),
 		under("App", s.app.keys()...))
 }
 
@@ -83,8 +84,9 @@ func (s *exerciseScreen) benchKeys() []*action {
 		},
 		{
 			id: "solution", keys: []string{"s"}, in: scope.Exercise, short: "solution", rank: 11,
-			long: "show the solution as a diff against your file",
-			do:   s.showSolution, offer: s.offersSolution,
+			long:   "show the solution as a diff, or the designs of a passed brief",
+			footer: s.solutionFooter,
+			do:     s.showSolution, offer: s.offersSolution,
 		},
 	}...)
 }

@@ -74,6 +74,15 @@ func PrintOverview(w io.Writer, m *overview.Module, plainly bool) error {
 	return err
 }
 
+// ComparisonLines returns a comparison of designs as plain text of at most 76 columns. plainly returns sentences, for
+// a screen reader.
+func ComparisonLines(c *exercises.Comparison, plainly bool) []string {
+	if plainly {
+		return costview.ComparisonSentences(c)
+	}
+	return costview.ComparisonText(c)
+}
+
 // PrintDiff writes how the lines of one text become those of another: - goes, + comes.
 func PrintDiff(w io.Writer, from, to string) error {
 	out := printer(w)

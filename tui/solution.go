@@ -19,6 +19,11 @@ import (
 type solutionView struct {
 	inGo, inClojure *overlay
 	translation     *translation
+	shown           *[]exercises.File // the source of inGo, which also identifies its translation
+
+	// designs is set while the overlay shows one of the named designs of a brief, the one with the index design.
+	designs []exercises.Design
+	design  int
 }
 
 // offersSolution reports whether the footer has the key. It works anyway, so that it notices a release.
@@ -35,6 +40,7 @@ func (s *exerciseScreen) solutionOffer() string {
 }
 
 // showSolution shows the solution. If the learner has not passed and has unread hints, it first asks for confirmation.
+// After a brief has passed, it shows the named designs instead.
 func (s *exerciseScreen) showSolution() tea.Cmd {
 	w, e := s.workshop, s.exercise.Exercise
 	left := len(e.Hints) - w.Progress.Hints[e.ID]
@@ -44,29 +50,39 @@ func (s *exerciseScreen) showSolution() tea.Cmd {
 		return nil
 	}
 	var c workshop.Comparison
+	var designs []exercises.Design
 	return w.change(func(f *workshop.Folder) (err error) {
 		// The solution may have been held back or released by a command since the progress was read.
 		if _, err := f.Solution(e); err != nil {
 			return errors.New(draw.ErrorNotice(err))
 		}
+		designs, _ = f.Designs(e) // without designs, the solution is shown
 		c, err = f.CompareSolution(e)
 		return err
 	}, func() tea.Cmd {
-		if w.exercise == s {
-			s.solution.inGo = solutionOverlay(e, c)
-			s.solution.inClojure = &overlay{
-				kind: scope.Solution, title: s.solution.inGo.title + " · in Clojure", wide: true, text: s.solution.clojureLines,
-			}
-			s.ui.lay(s.solution.inGo)
+		s.solution.designs = designs
+		switch {
+		case w.exercise != s:
+		case designs != nil:
+			s.showDesign(0)
+		default:
+			s.laySolution(solutionOverlay(e, c), e.Solution)
 		}
 		return nil
 	})
 }
 
+func (s *exerciseScreen) laySolution(o *overlay, source []byte) {
+	v, files := &s.solution, subject.AnswerFiles(source)
+	v.inGo, v.shown = o, &files
+	v.inClojure = &overlay{kind: scope.Solution, title: o.title + " · in Clojure", wide: true, text: v.clojureLines}
+	s.ui.lay(o)
+}
+
 // followSolution shows an open solution in the language that the learner has chosen. It translates it in advance, so
 // that switching to Clojure is immediate.
 func (s *exerciseScreen) followSolution() tea.Cmd {
-	u, e := s.ui, s.exercise.Exercise
+	u, shown := s.ui, s.solution.shown
 	if u.over == nil || u.over.kind != scope.Solution {
 		return nil
 	}
@@ -74,7 +90,7 @@ func (s *exerciseScreen) followSolution() tea.Cmd {
 	if u.inClojure {
 		u.over = s.solution.inClojure
 	}
-	return u.translate(&s.solution.translation, e, func() []exercises.File { return subject.SolutionFiles(e) })
+	return u.translate(&s.solution.translation, shown, func() []exercises.File { return *shown })
 }
 
 func (v *solutionView) clojureLines(w int) (lines []string) {

@@ -142,6 +142,12 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 			if v.Cost, err = e.Cost(ctx, g, r.Text, o); err != nil {
 				return err
 			}
+			if v.Comparison, err = e.Compare(ctx, g, v.Cost, o); err != nil {
+				return err
+			}
+		}
+		if v.Comparison != nil && !c.json && (c.cost || len(es) == 1) {
+			fmt.Fprint(w, comparisonText(e, v.Comparison, f.plain))
 		}
 		if v.Cost != nil && !c.json && (c.cost || len(v.Cost.Notes) > 0) {
 			fmt.Fprint(w, costText(folder.Shown(e), v.Cost))

@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
 
@@ -15,6 +16,19 @@ import (
 func costText(file string, r *cost.Report) string {
 	lines := tui.CostLines(r, func(place string) string { return at(file, place) }, false)
 	return "  " + strings.Join(lines, "\n  ") + "\n"
+}
+
+// comparisonText formats the comparison of designs, which follows the verdict on a brief.
+func comparisonText(e *exercises.Exercise, c *exercises.Comparison, plainly bool) string {
+	lines := tui.ComparisonLines(c, plainly)
+	if c.HasOthers() {
+		lines = append(lines, "", fmt.Sprintf("To read one: ramaworkshop solution %s --design %q", e.ID, c.Designs[1].Name))
+	}
+	var text strings.Builder
+	for _, l := range lines {
+		fmt.Fprintln(&text, strings.TrimRight("  "+l, " "))
+	}
+	return "\n" + text.String() + "\n"
 }
 
 // runReport is the output of "run --cost --json".

@@ -19,6 +19,9 @@ changed. If the exercise uses a cluster, the output also lists the commands that
 solve the exercise. In the to-do app, the diff covers only what the exercise
 asks for.
 
+After you have passed a brief (an exercise that you design yourself), --design
+prints one of the designs that "ramaworkshop check" compares yours with.
+
 In a class, --hold hides solutions until the exercise is passed, and --release
 shows them again. Both flags take any number of exercises and chapters, and
 apply to the whole course if you name none. Anyone can release a solution, so
@@ -27,6 +30,7 @@ this is not a security boundary.`, printSolution)
 	var hold, release bool
 	cmd.Flags().BoolVar(&hold, "hold", false, "hold back solutions in this workshop folder")
 	cmd.Flags().BoolVar(&release, "release", false, "release solutions that are held back")
+	cmd.Flags().String("design", "", "print the design with this `name`, after you have passed a brief")
 	oneExercise, show := cmd.Args, cmd.RunE
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if hold || release {
@@ -38,6 +42,8 @@ this is not a security boundary.`, printSolution)
 		switch {
 		case hold && release:
 			return errors.New("--hold cannot be combined with --release: remove one of them")
+		case (hold || release) && cmd.Flags().Changed("design"):
+			return errors.New("--design cannot be combined with --hold or --release: remove one of them")
 		case hold || release:
 			return holdSolutions(cmd, f, args, hold)
 		}
@@ -47,6 +53,13 @@ this is not a security boundary.`, printSolution)
 }
 
 func printSolution(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
+	if flag := cmd.Flag("design"); flag.Changed {
+		d, err := folder.Design(e, flag.Value.String())
+		if err == nil {
+			_, err = cmd.OutOrStdout().Write(d.Source)
+		}
+		return err
+	}
 	c, err := folder.CompareSolution(e)
 	if err != nil {
 		return err

@@ -115,6 +115,8 @@ type Report struct {
 	// Savings describes where the learner's answer is cheaper than the reference solution, with one sentence per
 	// operation.
 	Savings []string `json:"savings,omitempty"`
+	// Flows outlines the module of a brief. Each flow is a list of stages: depots, a topology, its outputs and queries.
+	Flows [][]string `json:"flows,omitempty"`
 }
 
 // Operation returns the operation with the given name, or nil if there is none.

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
 // LaunchBrief is like Launch, for a scenario that uses Call.
@@ -11,6 +14,9 @@ func (w *Workload) LaunchBrief(b *Brief, sizeUnit string) {
 	w.caller, w.model = w.t.newCaller(), b.Model()
 	w.cluster = w.caller.cluster
 	w.Launch(b.Module, sizeUnit)
+	def, err := ramabridge.Module(b.Module)
+	w.check(err)
+	w.report.Flows = overview.Flows(def)
 }
 
 // Call calls one of the learner's functions, and compares its result with the model, as Equal does. Within Probe, its

@@ -45,6 +45,7 @@ func (t *T) ReportCost(scenario func(w *Workload)) {
 		runs = append(runs, w)
 	}
 	t.cost = combine(runs[0], runs[1], runs[2])
+	t.cost.Flows = runs[0].report.Flows
 	if c := cmp.Or(runs[1].sharing.Found, runs[2].sharing.Found); c != nil {
 		t.cost.Notes = append(t.cost.Notes, sharingNote(c))
 	}

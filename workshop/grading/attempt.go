@@ -79,7 +79,7 @@ func (a *attempt) supersede(files Files, cause Cause) {
 // unreadable reports that an exercise has no files to grade. s.mu must be held.
 func (s *Session) unreadable(a *attempt, cause Cause, err error) {
 	a.supersede(Files{}, cause)
-	a.Result, a.Cost = Result{Unread: err}, nil
+	a.Result, a.Cost, a.Comparison = Result{Unread: err}, nil, nil
 	s.emit(a, Event{Kind: Verdict})
 }
 
@@ -135,7 +135,7 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 	if passed {
 		s.markSeeded(a.exercise)
 	}
-	a.Grading, a.Search, a.Result, a.Cost = false, "", r, nil
+	a.Grading, a.Search, a.Result, a.Cost, a.Comparison = false, "", r, nil, nil
 	if r.Verdict != nil {
 		a.Cost = r.Verdict.Cost // of an answer that exceeds its budget
 	}
@@ -154,12 +154,13 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 }
 
 func (s *Session) measure(ctx context.Context, a *attempt, files Files) {
-	// Ignore the error, because the cost report is optional and the answer has already passed.
+	// Ignore the errors, because the cost report is optional and the answer has already passed.
 	report, _ := a.exercise.Cost(ctx, s.Grader, files.Text, exercises.Options{Beside: files.Beside})
+	comparison, _ := a.exercise.Compare(ctx, s.Grader, report, exercises.Options{})
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if ctx.Err() == nil {
-		a.Measuring, a.Cost = false, report
+		a.Measuring, a.Cost, a.Comparison = false, report, comparison
 		s.emit(a, Event{Kind: Cost})
 	}
 }

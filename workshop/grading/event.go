@@ -47,6 +47,8 @@ type State struct {
 	Result    Result // of the last grading that finished
 	Measuring bool
 	Cost      *cost.Report // of Result, or nil
+	// Comparison accompanies the Cost of a brief that has passed.
+	Comparison *exercises.Comparison
 }
 
 // Event reports a change. It carries the exercise's whole state after the change, so a front end only has to keep the

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
@@ -16,6 +17,8 @@ import (
 // compares the learner's counters with the reference solution's counters.
 type View struct {
 	draw.Scroll
+	// Comparison, if not nil, follows the notes.
+	Comparison *exercises.Comparison
 	// cursor is the index of the selected note. Moving the cursor past the last note scrolls the pane line by line.
 	cursor int
 	limit  int // the highest valid cursor value, as of the last Render
@@ -47,6 +50,9 @@ func (v *View) Render(w, h int, r *cost.Report, source *stepper.SourceFile) []st
 			lines = append(lines, draw.Truncate("  "+draw.Code.Render(draw.OneLine(n.At))+"  "+source.TextAt(n.At), w))
 		}
 		lines = append(lines, "")
+	}
+	if c := v.Comparison; c != nil {
+		lines = append(append(lines, ComparisonLines(c, w)...), "", draw.Title.Render("Your design in detail"))
 	}
 	all := r
 	for i, r := range all.Clusters() {
@@ -119,7 +125,7 @@ func operationLines(r *cost.Report, op *cost.Operation, w int) []string {
 			lines = []string{head + draw.DropLeft(lines[1], draw.Width(head))}
 		}
 	}
-	for _, c := range cost.Counters {
+	for _, c := range append([]cost.Counter{cost.Requests}, cost.Counters...) {
 		own := c.Of(op.Counts)
 		line := "  " + draw.Fit(c.Label, label) + draw.AlignRight(c.Format(own), cell)
 		if op.Reference != nil {

@@ -118,8 +118,13 @@ func (p *workshopMode) graded(ev grading.Event, a *verdictview.Attempt) {
 
 // measured reports the cost of an answer, if it is known.
 func (p *workshopMode) measured(a *verdictview.Attempt) {
-	if a.Cost != nil {
-		p.sayCostNotes(a)
+	if a.Cost == nil {
+		return
+	}
+	p.sayCostNotes(a)
+	if a.Comparison.HasOthers() {
+		p.say(`Type "cost" to compare your design with others, and "design NAME" to read one.`)
+	} else {
 		p.say(`Type "cost" to see what your design costs.`)
 	}
 }

@@ -37,6 +37,12 @@ func (p *workshopMode) cost(args []string) error {
 	if len(args) > 0 {
 		return p.costEvent(a, args[0])
 	}
+	if a.Comparison != nil {
+		for _, sentence := range costview.ComparisonSentences(a.Comparison) {
+			p.say("%s", sentence)
+		}
+		p.say("Your design in detail:")
+	}
 	p.sayClusterCosts(a.Cost, a.Source)
 	p.sayCostNotes(a)
 	return nil

@@ -89,6 +89,7 @@ func (p *workshopMode) courseWords() []word {
 		{name: "hint", does: "show the next hint", do: p.hint},
 		{name: "solution", args: "[clojure]", does: "show the solution as a diff, or in Clojure",
 			do: p.solution},
+		{name: "design", args: "NAME", does: "show another design of a brief that you passed", do: p.design},
 		{name: "reset", does: "restore the start file", do: p.reset},
 		{name: "undo", does: "undo the last reset", do: p.undo},
 		{name: "redo", does: "reverse the last undo", do: p.redo},

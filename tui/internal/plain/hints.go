@@ -2,6 +2,7 @@ package plain
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/linediff"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -64,7 +65,7 @@ func (p *workshopMode) solution(args []string) error {
 		return nil
 	}
 	if len(args) > 0 && args[0] == "clojure" {
-		p.sayInClojure(subject.SolutionFiles(e))
+		p.sayInClojure(subject.AnswerFiles(e.Solution))
 		return nil
 	}
 	c, err := p.Folder.CompareSolution(e)
@@ -84,6 +85,24 @@ func (p *workshopMode) solution(args []string) error {
 		"only in the solution.", c.Subject)
 	for _, l := range valueview.DiffLines(linediff.Diff(draw.SplitLines(c.From), draw.SplitLines(c.To))) {
 		p.terminal.say("%s", l)
+	}
+	return nil
+}
+
+// design prints one of the named designs of a brief.
+func (p *workshopMode) design(args []string) error {
+	e := p.exercise()
+	if e == nil {
+		return nil
+	}
+	d, err := p.Folder.Design(e, strings.Trim(strings.Join(args, " "), `"`))
+	if err != nil {
+		p.say("%s.", draw.Capitalize(err.Error()))
+		return nil
+	}
+	p.say("Design %q: %s", d.Name, d.TradeOff)
+	for _, l := range draw.SplitLines(string(d.Source)) {
+		p.say("%s", l)
 	}
 	return nil
 }

@@ -104,7 +104,10 @@ func (x *Exercise) numberedPanes() []pane.Pane {
 	if x.Exercise.Workload == nil {
 		return numbered(task, verdict)
 	}
-	costs := costPane(&x.cost, func() (*cost.Report, *stepper.SourceFile) { return a.Cost, a.Source }, x.noCost)
+	costs := costPane(&x.cost, func() (*cost.Report, *stepper.SourceFile) {
+		x.cost.Comparison = a.Comparison
+		return a.Cost, a.Source
+	}, x.noCost)
 	costs.Empty = func() bool { return a.Cost == nil && !a.Measuring }
 	return numbered(task, verdict, costs)
 }

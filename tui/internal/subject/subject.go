@@ -195,6 +195,9 @@ func costPane(
 			if r, _ := report(); r != nil {
 				text = strings.Join(costview.Lines(r, func(at string) string { return at }, true), "\n")
 			}
+			if v.Comparison != nil {
+				text = strings.Join(costview.ComparisonText(v.Comparison), "\n") + "\n\n" + text
+			}
 			return "the cost report", text
 		},
 	}

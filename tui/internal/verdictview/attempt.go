@@ -230,6 +230,8 @@ func (a *Attempt) CostHint() string {
 		return ""
 	case a.Status() != grade.Passed:
 		return "Press 9 to see all that was measured."
+	case len(a.Cost.Notes) == 0 && a.Comparison.HasOthers():
+		return "Press 9 to compare your design with others, and s to read them."
 	case len(a.Cost.Notes) == 0:
 		return "Press 9 to see what your design costs."
 	}
