@@ -79,7 +79,7 @@ func (d *promptDock) start() tea.Cmd {
 	l.run.Source = stepper.NewSourceFile(verdictview.FileName, "")
 	o := prompt.Options{History: workshop.TypedIn(p.Dir)}
 	o.Open = func(ctx context.Context, o live.Options) (prompt.Console, error) {
-		o.Cluster = l.commands
+		o.Cluster, o.IsBrief = l.commands, p.IsBrief
 		o.BrowseHint = "To browse it, press esc and go to the PStates pane, where / finds a key and enter opens it."
 		if p.Sample != nil { // a sample also runs without the prompt, and then esc would close it
 			o.BrowseHint = "To browse it, press 4 for the PStates pane. At the prompt or in a search, press esc first."

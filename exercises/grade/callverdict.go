@@ -44,10 +44,12 @@ func (r *briefRun) fail(c *call, want any) {
 		}}
 	}
 	t.labeled.Obstacle = r.obstacle
-	for _, earlier := range r.calls[:slices.Index(r.calls, c)] {
-		t.labeled.Inputs = append(t.labeled.Inputs, Call{earlier.forPrompt(), earlier.from})
+	if r.overtaken != nil {
+		t.labeled.Obstacle = "a read came before a record was processed"
 	}
-	t.call = Call{c.forPrompt(), c.from}
+	for _, made := range r.calls[:1+max(slices.Index(r.calls, c), slices.Index(r.calls, r.overlapping))] {
+		t.labeled.Inputs = append(t.labeled.Inputs, Call{made.forPrompt(), made.from})
+	}
 	t.Check(check, func(k *C) {
 		k.During(f.span)
 		k.FailAt(f.at, 0, f.code, "%s", f.text)

@@ -22,8 +22,8 @@ type Labels struct {
 	Failed map[string]int `json:"failed,omitempty"`
 	// Calls maps the name of a failed check to the call of Calling that preceded its failure.
 	Calls map[string]Call `json:"calls,omitempty"`
-	// Inputs has the calls of a brief that preceded the failed one. Obstacle says what else happened in that run that the
-	// prompt cannot repeat, or is "".
+	// Inputs has the calls of a brief up to the failed one, or up to one that overlapped it. Obstacle says what else
+	// happened in that run that the prompt cannot repeat, or is "".
 	Inputs   []Call `json:"inputs,omitempty"`
 	Obstacle string `json:"obstacle,omitempty"`
 	// Interrupts has the length of the journal at each event that Interrupted has failed.

@@ -104,7 +104,6 @@ func (q Requirement) InOneMicrobatch(calls ...Invocation) {
 	q.t.Separately(q.scenario(func(r *briefRun) {
 		r.facts = append(r.facts, "The microbatch topologies were paused during these calls, so their records shared one "+
 			"microbatch.")
-		r.obstacle = "its microbatch topologies were paused"
 		r.t.Together(r.cluster, q.brief.Module, func() {
 			for _, in := range calls {
 				r.send(in)

@@ -194,7 +194,7 @@ func (p *process) suggestion() string {
 	}
 	if len(p.catalog.Faults) > 0 {
 		for _, in := range slices.Backward(p.inputs) {
-			if c, _ := syntax.Parse(in.text); c.Word == "append" {
+			if c, _ := syntax.Parse(in.text); c.Word == "append" || in.appended {
 				return in.text
 			}
 		}
@@ -206,6 +206,8 @@ func (p *process) suggestion() string {
 		return "wait"
 	case len(p.inputs) > 0:
 		return ""
+	case len(p.calls) > 0:
+		return p.calls[0]
 	case len(p.catalog.TestPStates) > 0:
 		return "select " + p.catalog.TestPStates[0] + " MapKeys"
 	}

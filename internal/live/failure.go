@@ -20,20 +20,27 @@ import (
 
 // A Failure is a recorded run that went wrong, up to the read that showed it. Run.Offer repeats it at the prompt.
 type Failure struct {
-	// what is "the failed check" or theFinding.
+	// what is theFailedCheck or theFinding.
 	what string
 	// finding is the text of a failed check. It may quote the error of the read.
 	finding string
 	entries []*journal.Entry
 	names   *idnames.Table
 	read
+
+	// The other fields are set only for a brief. calls has the calls of the learner's functions, which are repeated instead
+	// of their records. interrupts has the positions in entries at which the grader failed an event.
+	calls      []grade.Call
+	interrupts []int
+	// untested says why making the calls one after another does not test the check, or is "".
+	untested string
 }
 
-const theFinding = "the finding"
+const theFailedCheck, theFinding = "the failed check", "the finding"
 
 // A read is the last input of a Failure. Its results are printed as the prompt prints them, with full IDs.
 type read struct {
-	// input is "" if the read is the response to the last append.
+	// input is "" if the read is the response to the last append, or the last call of a brief.
 	input     string
 	got, want string
 	// eventError is set instead of got if the last record fails.
@@ -53,10 +60,13 @@ func runUntil(v *exercises.Verdict, c grade.Check) []*journal.Entry {
 	return v.Journal[:min(end, len(v.Journal))]
 }
 
-// FailedCheck returns the run that led to a failed check. It returns nil if no record was appended in it.
+// FailedCheck returns the run that led to a failed check. It returns nil if that run has nothing to repeat.
 func FailedCheck(v *exercises.Verdict, c grade.Check) *Failure {
+	if c.Calls != nil {
+		return failedCalls(v, c)
+	}
 	l, entries := v.Labels, runUntil(v, c)
-	f := newFailure("the failed check", entries)
+	f := newFailure(theFailedCheck, entries)
 	if f == nil {
 		return nil
 	}

@@ -46,6 +46,8 @@ type input struct {
 	failed, rejected bool
 	// assigned is set if the input has assigned a cluster to c.
 	assigned bool
+	// appended is set for a call of a brief's function that has appended a record.
+	appended bool
 	// held is set for an append whose ack needs time to pass.
 	held bool
 	// loaded is set for an input of a Failure, and isFault if it requests a fault. want is the correct result, or "".
@@ -71,6 +73,8 @@ type process struct {
 	// verbose is unset while output is only collected.
 	verbose bool
 
+	// calls has an example for each function of a brief.
+	calls   []string
 	catalog program.Catalog
 	names   *idnames.Table
 	module  string // the argument of "use"
@@ -98,6 +102,9 @@ func (r *Run) start(ctx context.Context, c code, verbose bool) (p *process, err 
 	p.current = &p.setup
 	if r.p != nil {
 		p.version = r.p.version + 1
+	}
+	if r.o.IsBrief {
+		p.calls = exampleCalls(c.files)
 	}
 	o := program.SessionOptions{
 		Stdout: p, Stderr: cmp.Or[io.Writer](r.o.Stderr, p), Show: p.show, Files: c.files, Cluster: r.o.Address,
@@ -182,7 +189,9 @@ func (p *process) enter(ctx context.Context, in *input, typed bool) error {
 	}
 	in.rejected, in.assigned = a.Rejected && !a.Ran, a.Assigned
 	p.answered(a)
-	isFailedRead := in.loaded && c.Word == "select" // the panes keep showing the record before it
+	in.appended = p.isCall(in) && slices.ContainsFunc(a.Entries, isClientAppend)
+	isRead := c.Word == "select" || p.isCall(in) && !in.appended
+	isFailedRead := in.loaded && isRead // the panes keep showing the record before it
 	if p.entries > in.start && !isFailedRead {
 		p.from = in.start
 	}
@@ -285,6 +294,8 @@ func (p *process) show(v program.Shown) {
 		p.showValue(x)
 	case v.Held && p.word == "append":
 		p.current.held = true // the summary reports this after its cause
+	case v.Held && p.isCall(p.current):
+		p.showText(Error, "The call failed, because a request cannot finish while the clock is stopped. Enter wait.")
 	case v.Held && p.o.Simulated:
 		p.showText(Error, "No answer yet, because the clock is stopped. Enter wait.")
 	case len(v.Errors) > 0:

@@ -27,6 +27,12 @@ func ProspectOf(v *exercises.Verdict, c grade.Check, beside []exercises.File) Pr
 	if f == nil {
 		return Prospect{}
 	}
+	if f.calls != nil {
+		if c.Code == "endless" {
+			return Prospect{Obstacle: "its run never ended"}
+		}
+		return Prospect{Loads: true, Reproduces: f.certain && len(f.interrupts) == 0}
+	}
 	own, foreign := f.handlers(beside)
 	switch obstacle := f.unrepeatable(v.Labels); {
 	case foreign && !own: // the grader only uses a module to call the learner's functions

@@ -58,7 +58,10 @@ func (r *Run) loadOffered(ctx context.Context) (reproduced bool, err error) {
 		r.o.Emit(Output{Kind: Problem, Text: "there is no failure to load; press 8 on a failed check or a finding"})
 		return false, nil
 	}
-	records := lists.Filter(f.entries, isClientAppend)
+	var records []*journal.Entry
+	if f.calls == nil {
+		records = lists.Filter(f.entries, isClientAppend)
+	}
 	if len(records) > maxFailureRecords {
 		r.note("The run of %s has %d records, but the prompt loads at most %d.", f.what, len(records), maxFailureRecords)
 		return false, nil
@@ -98,6 +101,9 @@ func (r *Run) loadOffered(ctx context.Context) (reproduced bool, err error) {
 		r.note("The inputs of %s were not loaded, because their replay failed or took over %v.", f.what, how.limit)
 	case reproduced:
 		r.note("These inputs reproduce %s. A save replays them.", f.what)
+	case f.untested != "":
+		r.note("These are the calls of %s, made one after another. They do not repeat that check, because %s. Only the "+
+			"verdict shows whether a save fixes it.", f.what, f.untested)
 	case !f.certain:
 		r.note("These inputs may not reproduce %s, which is not about the result of one read.", f.what)
 	case f.isCall && len(r.p.inputs) > 0 && r.p.inputs[len(r.p.inputs)-1].failed:
@@ -135,6 +141,9 @@ func (f *Failure) inputs(appends []*journal.Entry, records []string) (inputs []*
 	}
 	waitUntil := func(millis int64) {
 		if millis > now {
+			if f.calls != nil && slices.ContainsFunc(inputs, func(in *input) bool { return in.isFault }) {
+				add("wait").isFault = true // the grader also waits for the retries before a lag starts to count
+			}
 			add("wait %v", min(longest, time.Duration(millis-now)*time.Millisecond))
 			now = millis
 		}
@@ -142,15 +151,25 @@ func (f *Failure) inputs(appends []*journal.Entry, records []string) (inputs []*
 	// A fault must be requested before the record that it hits, and a microbatch paused before its first record.
 	var lastAppend *input
 	lastBatch := map[string]*input{}
-	for _, e := range f.entries {
+	calls := f.calls
+	for position, e := range f.entries {
+		for ; len(calls) > 0 && calls[0].From <= position; calls = calls[1:] {
+			waitUntil(e.Millis)
+			lastAppend = add("%s", calls[0].Text)
+		}
+		command := faultCommand(e)
+		if slices.Contains(f.interrupts, position) { // losing the hop to an event also makes it fail before it begins
+			command = "lose"
+		}
 		batch := e.Module + " " + e.Topology
 		switch i := slices.Index(appends, e); {
 		case i >= 0:
 			waitUntil(e.Millis)
 			lastAppend = add("append %s %s", e.Object, records[i])
-		case faultCommand(e) != "":
-			fault := &input{text: faultCommand(e), loaded: true, isFault: true}
+		case command != "" && f.untested == "":
+			fault := &input{text: command, loaded: true, isFault: true}
 			inputs = slices.Insert(inputs, max(0, slices.Index(inputs, lastAppend)), fault)
+		case f.calls != nil && len(calls) == 0: // the failed call must remain the last input
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.To == 1:
 			if e.Partition > 1 && len(inputs) > 0 && lastBatch[batch] != inputs[len(inputs)-1] {
 				call := fmt.Sprintf("Microbatch(ctx, %q, %q)", e.Module, e.Topology)
@@ -164,7 +183,10 @@ func (f *Failure) inputs(appends []*journal.Entry, records []string) (inputs []*
 			}
 		}
 	}
-	if f.input != "" || !f.certain {
+	for _, call := range calls { // these made no request
+		add("%s", call.Text)
+	}
+	if f.calls == nil && (f.input != "" || !f.certain) {
 		waitUntil(f.entries[len(f.entries)-1].Millis)
 	}
 	if f.input != "" {
@@ -210,6 +232,9 @@ func (p *process) reproduces(f *Failure) bool {
 	if f.eventError == "" {
 		last := p.inputs[len(p.inputs)-1]
 		result := strings.TrimSpace(last.result)
+		if f.calls != nil && result == "" { // a function without a result can only fail with an error
+			return false
+		}
 		return result == f.got || last.failed && strings.Contains(f.finding, result)
 	}
 	steps, _ := p.session.Steps() // see process.state
@@ -224,6 +249,10 @@ func (f *Failure) obstacle() string {
 	switch {
 	case fault >= 0:
 		return "the prompt cannot repeat its fault (" + f.entries[fault].Text + ")"
+	case len(f.interrupts) > 0:
+		return "the prompt cannot make the same event fail"
+	case f.calls != nil && f.got == "":
+		return "there, the last call failed"
 	case f.eventError != "":
 		return "there, a record failed with " + strconv.Quote(f.eventError)
 	}

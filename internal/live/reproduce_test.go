@@ -23,16 +23,20 @@ type answerPrompt struct {
 	out  []live.Output
 }
 
-func openAnswer(t testing.TB, text []byte) *answerPrompt {
+func openAnswer(t testing.TB, text []byte, change ...func(*live.Options)) *answerPrompt {
 	t.Helper()
 	p := &answerPrompt{t: t, text: text}
 	read := func() ([]exercises.File, error) { return []exercises.File{{Name: "main.go", Text: p.text}}, nil }
 	files, _ := read()
-	var err error
-	p.Run, err = live.Open(t.Context(), live.Options{
+	o := live.Options{
 		Files: files, Read: read, Simulated: true, Interactive: true, ReplayLimit: suite.Patience / 4,
 		Emit: func(o live.Output) { p.out = append(p.out, o) },
-	})
+	}
+	for _, f := range change {
+		f(&o)
+	}
+	var err error
+	p.Run, err = live.Open(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}

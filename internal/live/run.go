@@ -26,6 +26,8 @@ type Options struct {
 	Read  func() ([]exercises.File, error)
 	// Sample, if set, runs before the user's inputs.
 	Sample *lessons.Sample
+	// IsBrief is set if the files answer a brief. The prompt then suggests calls of their functions instead of appends.
+	IsBrief bool
 	// Simulated selects a live run. Otherwise the clock is real, nothing is launched or replayed, and the variable c
 	// connects to Address or is an empty in-process cluster. Address is also the default of OpenCluster.
 	Simulated bool

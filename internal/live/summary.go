@@ -32,6 +32,9 @@ func (p *process) greet() {
 	}
 	p.emit(Note, "Loaded from %s: %s. Enter help for the commands.", p.files[0].Name,
 		cmp.Or(strings.Join(loaded, ", "), "its declarations"))
+	if len(p.calls) > 0 {
+		p.emit(Note, "Call your functions as in %s.", p.calls[0])
+	}
 }
 
 func (p *process) status() string {
@@ -66,7 +69,7 @@ func (p *process) summarize(c syntax.Command, a *program.Answer) {
 		p.emit(Note, "This input did too much to record. The panes show only the final state.")
 	}
 	for _, e := range a.Entries {
-		if e.Kind == journal.Fault && c.Word != "" {
+		if e.Kind == journal.Fault && (c.Word != "" || p.isCall(p.current)) {
 			p.emit(Result, "%s", describeFault(e))
 		}
 	}
@@ -76,7 +79,15 @@ func (p *process) summarize(c syntax.Command, a *program.Answer) {
 	if p.current.failed {
 		return
 	}
+	next := "Now append a record."
+	if len(p.calls) > 0 {
+		next = "Now call a function."
+	}
 	switch c.Word {
+	case "":
+		if p.isCall(p.current) {
+			p.summarizeCall(a.Entries)
+		}
 	case "append":
 		p.summarizeAppend(a.Entries)
 	case "use":
@@ -87,9 +98,9 @@ func (p *process) summarize(c syntax.Command, a *program.Answer) {
 			p.emit(Note, "Main was stopped at its limit of one second, 10,000 records or 4 MB.")
 		}
 	case "crash":
-		p.emit(Result, "%s will crash after its next write. Now append a record.", p.crashingTask(c))
+		p.emit(Result, "%s will crash after its next write. %s", p.crashingTask(c), next)
 	case "lose":
-		p.emit(Result, "The next hop will be lost. Now append a record.")
+		p.emit(Result, "The next hop will be lost. %s", next)
 	case "wait":
 		p.summarizeWait(a)
 	}

@@ -205,6 +205,8 @@ func (p *workshopMode) checkWords(c verdictview.Checks, a *verdictview.Attempt) 
 	if p.isOpen(a) && c.Name == p.opened.Check().Name {
 		if prospect := a.Prospect(c.Check); prospect.Reproduces {
 			p.say(`  Type "try" to repeat it at the prompt.`)
+		} else if prospect.Loads && c.Calls != nil {
+			p.say(`  Type "try" to make its calls at the prompt.`)
 		} else if prospect.Obstacle != "" {
 			p.say(`  Type "try" to open its graded run.`)
 		}

@@ -55,7 +55,7 @@ func (p *plain) startLive(s subject.Source, commands *clustercmd.Runner) bool {
 	p.closeLive()
 	c, err := p.Console.Open(p.ctx, s.File, s.Sample, live.Options{
 		Emit: p.sayOutput, Cluster: commands, Scripted: p.Scripted, Start: func(j *live.Job) { p.live.job = j },
-		BrowseHint: "To page through it, enter browse $$PSTATE KEY, KEY", Notation: brief.Words,
+		BrowseHint: "To page through it, enter browse $$PSTATE KEY, KEY", Notation: brief.Words, IsBrief: s.IsBrief,
 	})
 	if err == nil {
 		p.live = &plainRun{Console: c, Source: s, commands: commands, run: runview.New(runview.Live)}

@@ -51,7 +51,7 @@ func NewExercise(w *Workshop, item int, d *Display) *Exercise {
 		commands.Use(e.Module(file))
 	}
 	x := &Exercise{
-		base:     newBase(e.Title, Prompt{Source{file, e.Prompt}, w.Folder.Dir, commands}),
+		base:     newBase(e.Title, Prompt{Source{file, e.Prompt, e.IsBrief}, w.Folder.Dir, commands}),
 		Exercise: e, Item: item, Attempt: w.Attempt(e), workshop: w, display: d,
 	}
 	if e.App() != "" {

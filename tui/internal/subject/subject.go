@@ -70,6 +70,8 @@ type Failure func(ctx context.Context) (*live.Failure, error)
 type Source struct {
 	File   string
 	Sample *lessons.Sample
+	// IsBrief is set if the file answers a brief.
+	IsBrief bool
 }
 
 // Prompt describes the prompt of a subject.

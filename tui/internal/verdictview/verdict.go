@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/traceview"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -224,6 +225,8 @@ func checkKeys(c Checks, a *Attempt) (out []string) {
 	}
 	if p := a.Prospect(c.Check); p.Reproduces {
 		more = append(more, draw.Key.Render("8")+draw.Muted.Render(" try it"))
+	} else if p.Loads && c.Calls != nil {
+		more = append(more, draw.Key.Render("8")+draw.Muted.Render(" make the calls"))
 	} else if p.Obstacle != "" {
 		more = append(more, draw.Key.Render("8")+draw.Muted.Render(" graded run"))
 	}
@@ -274,6 +277,9 @@ func Finding(c *Checks) string {
 		if part[1] != "" {
 			s += "\n" + part[0] + part[1]
 		}
+	}
+	if c.Calls != nil {
+		s += "\n" + strings.Join(traceview.Spoken(*c.Calls), "\n")
 	}
 	return s
 }
