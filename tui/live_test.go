@@ -199,3 +199,33 @@ func TestCheckWithPreparedStateOpensItsGradedRun(t *testing.T) {
 		t.Errorf("the graded run was not opened:\n%s", got)
 	}
 }
+
+func TestBriefOpensItsCallsAtThePrompt(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	const id = "bike-hire"
+	g := program.NewGrader()
+	defer g.Close()
+	d := start(t, 80, 24, func(o *Options) { o.Grader, o.Console = g, realConsoles() }).open(id)
+	d.sees("try your code: call your functions")
+	d.save(id, d.wrongAnswer(id, "client-decides")).sees("Calls:", "1. (continued)", "8 make the calls")
+	d.press("8").sees(`> Unlock(ctx, c, "r2", "gold", "bob", 120)`, "two of its calls overlapped")
+	d.press(`Return(ctx, c, "r1", "gold", 160)`, "enter").sees("processed: task 2 → task 3", `$$history["ann"]`)
+}
+
+func TestPlainTriesFailedCall(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	g := program.NewGrader()
+	defer g.Close()
+	f, env := newFolder(t)
+	got := typing(t, func(in io.Reader, out io.Writer) error {
+		o := Options{Folder: f, Grader: g, Env: env, Plain: true, In: in, Out: out, Console: realConsoles()}
+		return Run(t.Context(), o)
+	}, "open bike-hire", "check", "try", "exit", "quit")
+	for _, want := range []string{"Calls:", "Call your functions as in", "false  want true", "These inputs reproduce"} {
+		if !strings.Contains(got, want) {
+			t.Fatalf("no %q in:\n%s", want, got)
+		}
+	}
+}

@@ -83,6 +83,9 @@ func (d *promptDock) render(r rect) ([]string, *tea.Cursor) {
 	}
 	l, border := d.live, draw.PaneBorder(d.isFocused())
 	title, status := draw.Muted.Render(" "+promptTitle+" "), "try your code: append, select, crash"
+	if b.subject.Prompt().IsBrief {
+		status = "try your code: call your functions"
+	}
 	if d.isFocused() {
 		title = draw.Focused.Render(draw.HereGlyph + promptTitle + " ")
 		if l.pane.IsEmpty() && l.pane.Overflows(r.w-2, r.h-1) {

@@ -21,7 +21,8 @@ import (
 // failedCalls returns the run that led to a failed check of a brief.
 func failedCalls(v *exercises.Verdict, c grade.Check) *Failure {
 	l := v.Labels
-	f := &Failure{what: theFailedCheck, finding: c.Finding, calls: l.Inputs, interrupts: l.Interrupts, untested: l.Obstacle}
+	f := &Failure{what: theFailedCheck, finding: c.Finding, calls: l.Inputs}
+	f.interrupts, f.untested = l.Interrupts, l.Obstacle
 	f.entries = v.Journal[:min(l.Failed[c.Name], len(v.Journal))]
 	f.names = idnames.New(f.entries)
 	if i := slices.IndexFunc(f.entries, lacksCommand); i >= 0 {
@@ -80,8 +81,8 @@ func (p *process) isCall(in *input) bool {
 
 // summarizeCall says what a call that has returned no error did.
 func (p *process) summarizeCall(entries []*journal.Entry) {
-	if p.current.result == "" {
-		p.emit(Result, "no error")
+	if p.current.value == "" {
+		p.showText(Result, "no error")
 	}
 	if p.current.appended {
 		p.summarizeAppend(entries)

@@ -45,7 +45,7 @@ func changedResults(before, after []*input, names *idnames.Table) (lines []strin
 		}
 		was, is = resultPair(was, is, names)
 		line := fmt.Sprintf("%s: %s (was %s)", excerpt(now.text), is, was)
-		if now.want != "" && now.want == strings.TrimSpace(now.result) {
+		if now.want != "" && now.want == now.outcome() {
 			line += " ✓"
 		}
 		lines = append(lines, line)

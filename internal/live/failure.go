@@ -28,8 +28,8 @@ type Failure struct {
 	names   *idnames.Table
 	read
 
-	// The other fields are set only for a brief. calls has the calls of the learner's functions, which are repeated instead
-	// of their records. interrupts has the positions in entries at which the grader failed an event.
+	// The other fields are set only for a brief. calls has the calls of the learner's functions, which are repeated
+	// instead of their records. interrupts has the positions in entries at which the grader failed an event.
 	calls      []grade.Call
 	interrupts []int
 	// untested says why making the calls one after another does not test the check, or is "".

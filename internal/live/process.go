@@ -42,7 +42,9 @@ type input struct {
 	// start is the number of journal entries before the input.
 	start int64
 	// result has the values, errors and printed text, for comparison with a replay.
-	result           string
+	result string
+	// value is the last value in result, or "".
+	value            string
 	failed, rejected bool
 	// assigned is set if the input has assigned a cluster to c.
 	assigned bool
@@ -54,6 +56,9 @@ type input struct {
 	loaded, isFault bool
 	want            string
 }
+
+// outcome is what a check compares. It omits the printed text of an input that has a value.
+func (in *input) outcome() string { return cmp.Or(in.value, strings.TrimSpace(in.result)) }
 
 // process is a child process and the inputs that it has run.
 type process struct {
@@ -341,5 +346,6 @@ func (p *process) showValue(v any) {
 	if want := p.current.want; want != "" {
 		o.Text = wantRemark(want, o.Value, p.names)
 	}
-	p.emitResult(o, value.String(o.Value)+"\n")
+	p.current.value = value.String(o.Value)
+	p.emitResult(o, p.current.value+"\n")
 }

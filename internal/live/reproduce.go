@@ -139,10 +139,11 @@ func (f *Failure) inputs(appends []*journal.Entry, records []string) (inputs []*
 	if slices.ContainsFunc(f.entries, func(e *journal.Entry) bool { return e.Kind == journal.Phase }) {
 		longest = time.Hour // an idle microbatch topology keeps running, so days would take minutes
 	}
+	awaitRetries := false // the lag that a brief allows starts only after them
 	waitUntil := func(millis int64) {
 		if millis > now {
-			if f.calls != nil && slices.ContainsFunc(inputs, func(in *input) bool { return in.isFault }) {
-				add("wait").isFault = true // the grader also waits for the retries before a lag starts to count
+			if awaitRetries {
+				add("wait").isFault, awaitRetries = true, false
 			}
 			add("wait %v", min(longest, time.Duration(millis-now)*time.Millisecond))
 			now = millis
@@ -169,6 +170,7 @@ func (f *Failure) inputs(appends []*journal.Entry, records []string) (inputs []*
 		case command != "" && f.untested == "":
 			fault := &input{text: command, loaded: true, isFault: true}
 			inputs = slices.Insert(inputs, max(0, slices.Index(inputs, lastAppend)), fault)
+			awaitRetries = f.calls != nil
 		case f.calls != nil && len(calls) == 0: // the failed call must remain the last input
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.To == 1:
 			if e.Partition > 1 && len(inputs) > 0 && lastBatch[batch] != inputs[len(inputs)-1] {
@@ -231,10 +233,7 @@ func (p *process) reproduces(f *Failure) bool {
 	}
 	if f.eventError == "" {
 		last := p.inputs[len(p.inputs)-1]
-		result := strings.TrimSpace(last.result)
-		if f.calls != nil && result == "" { // a function without a result can only fail with an error
-			return false
-		}
+		result := last.outcome()
 		return result == f.got || last.failed && strings.Contains(f.finding, result)
 	}
 	steps, _ := p.session.Steps() // see process.state

@@ -85,7 +85,7 @@ func (p *process) summarize(c syntax.Command, a *program.Answer) {
 	}
 	switch c.Word {
 	case "":
-		if p.isCall(p.current) {
+		if p.isCall(p.current) && a.Ran { // it has not run to its end if it was interrupted
 			p.summarizeCall(a.Entries)
 		}
 	case "append":
