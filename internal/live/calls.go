@@ -26,7 +26,9 @@ func failedCalls(v *exercises.Verdict, c grade.Check) *Failure {
 	f.entries = v.Journal[:min(l.Failed[c.Name], len(v.Journal))]
 	f.names = idnames.New(f.entries)
 	if i := slices.IndexFunc(f.entries, lacksCommand); i >= 0 {
-		f.untested = fmt.Sprintf("its run has the fault %q", f.entries[i].Text)
+		f.untested = fmt.Sprintf(faultObstacle, f.entries[i].Text)
+	} else if l.InMemory && f.untested == "" {
+		f.untested = memoryObstacle
 	}
 	if f.untested == "" { // otherwise, another result may be correct here
 		f.read = read{got: c.Got, want: c.Want, certain: true, isCall: true}

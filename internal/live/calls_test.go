@@ -126,6 +126,19 @@ func TestFailedCallWithoutResult(t *testing.T) {
 	}
 }
 
+func TestFailedCallsThatThePromptCannotTest(t *testing.T) {
+	t.Parallel()
+	p := openAnswer(t, bikeHire().Start, asBrief)
+	c := grade.Check{Name: "check", Status: grade.NotYet, Got: "false", Want: "true", Calls: &grade.Trace{}}
+	v := &exercises.Verdict{}
+	v.Labels = grade.Labels{Inputs: []grade.Call{{Text: unlockCall}}, InMemory: true}
+	p.want(p.offer(live.FailedCheck(v, c)), "false\nThese are the calls", "what the module kept in memory")
+
+	v.Journal = []*journal.Entry{{Kind: journal.Fault, Why: "rerun", Text: "rerun record 1"}}
+	v.Labels.InMemory, v.Labels.Failed = false, map[string]int{c.Name: 1}
+	p.want(p.offer(live.FailedCheck(v, c)), "false\nThese are the calls", `the fault "rerun record 1"`)
+}
+
 // TestFailedCallsOfWrongAnswers requires each claim to be true: where the prompt reproduces a failure, the same inputs
 // must have the correct result with the solution.
 func TestFailedCallsOfWrongAnswers(t *testing.T) {
@@ -136,6 +149,7 @@ func TestFailedCallsOfWrongAnswers(t *testing.T) {
 		"day-of-start":         {"> wait 1m0s", reproduced},
 		"two-depots":           {"> c.PauseMicrobatch(", reproduced},
 		"retry-stops-early":    {"> lose\n", reproduced},
+		"microbatch-appends":   {"> crash ", reproduced},
 		"no-retry":             {"> lose\n", reproduced},
 		"hop-before-sum":       {"do not reproduce the failed check: the prompt cannot make the same event fail."},
 		"client-decides":       {`"bob", 120)` + "\nfalse\n", untested + "two of its calls overlapped."},

@@ -63,10 +63,12 @@ func (f *Failure) handlers(beside []exercises.File) (own, foreign bool) {
 	return own, foreign
 }
 
+const memoryObstacle, faultObstacle = "it depends on what the module kept in memory", "its run has the fault %q"
+
 // unrepeatable describes a part of a graded run for which the prompt has no input, or returns "".
 func (f *Failure) unrepeatable(l grade.Labels) string {
 	if l.InMemory {
-		return "it depends on what the module kept in memory"
+		return memoryObstacle
 	}
 	records, unacknowledged, hasFaults := 0, 0, slices.ContainsFunc(f.entries, isFault)
 	for _, e := range f.entries {
@@ -76,7 +78,7 @@ func (f *Failure) unrepeatable(l grade.Labels) string {
 		case slices.Contains(l.Interrupts, int(e.ID)):
 			return "the grader interrupted an event"
 		case lacksCommand(e):
-			return fmt.Sprintf("its run has the fault %q", e.Text)
+			return fmt.Sprintf(faultObstacle, e.Text)
 		case isClientAppend(e) && unacknowledged > 0 && !hasFaults: // a fault delays acks at the prompt too
 			return "its records were appended concurrently"
 		case isClientAppend(e):
