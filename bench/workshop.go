@@ -28,7 +28,7 @@ func saveVerdict(ctx context.Context) (Figure, error) {
 	e := exercises.All().Find(measuredExercise)
 	g := program.NewGrader()
 	defer g.Close()
-	timed, err := timeSaves(ctx, g, []*exercises.Exercise{e}, 21)
+	timed, err := timeSaves(ctx, g, []savedAnswer{solutionOf(e)}, 21)
 	if err != nil {
 		return f, err
 	}

@@ -58,6 +58,10 @@ func (e *Exercise) findingMessages() map[string]string {
 			switch n := n.(type) {
 			case *ast.CallExpr:
 				list = n.Args
+				if lastName(n.Fun) == "Require" { // a brief has no message, only the check that fails
+					messages[stringArg(n, 2)] = "The check " + strconv.Quote(stringArg(n, 1)) + " fails."
+					return true
+				}
 			case *ast.ReturnStmt:
 				list = n.Results
 			case *ast.AssignStmt:

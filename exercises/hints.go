@@ -198,6 +198,8 @@ func declaredChecks(source []byte) (out []grade.Check) {
 			c.Code = stringArg(call, 0)
 		case "FailAt", "DiagnoseAt":
 			c.Code = stringArg(call, 2)
+		case "Require":
+			c.Name, c.Code = stringArg(call, 1), stringArg(call, 2)
 		}
 		if c != (grade.Check{}) {
 			out = append(out, c)

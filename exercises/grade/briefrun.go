@@ -83,6 +83,12 @@ func (r *briefRun) send(in Invocation) {
 	r.compareCurrent()
 }
 
+func (r *briefRun) sendAll(calls []Invocation) {
+	for _, in := range calls {
+		r.send(in)
+	}
+}
+
 // failEvent makes a call whose nth event fails, and reports whether it has that many. The call is not repeated.
 func (r *briefRun) failEvent(in Invocation, n int) (reached bool) {
 	var c *call

@@ -1,7 +1,6 @@
 package grade
 
 import (
-	"iter"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
@@ -104,11 +103,7 @@ func (q Requirement) InOneMicrobatch(calls ...Invocation) {
 	q.t.Separately(q.scenario(func(r *briefRun) {
 		r.facts = append(r.facts, "The microbatch topologies were paused during these calls, so their records shared one "+
 			"microbatch.")
-		r.t.Together(r.cluster, q.brief.Module, func() {
-			for _, in := range calls {
-				r.send(in)
-			}
-		})
+		r.t.Together(r.cluster, q.brief.Module, func() { r.sendAll(calls) })
 	}))
 }
 
@@ -117,9 +112,7 @@ func (q Requirement) InOneMicrobatch(calls ...Invocation) {
 func (q Requirement) WithFaults(faults string, calls ...Invocation) {
 	q.t.Explore(faults, 1, q.scenario(func(r *briefRun) {
 		r.disturbed = r.t.Faults() != ""
-		for _, in := range calls {
-			r.send(in)
-		}
+		r.sendAll(calls)
 	}))
 }
 
@@ -146,9 +139,7 @@ func (q Requirement) FailRequests(calls ...Invocation) {
 			r.disturbed, r.interrupted, r.obstacle = true, p, "the grader made a request fail"
 			return errConnection
 		}
-		for _, in := range calls {
-			r.send(in)
-		}
+		r.sendAll(calls)
 		return n <= 0
 	})
 }
@@ -167,9 +158,7 @@ func (q Requirement) Abandon(calls ...Invocation) {
 			}
 			return nil
 		}
-		for _, in := range calls {
-			r.send(in)
-		}
+		r.sendAll(calls)
 		return n <= 0
 	})
 	for failing := range calls {
@@ -184,76 +173,6 @@ func (q Requirement) Abandon(calls ...Invocation) {
 			return reached
 		})
 	}
-}
-
-// Overlap makes the calls, the last two of them at the same time on two web servers. One of these stops at each of its
-// points: between two requests, or while it waits for an append. The other then runs to its end, or to each of its own
-// points. The results must be those of making the two calls in one order or the other.
-func (q Requirement) Overlap(calls ...Invocation) {
-	before, pair := calls[:len(calls)-2], calls[len(calls)-2:]
-	q.overlap(before, pair[0], pair[1])
-	if pair[0].String() != pair[1].String() {
-		q.overlap(before, pair[1], pair[0])
-	}
-}
-
-// maxOverlapPoints limits the points of each overlapping call, because every pair of them takes a run.
-const maxOverlapPoints = 8
-
-func (q Requirement) overlap(before []Invocation, first, second Invocation) {
-	// The first point precedes the first request. Stopping there would not make the calls overlap, so for the second call,
-	// j == 1 means that it does not stop.
-	for i, firstPoints := 2, 2; i <= min(firstPoints, maxOverlapPoints); i++ {
-		for j, secondPoints := 1, 1; j <= min(secondPoints, maxOverlapPoints); j++ {
-			q.t.Separately(q.scenario(func(r *briefRun) {
-				for _, in := range before {
-					r.send(in)
-				}
-				firstPoints, secondPoints = r.interleave(first, second, i, j)
-			}))
-		}
-	}
-}
-
-// interleave runs first up to its ith point, second up to its jth, the rest of first, and the rest of second. It returns
-// the number of points of each call.
-func (r *briefRun) interleave(first, second Invocation, i, j int) (firstPoints, secondPoints int) {
-	a, b := r.prepare(first, r.pool[0]), r.prepare(second, &webServer{})
-	var finished []*call
-	resume, stop := iter.Pull(func(pause func(struct{}) bool) {
-		b.interrupt = func(point) error {
-			secondPoints++
-			if secondPoints == j && j > 1 {
-				b.died = !pause(struct{}{})
-			}
-			return nil
-		}
-		r.calls = append(r.calls, b)
-		b.run()
-		finished = append(finished, b)
-	})
-	defer stop()
-	a.interrupt = func(p point) error {
-		firstPoints++
-		if firstPoints == i {
-			r.interrupted, r.overlapping, r.obstacle = p, b, "two of its calls overlapped"
-			resume()
-		}
-		return nil
-	}
-	r.calls = append(r.calls, a)
-	a.run()
-	finished = append(finished, a)
-	if r.overlapping == nil { // first has fewer than i points, so second has not begun
-		r.judge(a)
-		return firstPoints, 0
-	}
-	resume()
-	r.judge(finished...)
-	r.compareCurrent()
-	r.send(first)
-	r.send(second)
-	return firstPoints, secondPoints
 }
 
 // aServerForEachCall is the argument of useServers for servers that each handle only one call.

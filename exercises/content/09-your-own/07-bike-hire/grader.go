@@ -36,6 +36,8 @@ func Grade(t *grade.T) {
 	overlap.Overlap(unlock1, return1, unlock3)
 	overlap.Overlap(unlock1, return1, riderOf.With(gold))
 	overlap.Overlap(unlock1, unlock.With("r7", blue, ann, 110), return1, giveBack.With("r7", blue, 170))
+	overlap.Overtake(unlock1, return1, unlock3)
+	overlap.Overtake(unlock1, return1)
 
 	t.Require(bikeHire, "a call takes effect completely or not at all", "half-done").Abandon(
 		unlock1, unlock2, return2, return1, unlock3,

@@ -81,7 +81,7 @@ func Unlock(ctx context.Context, c *Cluster, ride, bike, rider string, at int64)
 		return false, err
 	}
 	started, found := acks["locks"].(bool)
-	if !found { // a failover can lose the return value
+	if !found { // on this workshop's cluster, a failover can lose it
 		return false, errors.New("the result is unknown: repeat the call")
 	}
 	return started, nil
