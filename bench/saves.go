@@ -114,9 +114,12 @@ func saveAll(ctx context.Context) (Figure, error) {
 	}
 	g := program.NewGrader()
 	defer g.Close()
-	local := slices.DeleteFunc(slices.Clone(exercises.All().Exercises),
-		func(e *exercises.Exercise) bool { return e.Commands != "" })
-	timed, err := timeSaves(ctx, g, lists.Map(local, solutionOf), 3)
+	local := lists.Filter(exercises.All().Exercises, func(e *exercises.Exercise) bool { return e.Commands == "" })
+	var solutions []savedAnswer
+	for _, e := range local {
+		solutions = append(solutions, solutionOf(e))
+	}
+	timed, err := timeSaves(ctx, g, solutions, 3)
 	if err != nil {
 		return f, err
 	}

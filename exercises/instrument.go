@@ -16,7 +16,7 @@ import (
 //
 // If the result does not compile, the caller should report the errors of the original files.
 func Instrument(learner, grader []File, isBrief bool) (editedLearner, extendedGrader []File, ok bool) {
-	in := &instrumenter{fset: token.NewFileSet(), grader: grader}
+	in := &instrumenter{fset: token.NewFileSet(), grader: grader, isBrief: isBrief}
 	for _, f := range learner {
 		p, err := parser.ParseFile(in.fset, f.Name, f.Text, 0)
 		if err != nil {
@@ -24,11 +24,12 @@ func Instrument(learner, grader []File, isBrief bool) (editedLearner, extendedGr
 		}
 		in.files = append(in.files, p)
 	}
+	clientEdits := make([][]edit, len(learner))
+	if isBrief {
+		clientEdits = in.instrumentClient(learner)
+	}
 	for i, f := range in.files {
-		edits := in.instrumentFile(f)
-		if isBrief {
-			edits = append(edits, in.instrumentClient(f)...)
-		}
+		edits := append(in.instrumentFile(f), clientEdits[i]...)
 		editedLearner = append(editedLearner, File{learner[i].Name, applyEdits(learner[i].Text, edits)})
 		ok = ok || len(edits) > 0
 	}
@@ -57,6 +58,7 @@ type instrumenter struct {
 	fset        *token.FileSet
 	files       []*ast.File
 	grader      []File
+	isBrief     bool
 	calls       []string        // the statements of the generated init function
 	clientNames map[string]bool // caches the results of usedByClient
 }
@@ -107,7 +109,7 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 	}
 	for _, d := range f.Decls {
 		for _, id := range dataVariables(d) {
-			if !in.usedByClient(id.Name) {
+			if in.isBrief || !in.usedByClient(id.Name) { // a brief's client has variables of its own
 				in.calls = append(in.calls, in.variableHookCall(id))
 			}
 		}
@@ -224,20 +226,15 @@ func definesModule(f *ast.FuncType) bool {
 
 // dataVariables returns the variables that n declares. It omits variables that hold functions or DSL definitions (see
 // isCode).
-func dataVariables(n ast.Node) []*ast.Ident {
-	return variablesOf(n, func(value ast.Expr) bool { return !isCode(value) })
-}
-
-// variablesOf returns the variables that n declares without a value, or with one that selects accepts.
-func variablesOf(n ast.Node, selects func(value ast.Expr) bool) (ids []*ast.Ident) {
+func dataVariables(n ast.Node) (ids []*ast.Ident) {
 	add := func(name ast.Expr, i int, values []ast.Expr) {
-		if id, ok := name.(*ast.Ident); ok && id.Name != "_" && (i >= len(values) || selects(values[i])) {
+		if id, ok := name.(*ast.Ident); ok && id.Name != "_" && (i >= len(values) || !isCode(values[i])) {
 			ids = append(ids, id)
 		}
 	}
 	switch n := n.(type) {
 	case *ast.DeclStmt:
-		return variablesOf(n.Decl, selects)
+		return dataVariables(n.Decl)
 	case *ast.AssignStmt:
 		for i, name := range n.Lhs {
 			if n.Tok == token.DEFINE {

@@ -180,7 +180,7 @@ func isTopLevel(o types.Object, pkg *types.Package) bool {
 
 // applyEdits returns text with the edits inserted. Their offsets refer to the original text.
 func applyEdits(text []byte, edits []edit) []byte {
-	slices.SortFunc(edits, func(a, b edit) int { return a.at - b.at })
+	slices.SortStableFunc(edits, func(a, b edit) int { return a.at - b.at })
 	var out bytes.Buffer
 	done := 0
 	for _, e := range edits {

@@ -46,7 +46,9 @@ func (v *Verdict) LinkLessons(chapters []*lessons.Chapter) {
 	}
 	for i := range v.Checks {
 		c := &v.Checks[i]
-		c.Lesson = cmp.Or(generalLessons[c.Code], c.Lesson)
+		if c.Calls == nil { // the lesson of a brief explains its clients
+			c.Lesson = cmp.Or(generalLessons[c.Code], c.Lesson)
+		}
 		if c.Status == grade.NotYet && c.Code != "compile" && !taught[c.Lesson] {
 			c.Lesson = own
 		}

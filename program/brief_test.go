@@ -39,7 +39,7 @@ func TestBriefMarksTheCause(t *testing.T) {
 		{"return-ignores-error", "but Return returned no error", "ReturnBike{ride"},
 		{"read-ignores-error", "returned no error", ".Select"},
 		{"return-does-not-wait", "did not wait for a full ack", "ReturnBike{ride"},
-		{"state-in-sync-map", "several web servers", "sync.Map"},
+		{"state-in-sync-map", "they ran on several", "sync.Map"},
 		{"client-reads-each-ride", "requests", ".Select"},
 		{"client-scans", "rows", ".Select"},
 	} {
@@ -73,7 +73,7 @@ func TestBriefNamesABadFunction(t *testing.T) {
 		},
 		{
 			"a changed result", "return seconds, err", "return seconds / 60, err",
-			"wrong-result", "SecondsOn did not return the response to its last request", "func SecondsOn",
+			"wrong-result", "SecondsOn computed it after its last request", "func SecondsOn",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

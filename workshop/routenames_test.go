@@ -56,7 +56,7 @@ func (v vocabulary) read(text string) []string {
 // in a lesson or task of the route by then. Hints and start files do not count.
 func TestRoutesTeachWhatTheyNeed(t *testing.T) {
 	// An answer can do without these names, which some solutions of the two long routes use.
-	optional := strings.Fields("AllowYield Cancel Concat NotNil Path Reverse Round Seed Value WithoutSize")
+	optional := strings.Fields("AllowYield At Cancel Concat NotNil Path Reverse Round Seed Value WithoutSize")
 	for _, r := range lessons.Routes() {
 		v := newVocabulary()
 		v["Partitions"] = true // the lesson logs shows this field in a comment

@@ -23,6 +23,13 @@ type Brief struct {
 	Reads func(model any) []Invocation
 }
 
+func (b *Brief) longestLag() (longest time.Duration) {
+	for _, f := range b.Functions {
+		longest = max(longest, f.Lag)
+	}
+	return longest
+}
+
 // A Function is one of the functions that a brief asks for.
 type Function struct {
 	Name string
@@ -33,7 +40,7 @@ type Function struct {
 	// method expression, such as (*model).unlock. A repeated call must not change the model again.
 	Model any
 	// Allowed is optional. It takes the parameters of Model, and reports whether the task lets a caller make this call
-	// now. A scenario skips the other calls.
+	// now. A scenario skips the other calls. A call that has not returned its result never makes another one allowed.
 	Allowed any
 	// Lag is the time for which the result of a read may be out of date.
 	Lag time.Duration
@@ -119,7 +126,7 @@ func (t *T) checkClient(b *Brief) {
 	t.Check("the grader can call the functions", func(k *C) {
 		if len(wrong) > 0 {
 			f := wrong[0]
-			k.FailAt(answer.functions[f.Name], 0, "signature", "%s has another signature than in the start file.\n"+
+			k.FailAt(answer.declarations[f.Name], 0, "signature", "%s has another signature than in the start file.\n"+
 				"required: %s\nyours:    %s", f.Name, unqualified.Replace(f.signature().String()),
 				unqualified.Replace(fmt.Sprintf("%T", f.Answer)))
 		} else if answer.earlyGoroutine != "" {

@@ -20,10 +20,12 @@ type possibility struct {
 type possibilities struct {
 	brief *Brief
 	all   []*possibility
+	// confirmed is a model that has had only the calls that have returned their results.
+	confirmed any
 }
 
 func newPossibilities(b *Brief) *possibilities {
-	return &possibilities{b, []*possibility{{model: b.Model()}}}
+	return &possibilities{b, []*possibility{{model: b.Model()}}, b.Model()}
 }
 
 func (p *possibility) apply(in Invocation) any {
@@ -42,7 +44,8 @@ func (ps *possibilities) fork(p *possibility) *possibility {
 
 // allow reports whether the task lets a caller make the call, whichever possibility is true.
 func (ps *possibilities) allow(in Invocation) bool {
-	return !slices.ContainsFunc(ps.all, func(p *possibility) bool { return !in.isAllowed(p.model) })
+	forbids := func(p *possibility) bool { return !in.isAllowed(p.model) }
+	return in.isAllowed(ps.confirmed) && !slices.ContainsFunc(ps.all, forbids)
 }
 
 // leaveOpen records a call that may take effect at any time until close, or never.
@@ -104,6 +107,7 @@ func (ps *possibilities) observe(calls ...*call) (wrong *call, want any, narrowe
 	}
 	before := len(trials)
 	for _, c := range calls {
+		c.onModel(ps.confirmed)
 		want = trials[0].results[c]
 		trials = slices.DeleteFunc(trials, func(t trial) bool { return !sameResult(c.result, t.results[c]) })
 		if len(trials) == 0 {

@@ -15,6 +15,8 @@ type briefRun struct {
 	model       *possibilities
 	// pool has the web servers. If it is empty, each call gets a new one.
 	pool []*webServer
+	// observers, if not nil, replaces the pool for the brief's reads.
+	observers []*webServer
 	// calls has those that a verdict shows: all but the reads that only confirmed the model.
 	calls []*call
 	// interrupt is for the calls of the scenario, but not for the brief's reads.
@@ -91,16 +93,23 @@ func (r *briefRun) sendAll(calls []Invocation) {
 
 // failEvent makes a call whose nth event fails, and reports whether it has that many. The call is not repeated.
 func (r *briefRun) failEvent(in Invocation, n int) (reached bool) {
+	if !r.model.allow(in) {
+		return false
+	}
 	var c *call
 	r.disturbed = r.t.Interrupted(n, func() { c = r.begin(in) })
 	if r.disturbed {
-		r.facts = append(r.facts, "A machine crashed before an event of "+r.nameOf(c)+" began. The record was retried "+
-			"later, and nobody repeated the call.")
-		if last := c.requests[len(c.requests)-1]; c.err == nil && last.err != nil {
-			r.interrupted = point{request: last}
+		when := "between two events"
+		if n == 1 {
+			when = "just before an event"
+		}
+		r.facts = append(r.facts, "During "+r.nameOf(c)+", a machine crashed "+when+".")
+		if i := slices.IndexFunc(c.requests, func(q *request) bool { return q.err != nil }); i >= 0 && c.err == nil {
+			r.interrupted = point{request: c.requests[i]}
 		}
 	}
 	if r.disturbed && c.err != nil && c.fault == nil {
+		r.facts = append(r.facts, "Nobody repeated that call.")
 		r.model.leaveOpen(in)
 	} else {
 		r.judge(c)
@@ -151,17 +160,18 @@ func (r *briefRun) compareAll() {
 
 // outlastTicks lets the longest lag pass, if the module has a tick depot that could still change a result.
 func (r *briefRun) outlastTicks() {
-	b := r.requirement.brief
-	def, err := ramabridge.Module(b.Module)
-	if err != nil || len(tickPeriodsOf(def)) == 0 {
-		return
+	if len(r.tickPeriods()) > 0 {
+		r.t.Pass(r.requirement.brief.longestLag())
+		r.settle()
 	}
-	var longest time.Duration
-	for _, f := range b.Functions {
-		longest = max(longest, f.Lag)
+}
+
+func (r *briefRun) tickPeriods() []time.Duration {
+	def, err := ramabridge.Module(r.requirement.brief.Module)
+	if err != nil { // the launch has reported it
+		return nil
 	}
-	r.t.Pass(longest)
-	r.settle()
+	return tickPeriodsOf(def)
 }
 
 func (r *briefRun) compareReads(selects func(f *Function) bool) {
@@ -170,10 +180,13 @@ func (r *briefRun) compareReads(selects func(f *Function) bool) {
 			if !selects(in.function) {
 				continue
 			}
-			if len(r.pool) == 0 {
-				r.compareRead(in, &webServer{})
+			servers := r.pool
+			if r.observers != nil {
+				servers = r.observers
+			} else if len(servers) == 0 {
+				servers = []*webServer{{}}
 			}
-			for _, server := range r.pool {
+			for _, server := range servers {
 				r.compareRead(in, server)
 			}
 		}

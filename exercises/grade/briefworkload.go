@@ -11,7 +11,7 @@ import (
 
 // LaunchBrief is like Launch, for a scenario that uses Call.
 func (w *Workload) LaunchBrief(b *Brief, sizeUnit string) {
-	w.caller, w.model = w.t.newCaller(), b.Model()
+	w.caller, w.model, w.server = w.t.newCaller(), b.Model(), &webServer{}
 	w.cluster = w.caller.cluster
 	w.Launch(b.Module, sizeUnit)
 	def, err := ramabridge.Module(b.Module)
@@ -24,13 +24,18 @@ func (w *Workload) LaunchBrief(b *Brief, sizeUnit string) {
 func (w *Workload) Call(in Invocation) {
 	c := w.call(in)
 	if c.fault != nil {
-		w.check(errors.New(cmp.Or(c.fault.at, answer.functions[in.function.Name]) + ": " + c.fault.text))
+		w.check(errors.New(cmp.Or(c.fault.at, answer.declarations[in.function.Name]) + ": " + c.fault.text))
 	} else if c.err != nil {
 		w.check(fmt.Errorf("%s failed: %w", in, c.err))
 	}
 	if want := in.onModel(w.model); !sameResult(c.result, want) {
-		w.Equal(orEmpty(c.result), orEmpty(want), "the result of %s", in.String())
+		what := "the result of " + in.String()
+		if w.lastCall.function != nil && in.function.Lag == 0 {
+			what += ", after " + w.lastCall.String() + ","
+		}
+		w.Equal(orEmpty(c.result), orEmpty(want), "%s", what)
 	}
+	w.lastCall = in
 }
 
 // AwaitCall lets time pass until a read has the correct result, for at most its lag. Within Probe, the module's work
@@ -48,7 +53,7 @@ func (w *Workload) AwaitCall(read Invocation) {
 }
 
 func (w *Workload) call(in Invocation) *call {
-	c := w.caller.prepare(in, nil)
+	c := w.caller.prepare(in, w.server)
 	c.run()
 	w.caller.log = nil
 	return c

@@ -20,6 +20,7 @@ type call struct {
 
 	result any
 	err    error
+	slept  time.Duration
 	// waited is the time for which a read had been repeated before this call.
 	waited time.Duration
 	// died is set if the scenario has ended the call, and fault if the function had to be stopped.
@@ -43,11 +44,22 @@ func (c *call) reach(p point) error {
 	}
 	var err error
 	c.caller.inCluster(func() { err = c.interrupt(p) })
-	c.caller.servers.activate(c.server) // another call may have run
 	if c.died {
 		c.unwind()
 	}
 	return err
+}
+
+// maxSleep ends a call that would sleep forever.
+const maxSleep = 10 * time.Minute
+
+// sleep lets simulated time pass. A held append stays held, because no sleep guarantees that a record is processed.
+func (c *call) sleep(at string, d time.Duration) {
+	if d > maxSleep-c.slept {
+		c.abort("endless", at, "%s sleeps for more than %.0f minutes.", c.function.Name, maxSleep.Minutes())
+	}
+	c.slept += max(d, 0)
+	c.caller.inCluster(func() { c.caller.t.Pass(max(d, 0)) })
 }
 
 // abort stops the learner's function with a finding.
@@ -73,11 +85,9 @@ type caller struct {
 	servers webServers
 }
 
-// newCaller creates a cluster, and resets the learner's variables.
 func (t *T) newCaller() *caller {
 	c := &caller{}
 	c.cluster, c.interceptor = t.interceptedCluster()
-	c.servers.reset()
 	answer.caller = c
 	return c
 }
@@ -90,11 +100,12 @@ func (cl *caller) prepare(in Invocation, server *webServer) *call {
 // run runs the learner's function until it returns, panics or dies.
 func (c *call) run() {
 	cl, t := c.caller, c.caller.t
-	cl.servers.activate(c.server)
+	cl.servers.start(c.server)
+	c.server.exchange()
 	cl.running, c.from = c, t.journal.Len()
 	defer func() {
 		cl.running = nil
-		cl.servers.noteChanges()
+		c.server.exchange()
 		if r := recover(); r != nil && !c.died && c.fault == nil {
 			text, at := fmt.Sprint(r), ""
 			if t.explain != nil {

@@ -32,15 +32,14 @@ func (r *briefRun) fail(c *call, want any) {
 	if f.request != nil {
 		f.at = cmp.Or(f.at, f.request.at)
 	} else if f.function != nil {
-		f.at = cmp.Or(f.at, answer.functions[c.function.Name])
+		f.at = cmp.Or(f.at, answer.declarations[c.function.Name])
 	}
 	check := r.requirement.check
 	if r.inMemory != nil {
-		i := slices.IndexFunc(answer.serverVariables, func(v *variable) bool { return v.name == r.inMemory[0] })
 		check, f = "any web server can handle a call", callFinding{finding: finding{
-			code: "state-in-memory", at: answer.serverVariables[i].at,
-			text: "Your code keeps state in " + describeMemory(r.inMemory) + ", so " + r.symptom(c) + " The calls work in " +
-				"one process, but here they ran on several web servers, which share no memory. Store the state in a PState.",
+			code: "state-in-memory", at: answer.declarations[r.inMemory[0]],
+			text: "Your code keeps state in " + describeMemory(r.inMemory) + ", so " + r.symptom(c) + " The calls work on " +
+				"one web server, but here they ran on several, which share no memory. Store the state in a PState.",
 		}}
 	}
 	t.labeled.Obstacle = r.obstacle
@@ -66,7 +65,7 @@ func (r *briefRun) fail(c *call, want any) {
 func (r *briefRun) symptom(c *call) string {
 	switch {
 	case c.fault != nil:
-		return c.fault.text
+		return strings.TrimSuffix(c.fault.text, ".") + "."
 	case c.err != nil:
 		text, _ := explain(c.err)
 		return c.String() + " failed: " + strings.TrimSuffix(text, ".") + "."
@@ -106,13 +105,16 @@ func (r *briefRun) describe(c *call, want any) callFinding {
 		f.function, sentences = c, append(sentences, c.function.Name+" made no request.")
 	default:
 		last := c.requests[len(c.requests)-1]
-		if last.yields(c.result) && !last.yields(want) {
+		switch passesOn, isRight := last.yields(c.result), last.yields(want); {
+		case passesOn && isRight:
+			f.request, sentences = last, append(sentences, "Only the order of its elements is wrong.")
+		case passesOn:
 			f.span = last.span
-			break
+		default:
+			f.function = c
+			sentences = append(sentences, fmt.Sprintf("%s computed it after its last request, whose outcome was: %s.",
+				c.function.Name, last.outcome()))
 		}
-		f.function = c
-		sentences = append(sentences, fmt.Sprintf("%s did not return the response to its last request, which was: %s.",
-			c.function.Name, last.outcome()))
 	}
 	f.text = strings.Join(sentences, " ")
 	return f
@@ -139,7 +141,7 @@ func (r *briefRun) interruption() (fact string, marked *request) {
 		return "The record of " + name + " was in flight during " + r.nameOf(r.overlapping) + ".", nil
 	case r.overlapping != nil:
 		return "Between two requests of " + name + ", another web server made " + r.nameOf(r.overlapping) + ".", p.request
-	case p.call.err == nil && p.call.requests[len(p.call.requests)-1] == p.request:
+	case p.call.err == nil && p.call.fault == nil && p.call.requests[len(p.call.requests)-1] == p.request:
 		return "A request of " + name + " failed, but " + p.call.function.Name + " returned no error.", p.request
 	}
 	return "A request of " + name + " failed.", nil

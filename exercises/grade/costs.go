@@ -197,7 +197,9 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 	}
 	for _, l := range limits {
 		i := slices.IndexFunc(moreData.report.Operations, func(o cost.Operation) bool { return o.Name == l.Operation })
-		if i < 0 {
+		if i < 0 && l.Operation == IdleTick && moreData.caller != nil {
+			continue
+		} else if i < 0 {
 			t.stop(fmt.Sprintf("the grader failed: Budget: the workload has no probe %q", l.Operation))
 		}
 		for _, c := range limited {

@@ -3,6 +3,7 @@ package grade
 import (
 	"reflect"
 	"sync"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 )
@@ -30,9 +31,10 @@ type answerFacts struct {
 	// realDataOpens is runenv.RealDataOpens at the start of Run.
 	realDataOpens int64
 
-	// The other fields are for a brief. serverVariables has all variables that outlive a call of the learner's functions.
+	// The other fields are for a brief.
 	serverVariables []*variable
-	functions       map[string]string // the positions of the functions, by name
+	initializers    []func()
+	declarations    map[string]string // the positions of the package-level names
 	earlyGoroutine  string            // the position at which a goroutine was started before Run, or ""
 	caller          *caller           // the latest one
 }
@@ -109,22 +111,30 @@ func (Hooks) SetLimit(at string, limit int) int {
 	return limit
 }
 
-// ServerVariable registers a variable of which each web server of a brief has its own value. It is either
-// package-level, or captured by a closure. Variables that are created during a Run are ignored, because they outlive a
-// call only inside an earlier one.
-func (Hooks) ServerVariable(at, name string, pointer any) {
-	if !answer.running {
-		v := &variable{name: name, at: at, value: reflect.ValueOf(pointer).Elem()}
-		answer.serverVariables = append(answer.serverVariables, v)
+// Declaration registers the source position of a package-level name in the answer to a brief.
+func (Hooks) Declaration(at, name string) {
+	if answer.declarations == nil {
+		answer.declarations = map[string]string{}
 	}
+	answer.declarations[name] = at
 }
 
-// Function registers the source position of one of the learner's functions.
-func (Hooks) Function(at, name string) {
-	if answer.functions == nil {
-		answer.functions = map[string]string{}
+// ServerVariable registers a pointer to a package variable of which each web server of a brief has its own value.
+func (Hooks) ServerVariable(name string, pointer any) {
+	answer.serverVariables = append(answer.serverVariables, &variable{name: name, value: reflect.ValueOf(pointer).Elem()})
+}
+
+// Initializer registers the next step of the package's initialization, which each web server repeats.
+func (Hooks) Initializer(f func()) { answer.initializers = append(answer.initializers, f) }
+
+// Sleep is called before the answer to a brief sleeps, and returns the real time to sleep. A call of the learner's
+// functions sleeps in simulated time instead.
+func (Hooks) Sleep(at string, d time.Duration) time.Duration {
+	if answer.caller == nil || answer.caller.running == nil {
+		return d
 	}
-	answer.functions[name] = at
+	answer.caller.running.sleep(at, d)
+	return 0
 }
 
 // Goroutine is called before the answer to a brief starts a goroutine. It stops a call that does so.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
@@ -87,9 +88,14 @@ func (x *interceptor) begin(text func() string) *request {
 
 // inCluster runs f, during which any Go code belongs to the module.
 func (x *interceptor) inCluster(f func()) {
-	c := x.running
-	x.running = nil
-	defer func() { x.running = c }()
+	if c := x.running; c != nil {
+		x.running = nil
+		c.server.exchange()
+		defer func() {
+			c.server.exchange()
+			x.running = c
+		}()
+	}
 	f()
 }
 
@@ -105,11 +111,11 @@ func (x *interceptor) read(text func() string, send func() ([]any, error)) ([]an
 	x.inCluster(func() {
 		r.span, r.fate = x.t.Span(func() { r.responses, r.err = send() }), ""
 	})
-	if len(x.held) > 0 {
+	if i := slices.IndexFunc(x.held, func(a *heldAppend) bool { return a.call == r.call }); i >= 0 {
+		x.overtaken = x.held[i].request
+		x.release() // a function that polls must see its record
+	} else if len(x.held) > 0 {
 		x.overtaken = x.held[0].request
-	}
-	if x.overtaken != nil && x.overtaken.call == r.call { // a function that polls must see its record
-		x.release()
 	}
 	return r.responses, r.err
 }

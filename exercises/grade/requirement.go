@@ -1,10 +1,11 @@
 package grade
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
-	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // A Requirement is a check of a brief. Its methods are kinds of scenarios, which make calls on new clusters. They compare
@@ -34,8 +35,8 @@ func (q Requirement) scenario(f func(r *briefRun)) func(t *T) {
 // Play makes the calls one after another, and compares all reads after each. A failure is shown with as few of the calls
 // as it needs.
 //
-// If the calls change one of the learner's package variables, Play repeats them on several web servers. A difference then
-// has the code "state-in-memory".
+// If the learner has package variables, Play repeats the calls on several web servers. A difference then has the code
+// "state-in-memory".
 func (q Requirement) Play(calls ...Invocation) {
 	t, last := q.t, &briefRun{}
 	play := func(calls []Invocation, arrange func(r *briefRun)) func(t *T) {
@@ -63,22 +64,25 @@ func (q Requirement) Play(calls ...Invocation) {
 	require(func(*briefRun) {})
 	t.NoError(moduleLaunches, nil)
 	t.NoError(q.check, nil)
-	changed := last.servers.changed
-	if len(changed) == 0 || t.memory.isBrief() {
+	var variables []string
+	for _, v := range answer.serverVariables {
+		variables = append(variables, v.name)
+	}
+	if len(variables) == 0 || t.memory.isBrief() {
 		return
 	}
 	for _, servers := range []int{aServerForEachCall, 2} {
 		separating := func(names []string) func(r *briefRun) {
 			return func(r *briefRun) { r.useServers(servers, names) }
 		}
-		if t.try(play(calls, separating(changed))).Status == "" {
+		if t.try(play(calls, separating(variables))).Status == "" {
 			continue
 		}
-		culprits := narrowSuspects(changed, func(others []string) bool {
+		culprits := narrowSuspects(variables, func(others []string) bool {
 			return t.try(play(calls, separating(others))).Status == ""
 		})
 		require(func(r *briefRun) {
-			r.useServers(servers, changed)
+			r.useServers(servers, variables)
 			r.inMemory = culprits
 		})
 	}
@@ -98,6 +102,26 @@ func (t *T) try(scenario func(t *T)) (failed Check) {
 	return failed
 }
 
+// RepeatLater makes the calls, lets time pass, and repeats each of them.
+func (q Requirement) RepeatLater(after time.Duration, calls ...Invocation) {
+	q.t.Separately(q.scenario(func(r *briefRun) {
+		r.sendAll(calls)
+		r.compareAll()
+		r.facts = append(r.facts, fmt.Sprintf("After %s, %s passed.", r.nameOf(r.calls[len(r.calls)-1]), inWords(after)))
+		r.obstacle = inWords(after) + " passed between its calls"
+		r.t.sims[len(r.t.sims)-1].Skip(after.Milliseconds())
+		r.outlastTicks()
+		r.sendAll(calls)
+	}))
+}
+
+func inWords(d time.Duration) string {
+	if days := int(d.Hours() / 24); days > 1 {
+		return fmt.Sprint(days, " days")
+	}
+	return d.String()
+}
+
 // InOneMicrobatch makes the calls while the microbatch topologies are paused, so that their records share a microbatch.
 func (q Requirement) InOneMicrobatch(calls ...Invocation) {
 	q.t.Separately(q.scenario(func(r *briefRun) {
@@ -113,6 +137,10 @@ func (q Requirement) WithFaults(faults string, calls ...Invocation) {
 	q.t.Explore(faults, 1, q.scenario(func(r *briefRun) {
 		r.disturbed = r.t.Faults() != ""
 		r.sendAll(calls)
+		if periods := r.tickPeriods(); len(periods) > 0 { // the work of the next tick gets faults too
+			r.settle()
+			r.t.Pass(min(slices.Max(periods), q.brief.longestLag()))
+		}
 	}))
 }
 
@@ -128,21 +156,31 @@ func (q Requirement) atEach(scenario func(r *briefRun, n int) (reached bool)) {
 const maxPoints = 50
 
 // FailRequests makes the calls once for each of their requests, and lets that request fail. An append fails both before
-// and after it has been sent. If the function returns the error, the call is repeated.
+// and after it has been sent. In further runs, the next requests of the same call fail too. If the function returns an
+// error, the call is repeated.
 func (q Requirement) FailRequests(calls ...Invocation) {
-	q.atEach(func(r *briefRun, n int) bool {
-		r.interrupt = func(p point) error {
-			n--
-			if n != 0 {
-				return nil
+	for _, failures := range []int{1, outageRequests} {
+		q.atEach(func(r *briefRun, n int) bool {
+			left := failures
+			r.observers = []*webServer{{}} // so that these reads do not refresh a cache
+			r.interrupt = func(p point) error {
+				n--
+				inOutage := n < 0 && p.call == r.interrupted.call && left > 0
+				if n != 0 && !inOutage {
+					return nil
+				}
+				left--
+				r.disturbed, r.interrupted, r.obstacle = true, p, "the grader made a request fail"
+				return errConnection
 			}
-			r.disturbed, r.interrupted, r.obstacle = true, p, "the grader made a request fail"
-			return errConnection
-		}
-		r.sendAll(calls)
-		return n <= 0
-	})
+			r.sendAll(calls)
+			return n <= 0
+		})
+	}
 }
+
+// outageRequests is more than the attempts of a typical retry loop.
+const outageRequests = 6
 
 // Abandon lets each of the calls end without a result, in every way: its web server dies between two requests, or an event
 // of its record fails before it begins. Nobody repeats that call, so it may take effect later or never, but not in part.
@@ -185,6 +223,6 @@ func (r *briefRun) useServers(n int, names []string) {
 	for range n {
 		r.pool = append(r.pool, &webServer{})
 	}
-	r.servers.separate = lists.Filter(r.servers.separate, func(v *variable) bool { return slices.Contains(names, v.name) })
+	r.servers.isShared = func(name string) bool { return !slices.Contains(names, name) }
 	r.obstacle = "its calls ran on several web servers"
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
@@ -314,7 +313,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	start := time.Now()
 	answer.running, answer.realDataOpens = true, runenv.RealDataOpens()
 	defer func() { answer = answerFacts{} }()
-	for _, v := range slices.Concat(answer.variables, answer.serverVariables) {
+	for _, v := range answer.variables {
 		v.initial = snapshot.Take(v.value)
 	}
 	var first outcome

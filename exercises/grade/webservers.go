@@ -1,58 +1,50 @@
 package grade
 
-import (
-	"slices"
+import "reflect"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
-)
-
-// A webServer is a process that calls the learner's functions. It has its own values of the learner's package variables.
-// The zero value is a server that has just started.
+// A webServer is a process that calls the learner's functions. It has its own values of the learner's package variables,
+// and so has the module. The zero value is a server that has not started yet.
 type webServer struct {
-	saved []*snapshot.Snapshot
+	// values has an element for each of answer.serverVariables. While the server runs, it holds the module's values.
+	values []reflect.Value
 }
 
-// webServers imitates several processes in one, by exchanging the values of the variables.
-type webServers struct {
-	active *webServer
-	// separate has the variables of which each server has its own value. The others are shared, to find out which one a
-	// failure depends on.
-	separate []*variable
-	// changed has the names of the variables that some call has changed.
-	changed []string
-}
-
-// reset gives all variables their initial values.
-func (ws *webServers) reset() {
-	*ws = webServers{separate: answer.serverVariables}
-	for _, v := range ws.separate {
-		v.initial.Restore()
+// exchange swaps the server's values with those in the variables. A second call undoes the first.
+func (s *webServer) exchange() {
+	for i, v := range answer.serverVariables {
+		old := reflect.New(v.value.Type()).Elem()
+		old.Set(v.value)
+		v.value.Set(s.values[i])
+		s.values[i].Set(old)
 	}
 }
 
-// activate gives the variables the values that they have on a server.
-func (ws *webServers) activate(s *webServer) {
-	old := ws.active
-	ws.active = s
-	if old == s || old == nil {
+// webServers starts the servers of one scenario.
+type webServers struct {
+	first *webServer
+	// isShared, if not nil, selects variables that all servers share. That shows which one a failure depends on.
+	isShared func(name string) bool
+}
+
+// start initializes the learner's package for a server, unless it has started already.
+func (ws *webServers) start(s *webServer) {
+	if s.values != nil || len(answer.serverVariables) == 0 {
 		return
 	}
-	old.saved = nil
-	for _, v := range ws.separate {
-		old.saved = append(old.saved, snapshot.Take(v.value))
+	for _, v := range answer.serverVariables {
+		s.values = append(s.values, reflect.New(v.value.Type()).Elem())
 	}
-	for i, v := range ws.separate {
-		v.initial.Restore()
-		if s.saved != nil {
-			s.saved[i].Restore()
-		}
+	s.exchange()
+	for _, initialize := range answer.initializers {
+		initialize()
 	}
-}
-
-func (ws *webServers) noteChanges() {
-	for _, v := range ws.separate {
-		if !slices.Contains(ws.changed, v.name) && v.initial.Changed() {
-			ws.changed = append(ws.changed, v.name)
+	s.exchange()
+	if ws.first == nil {
+		ws.first = s
+	}
+	for i, v := range answer.serverVariables {
+		if ws.isShared != nil && ws.isShared(v.name) {
+			s.values[i] = ws.first.values[i]
 		}
 	}
 }

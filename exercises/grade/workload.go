@@ -59,9 +59,11 @@ type Workload struct {
 	sharing  snapshot.Sharing
 	// hasCache is set if the scenario calls Caches, and the module has task globals.
 	hasCache bool
-	// caller and model are set by LaunchBrief.
-	caller *caller
-	model  any
+	// These fields are for a brief. lastCall is the argument of the latest Call.
+	caller   *caller
+	server   *webServer
+	model    any
+	lastCall Invocation
 }
 
 var scale = cost.Scale{Size: 100, LargeSize: 800, Tasks: 8, ManyTasks: 64}
@@ -306,7 +308,7 @@ func (t *T) measure(scenario func(w *Workload), run cost.Run, j *journal.Recorde
 	defer runenv.Set(runenv.Set(env))
 	defer w.t.observeCode()()
 	reason := w.t.run(func(*T) {
-		if scenario(w); w.cluster != nil && !w.budgeted && run != oneTask {
+		if scenario(w); w.cluster != nil && (!w.budgeted || w.caller != nil) && run != oneTask {
 			w.probeIdleTicks()
 		}
 	}, t.options)

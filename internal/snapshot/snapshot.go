@@ -3,7 +3,6 @@ package snapshot
 
 import (
 	"bytes"
-	"maps"
 	"reflect"
 	"slices"
 	"sync"
@@ -13,11 +12,9 @@ import (
 // A Snapshot is a deep copy of a variable. It is restored in place, so that existing pointers into the variable's data
 // see the restored values.
 type Snapshot struct {
-	blocks []savedBlock
-	maps   []savedMap
-	// syncMaps has the contents of each sync.Map, which it keeps in types that a snapshot does not traverse.
-	syncMaps map[*sync.Map]map[any]any
-	visited  map[reference]bool
+	blocks  []savedBlock
+	maps    []savedMap
+	visited map[reference]bool
 	// synchronized is set if the data includes a lock or an atomic value.
 	synchronized bool
 	partial      bool // see IsPartial
@@ -55,7 +52,7 @@ func isOpaque(t reflect.Type) bool {
 
 // Take returns a snapshot of v and of the values that are reachable from v. v must be addressable.
 func Take(v reflect.Value) *Snapshot {
-	s := &Snapshot{visited: map[reference]bool{}, syncMaps: map[*sync.Map]map[any]any{}}
+	s := &Snapshot{visited: map[reference]bool{}}
 	s.saveReachable(asSlice(v))
 	s.visited = nil
 	return s
@@ -73,9 +70,7 @@ func (s *Snapshot) saveReachable(v reflect.Value) {
 	case reflect.Func:
 		s.partial = s.partial || !v.IsNil()
 	case reflect.Struct:
-		if v.Type() == reflect.TypeFor[sync.Map]() && v.CanAddr() && !v.IsZero() {
-			s.saveSyncMap((*sync.Map)(v.Addr().UnsafePointer()))
-		}
+		s.partial = s.partial || v.Type() == reflect.TypeFor[sync.Map]()
 		if isOpaque(v.Type()) {
 			return
 		}
@@ -111,14 +106,6 @@ func (s *Snapshot) saveReachable(v reflect.Value) {
 	}
 }
 
-func (s *Snapshot) saveSyncMap(m *sync.Map) {
-	contents := maps.Collect(m.Range)
-	s.syncMaps[m] = contents
-	for _, v := range contents {
-		s.saveReachable(reflect.ValueOf(v))
-	}
-}
-
 func (s *Snapshot) firstVisit(v reflect.Value) bool {
 	r := reference{v.UnsafePointer(), v.Type(), v.Len()}
 	first := !v.IsNil() && !s.visited[r]
@@ -126,21 +113,12 @@ func (s *Snapshot) firstVisit(v reflect.Value) bool {
 	return first
 }
 
-// IsPartial reports whether the data has a function, whose state a snapshot cannot restore.
+// IsPartial reports whether the data has a function or a sync.Map, whose state a snapshot cannot restore.
 func (s *Snapshot) IsPartial() bool { return s.partial }
 
 // Changed reports whether any of the original values has been modified since the snapshot was taken.
 func (s *Snapshot) Changed() bool {
-	for m, contents := range s.syncMaps {
-		if !maps.EqualFunc(contents, maps.Collect(m.Range), sameInterface) {
-			return true
-		}
-	}
 	return slices.ContainsFunc(s.maps, savedMap.changed) || slices.ContainsFunc(s.blocks, savedBlock.changed)
-}
-
-func sameInterface(a, b any) bool {
-	return sameBytes(reflect.ValueOf([]any{a}), reflect.ValueOf([]any{b}))
 }
 
 func (b savedBlock) changed() bool { return !sameBytes(b.live, b.saved) }
@@ -180,14 +158,6 @@ func (s *Snapshot) Restore() {
 		m.live.Clear()
 		for i, key := range m.keys {
 			m.live.SetMapIndex(key, m.values[i])
-		}
-	}
-	for m, contents := range s.syncMaps {
-		for key := range m.Range { // Clear would replace the root, which counts as a change
-			m.Delete(key)
-		}
-		for key, v := range contents {
-			m.Store(key, v)
 		}
 	}
 }

@@ -1,9 +1,7 @@
 package snapshot
 
 import (
-	"maps"
 	"reflect"
-	"sync"
 	"testing"
 )
 
@@ -30,29 +28,6 @@ func TestSnapshotRestoresInPlace(t *testing.T) {
 		saved.Restore()
 		if saved.Changed() || n != 1 || s.lists == nil || !reflect.DeepEqual(lists, map[string][]int{"a": {1}}) {
 			t.Errorf("%s: restored %d and %v", name, n, s.lists)
-		}
-	}
-}
-
-func TestSnapshotRestoresSyncMap(t *testing.T) {
-	for name, change := range map[string]func(m *sync.Map, n *int){
-		"new key":   func(m *sync.Map, _ *int) { m.Store("b", 1) },
-		"new value": func(m *sync.Map, _ *int) { m.Store("a", new(int)) },
-		"deletion":  func(m *sync.Map, _ *int) { m.Delete("a") },
-		"pointer":   func(_ *sync.Map, n *int) { *n = 2 },
-	} {
-		m, n := new(sync.Map), 1
-		m.Store("a", &n)
-		saved := Take(reflect.ValueOf(&m).Elem())
-		if m.Load("a"); saved.Changed() {
-			t.Errorf("%s: a read counts as a change", name)
-		}
-		if change(m, &n); !saved.Changed() {
-			t.Errorf("%s: the change was not detected", name)
-		}
-		saved.Restore()
-		if got := maps.Collect(m.Range); saved.Changed() || len(got) != 1 || got["a"] != any(&n) || n != 1 {
-			t.Errorf("%s: restored %v and %d", name, got, n)
 		}
 	}
 }

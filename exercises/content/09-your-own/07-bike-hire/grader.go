@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"math/rand"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
@@ -16,15 +17,18 @@ func Grade(t *grade.T) {
 
 	t.Require(bikeHire, "the functions have the right results", "wrong-result").Play(
 		unlock1, unlock2, return2, return1, unlock3, return3,
-		// These rides overlap, end on both sides of midnight, and arrive in another order than they ended.
-		unlock.With("r4", gold, ann, 86000), unlock.With("r5", blue, ann, 86100),
+		// These rides start together, end on both sides of midnight, and arrive in another order than they ended.
+		unlock.With("r4", gold, ann, 86000), unlock.With("r5", blue, ann, 86000), unlock.With("r9", gold, ann, 86000),
 		giveBack.With("r4", gold, 86400), giveBack.With("r5", blue, 86399),
 		// The lock was offline, so this ride is older than the last one on its bike.
 		unlock.With("r6", gold, bob, 50), giveBack.With("r6", gold, 50),
+		unlock.With("r7", blue, bob, 0), giveBack.With("r7", blue, 100000),
+		// Joined into one key, this rider and day would equal Ann and day 60, on the same task.
+		unlock.With("r8", blue, ann+"6", 10), giveBack.With("r8", blue, 20), secondsOn.With(ann, 60),
 	)
-	t.Require(bikeHire, "a repeated call changes nothing", "wrong-after-repeat").Play(
-		unlock1, unlock1, unlock2, return1, return1, unlock1, unlock2, unlock3, return1, unlock1, return3, return1,
-	)
+	repeat := t.Require(bikeHire, "a repeated call changes nothing", "wrong-after-repeat")
+	repeat.Play(unlock1, unlock1, unlock2, return1, return1, unlock1, unlock2, unlock3, return1, unlock1, return3, return1)
+	repeat.RepeatLater(1000*24*time.Hour, unlock1, unlock2, return1)
 	t.Require(bikeHire, "the results are right if calls share a microbatch", "wrong-in-one-microbatch").InOneMicrobatch(
 		unlock1, unlock2, return1, return1, unlock3, return3,
 	)
@@ -40,18 +44,21 @@ func Grade(t *grade.T) {
 	overlap.Overtake(unlock1, return1)
 
 	t.Require(bikeHire, "a call takes effect completely or not at all", "half-done").Abandon(
-		unlock1, unlock2, return2, return1, unlock3,
+		unlock1, unlock2, return2, return1, unlock.With("r4", gold, ann, 200), giveBack.With("r4", gold, 230),
 	)
 	t.Require(bikeHire, "the results are right after a request has failed", "wrong-after-error").FailRequests(
-		unlock1, riderOf.With(gold), return1, history.With(ann, 999999, 100), secondsOn.With(ann, 0),
+		unlock1, unlock.With("r4", gold, ann, 110), riderOf.With(gold), return1, riderOf.With(gold),
+		history.With(ann, 999999, 100), secondsOn.With(ann, 0),
 	)
 	t.Require(bikeHire, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
 		unlock1, unlock2, return1, unlock3,
 	)
 	t.Require(bikeHire, "the results are right after many calls", "wrong-after-random-calls").Play(randomCalls(t)...)
 
-	t.Budget(Workload, 0.07, writeLimit("Unlock"), writeLimit("Return"), readLimit("RiderOf"), readLimit("SecondsOn"),
-		grade.Limit{Operation: "History", Requests: 2, Hops: 2, Seeks: 4, RowsRead: 25, BytesRead: 2000})
+	t.Budget(Workload, 0.07, writeLimit("Unlock"), writeLimit("refused Unlock"), writeLimit("Return"),
+		readLimit("RiderOf"), readLimit("SecondsOn"),
+		grade.Limit{Operation: "History", Requests: 2, Hops: 2, Seeks: 4, RowsRead: 25, BytesRead: 2000},
+		grade.Limit{Operation: grade.IdleTick, RowsRead: 200})
 }
 
 func writeLimit(function string) grade.Limit {
