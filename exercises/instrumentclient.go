@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// instrumentClient returns the edits of each file that only a brief needs. Among other things, they let the grader repeat
-// the initialization of the package, which gives it the variables of a new web server.
+// instrumentClient returns the edits of each file that only a brief needs. Among other things, they let the grader
+// repeat the initialization of the package, which gives it the variables of a new web server.
 func (in *instrumenter) instrumentClient(learner []File) [][]edit {
 	edits := make([][]edit, len(in.files))
 	for i, f := range in.files {

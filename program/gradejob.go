@@ -19,8 +19,8 @@ type gradeRequest struct {
 	Own, Grader []exercises.File
 	Seeds       []uint64
 	Folder      string
-	OnCluster   bool          // set for a cluster exercise
-	ThirdParty  bool          // set for an exercise of a third-party course
+	OnCluster   bool // set for a cluster exercise
+	ThirdParty  bool // set for an exercise of a third-party course
 	IsBrief     bool
 	Timeout     time.Duration // only for bulkJob, which has a limit for each request
 }

@@ -84,8 +84,8 @@ func (ps *possibilities) expected(read Invocation) (results []any) {
 }
 
 // observe applies one call, or two overlapping calls in either order, and keeps the possibilities that have their
-// results. If none has, it returns the first call that cannot be explained, and its correct result. Otherwise, it reports
-// whether the results have ruled out a possibility.
+// results. If none has, it returns the first call that cannot be explained, and its correct result. Otherwise, it
+// reports whether the results have ruled out a possibility.
 func (ps *possibilities) observe(calls ...*call) (wrong *call, want any, narrowed bool) {
 	ps.advance()
 	type trial struct {

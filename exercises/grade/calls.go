@@ -2,6 +2,7 @@ package grade
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/rama"
@@ -111,7 +112,8 @@ func (c *call) run() {
 			if t.explain != nil {
 				text, at, _ = t.explain(r)
 			}
-			c.fault = &finding{code: "panic", at: at, text: c.function.Name + " panicked: " + text}
+			text = c.function.Name + " panicked: " + strings.TrimPrefix(text, "panic: ")
+			c.fault = &finding{code: "panic", at: at, text: text}
 		}
 	}()
 	c.result, c.err = c.onAnswer(t.ctx, cl.cluster)

@@ -122,8 +122,8 @@ func (r *briefRun) describe(c *call, want any) callFinding {
 
 const errorCode = "call-fails"
 
-// interruption says in a sentence what happened between the requests of a call, if anything. It also returns the request
-// to mark, unless the client has done nothing that could matter.
+// interruption says in a sentence what happened between the requests of a call, if anything. It also returns the
+// request to mark, unless the client has done nothing that could matter.
 func (r *briefRun) interruption() (fact string, marked *request) {
 	p := r.interrupted
 	if a := r.overtaken; a != nil {
@@ -150,8 +150,8 @@ func (r *briefRun) interruption() (fact string, marked *request) {
 // nameOf refers to a call by its number in the trace.
 func (r *briefRun) nameOf(c *call) string { return fmt.Sprint("call ", slices.Index(r.calls, c)+1) }
 
-// yields reports whether the response to a request is a result of the learner's function, apart from its Go type and the
-// order of its elements. A missing value counts as the zero value.
+// yields reports whether the response to a request is a result of the learner's function, apart from its Go type and
+// the order of its elements. A missing value counts as the zero value.
 func (r *request) yields(result any) bool {
 	forms := append([]any{value.NewList(r.responses...)}, r.responses...)
 	if len(r.responses) == 0 {

@@ -32,8 +32,8 @@ type request struct {
 	fate string
 }
 
-// interceptor lies between a *rama.Cluster and the engine, so it sees every request of the learner's functions, whichever
-// handle and context they use.
+// interceptor lies between a *rama.Cluster and the engine, so it sees every request of the learner's functions,
+// whichever handle and context they use.
 type interceptor struct {
 	engine.Client
 	t     *T
@@ -41,9 +41,9 @@ type interceptor struct {
 	// running is the call whose Go code runs. It is nil while the cluster works.
 	running *call
 	log     []*request
-	// held has the appends that have not reached the engine. The simulation would process a record before any later read,
-	// but Rama guarantees that only after a full ack. So an append is held until its function waits for that ack, or makes
-	// another request. Even then, one read overtakes it.
+	// held has the appends that have not reached the engine. The simulation would process a record before any later
+	// read, but Rama guarantees that only after a full ack. So an append is held until its function waits for that ack,
+	// or makes another request. Even then, one read overtakes it.
 	held []*heldAppend
 	// overtaken is the held append that the latest read has missed, or nil.
 	overtaken *request

@@ -8,8 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-// A Requirement is a check of a brief. Its methods are kinds of scenarios, which make calls on new clusters. They compare
-// the result of each call with the model, and then those of the brief's reads. The first difference stops the grader.
+// A Requirement is a check of a brief. Its methods are kinds of scenarios, which make calls on new clusters. They
+// compare the result of each call with the model, and then those of the brief's reads. The first difference stops the
+// grader.
 type Requirement struct {
 	t           *T
 	brief       *Brief
@@ -32,8 +33,8 @@ func (q Requirement) scenario(f func(r *briefRun)) func(t *T) {
 	}
 }
 
-// Play makes the calls one after another, and compares all reads after each. A failure is shown with as few of the calls
-// as it needs.
+// Play makes the calls one after another, and compares all reads after each. A failure is shown with as few of the
+// calls as it needs.
 //
 // If the learner has package variables, Play repeats the calls on several web servers. A difference then has the code
 // "state-in-memory".
@@ -62,7 +63,14 @@ func (q Requirement) Play(calls ...Invocation) {
 		t.searchFaults("stop", sched.Search{}, play(needed, arrange))
 	}
 	require(func(*briefRun) {})
-	t.NoError(moduleLaunches, nil)
+	if len(t.sims) == 0 { // the panes show this run after a pass
+		q.scenario(func(r *briefRun) {
+			for _, in := range calls {
+				r.send(in)
+				r.settle()
+			}
+		})(t)
+	}
 	t.NoError(q.check, nil)
 	var variables []string
 	for _, v := range answer.serverVariables {
@@ -182,8 +190,9 @@ func (q Requirement) FailRequests(calls ...Invocation) {
 // outageRequests is more than the attempts of a typical retry loop.
 const outageRequests = 6
 
-// Abandon lets each of the calls end without a result, in every way: its web server dies between two requests, or an event
-// of its record fails before it begins. Nobody repeats that call, so it may take effect later or never, but not in part.
+// Abandon lets each of the calls end without a result, in every way: its web server dies between two requests, or an
+// event of its record fails before it begins. Nobody repeats that call, so it may take effect later or never, but not
+// in part.
 func (q Requirement) Abandon(calls ...Invocation) {
 	q.atEach(func(r *briefRun, n int) bool {
 		r.interrupt = func(p point) error {

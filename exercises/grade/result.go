@@ -56,7 +56,7 @@ type Check struct {
 	slipAt   string
 }
 
-// marksClient reports whether a check of a brief is about the learner's Go code, so that the module needs no explanation.
+// marksClient reports whether a check of a brief is about the client. The module then needs no explanation.
 func (c Check) marksClient() bool {
 	return c.Calls != nil && (c.Calls.HasCaret() || c.Code == "state-in-memory")
 }

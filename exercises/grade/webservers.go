@@ -2,8 +2,8 @@ package grade
 
 import "reflect"
 
-// A webServer is a process that calls the learner's functions. It has its own values of the learner's package variables,
-// and so has the module. The zero value is a server that has not started yet.
+// A webServer is a process that calls the learner's functions. It has its own values of the learner's package
+// variables, and so has the module. The zero value is a server that has not started yet.
 type webServer struct {
 	// values has an element for each of answer.serverVariables. While the server runs, it holds the module's values.
 	values []reflect.Value

@@ -13,6 +13,7 @@ import (
 // experiments has the edits that the lessons suggest, with their results.
 var experiments = []struct{ lesson, sample, old, new, want string }{
 	{"first-module", "guestbook", "Val(0)", "Val(10)", "12"},
+	{"briefs", "seats", `ops.Eq("*winner", "*guest")`, `ops.IsNil("*earlier")`, "false"},
 	{"one-platform", "moves", "Rome", "Oslo",
 		"depot:  [[\"ada\" \"Oslo\"] [\"ada\" \"Oslo\"]]\nPState: [[\"ada\" \"Oslo\"]]"},
 	{"tasks", "launch", "4", "8", "*clicks has 8 partitions"},

@@ -1,6 +1,6 @@
 //go:build exercise
 
-// finding: wrong-result
+// finding: wrong-at-scale
 
 package main
 
