@@ -19,8 +19,7 @@ import (
 func gradeInProcess(t *testing.T, e *exercises.Exercise, file []byte) (grade.Result, []string) {
 	t.Helper()
 	own := ownFiles([]exercises.File{{Name: ownFile, Text: file}})
-	files, options := gradeRequest{Own: own, Grader: e.GraderFor(file)}.files()
-	checked, problems := interp.Check(files, options)
+	checked, problems := gradeRequest{Own: own, Grader: e.GraderFor(file), IsBrief: e.IsBrief}.check()
 	if len(problems) > 0 {
 		t.Fatalf("%s: %v", e.ID, problems)
 	}
