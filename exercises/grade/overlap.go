@@ -53,7 +53,7 @@ func (q Requirement) Overtake(calls ...Invocation) {
 // most once. If next is not nil, that call precedes the rest of second, which must be a repetition of first.
 func (r *briefRun) interleave(first, second Invocation, stopsFirst, stopsSecond func(point) bool, next *Invocation) {
 	a, b := r.prepare(first, r.pool[0]), r.prepare(second, &webServer{})
-	var finished []*call
+	secondIsDone := false
 	resume, stop := iter.Pull(func(pause func(struct{}) bool) {
 		hasStopped := false
 		b.interrupt = func(p point) error {
@@ -65,7 +65,7 @@ func (r *briefRun) interleave(first, second Invocation, stopsFirst, stopsSecond 
 		}
 		r.calls = append(r.calls, b)
 		b.run()
-		finished = append(finished, b)
+		secondIsDone = true
 	})
 	defer stop()
 	a.interrupt = func(p point) error {
@@ -77,18 +77,17 @@ func (r *briefRun) interleave(first, second Invocation, stopsFirst, stopsSecond 
 	}
 	r.calls = append(r.calls, a)
 	a.run()
-	finished = append(finished, a)
 	if r.overlapping == nil { // first did not stop, so second has not begun
 		r.judge(a)
 		return
 	}
 	var overtaking *call
-	if next != nil && len(finished) == 1 {
+	if next != nil && !secondIsDone {
 		overtaking = r.begin(*next)
 		r.facts = append(r.facts, "Before "+r.nameOf(b)+" had returned, another web server made "+r.nameOf(overtaking)+".")
 	}
 	resume()
-	r.judge(finished...)
+	r.judge(a, b)
 	if overtaking != nil {
 		r.judge(overtaking)
 	}
