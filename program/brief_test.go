@@ -59,7 +59,7 @@ func TestBriefNamesABadFunction(t *testing.T) {
 	t.Parallel()
 	e, g := exercise(t, "bike-hire"), grader(t)
 	for _, c := range []struct{ name, old, new, code, text, line string }{
-		{"a panic", riderOfBody, `panic("no")`, "panic", "RiderOf panicked", "panic("},
+		{"a panic", riderOfBody, `panic("no")`, "panic", "RiderOf ended in a panic: no", "panic("},
 		{"a loop", riderOfBody, "for rider == \"\" {\n}", "deadline", "in RiderOf, ", "for "},
 		{"a wait", riderOfBody, "<-make(chan int)", "deadline", "in RiderOf, ", "<-make"},
 		{"polling", riderOfBody, "for rider != \"x\" {\n" + riderOfBody + "\n}", "endless", "RiderOf has not", "Select"},

@@ -60,7 +60,7 @@ func (w *Workload) wholeTicks(d time.Duration) time.Duration {
 
 // IdleTick is the operation for a tick that has nothing to do. A brief can name it in a [Limit], which then applies
 // only to designs with a tick depot.
-const IdleTick = "idle tick"
+const IdleTick string = "idle tick"
 
 // probeIdleTicks measures a tick of all tick depots while the stored items are new, and again when they are a day old.
 func (w *Workload) probeIdleTicks() {

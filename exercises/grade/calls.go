@@ -112,7 +112,7 @@ func (c *call) run() {
 			if t.explain != nil {
 				text, at, _ = t.explain(r)
 			}
-			text = c.function.Name + " panicked: " + strings.TrimPrefix(text, "panic: ")
+			text = c.function.Name + " ended in a panic: " + strings.TrimPrefix(text, "panic: ")
 			c.fault = &finding{code: "panic", at: at, text: text}
 		}
 	}()
