@@ -21,11 +21,15 @@ var generalFindings = map[string]string{
 	"no-sign":         "A variable lacks its *, so it is a literal string.",
 	"state-in-memory": "State is kept in memory, where a crash loses it.",
 	"key-collision":   "Different values are joined into the same key.",
-	"signature":       "A function has another signature than in the start file.",
-	"goroutine":       "A client function starts a goroutine.",
-	"endless":         "A client function keeps making requests.",
-	"call-fails":      "A client function returns an error without a fault.",
 	"unbalanced":      "The data is not spread evenly across the tasks.",
+}
+
+// briefFindings describes the finding codes that any brief can report.
+var briefFindings = map[string]string{
+	"signature":  "A function has another signature than in the start file.",
+	"goroutine":  "A function starts a goroutine.",
+	"endless":    "A function or the module does not finish its work.",
+	"call-fails": "A call fails when it must succeed.",
 }
 
 // DescribeFinding returns the grader's message for a finding code, with "…" in place of each value. It reads only the
@@ -33,6 +37,9 @@ var generalFindings = map[string]string{
 func (e *Exercise) DescribeFinding(code string) string {
 	if limit, ok := strings.CutPrefix(code, "over-budget-"); ok {
 		return "The design exceeds its budget for " + strings.ReplaceAll(limit, "-", " ") + "."
+	}
+	if text := briefFindings[code]; text != "" && e.IsBrief {
+		return text
 	}
 	if text := generalFindings[code]; text != "" || e.findings == nil {
 		return text

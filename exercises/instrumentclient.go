@@ -16,7 +16,7 @@ func (in *instrumenter) instrumentClient(learner []File) [][]edit {
 	for i, f := range in.files {
 		edits[i] = in.watchStatements(f)
 	}
-	// The imports are empty, so there are errors, but they do not affect the order of the initializers.
+	// The imports are empty, so there are errors. They hide only a dependency on the key of a literal such as M{k: 1}.
 	info, config := &types.Info{}, types.Config{Importer: emptyImporter{}, Error: func(error) {}}
 	pkg, _ := config.Check("main", in.fset, in.files, info)
 	var shared []*types.Var
@@ -26,7 +26,7 @@ func (in *instrumenter) instrumentClient(learner []File) [][]edit {
 			continue
 		}
 		from, to := in.fset.Position(initializer.Rhs.Pos()), in.fset.Position(initializer.Rhs.End())
-		i := slices.IndexFunc(learner, func(f File) bool { return f.Name == from.Filename })
+		i := slices.IndexFunc(learner, func(f File) bool { return f.Name == in.fset.File(initializer.Rhs.Pos()).Name() })
 		var names []string
 		for _, v := range initializer.Lhs {
 			names = append(names, v.Name())
@@ -86,10 +86,28 @@ func editedPart(text []byte, edits []edit, from, to token.Position) []byte {
 // watchStatements returns the edits that report goroutines and sleeps to the grader.
 func (in *instrumenter) watchStatements(f *ast.File) (edits []edit) {
 	add := func(at token.Pos, text string) { edits = append(edits, edit{in.fset.Position(at).Offset, text}) }
+	watchList := func(statements []ast.Stmt) {
+		for _, s := range statements {
+			if startsGoroutine(s) {
+				add(s.Pos(), fmt.Sprintf("%s.Goroutine(%q); ", hooksVar, in.fset.Position(s.Pos())))
+			}
+		}
+	}
+	var timeouts []ast.Node
 	for n := range ast.Preorder(f) {
-		if startsGoroutine(n) {
-			add(n.Pos(), fmt.Sprintf("%s.Goroutine(%q); ", hooksVar, in.fset.Position(n.Pos())))
-		} else if duration := sleepDuration(n); duration != nil {
+		switch n := n.(type) {
+		case *ast.BlockStmt:
+			watchList(n.List)
+		case *ast.CaseClause:
+			watchList(n.Body)
+		case *ast.CommClause:
+			watchList(n.Body)
+		case *ast.LabeledStmt:
+			watchList([]ast.Stmt{n.Stmt})
+		case *ast.SelectStmt:
+			timeouts = append(timeouts, timeoutsOf(n)...)
+		}
+		if duration := sleepDuration(n); duration != nil && !slices.Contains(timeouts, n) {
 			add(duration.Pos(), in.hookCallPrefix("Sleep", n))
 			add(duration.End(), ")")
 		}
@@ -97,16 +115,41 @@ func (in *instrumenter) watchStatements(f *ast.File) (edits []edit) {
 	return edits
 }
 
-// startsGoroutine reports whether n is a go statement, or a statement such as wg.Go(f) or time.AfterFunc(d, f).
-func startsGoroutine(n ast.Node) bool {
-	switch n := n.(type) {
+// startsGoroutine reports whether s is a go statement, or a statement such as wg.Go(f) or time.AfterFunc(d, f).
+func startsGoroutine(s ast.Stmt) bool {
+	switch s := s.(type) {
 	case *ast.GoStmt:
 		return true
 	case *ast.ExprStmt:
-		call, ok := n.X.(*ast.CallExpr)
-		return ok && len(call.Args) > 0 && slices.Contains([]string{"Go", "AfterFunc"}, lastName(call.Fun))
+		call, ok := s.X.(*ast.CallExpr)
+		return ok && (lastName(call.Fun) == "Go" && len(call.Args) == 1 || lastName(call.Fun) == "AfterFunc")
 	}
 	return false
+}
+
+// timeoutsOf returns the timers that limit a select's wait for something else than a context. They are not sleeps.
+func timeoutsOf(s *ast.SelectStmt) (timers []ast.Node) {
+	onlySleeps := true
+	for _, clause := range s.Body.List {
+		comm := clause.(*ast.CommClause).Comm
+		if comm == nil {
+			onlySleeps = false
+			continue
+		}
+		isSleep := false
+		for n := range ast.Preorder(comm) {
+			if sleepDuration(n) != nil {
+				timers, isSleep = append(timers, n), true
+			} else if call, ok := n.(*ast.CallExpr); ok && lastName(call.Fun) == "Done" {
+				isSleep = true
+			}
+		}
+		onlySleeps = onlySleeps && isSleep
+	}
+	if onlySleeps {
+		return nil
+	}
+	return timers
 }
 
 // sleepDuration returns d if n is time.Sleep(d) or <-time.After(d), and otherwise nil.

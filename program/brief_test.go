@@ -72,6 +72,12 @@ func TestBriefNamesABadFunction(t *testing.T) {
 			"call-fails", "An append of Return(", "*missing",
 		},
 		{
+			"a wrong select beside a log", riderOfBody,
+			`c.Depot("Bikes", "*commands").Append(ctx, ReturnBike{"none", "none", 0}, NoAck)` + "\n" +
+				strings.Replace(riderOfBody, `"rider"`, `"ride"`, 1) + "\nrider += `?`",
+			"wrong-result", "RiderOf computed it", "func RiderOf",
+		},
+		{
 			"a changed result", "return seconds, err", "return seconds / 60, err",
 			"wrong-result", "SecondsOn computed it after its last request", "func SecondsOn",
 		},
@@ -92,6 +98,18 @@ func TestBriefNamesABadFunction(t *testing.T) {
 				t.Errorf("the verdict names a call that the answer does not make: %s", text)
 			}
 		})
+	}
+}
+
+func TestBriefAllowsASlowTick(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	const stream = `s := topologies.Stream("locks")`
+	v := verdictOn(t, exercise(t, "bike-hire"), `"slices"`, `"slices"; "time"`, stream, stream+`
+		setup.DeclareTickDepot("*day", 24*time.Hour)
+		topologies.Microbatch("daily").Source("*day", "%ticks", Invoke("%ticks").Out("*tick"))`)
+	if v.Status != grade.Passed {
+		t.Errorf("got %s: %+v", v.Status, failedCheck(v))
 	}
 }
 

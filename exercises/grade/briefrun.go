@@ -195,6 +195,10 @@ func (r *briefRun) compareReads(selects func(f *Function) bool) {
 
 // compareRead repeats a read until its result is correct, or its lag has passed.
 func (r *briefRun) compareRead(in Invocation, server *webServer) {
+	isCorrect := func(c *call) bool {
+		matches := func(want any) bool { return sameResult(c.result, want) }
+		return c.fault == nil && c.err == nil && slices.ContainsFunc(r.model.expected(in), matches)
+	}
 	var c *call
 	logged := len(r.log)
 	waited := r.t.Await(in.function.Lag, func() bool {
@@ -203,9 +207,18 @@ func (r *briefRun) compareRead(in Invocation, server *webServer) {
 		}
 		r.log, c = r.log[:logged], r.prepare(in, server)
 		c.run()
-		isCorrect := func(want any) bool { return sameResult(c.result, want) }
-		return c.fault != nil || c.err == nil && slices.ContainsFunc(r.model.expected(in), isCorrect)
+		return c.fault != nil || isCorrect(c)
 	})
+	if a := r.overtaken; a != nil && c.fault == nil && !isCorrect(c) {
+		// The append that the read has missed explains the result only if its record changes it.
+		requests, again := len(r.log), r.prepare(in, server)
+		r.settle()
+		again.run()
+		r.log, r.overtaken = r.log[:requests], nil
+		if isCorrect(again) {
+			r.overtaken = a
+		}
+	}
 	c.waited, r.calls = waited, append(r.calls, c)
 	if !r.judge(c) {
 		r.log, r.calls = r.log[:logged], r.calls[:len(r.calls)-1]

@@ -12,7 +12,7 @@ import (
 // LaunchBrief is like Launch, for a scenario that uses Call.
 func (w *Workload) LaunchBrief(b *Brief, sizeUnit string) {
 	w.caller, w.model, w.server = w.t.newCaller(), b.Model(), &webServer{}
-	w.cluster = w.caller.cluster
+	w.cluster, w.awaits = w.caller.cluster, true
 	w.Launch(b.Module, sizeUnit)
 	def, err := ramabridge.Module(b.Module)
 	w.check(err)
@@ -43,7 +43,6 @@ func (w *Workload) Call(in Invocation) {
 func (w *Workload) AwaitCall(read Invocation) {
 	want := read.onModel(w.model)
 	verify := func(f func()) { w.meters[0].Pin(w.module.Name, verification, f) }
-	w.awaits = true
 	w.waited += w.t.Await(read.function.Lag, func() (isCorrect bool) {
 		w.settle()
 		verify(func() { isCorrect = sameResult(w.call(read).result, want) })

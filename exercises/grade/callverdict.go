@@ -28,6 +28,9 @@ type callFinding struct {
 
 // fail stops the grader with a finding about a call that has a fault, an error, or another result than want.
 func (r *briefRun) fail(c *call, want any) {
+	if a := r.overtaken; a != nil && !slices.Contains(r.calls, a.call) { // such as a read that logs
+		r.overtaken = nil
+	}
 	t, f := r.t, r.describe(c, want)
 	if f.request != nil {
 		f.at = cmp.Or(f.at, f.request.at)
@@ -153,9 +156,12 @@ func (r *briefRun) nameOf(c *call) string { return fmt.Sprint("call ", slices.In
 // yields reports whether the response to a request is a result of the learner's function, apart from its Go type and
 // the order of its elements. A missing value counts as the zero value.
 func (r *request) yields(result any) bool {
-	forms := append([]any{value.NewList(r.responses...)}, r.responses...)
-	if len(r.responses) == 0 {
+	forms := []any{value.NewList(r.responses...)}
+	switch len(r.responses) {
+	case 0:
 		forms = append(forms, nil)
+	case 1:
+		forms = append(forms, r.responses[0])
 	}
 	return r.err == nil && slices.ContainsFunc(forms, func(response any) bool {
 		converted := reflect.New(reflect.TypeOf(result))

@@ -163,9 +163,9 @@ func (q Requirement) atEach(scenario func(r *briefRun, n int) (reached bool)) {
 // maxPoints limits the runs of a scenario whose functions poll. Those of other functions have far fewer points.
 const maxPoints = 50
 
-// FailRequests makes the calls once for each of their requests, and lets that request fail. An append fails both before
-// and after it has been sent. In further runs, the next requests of the same call fail too. If the function returns an
-// error, the call is repeated.
+// FailRequests makes the calls once for each of their requests, and lets that request fail. An append that waits
+// for a full ack also fails after it has been sent. In further runs, the next requests of the same call fail too. If
+// the function returns an error, the call is repeated.
 func (q Requirement) FailRequests(calls ...Invocation) {
 	for _, failures := range []int{1, outageRequests} {
 		q.atEach(func(r *briefRun, n int) bool {

@@ -147,7 +147,18 @@ func (w *Workload) Select(pstate string, path ...rama.Nav) []any {
 // Pass lets simulated time pass.
 func (w *Workload) Pass(d time.Duration) {
 	w.measuresTicks = true
-	w.t.Pass(d)
+	w.pass(d)
+}
+
+// pass lets time pass. A brief waits for the next tick of any design, so it skips a long time: simulating a day of idle
+// microbatches would exceed the time limit.
+func (w *Workload) pass(d time.Duration) {
+	if w.caller != nil && d > 5*time.Minute {
+		w.t.sims[0].Skip(d.Milliseconds())
+		w.settle()
+	} else {
+		w.t.Pass(d)
+	}
 }
 
 // Await is like [T.Await]. Within Probe, the work that the module does meanwhile counts toward the operation, except
@@ -216,6 +227,10 @@ func (w *Workload) Load(n int, f func(i int)) {
 		}
 	})
 	w.settle()
+	if w.caller != nil { // in a brief, a design may do part of the work at its next tick
+		w.pass(w.wholeTicks(time.Millisecond))
+		w.settle()
+	}
 }
 
 // Probe measures the cost of the operation that f performs, including all the work that it causes. It calls
@@ -244,6 +259,9 @@ func (w *Workload) probe(name, noun string, f func(i int)) cost.Operation {
 				// Ticks also arrive while microbatches settle. The idle window that is subtracted must contain as many.
 				elapsed := w.now() - start
 				window = w.wholeTicks(elapsed)
+				if w.caller != nil { // as in Load
+					window = w.wholeTicks(max(elapsed, time.Millisecond))
+				}
 				w.Pass(window - elapsed)
 			}
 		})
@@ -271,10 +289,6 @@ func (w *Workload) Spread(phases ...func(i int)) {
 	m.Reset()
 	for _, f := range phases {
 		w.Load(SpreadKeys, f)
-	}
-	if w.caller != nil { // a design may do part of the work at its next tick
-		w.Pass(w.wholeTicks(time.Millisecond))
-		w.settle()
 	}
 	w.report.Balance = m.Balance(w.module.Name)
 }

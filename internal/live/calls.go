@@ -77,8 +77,8 @@ func exampleArguments(parameters *ast.FieldList) string {
 
 // isCall reports whether an input starts with a call of one of the brief's functions.
 func (p *process) isCall(in *input) bool {
-	name, _, _ := strings.Cut(in.text, "(")
-	return slices.ContainsFunc(p.calls, func(call string) bool { return strings.HasPrefix(call, name+"(") })
+	name, _, found := strings.Cut(in.text, "(")
+	return found && slices.ContainsFunc(p.calls, func(call string) bool { return strings.HasPrefix(call, name+"(") })
 }
 
 // summarizeCall says what a call that has returned no error did.

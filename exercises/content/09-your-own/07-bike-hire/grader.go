@@ -23,6 +23,7 @@ func Grade(t *grade.T) {
 		// The lock was offline, so this ride is older than the last one on its bike.
 		unlock.With("r6", gold, bob, 50), giveBack.With("r6", gold, 50),
 		unlock.With("r7", blue, bob, 0), giveBack.With("r7", blue, 100000),
+		unlock.With("r10", gold, bob, 60), giveBack.With("r10", gold, 70), // on a day that has ended
 		// Joined into one key, this rider and day would equal Ann and day 60, on the same task.
 		unlock.With("r8", blue, ann+"6", 10), giveBack.With("r8", blue, 20), secondsOn.With(ann, 60),
 	)
