@@ -26,7 +26,7 @@ var generalFindings = map[string]string{
 
 // briefFindings describes the finding codes that any brief can report.
 var briefFindings = map[string]string{
-	"signature":  "A function has another signature than in the start file.",
+	"signature":  "A function has another signature than the grader requires.",
 	"goroutine":  "A function starts a goroutine.",
 	"endless":    "A function or the module does not finish its work.",
 	"call-fails": "A call fails when it must succeed.",

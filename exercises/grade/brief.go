@@ -2,13 +2,16 @@ package grade
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -52,13 +55,32 @@ type Invocation struct {
 	args     []reflect.Value
 }
 
-// With returns a call of f. The arguments are converted to the types of its parameters.
+// With returns a call of f. An int is converted to the type of a numeric parameter. With panics if the arguments do not
+// fit the parameters of f.Model.
 func (f *Function) With(args ...any) Invocation {
+	parameters := f.modelParameters()[1:]
+	if len(args) != len(parameters) {
+		panic(fmt.Sprintf("%s takes %s, but With got %v", f.Name, plural.Count(len(parameters), "argument"), args))
+	}
 	in := Invocation{function: f}
 	for i, a := range args {
-		in.args = append(in.args, reflect.ValueOf(a).Convert(reflect.TypeOf(f.Model).In(i+1)))
+		v, parameter := reflect.ValueOf(a), parameters[i]
+		isNumber := v.Kind() == reflect.Int && parameter.Kind() != reflect.String && v.CanConvert(parameter)
+		if !isNumber && (a == nil || !v.Type().AssignableTo(parameter)) {
+			panic(fmt.Sprintf("argument %d of %s has type %s, but With got %#v", i+1, f.Name, parameter, a))
+		}
+		in.args = append(in.args, v.Convert(parameter))
 	}
 	return in
+}
+
+// modelParameters returns the parameters of f.Model, of which the first is the model.
+func (f *Function) modelParameters() []reflect.Type {
+	model := reflect.TypeOf(f.Model)
+	if model == nil || model.Kind() != reflect.Func || model.NumIn() == 0 || model.NumOut() > 1 {
+		panic("the Model of " + f.Name + " must be a function that takes the model, and returns at most one result")
+	}
+	return slices.Collect(model.Ins())
 }
 
 // String prints the call without the context and the cluster.
@@ -109,14 +131,50 @@ func (in Invocation) isAllowed(model any) bool {
 func (f *Function) signature() reflect.Type {
 	model := reflect.TypeOf(f.Model)
 	in := []reflect.Type{reflect.TypeFor[context.Context](), reflect.TypeFor[*rama.Cluster]()}
-	for i := 1; i < model.NumIn(); i++ {
-		in = append(in, model.In(i))
-	}
+	in = append(in, f.modelParameters()[1:]...)
 	out := []reflect.Type{reflect.TypeFor[error]()}
 	if model.NumOut() > 0 {
 		out = []reflect.Type{model.Out(0), out[0]}
 	}
 	return reflect.FuncOf(in, out, false)
+}
+
+// validate reports an author's mistake in the brief, or in the calls of a scenario.
+func (b *Brief) validate(calls []Invocation) error {
+	if b.Module == nil || b.Model == nil || b.Reads == nil {
+		return errors.New("a Brief needs a Module, a Model and Reads")
+	}
+	model := b.Model()
+	for _, f := range b.Functions {
+		parameters := f.modelParameters()
+		allowed := reflect.FuncOf(parameters, []reflect.Type{reflect.TypeFor[bool]()}, false)
+		switch {
+		case answer.declarations != nil && answer.declarations[f.Name] == "":
+			return fmt.Errorf("a Function has the Name %q, which the answer does not declare", f.Name)
+		case reflect.TypeOf(model) != parameters[0] || parameters[0].Kind() != reflect.Pointer:
+			return fmt.Errorf("the Model of %s takes %s, and that of the Brief returns %T; both must be the same pointer type",
+				f.Name, parameters[0], model)
+		case f.Allowed != nil && reflect.TypeOf(f.Allowed) != allowed:
+			return fmt.Errorf("the Allowed of %s must have type %s", f.Name, allowed)
+		}
+	}
+	reads := b.Reads(model)
+	if len(reads) == 0 {
+		return errors.New("the Reads of the Brief returns no calls, so no write would be checked")
+	}
+	for _, in := range slices.Concat(reads, calls) {
+		if !slices.Contains(b.Functions, in.function) {
+			return fmt.Errorf("%s is missing from the Functions of the Brief", in.function.Name)
+		}
+	}
+	return nil
+}
+
+// requireValid stops the grader if validate reports a mistake.
+func (t *T) requireValid(b *Brief, calls ...Invocation) {
+	if err := b.validate(calls); err != nil {
+		t.stop("the grader failed: " + err.Error())
+	}
 }
 
 // checkClient stops the grader if it cannot call the learner's functions.
@@ -126,7 +184,7 @@ func (t *T) checkClient(b *Brief) {
 	t.Check("the grader can call the functions", func(k *C) {
 		if len(wrong) > 0 {
 			f := wrong[0]
-			k.FailAt(answer.declarations[f.Name], 0, "signature", "%s has another signature than in the start file.\n"+
+			k.FailAt(answer.declarations[f.Name], 0, "signature", "%s has another signature than the grader requires.\n"+
 				"required: %s\nyours:    %s", f.Name, unqualified.Replace(f.signature().String()),
 				unqualified.Replace(fmt.Sprintf("%T", f.Answer)))
 		} else if answer.earlyGoroutine != "" {

@@ -11,6 +11,7 @@ import (
 
 // LaunchBrief is like Launch, for a scenario that uses Call.
 func (w *Workload) LaunchBrief(b *Brief, sizeUnit string) {
+	w.t.requireValid(b)
 	w.caller, w.model, w.server = w.t.newCaller(), b.Model(), &webServer{}
 	w.cluster, w.awaits = w.caller.cluster, true
 	w.Launch(b.Module, sizeUnit)
@@ -41,17 +42,19 @@ func (w *Workload) Call(in Invocation) {
 // AwaitCall lets time pass until a read has the correct result, for at most its lag. Within Probe, the module's work
 // counts toward the operation as in Await, but the read does not.
 func (w *Workload) AwaitCall(read Invocation) {
-	want := read.onModel(w.model)
 	verify := func(f func()) { w.meters[0].Pin(w.module.Name, verification, f) }
 	w.waited += w.t.Await(read.function.Lag, func() (isCorrect bool) {
 		w.settle()
-		verify(func() { isCorrect = sameResult(w.call(read).result, want) })
+		verify(func() { isCorrect = sameResult(w.call(read).result, read.onModel(w.model)) })
 		return isCorrect
 	})
 	verify(func() { w.Call(read) })
 }
 
 func (w *Workload) call(in Invocation) *call {
+	if w.caller == nil {
+		w.t.stop("the grader failed: a workload must call LaunchBrief before Call")
+	}
 	c := w.caller.prepare(in, w.server)
 	c.run()
 	w.caller.log = nil

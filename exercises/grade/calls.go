@@ -84,6 +84,7 @@ type caller struct {
 	*interceptor
 	cluster *rama.Cluster
 	servers webServers
+	runs    int // counts the calls
 }
 
 func (t *T) newCaller() *caller {
@@ -101,6 +102,7 @@ func (cl *caller) prepare(in Invocation, server *webServer) *call {
 // run runs the learner's function until it returns, panics or dies.
 func (c *call) run() {
 	cl, t := c.caller, c.caller.t
+	cl.runs++
 	cl.servers.start(c.server)
 	c.server.exchange()
 	cl.running, c.from = c, t.journal.Len()

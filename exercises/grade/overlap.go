@@ -6,11 +6,18 @@ import "iter"
 // points: between two requests, or while it waits for an append. The other then runs to its end, or to each of its own
 // points. The results must be those of making the two calls in one order or the other.
 func (q Requirement) Overlap(calls ...Invocation) {
-	before, pair := calls[:len(calls)-2], calls[len(calls)-2:]
+	before, pair := q.splitOffPair("Overlap", calls)
 	q.overlap(before, pair[0], pair[1])
 	if pair[0].String() != pair[1].String() {
 		q.overlap(before, pair[1], pair[0])
 	}
+}
+
+func (q Requirement) splitOffPair(method string, calls []Invocation) (before, pair []Invocation) {
+	if len(calls) < 2 {
+		q.t.stop("the grader failed: " + method + " needs at least two calls")
+	}
+	return calls[:len(calls)-2], calls[len(calls)-2:]
 }
 
 // maxOverlapPoints limits the points of each overlapping call, because every pair of them takes a run.
@@ -41,7 +48,8 @@ func (q Requirement) overlap(before []Invocation, first, second Invocation) {
 // Overtake makes the calls, the last but one of them twice at the same time. The last call begins as soon as one of the
 // two has returned. Each hop is delayed in one run, so the last call can overtake the other one's record.
 func (q Requirement) Overtake(calls ...Invocation) {
-	before, repeated, last := calls[:len(calls)-2], calls[len(calls)-2], calls[len(calls)-1]
+	before, pair := q.splitOffPair("Overtake", calls)
+	repeated, last := pair[0], pair[1]
 	isInFlight := func(p point) bool { return p.inFlight }
 	q.t.Explore("delay", 1, q.scenario(func(r *briefRun) {
 		r.t.WithoutFaults(func() { r.sendAll(before) })

@@ -19,6 +19,7 @@ type Requirement struct {
 
 // Require returns a check of a brief. code is that of the finding for a wrong result.
 func (t *T) Require(b *Brief, check, code string) Requirement {
+	t.requireValid(b)
 	t.checkClient(b)
 	return Requirement{t, b, check, code}
 }
@@ -40,6 +41,7 @@ func (q Requirement) scenario(f func(r *briefRun)) func(t *T) {
 // "state-in-memory".
 func (q Requirement) Play(calls ...Invocation) {
 	t, last := q.t, &briefRun{}
+	t.requireValid(q.brief, calls...)
 	play := func(calls []Invocation, arrange func(r *briefRun)) func(t *T) {
 		return q.scenario(func(r *briefRun) {
 			last = r
@@ -57,8 +59,10 @@ func (q Requirement) Play(calls ...Invocation) {
 		if want.Status == "" {
 			return
 		}
+		spent := 0
 		needed := sched.Shorten(calls[:last.played], func(with []Invocation) bool {
-			return t.ctx.Err() == nil && t.try(play(with, arrange)).Code == want.Code
+			spent += last.runs
+			return t.ctx.Err() == nil && spent < maxShorteningCalls && t.try(play(with, arrange)).Code == want.Code
 		})
 		t.searchFaults("stop", sched.Search{}, play(needed, arrange))
 	}
@@ -95,6 +99,9 @@ func (q Requirement) Play(calls ...Invocation) {
 		})
 	}
 }
+
+// maxShorteningCalls limits the calls, including reads, that Play makes to shorten a failure.
+const maxShorteningCalls = 20_000
 
 // try runs a scenario without affecting the verdict, and returns its first failed check, or the zero Check.
 func (t *T) try(scenario func(t *T)) (failed Check) {

@@ -19,7 +19,7 @@ func Workload(w *grade.Workload) {
 		}
 		return today*secondsPerDay + 20*ride
 	}
-	bikeOf := func(ride int) string { return fmt.Sprint("bike ", max(0, ride-w.Size)) }
+	bikeOf := func(ride int) string { return fmt.Sprint("Bike ", max(0, ride-w.Size)) }
 	start := func(ride int, rider string) {
 		w.Call(unlock.With(fmt.Sprint("r", ride), bikeOf(ride), rider, timeOf(ride)))
 	}
