@@ -30,7 +30,7 @@ func Workload(w *grade.Workload) {
 	w.Load(w.Size, func(i int) {
 		start(i, rider)
 		switch i % 8 {
-		case 0, 4:
+		case 0, 3, 6:
 			refuse(i)
 		case 1: // a ride that stays open
 			start(5000+i, rider)
