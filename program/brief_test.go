@@ -101,15 +101,32 @@ func TestBriefNamesABadFunction(t *testing.T) {
 	}
 }
 
-func TestBriefAllowsASlowTick(t *testing.T) {
+// outboxWith returns the design "outbox" with another period, and with more declarations in its module.
+func outboxWith(t *testing.T, period, more string) []byte {
+	right := exercise(t, "bike-hire").Right()
+	i := slices.IndexFunc(right, func(a exercises.Answer) bool { return strings.HasSuffix(a.Name, "outbox") })
+	before, after, found := strings.Cut(string(right[i].Text), "20*time.Second)")
+	if !found {
+		t.Fatal("the outbox has no tick")
+	}
+	return []byte(before + period + ")\n" + more + after)
+}
+
+func TestBriefChargesNoIdleTicks(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	const stream = `s := topologies.Stream("locks")`
-	v := verdictOn(t, exercise(t, "bike-hire"), `"slices"`, `"slices"; "time"`, stream, stream+`
-		setup.DeclareTickDepot("*day", 24*time.Hour)
-		topologies.Microbatch("daily").Source("*day", "%ticks", Invoke("%ticks").Out("*tick"))`)
-	if v.Status != grade.Passed {
-		t.Errorf("got %s: %+v", v.Status, failedCheck(v))
+	e, g := exercise(t, "bike-hire"), grader(t)
+	for _, c := range []struct{ outbox, other, topology string }{
+		{"time.Minute", "6 * time.Minute", `Stream("other").Source("*other", "_", AllPartition())`},
+		{"7001 * time.Millisecond", "7 * 24 * time.Hour", `Stream("other").Source("*other", "_", AllPartition())`},
+		{"20 * time.Second", "25 * time.Minute", `Stream("other").Source("*other", "_", AllPartition())`},
+		{"7 * time.Second", "24 * time.Hour", `Microbatch("other").Source("*other", "%t", Invoke("%t").Out("*t"))`},
+	} {
+		answer := outboxWith(t, c.outbox, `setup.DeclareTickDepot("*other", `+c.other+")\ntopologies."+c.topology)
+		v, err := g.Grade(t.Context(), e, answer, patient)
+		if err != nil || v.Status != grade.Passed {
+			t.Errorf("ticks every %s and %s: got %+v, %v", c.outbox, c.other, failedCheck(v), err)
+		}
 	}
 }
 
@@ -117,13 +134,8 @@ func TestBriefAllowsItsLag(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
 	e, g := exercise(t, "bike-hire"), grader(t)
-	i := slices.IndexFunc(e.Right(), func(a exercises.Answer) bool { return strings.HasSuffix(a.Name, "outbox") })
 	for period, want := range map[string]grade.Status{"50 * time.Second": grade.Passed, "70 * time.Second": grade.NotYet} {
-		before, after, found := strings.Cut(string(e.Right()[i].Text), "20*time.Second")
-		if !found {
-			t.Fatal("the outbox has no tick")
-		}
-		v, err := g.Grade(t.Context(), e, []byte(before+period+after), patient)
+		v, err := g.Grade(t.Context(), e, outboxWith(t, period, ""), patient)
 		if err != nil || v.Status != want {
 			t.Errorf("a tick every %s: got %+v, %v", period, failedCheck(v), err)
 		}

@@ -66,7 +66,7 @@ func TestDesignsInPlainMode(t *testing.T) {
 	got := session()
 	for _, want := range []string{
 		`"design NAME" to read one`, "*commands (by bike) to stream locks to $$bikes",
-		"Return, hops: yours 1, one stream 1, stream and microbatch 1, outbox 2.", "Name one of the designs",
+		"Return, rows written: yours 5, one stream 5, stream and microbatch 4, outbox 6.", "Name one of the designs",
 		`DepotAppend("*finished"`,
 	} {
 		if !strings.Contains(got, want) {

@@ -65,8 +65,10 @@ func (f *Function) With(args ...any) Invocation {
 	in := Invocation{function: f}
 	for i, a := range args {
 		v, parameter := reflect.ValueOf(a), parameters[i]
-		isNumber := v.Kind() == reflect.Int && parameter.Kind() != reflect.String && v.CanConvert(parameter)
-		if !isNumber && (a == nil || !v.Type().AssignableTo(parameter)) {
+		// Go would also convert an int to a string, and truncate a float.
+		keepsValue := v.Kind() == parameter.Kind() || parameter.Kind() == reflect.Interface ||
+			v.Kind() == reflect.Int && parameter.Kind() != reflect.String
+		if a == nil || !keepsValue || !v.CanConvert(parameter) {
 			panic(fmt.Sprintf("argument %d of %s has type %s, but With got %#v", i+1, f.Name, parameter, a))
 		}
 		in.args = append(in.args, v.Convert(parameter))
@@ -158,11 +160,7 @@ func (b *Brief) validate(calls []Invocation) error {
 			return fmt.Errorf("the Allowed of %s must have type %s", f.Name, allowed)
 		}
 	}
-	reads := b.Reads(model)
-	if len(reads) == 0 {
-		return errors.New("the Reads of the Brief returns no calls, so no write would be checked")
-	}
-	for _, in := range slices.Concat(reads, calls) {
+	for _, in := range slices.Concat(b.Reads(model), calls) {
 		if !slices.Contains(b.Functions, in.function) {
 			return fmt.Errorf("%s is missing from the Functions of the Brief", in.function.Name)
 		}

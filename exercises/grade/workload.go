@@ -147,18 +147,7 @@ func (w *Workload) Select(pstate string, path ...rama.Nav) []any {
 // Pass lets simulated time pass.
 func (w *Workload) Pass(d time.Duration) {
 	w.measuresTicks = true
-	w.pass(d)
-}
-
-// pass lets time pass. A brief waits for the next tick of any design, so it skips a long time: simulating a day of idle
-// microbatches would exceed the time limit.
-func (w *Workload) pass(d time.Duration) {
-	if w.caller != nil && d > 5*time.Minute {
-		w.t.sims[0].Skip(d.Milliseconds())
-		w.settle()
-	} else {
-		w.t.Pass(d)
-	}
+	w.t.Pass(d)
 }
 
 // Await is like [T.Await]. Within Probe, the work that the module does meanwhile counts toward the operation, except
@@ -228,7 +217,7 @@ func (w *Workload) Load(n int, f func(i int)) {
 	})
 	w.settle()
 	if w.caller != nil { // in a brief, a design may do part of the work at its next tick
-		w.pass(w.wholeTicks(time.Millisecond))
+		w.skipToNextCycle()
 		w.settle()
 	}
 }
@@ -243,13 +232,19 @@ func (w *Workload) Probe(name, noun string, f func(i int)) {
 	w.report.Operations = append(w.report.Operations, w.probe(name, noun, f))
 }
 
+// background is the operation for the idle work that a probe subtracts.
+const background = "background"
+
 func (w *Workload) probe(name, noun string, f func(i int)) cost.Operation {
-	const background = "background"
 	w.progress(name)
 	m := w.meters[0]
 	m.Reset()
 	for i := range Probes {
 		w.waited, w.measuresTicks = 0, false
+		if w.caller != nil {
+			w.probeCall(name, func() { f(i) })
+			continue
+		}
 		var window time.Duration
 		m.Pin(w.module.Name, name, func() {
 			start := w.now()
@@ -259,9 +254,6 @@ func (w *Workload) probe(name, noun string, f func(i int)) cost.Operation {
 				// Ticks also arrive while microbatches settle. The idle window that is subtracted must contain as many.
 				elapsed := w.now() - start
 				window = w.wholeTicks(elapsed)
-				if w.caller != nil { // as in Load
-					window = w.wholeTicks(max(elapsed, time.Millisecond))
-				}
 				w.Pass(window - elapsed)
 			}
 		})
