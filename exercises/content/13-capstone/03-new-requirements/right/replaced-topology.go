@@ -181,7 +181,10 @@ func model2(setup *Setup, t *Topologies) {
 		OriginPartition())
 	mb := t.Microbatch("tags2")
 	mb.DeclarePState("$$state", MapSchema(String, String))
-	mb.DeclarePState("$$tags", MapSchema(String, Long)) // retired
+	mb.DeclarePState("$$tags", MapSchema(String, Long))
+	// Nothing reads these two PStates any more, so they can miss the backlog of the topology "tags".
+	setup.ConfirmTypeChange("$$state", "missed records of *events")
+	setup.ConfirmTypeChange("$$tags", "missed records of *events")
 	mb.DeclarePState("$$state3", MapSchema(String, String))
 	mb.DeclarePState("$$tags2", MapSchema(String, Long))
 	mb.SourceWith(SourceOptions{Depot: "*events", StartFrom: Beginning}, "%e", Batch(
