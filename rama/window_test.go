@@ -110,7 +110,9 @@ func TestWindowsOfTopologiesThatWaitForEachOther(t *testing.T) {
 		// Now the awaited records are behind those of a client, which the window holds back.
 		futures := appendNumbers(t, c.Depot("M", "*a"), 100, FullAck)
 		futures = append(futures, appendNumbers(t, c.Depot("M", "*c"), 100, FullAck)...)
-		processWithin(t, c, 100, 10*time.Second)
+		// The window opens after 2 seconds. In some schedules, an append behind the client's records is reported as
+		// crowded, which postpones that by 10 seconds.
+		processWithin(t, c, 100, 13*time.Second)
 		noError(t, errors.Join(awaitAppends(t, futures)...))
 	})
 }
