@@ -146,8 +146,8 @@ func saveAll(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// timeBrief times each right design of a brief, and each answer with a wrong result. An answer that only exceeds the
-// budget goes through all checks, so it has the limit of a pass.
+// timeBrief times each right design of a brief, and each answer with a wrong result. An answer that fails only the
+// large workload goes through all checks, so it has the limit of a pass.
 func (f *Figure) timeBrief(ctx context.Context, g *program.Grader, e *exercises.Exercise) error {
 	complete := []savedAnswer{solutionOf(e)}
 	var wrong []savedAnswer
