@@ -53,7 +53,8 @@ func TestLaterLessonsHaveSomethingToTry(t *testing.T) {
 		}
 		for _, l := range ch.Lessons {
 			for _, r := range Routes() {
-				if on := l.On(r); !activity.MatchString(on.Text) && len(on.Page().Questions) == 0 {
+				on := l.On(r)
+				if !activity.MatchString(on.Text) && len(on.Page().Questions) == 0 && l.ID != "conclusion" {
 					t.Errorf("lesson %s has nothing to try on route %s", l.ID, r.ID)
 				}
 			}

@@ -8,7 +8,7 @@ import (
 )
 
 func TestPassageMarkersAreValid(t *testing.T) {
-	marker := regexp.MustCompile(`<!--\s*(if|end)\b`)
+	marker, firstTextLine := regexp.MustCompile(`<!--\s*(if|end)\b`), regexp.MustCompile(`(?m)^[^<\n].*`)
 	check := func(id, source, text string) {
 		if len(marker.FindAllString(source, -1)) != 2*len(conditionalPassage.FindAllString(source, -1)) {
 			t.Errorf("%s has a malformed, nested or unpaired marker", id)
@@ -26,7 +26,7 @@ func TestPassageMarkersAreValid(t *testing.T) {
 					continue
 				}
 				i := slices.IndexFunc(Routes(), func(r *Route) bool { return r.ID == m[2] })
-				line := strings.Split(m[0], "\n")[1]
+				line := firstTextLine.FindString(m[0])
 				if i < 0 || !strings.Contains(l.On(Routes()[i]).Text, line) || strings.Contains(l.On(nil).Text, line) {
 					t.Errorf("%s does not show %q on the route %s alone", l.ID, line, m[2])
 				}

@@ -24,20 +24,21 @@ func TestCourseQuestionsAreValid(t *testing.T) {
 			}
 		}
 		t.Logf("route %s: %d of %d questions have a sample", r.ID, tested, questions)
-		if 2*tested < questions {
+		if 2*tested < questions && r.ID != DesignRoute { // no run can test a choice between designs
 			t.Errorf("on the route %s, fewer than half of the questions have a sample", r.ID)
 		}
 	}
 }
 
-// TestChaptersEndWithReviews ignores the lessons that a route postpones to a chapter, and the route half-day, which has
-// time for only one review.
+// TestChaptersEndWithReviews ignores the lessons that a route postpones to a chapter, and the routes half-day and
+// design, which have only one review each.
 func TestChaptersEndWithReviews(t *testing.T) {
 	point := regexp.MustCompile(`(?m)^- [^\[]`)
+	onlyReview := map[string]string{"half-day": "streams", DesignRoute: "capstone"}
 	for _, r := range Routes() {
 		for _, c := range All()[:13] {
 			own := slices.DeleteFunc(slices.Clone(r.LessonsOf(c)), func(l *Lesson) bool { return l.Chapter != c.ID })
-			if len(own) == 0 || r.ID == "half-day" && c.ID != "streams" {
+			if only, ok := onlyReview[r.ID]; len(own) == 0 || ok && c.ID != only {
 				continue
 			}
 			review := own[len(own)-1].On(r)
@@ -70,7 +71,8 @@ func TestEveryChapterHasAnExperiment(t *testing.T) {
 	for _, r := range Routes() {
 		for _, c := range All() {
 			hasExperiment := func(l *Lesson) bool { return strings.Contains(l.On(r).Text, "**Try it.**") }
-			if taken := r.LessonsOf(c); len(taken) > 0 && !slices.ContainsFunc(taken, hasExperiment) {
+			taken := slices.DeleteFunc(slices.Clone(r.LessonsOf(c)), func(l *Lesson) bool { return l.ID == "conclusion" })
+			if len(taken) > 0 && !slices.ContainsFunc(taken, hasExperiment) {
 				t.Errorf("on the route %s, the chapter %s has nothing to predict", r.ID, c.ID)
 			}
 		}

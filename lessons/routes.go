@@ -12,6 +12,8 @@ type Route struct {
 	Blocks    []Block
 	// Tour is set if the route begins with the tour. The time of the first block includes it.
 	Tour bool
+	// Follows is the ID of the route that a learner takes before this one, or "".
+	Follows string
 }
 
 // Block is the part of a route that lies in one chapter.
@@ -32,8 +34,19 @@ const FullRoute = "full"
 // CoreRoute is the ID of the route that follows Rama's own workshop. The tour recommends it.
 const CoreRoute = "core"
 
+// DesignRoute is the ID of the route that follows [CoreRoute].
+const DesignRoute = "design"
+
 // Routes returns the routes through the built-in course. docs/teaching.md describes them.
 func Routes() []*Route { return routes }
+
+// FindRoute returns the route with the given ID, or nil.
+func FindRoute(id string) *Route {
+	if i := slices.IndexFunc(routes, func(r *Route) bool { return r.ID == id }); i >= 0 {
+		return routes[i]
+	}
+	return nil
+}
 
 var routes = []*Route{
 	{ID: FullRoute, Title: "The whole course", Blocks: []Block{
@@ -45,12 +58,12 @@ var routes = []*Route{
 		{Chapter: "todo-app", Minutes: 165},
 		{Chapter: "microbatches", Minutes: 115},
 		{Chapter: "going-further", Minutes: 225},
-		{Chapter: "your-own", Minutes: 330},
+		{Chapter: "your-own", Minutes: 370},
 		{Chapter: "deploy", Minutes: 135},
 		{Chapter: "design-for-scale", Minutes: 245},
-		{Chapter: "capstone", Minutes: 275},
+		{Chapter: "capstone", Minutes: 355},
 		{Chapter: "production", Minutes: 115},
-		{Chapter: "next-steps", Minutes: 15},
+		{Chapter: "next-steps", Minutes: 20},
 	}},
 	{ID: "half-day", Title: "The core concepts, in four hours with breaks", Tour: true, Blocks: []Block{
 		{
@@ -190,29 +203,63 @@ var routes = []*Route{
 			Exercises: []string{"arithmetic"},
 		},
 		{
-			Chapter: "todo-app", Minutes: 135,
+			Chapter: "todo-app", Minutes: 110,
 			Lessons: []string{
 				"the-data", "subindexing", "two-places", "ask-first", "items", "who-goes-on", "order", "the-last-owner",
-				"todo-app-review", "once-and-last", "recursion", "taking-apart", "loops",
+				"todo-app-review",
 			},
 			Exercises: []string{
 				"create-user", "edit-profile-field", "create-list", "share-list", "add-todo", "edit-todo",
-				"move-todo", "delete-todo", "remove-list", "fib", "explode-map",
+				"move-todo", "delete-todo", "remove-list",
 			},
 		},
 		{
-			Chapter: "microbatches", Minutes: 25,
-			Lessons: []string{
-				"at-least-once", "once-and-for-each", "aggregators", "batches", "beside-the-app", "microbatches-review",
-			},
+			Chapter: "microbatches", Minutes: 20,
+			Lessons:   []string{"at-least-once", "aggregators", "beside-the-app", "microbatches-review"},
 			Exercises: []string{"analytics"},
+		},
+		{
+			Chapter: "your-own", Minutes: 45,
+			Lessons:   []string{"from-an-empty-file", "what-records-carry", "briefs", "your-own-review"},
+			Exercises: []string{"fishing-contest"},
 		},
 		{
 			Chapter: "deploy", Minutes: 40,
 			Lessons:   []string{"nodes", "local-cluster", "launch", "from-a-shell", "watch", "update", "deploy-review"},
 			Exercises: []string{"three-nodes", "launch-the-app", "sign-up", "first-update"},
 		},
+		{Chapter: "next-steps", Minutes: 5, Lessons: []string{"conclusion"}},
 	}},
+	{ID: DesignRoute, Title: "Design larger backends", Follows: CoreRoute, Blocks: []Block{
+		{
+			Chapter: "going-further", Minutes: 70,
+			Lessons:   []string{"range-queries", "next-to-the-data", "batches", "best-of-all", "one-page"},
+			Exercises: []string{"subindex", "prices", "cart-total", "top-three", "my-lists"},
+		},
+		{
+			Chapter: "your-own", Minutes: 55,
+			Lessons:   []string{"further", "following-a-decision"},
+			Exercises: []string{"bike-hire"},
+		},
+		{
+			Chapter: "design-for-scale", Minutes: 45,
+			Lessons:   []string{"hot-keys"},
+			Exercises: []string{"viral-post"},
+		},
+		{
+			Chapter: "capstone", Minutes: 70,
+			Lessons:   []string{"seeks", "choosing-topologies", "one-viral-key", "design-review"},
+			Exercises: []string{"petitions"},
+		},
+	}},
+}
+
+// Contents returns the route's title, and the route that it follows, if any.
+func (r *Route) Contents() string {
+	if r.Follows == "" {
+		return r.Title
+	}
+	return r.Title + ", after " + r.Follows
 }
 
 // HasLesson reports whether a lesson of a chapter is on the route.

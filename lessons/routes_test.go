@@ -3,6 +3,7 @@ package lessons_test
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -78,6 +79,13 @@ func TestManualShowsTheRoutes(t *testing.T) {
 	}
 }
 
+// isOn reports whether a route lists a lesson or an exercise.
+func isOn(r *lessons.Route, id string) bool {
+	return slices.ContainsFunc(r.Blocks, func(b lessons.Block) bool {
+		return slices.Contains(b.Lessons, id) || slices.Contains(b.Exercises, id)
+	})
+}
+
 func TestManualMapsTheCoreRoute(t *testing.T) {
 	b, err := os.ReadFile("../docs/teaching.md")
 	if err != nil {
@@ -85,8 +93,16 @@ func TestManualMapsTheCoreRoute(t *testing.T) {
 	}
 	_, table, _ := strings.Cut(string(b), "| Topic |")
 	table, _, _ = strings.Cut(table, "\nNo exercise")
+	omitted := regexp.MustCompile(`\(.*?\)`)
+	for _, quoted := range strings.Fields(strings.Join(omitted.FindAllString(table, -1), " ")) {
+		id := strings.Trim(quoted, "(`,)")
+		if !isOn(lessons.FindRoute("two-day"), id) {
+			t.Errorf("the route two-day lacks %s", id)
+		}
+	}
+	table = omitted.ReplaceAllString(table, "")
 	var ids []string
-	for _, b := range lessons.Routes()[3].Blocks {
+	for _, b := range lessons.FindRoute(lessons.CoreRoute).Blocks {
 		ids = slices.Concat(ids, b.Lessons, b.Exercises)
 	}
 	for _, id := range ids {

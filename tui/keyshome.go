@@ -60,7 +60,7 @@ func (s *homeScreen) homeKeys() []*action {
 		},
 		{
 			id: "home.route", keys: []string{"r"}, in: scope.Home, short: "route", rank: 4,
-			long: "switch to the next route: full, half-day, two-day or core",
+			long: "switch to the next route: full, half-day, two-day, core or design",
 			why: func() string {
 				if len(s.workshop.Folder.Routes()) == 0 {
 					return "This course has no routes."

@@ -9,13 +9,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-func coreRoute() *lessons.Route {
-	all := lessons.Routes()
-	return all[slices.IndexFunc(all, func(r *lessons.Route) bool { return r.ID == lessons.CoreRoute })]
-}
+func coreRoute() *lessons.Route { return lessons.FindRoute(lessons.CoreRoute) }
 
-// routeLessons returns the lessons of a route in order, as it shows them.
+// routeLessons returns the lessons of a route in order, as it shows them, after those of the route that it follows.
 func routeLessons(r *lessons.Route) (taken []*lessons.Lesson) {
+	if r.Follows != "" {
+		taken = routeLessons(lessons.FindRoute(r.Follows))
+	}
 	for _, c := range lessons.StudyOrder(lessons.All()) {
 		for _, l := range r.LessonsOf(c) {
 			taken = append(taken, l.On(r))
@@ -24,11 +24,14 @@ func routeLessons(r *lessons.Route) (taken []*lessons.Lesson) {
 	return taken
 }
 
-// TestCoreDefinesItsTerms looks for terms that a text can rely on in the whole course, but not on the route. A text
-// defines such a term by putting it in italics.
-func TestCoreDefinesItsTerms(t *testing.T) {
+// ordinaryWords removes the words that the briefs use in their everyday sense, and not as terms.
+var ordinaryWords = strings.NewReplacer("took turns", "", "History", "", "history", "")
+
+// TestCoreAndDesignDefineTheirTerms looks for terms that a text can rely on in the whole course, but not on these
+// routes. A text defines such a term by putting it in italics.
+func TestCoreAndDesignDefineTheirTerms(t *testing.T) {
 	course, read := (*lessons.Route)(nil).Order(lessons.All()), map[string]bool{}
-	for _, l := range routeLessons(coreRoute()) {
+	for _, l := range routeLessons(lessons.FindRoute(lessons.DesignRoute)) {
 		read[l.ID] = true
 		text := l.Text
 		for _, id := range l.Exercises {
@@ -36,7 +39,7 @@ func TestCoreDefinesItsTerms(t *testing.T) {
 			text += "\n" + e.Task + "\n" + strings.Join(e.Hints, "\n")
 		}
 		earlier := course[:slices.Index(course, lessons.Find(lessons.All(), l.ID))]
-		for _, term := range lessons.TermsIn(text) {
+		for _, term := range lessons.TermsIn(ordinaryWords.Replace(text)) {
 			italic := "*" + term.Word + "*"
 			read[italic] = read[italic] || strings.Contains(text, italic)
 			if slices.Contains(earlier, term.Lesson) && !read[term.Lesson.ID] && !read[italic] {
@@ -59,7 +62,8 @@ func TestStudyOrderHasEveryExercise(t *testing.T) {
 			}
 			return strings.Compare(a.Dir, b.Dir)
 		}
-		if r != coreRoute() && !slices.IsSortedFunc(order.Exercises, byDirectory) {
+		postpones := r == coreRoute() || r == lessons.FindRoute(lessons.DesignRoute)
+		if !postpones && !slices.IsSortedFunc(order.Exercises, byDirectory) {
 			t.Errorf("%v reorders a chapter: %q", r, order.IDs())
 		}
 	}
@@ -69,7 +73,7 @@ func TestNextAfterAnExerciseOffTheRoute(t *testing.T) {
 	all := exercises.All()
 	for after, want := range map[string]string{
 		"connections": "find-the-partition", "predict-the-branches": "create-user", "groups": "create-user",
-		"invoices": "build-the-value", "library": "fib",
+		"invoices": "build-the-value", "library": "analytics", "fib": "create-user",
 	} {
 		if got := new(Progress).nextAfter(all, coreRoute(), all.Find(after)); got.ID != want {
 			t.Errorf("%s follows %s, want %s", got.ID, after, want)

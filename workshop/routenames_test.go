@@ -55,8 +55,8 @@ func (v vocabulary) read(text string) []string {
 // TestRoutesTeachWhatTheyNeed checks that each DSL name in a review, or in the lines that a solution adds, has appeared
 // in a lesson or task of the route by then. Hints and start files do not count.
 func TestRoutesTeachWhatTheyNeed(t *testing.T) {
-	// An answer can do without these names, which some solutions of the two long routes use.
-	optional := strings.Fields("AllowYield At Cancel Concat NotNil Path Reverse Round Seed Value WithoutSize")
+	// An answer can do without these names, which some solutions beyond core and half-day use.
+	optional := strings.Fields("AllowYield At Cancel Compare Concat NotNil Path Reverse Round Seed Select Value WithoutSize")
 	for _, r := range lessons.Routes() {
 		v := newVocabulary()
 		v["Partitions"] = true // the lesson logs shows this field in a comment
@@ -74,7 +74,7 @@ func TestRoutesTeachWhatTheyNeed(t *testing.T) {
 					}
 				}
 				names := slices.DeleteFunc(v.unseen(added), func(name string) bool {
-					return (r.ID == lessons.FullRoute || r.ID == "two-day") && slices.Contains(optional, name)
+					return r.ID != lessons.CoreRoute && r.ID != "half-day" && slices.Contains(optional, name)
 				})
 				if len(names) > 0 {
 					t.Errorf("%s needs %q, which the route %s has not taught", id, names, r.ID)

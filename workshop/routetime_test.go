@@ -15,7 +15,10 @@ import (
 func estimate(t *testing.T, route *lessons.Route) (total float64, starts map[string]float64) {
 	const wordsPerMinute, perExercise, perLine, perQuestion, tour = 150, 5, 0.5, 1, 5
 	reading := func(text string) float64 { return float64(len(strings.Fields(text))) / wordsPerMinute }
-	total, starts = tour, map[string]float64{}
+	starts = map[string]float64{}
+	if route.Tour {
+		total = tour
+	}
 	before := 0.0
 	for _, b := range route.Blocks {
 		for _, id := range b.Lessons {
@@ -54,8 +57,14 @@ func TestCoreReachesTheAppInThreeHours(t *testing.T) {
 	if first == 0 || first > 180 {
 		t.Error("the first handler does not come within three hours")
 	}
-	if total > 371 {
+	if total > 390 || coreRoute().Minutes() > 390 {
 		t.Error("the route leaves too little of a day for breaks and experiments")
+	}
+}
+
+func TestDesignTakesAboutFourHours(t *testing.T) {
+	if total, _ := estimate(t, lessons.FindRoute(lessons.DesignRoute)); math.Abs(total-240) > 20 {
+		t.Errorf("the route takes %.0f minutes", total)
 	}
 }
 

@@ -239,7 +239,11 @@ func TestNextLessonFollowsTheRoute(t *testing.T) {
 	}
 	for _, r := range f.Routes() {
 		must(t, f.SetRoute(r.ID))
-		next("first-module")
+		if r.ID == lessons.DesignRoute {
+			next("range-queries")
+		} else {
+			next("first-module")
+		}
 	}
 	must(t, f.SetRoute("half-day"))
 	must(t, f.Skip(f.Catalog.Find("first-module")))

@@ -63,7 +63,7 @@ Without NAME, list the routes. The route "full" is the whole course.`,
 func routeRows(folder *workshop.Folder) (rows []routeRow) {
 	chosen := folder.Route()
 	for _, r := range folder.Routes() {
-		row := routeRow{r.ID, r.Title, 0, r.Minutes(), r == chosen || chosen == nil && r.ID == lessons.FullRoute}
+		row := routeRow{r.ID, r.Contents(), 0, r.Minutes(), r == chosen || chosen == nil && r.ID == lessons.FullRoute}
 		for _, e := range folder.Catalog.Exercises {
 			if r.HasExercise(e.Chapter, e.ID) {
 				row.Exercises++

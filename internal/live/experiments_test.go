@@ -99,7 +99,9 @@ var experiments = []struct{ lesson, sample, old, new, want string }{
 		the worker crashed before responding; the request may or may not have taken effect`},
 	{"migrations", "twice", `M{"months": years * 12}`, "years * 12", "4464"},
 	{"further", "cache", `HashPartition("*user"),`, "", "slow lookup of alice\nslow lookup of alice"},
-	{"from-an-empty-file", "parcels", "Gt", "NotEq", `"Oslo"`},
+	{"from-an-empty-file", "resend", "// ", "", "p1 is in Oslo and Kim has 100"},
+	{"following-a-decision", "bill", "Compound", `HashPartition("*guest"), Compound`, "nil"},
+	{"what-records-carry", "parcels", "Gt", "NotEq", `"Oslo"`},
 	{"checks-of-your-own", "search", `Filter(ops.IsNil("*owner")),`, "", "every run passed"},
 	{"checks-of-your-own", "search", `ops.IsNil("*owner")`, `Or(ops.IsNil("*owner"), ops.Eq("*owner", "*user"))`,
 		"every run passed"},
@@ -127,6 +129,7 @@ var experiments = []struct{ lesson, sample, old, new, want string }{
 	{"choosing-topologies", "deduplicate", "LocalSelect",
 		`LocalTransform("$$seen", Key("*id"), TermVal(true)), LocalSelect`, "nil"},
 	{"choosing-topologies", "cursor", "true", "false", `{2: "jam", 3: "oil"}`},
+	{"one-viral-key", "sold", "LocalSelect", `HashPartition("*product"), LocalSelect`, "tea"},
 	{"backfills", "backfill", "StartFrom: Beginning", "", "1"},
 	{"moving-to-rama", "resent", "Count()", `SetAgg("*id")`, `#{"v1"}`},
 }

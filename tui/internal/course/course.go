@@ -95,12 +95,13 @@ func New(chapters []*lessons.Chapter, catalog *exercises.Catalog) *Course {
 }
 
 // OnRoute reports whether an item is on the chosen route.
-func (c *Course) OnRoute(n int) bool {
-	it := c.Items[n]
-	if it.Exercise != nil {
-		return c.Route.HasExercise(it.Exercise.Chapter, it.Exercise.ID)
+func (c *Course) OnRoute(n int) bool { return c.Items[n].isOn(c.Route) }
+
+func (i Item) isOn(r *lessons.Route) bool {
+	if i.Exercise != nil {
+		return r.HasExercise(i.Exercise.Chapter, i.Exercise.ID)
 	}
-	return c.Route.HasLesson(it.Lesson.Chapter, it.Lesson.ID)
+	return r.HasLesson(i.Lesson.Chapter, i.Lesson.ID)
 }
 
 // Neighbour returns the nearest item of the route after (d = 1) or before (d = -1) an item, or -1.

@@ -10,7 +10,7 @@ import (
 
 // DescribeRoute describes a route through the course in one sentence.
 func DescribeRoute(r *lessons.Route) string {
-	return fmt.Sprintf("Route %s: %s (estimated time: %s).", r.ID, r.Title, lessons.FormatMinutes(r.Minutes()))
+	return fmt.Sprintf("Route %s: %s (estimated time: %s).", r.ID, r.Contents(), lessons.FormatMinutes(r.Minutes()))
 }
 
 // arrange sets c.Order, and assigns each item to the chapter in which the route takes it.
@@ -46,10 +46,14 @@ func (c *Course) Rank(item int) int {
 
 // savedPlace returns the item at which the learner stopped, or -1. On another route or release, they may have reached
 // a lesson that this route postpones until after an exercise that is still open. Resuming there would pass over
-// exercises, so the result is then the next item that has kept its chapter.
+// exercises, so the result is then the next item that has kept its chapter. A place on the route that this one follows
+// does not count, because the learner has yet to begin this one.
 func (c *Course) savedPlace(p *grading.Progress) int {
 	postponed := func(n int) bool { return c.Items[n].Chapter != c.Items[n].home }
 	at := c.Find(p.Place)
+	if at >= 0 && c.Route != nil && c.Route.Follows != "" && c.Items[at].isOn(lessons.FindRoute(c.Route.Follows)) {
+		return -1
+	}
 	if at < 0 || !postponed(at) || c.Items[at].Exercise != nil && c.OnRoute(at) {
 		return at
 	}

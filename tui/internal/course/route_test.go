@@ -101,7 +101,7 @@ func TestReviewsAmongSettledExercises(t *testing.T) {
 		{"core", "lesson:deploy-review", "lesson:overview-review", "lesson:logs"},
 		{"full", "exercise:my-lists", "exercise:analytics", "lesson:microbatches-review"},
 		{"full", "lesson:moving-to-rama", "exercise:diagnose", "lesson:your-repository"},
-		{"full", "lesson:moving-to-rama", "lesson:capstone-review", "lesson:moving-to-rama"},
+		{"full", "lesson:moving-to-rama", "lesson:design-review", "lesson:moving-to-rama"},
 	} {
 		c := New(lessons.All(), exercises.All())
 		for _, r := range lessons.Routes() {

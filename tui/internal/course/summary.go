@@ -93,14 +93,30 @@ func (c *Course) built(p *grading.Progress) string {
 	return " You built " + plural.Count(handlers, "handler") + " of a to-do backend." + deployed
 }
 
+// recommendations returns what to do after the course, in order.
+func (c *Course) recommendations() (steps []string) {
+	for _, r := range lessons.Routes() {
+		if c.Route != nil && r.Follows == c.Route.ID {
+			steps = append(steps, fmt.Sprintf("%s in about %s: `ramaworkshop route %s` selects the next route.",
+				r.Title, lessons.FormatMinutes(r.Minutes()), r.ID))
+		}
+	}
+	steps = append(steps,
+		"Start a backend of your own: `ramaworkshop new myapp` creates a small working module.",
+		"Test its design: `ramaworkshop review myapp` looks for data on the wrong task, races and unsafe retries.")
+	if l := lessons.Find(c.Chapters, closingLesson); l != nil {
+		steps = append(steps,
+			fmt.Sprintf("Take it to Clojure or Java with the lesson *%s*: `ramaworkshop lesson %s`.", l.Title, l.ID))
+	}
+	return steps
+}
+
 // nextSteps returns the summary's section on what to do after the course. firstSkipped is an exercise's ID, or "".
 func (c *Course) nextSteps(p *grading.Progress, firstSkipped string, untried bool) string {
 	var b strings.Builder
-	b.WriteString("## Next steps\n\n" +
-		"1. Start a backend of your own: `ramaworkshop new myapp` creates a small working module.\n" +
-		"2. Test its design: `ramaworkshop review myapp` looks for data on the wrong task, races and unsafe retries.\n")
-	if l := lessons.Find(c.Chapters, closingLesson); l != nil {
-		fmt.Fprintf(&b, "3. Take it to Clojure or Java with the lesson *%s*: `ramaworkshop lesson %s`.\n", l.Title, l.ID)
+	b.WriteString("## Next steps\n\n")
+	for i, step := range c.recommendations() {
+		fmt.Fprintf(&b, "%d. %s\n", i+1, step)
 	}
 	if firstSkipped != "" {
 		fmt.Fprintf(&b, "\nYou can return to the exercises that you skipped. The first is `%s`.\n", firstSkipped)

@@ -1,0 +1,76 @@
+package course
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+func courseOn(route string) *Course {
+	c := New(lessons.All(), exercises.All())
+	c.SetRoute(lessons.FindRoute(route))
+	return c
+}
+
+func TestDesignStartsAtItsBeginning(t *testing.T) {
+	core, design := courseOn(lessons.CoreRoute), courseOn(lessons.DesignRoute)
+	p := stoppedAt(core, core.Find("lesson:conclusion"))
+	for _, n := range core.Order {
+		if !core.OnRoute(n) {
+			if e := core.Items[n].Exercise; e != nil {
+				delete(p.Status, e.ID)
+			}
+		}
+	}
+	for _, place := range []string{"lesson:conclusion", "exercise:first-update", "exercise:fishing-contest"} {
+		p.Place = place
+		if got := design.Items[design.Next(p)].ID(); got != "lesson:range-queries" {
+			t.Errorf("from %s, design starts at %s", place, got)
+		}
+	}
+}
+
+func TestSummaryOffersDesignFirst(t *testing.T) {
+	for _, r := range lessons.Routes() {
+		c := courseOn(r.ID)
+		summary := c.Summary(stoppedAt(c, c.Find("lesson:conclusion")), Recap{}, "")
+		_, first, _ := strings.Cut(summary, "\n1. ")
+		first, _, _ = strings.Cut(first, "\n")
+		if strings.Contains(first, "`ramaworkshop route design`") != (r.ID == lessons.CoreRoute) {
+			t.Errorf("on %s, the first step is %q", r.ID, first)
+		}
+	}
+}
+
+// TestEarlierGraduateOfCore has passed every exercise that core had in v0.12.0, and has seen the finale.
+func TestEarlierGraduateOfCore(t *testing.T) {
+	const brief = "fishing-contest"
+	c := courseOn(lessons.CoreRoute)
+	for _, place := range []string{"exercise:first-update", "lesson:deploy-review"} {
+		p := stoppedAt(c, c.Find("lesson:conclusion"))
+		p.Place = place
+		delete(p.Status, brief)
+		var visited []string
+		for at := c.Next(p); at != c.Find("exercise:"+brief); at = c.After(at, p) {
+			if at < 0 || len(visited) > 10 {
+				t.Fatalf("from %s, the brief does not follow %q", place, visited)
+			}
+			visited = append(visited, c.Items[at].ID())
+		}
+		const want = "lesson:from-an-empty-file lesson:what-records-carry lesson:briefs"
+		if got := strings.Join(visited, " "); !strings.HasSuffix(got, want) {
+			t.Errorf("from %s, the brief follows %s", place, got)
+		}
+		p.Status[brief] = workshop.Passed
+		if last := c.Ending(p); last != c.Find("exercise:first-update") {
+			t.Errorf("the finale is at item %d", last)
+		}
+		summary := c.Summary(p, Recap{Exists: true, Saw: "nothing was lost"}, "")
+		if !strings.Contains(summary, "In the failover, nothing was lost") || strings.Contains(summary, "To see your app") {
+			t.Errorf("the summary has forgotten the finale:\n%s", summary)
+		}
+	}
+}
