@@ -131,8 +131,9 @@ var instructions = map[string]string{
 		solve election
 		open exercise:election => ✓ passed
 		also 3 => ▸3 Partitions
-		( => follows replica
-		) => has caught up`,
+		also ( => follows replica
+		) => has caught up
+		( => follows replica`,
 
 	// These scripts share one cluster, and run in the order of the course.
 	"exercise:three-nodes": `

@@ -19,6 +19,8 @@ type Election struct {
 	Replicas int
 	// Fault is the latest fault before the election, in the syntax of rama.Faults, or "".
 	Fault string
+	// FaultEvent is the ID of that fault's journal entry, or 0.
+	FaultEvent int64
 }
 
 // Elections returns the elections so far, in order. Each worker of a replicated module holds an election at its launch.
@@ -31,7 +33,7 @@ func (t *T) Elections() []Election {
 		won := Election{Event: e.ID, Module: e.Module, Worker: e.Partition, Winner: e.To, Term: int(e.Subject().Term)}
 		t.entries(journal.Fault, func(f *journal.Entry) {
 			if f.ID < e.ID {
-				won.Fault = f.Text
+				won.Fault, won.FaultEvent = f.Text, f.ID
 			}
 		})
 		previous := 0

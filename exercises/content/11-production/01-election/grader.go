@@ -11,6 +11,8 @@ import (
 
 var secondWrite = regexp.MustCompile(`after write 2\b`)
 
+// Grade links its findings to the fault, because the panes open at a finding's entry, and the entry of the election
+// shows all three answers.
 func Grade(t *grade.T) {
 	faults, err := t.RequestedFaults(grade.History{Seed: 1}, Main)
 	t.NoError("Main runs", err)
@@ -35,7 +37,7 @@ func Grade(t *grade.T) {
 			}
 		}
 		if last := elections[len(elections)-1]; last.Term > elections[0].Term {
-			k.FailAt("", last.Event, "other-fault", "A new leader was elected, but the previous leader was not partitioned at "+
+			k.FailAt("", last.FaultEvent, "other-fault", "A new leader was elected, but the previous leader was not partitioned at "+
 				"that moment. This exercise needs the fault \"partition leader\", which keeps the old leader running.")
 			return
 		}
@@ -51,7 +53,7 @@ func Grade(t *grade.T) {
 		if e.Replicas != 3 {
 			k.Fail("other-factor", "The module has %d replicas; expected 3.", e.Replicas)
 		} else if !asked {
-			k.FailAt("", e.Event, "other-moment", "The fault before the election was %q. The exercise asks for a partition "+
+			k.FailAt("", e.FaultEvent, "other-moment", "The fault before the election was %q. The exercise asks for a partition "+
 				"at the position \"after write 2\".", e.Fault)
 		}
 	})
@@ -63,20 +65,20 @@ func Grade(t *grade.T) {
 	ask := func(check, variable string, answer, want int, code, why string) bool {
 		t.Check(check, func(k *grade.C) {
 			if answer == -1 {
-				k.FailAt("", e.Event, "unanswered", "Step to the entry where a replica wins the election after the partition, "+
-					"and set %s.", variable)
+				k.FailAt("", e.FaultEvent, "unanswered", "Step from the fault to the entry where a replica wins the "+
+					"election, and set %s.", variable)
 			} else if answer != want {
-				k.FailAt("", e.Event, code, "%s is not %d. %s", variable, answer, why)
+				k.FailAt("", e.FaultEvent, code, "%s is not %d. %s", variable, answer, why)
 			}
 		})
 		return answer == want
 	}
 	if ask("you found the new term", "NewTerm", NewTerm, e.Term, "other-term",
-		"A candidate starts a new term, higher than every term that it has seen.") &&
+		"Step from the fault to the next election, and read the term of its winner.") &&
 		ask("you counted the leaders", "Leaders", Leaders, e.Leaders, "other-count",
-			"Look at the role of the partitioned replica too. No message about the new term has reached it.") {
+			"Step to the entry where the new leader wins, and read the role of every replica.") {
 		ask("you counted the uncommitted entries", "Uncommitted", Uncommitted, e.Uncommitted, "other-entries",
-			"Compare the partitioned replica's last entry with its commit index. Clients can still reach it, but it cannot "+
-				"commit what they send.")
+			"Step to the entry where the new leader wins, and compare the partitioned replica's last entry with its "+
+				"commit index.")
 	}
 }
