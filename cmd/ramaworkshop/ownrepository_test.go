@@ -12,11 +12,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
-
-	"golang.org/x/mod/modfile"
 
 	"github.com/ramaworkshop/ramaworkshop/examples/social"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
@@ -169,72 +168,64 @@ func TestLessonYourRepository(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	fixed := false
-	var transcript strings.Builder
+	// The lesson's tests run before Main has a visit, after it has one, and with the microbatch topology.
+	verdicts := []string{"PASS", "error: not-idempotent", "PASS"}
+	var last string
 	run := func(line string) {
 		if sub, ok := strings.CutPrefix(line, "cd "); ok {
 			dir = filepath.Join(dir, sub)
 			return
 		}
-		// Imitate "go mod tidy" by copying the repository's requirements, because the real command needs the network.
-		if line == "go mod tidy" {
-			mod, err := modfile.Parse("go.mod", []byte(read(repositoryPath(t, "go.mod"))), nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-			line = "go mod edit -require " + mod.Module.Mod.Path + "@v0.0.0"
-			for _, r := range mod.Require {
-				line += " -require " + r.Mod.String()
-			}
-			write("go.sum", read(repositoryPath(t, "go.sum")))
+		// Wait for the microbatch, as a person who follows the lesson would.
+		if strings.HasPrefix(line, "ramaworkshop select") {
+			l.expectEventually("1", "select", "Guestbook", "$$visits", `Key("alice")`)
 		}
-		// Wait for the microbatch before the export, as a person who follows the lesson would.
-		if strings.HasPrefix(line, "ramaworkshop export") {
-			l.expectEventually("2", "select", "Guestbook", "$$visits", `Key("alice")`)
-			l.expectEventually("1", "select", "Guestbook", "$$visits", `Key("bob")`)
-		}
-		cmd := exec.CommandContext(t.Context(), "sh", "-c",
-			strings.ReplaceAll(line, "../ramaworkshop", "'"+repositoryPath(t, ".")+"'"))
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
 		cmd.Dir, cmd.Env = dir, append(os.Environ(), "HOME="+home)
 		out, err := cmd.CombinedOutput()
-		if line == "go test" && !fixed {
-			if err == nil || !strings.Contains(string(out), "with the faults") || !strings.Contains(string(out), "has 2 visits") {
-				t.Fatalf("the first go test should find a double count: %v\n%s", err, out)
+		last = string(out)
+		if line == "go test" {
+			if len(verdicts) == 0 || !strings.Contains(last, verdicts[0]) || (err == nil) != (verdicts[0] == "PASS") {
+				t.Fatalf("go test should report the first of %q: %v\n%s", verdicts, err, out)
 			}
+			verdicts = verdicts[1:]
 		} else if err != nil {
 			t.Fatalf("%s: %v\n%s", line, err, out)
 		}
-		fmt.Fprintf(&transcript, "$ %.80s\n%s", line, out)
+	}
+	replace := func(name, pattern, text string) {
+		old := read(filepath.Join(dir, name))
+		changed := regexp.MustCompile(pattern).ReplaceAllLiteralString(old, text)
+		if changed == old {
+			t.Fatalf("%s does not match %s", name, pattern)
+		}
+		write(name, changed)
 	}
 
 	lesson := read(repositoryPath(t, "lessons/content/11-production/08-your-repository.md"))
 	for _, block := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindAllStringSubmatch(lesson, -1) {
 		kind, text := block[1], block[2]
-		first, _, _ := strings.Cut(text, "\n")
-		switch name, isFile := strings.CutPrefix(first, "// "); {
+		switch {
 		case kind == "text":
 			for line := range strings.Lines(strings.ReplaceAll(text, "\\\n", "")) {
 				run(strings.TrimSpace(line))
 			}
-		case isFile:
-			write(name, text)
+		case strings.HasPrefix(text, "// module.go\n"):
+			write("module.go", text)
+		case strings.Contains(text, "Microbatch"):
+			// The experiment comes first, and is then undone.
+			original := read(filepath.Join(dir, "module.go"))
+			replace("module.go", `Random`, "HashBy(ops.Identity)")
+			replace("module.go", `.*HashPartition.*\n`, "")
+			verdicts = slices.Insert(verdicts, 0, "error: rerun")
+			run("go test")
+			write("module.go", original)
+			replace("module.go", `(?m)(^\ts[ .].*\n){3}`, text)
 		default:
-			fixed = true
-			stream := regexp.MustCompile(`(?m)(^\ts[ .].*\n){3}`)
-			write("guestbook.go", stream.ReplaceAllLiteralString(read(filepath.Join(dir, "guestbook.go")), text))
+			replace("scenario.go", `\treturn nil\n}\n$`, text+"\treturn nil\n}\n")
 		}
 	}
-	t.Log(transcript.String())
-	for _, want := range []string{`"alice"\W+value\W+2\b`, `"bob"\W+value\W+1\b`} {
-		if !regexp.MustCompile(want).MatchString(transcript.String()) {
-			t.Errorf("the export of $$visits does not match %s", want)
-		}
+	if len(verdicts) > 0 || last != "1\n" {
+		t.Errorf("the lesson ends with the output %q, want 1; test results not seen: %q", last, verdicts)
 	}
-	if saved := read(filepath.Join(dir, "saved.jsonl")); strings.Count(saved, "\n") != 4 {
-		t.Errorf("saved.jsonl should have four records:\n%s", saved)
-	}
-	run(`ramaworkshop append Guestbook '*visits' --file saved.jsonl`)
-	l.expectEventually("4", "select", "Guestbook", "$$visits", `Key("alice")`)
-	// Expect only one visit for "robot", because the module ignored that visitor until the update.
-	l.expectEventually("1", "select", "Guestbook", "$$visits", `Key("robot")`)
 }
