@@ -232,7 +232,7 @@ var routes = []*Route{
 	}},
 	{ID: DesignRoute, Title: "Design larger backends", Follows: CoreRoute, Blocks: []Block{
 		{
-			Chapter: "going-further", Minutes: 70,
+			Chapter: "going-further", Minutes: 75,
 			Lessons:   []string{"range-queries", "next-to-the-data", "batches", "best-of-all", "one-page"},
 			Exercises: []string{"subindex", "prices", "cart-total", "top-three", "my-lists"},
 		},

@@ -24,8 +24,8 @@ func routeLessons(r *lessons.Route) (taken []*lessons.Lesson) {
 	return taken
 }
 
-// ordinaryWords removes the words that the briefs use in their everyday sense, and not as terms.
-var ordinaryWords = strings.NewReplacer("took turns", "", "History", "", "history", "")
+// ordinaryWords removes words that are used in their everyday sense, and not as terms.
+var ordinaryWords = strings.NewReplacer("took turns", "", "Your turn", "", "History", "", "history", "")
 
 // TestCoreAndDesignDefineTheirTerms looks for terms that a text can rely on in the whole course, but not on these
 // routes. A text defines such a term by putting it in italics.

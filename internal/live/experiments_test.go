@@ -74,7 +74,7 @@ var experiments = []struct{ lesson, sample, old, new, want string }{
 	{"items", "edit", "// ", "", `["eggs" "tea"]`},
 	{"items", "edit", `"tea"`, "7", `["milk" 7 "bread"]`},
 	{"order", "move", "TermVal(0)", "TermVal(2)", `["milk" "eggs" "bread"]`},
-	{"the-last-owner", "delete", `"*listID"), None`, `"*listID"), TermVal(nil)`, `["trip" {"items": ["milk"]}]`},
+	{"the-last-owner", "delete", `"*listID"), None`, `"*listID"), TermVal(nil)`, `["milk"]`},
 	{"at-least-once", "microbatch", "Inc)),", "Inc)), Call(sendEmail),", "visits: 1  emails: 2"},
 	{"at-least-once", "microbatch", "HashP", "Call(sendEmail), HashP", "visits: 1  emails: 2"},
 	{"once-and-for-each", "words", "Invoke(", `Invoke("%words").Out("*word"), Invoke(`,
@@ -113,7 +113,7 @@ var experiments = []struct{ lesson, sample, old, new, want string }{
 		Beginning can rebuild the data from a depot); declare it again, or list it in
 		UpdateOptions{Delete: []string{"$$profiles"}}
 		Alice's profile: {"name": "Alice"}`},
-	{"watch", "spread", "username", "day", "task 0 has 0\ntask 1 has 0\ntask 2 has 0\ntask 3 has 100"},
+	{"watch", "spread", "username", "day", "task 0 has 0\ntask 1 has 100\ntask 2 has 0\ntask 3 has 0"},
 	{"failover", "pay", `Filter(ops.IsNil("*done")),`, "", "20"},
 	{"diagnosis", "poison", `Filter(ops.IsLong("*cents")),`, "", "nil"},
 	{"hot-keys", "combine", "Random", "Random, Global", "0 hops; work per task: [102 0 0 0]"},
@@ -129,7 +129,8 @@ var experiments = []struct{ lesson, sample, old, new, want string }{
 	{"choosing-topologies", "deduplicate", "LocalSelect",
 		`LocalTransform("$$seen", Key("*id"), TermVal(true)), LocalSelect`, "nil"},
 	{"choosing-topologies", "cursor", "true", "false", `{2: "jam", 3: "oil"}`},
-	{"one-viral-key", "sold", "LocalSelect", `HashPartition("*product"), LocalSelect`, "tea"},
+	{"one-viral-key", "sold", "LocalSelect", `HashPartition("*product"), LocalSelect`,
+		"tea: 90; work per task: [108 560 92 88]"},
 	{"backfills", "backfill", "StartFrom: Beginning", "", "1"},
 	{"moving-to-rama", "resent", "Count()", `SetAgg("*id")`, `#{"v1"}`},
 }
