@@ -1,0 +1,87 @@
+//go:build exercise
+
+package main
+
+import (
+	"fmt"
+	"math/rand"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+func Grade(t *grade.T) {
+	// Ann signs the same petition three times. s2 is refused while she has s1.
+	sign1, withdraw1 := sign.With("s1", ann, parks, 100), withdraw.With("s1", ann)
+	sign2, withdraw2 := sign.With("s2", ann, parks, 120), withdraw.With("s2", ann)
+	sign3, withdraw3 := sign.With("s3", ann, parks, 200), withdraw.With("s3", ann)
+	signBen := sign.With("s4", ben, parks, 100)
+
+	t.Require(petitionSite, "the functions have the right results", "wrong-result").Play(
+		sign1, sign2, withdraw2, signBen, withdraw1, sign3,
+		// These times arrive out of order, and have different numbers of digits.
+		sign.With("s5", ann, trams, 1000), sign.With("s6", ann, "bees", 30), sign.With("s7", ben, trams, 0),
+		withdraw3, withdraw.With("s4", ben), sign.With("s8", ann, parks, 50), withdraw.With("s5", ann),
+		// Joined into one key, these users and petitions would be equal, on the same task.
+		sign.With("s9", ann, "6"+trams, 60), sign.With("s10", ann+"6", trams, 60),
+		// This signature has the task, the petition and the time of s1.
+		sign.With("s11", ann+"6", parks, 100),
+	)
+	repeat := t.Require(petitionSite, "a repeated call changes nothing", "wrong-after-repeat")
+	repeat.Play(
+		signBen, sign1, sign1, sign2, withdraw1, withdraw1, sign1, sign2, sign3, withdraw1, sign1,
+		sign.With("s5", ann, parks, 300), withdraw3, withdraw1,
+	)
+	repeat.RepeatLater(1000*24*time.Hour, signBen, sign1, sign2, withdraw1)
+	t.Require(petitionSite, "the results are right if calls share a microbatch", "wrong-in-one-microbatch").
+		InOneMicrobatch(sign1, sign2, signBen, signBen, withdraw1, withdraw1, sign1, sign3, withdraw1)
+
+	overlap := t.Require(petitionSite, "overlapping calls work as if they took turns", "wrong-after-overlap")
+	overlap.Overlap(sign1, sign2)
+	overlap.Overlap(sign1, sign1)
+	overlap.Overlap(sign1, signBen)
+	overlap.Overlap(signBen, sign1, withdraw1, withdraw1)
+	overlap.Overlap(sign1, withdraw1, sign3)
+	overlap.Overtake(sign1, withdraw1)
+	overlap.Overtake(sign1, withdraw1, sign3)
+
+	t.Require(petitionSite, "a call takes effect completely or not at all", "half-done").Abandon(
+		sign1, sign2, withdraw1, sign3,
+	)
+	t.Require(petitionSite, "the results are right after a request has failed", "wrong-after-error").FailRequests(
+		sign1, sign2, count.With(parks), signed.With(ann, firstPage, 100), withdraw1,
+	)
+	t.Require(petitionSite, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
+		sign1, sign2, withdraw1, sign3,
+	)
+	t.Require(petitionSite, "the results are right after many calls", "wrong-after-random-calls").Play(randomCalls(t)...)
+
+	t.Budget(Workload, 0.07, writeLimit("Sign"), writeLimit("refused Sign"), writeLimit("Withdraw"),
+		grade.Limit{Operation: "Count", Requests: 1, Hops: 40, RowsRead: 40, BytesRead: 2000},
+		pageLimit("Signed"), pageLimit("Signed, old page"),
+		grade.Limit{Operation: grade.IdleTick, RowsRead: 200})
+}
+
+func writeLimit(function string) grade.Limit {
+	return grade.Limit{
+		Operation: function, Requests: 3, Hops: 6, RowsRead: 25, BytesRead: 1000, RowsWritten: 25, BytesWritten: 1000,
+	}
+}
+
+func pageLimit(operation string) grade.Limit {
+	return grade.Limit{Operation: operation, Requests: 1, Hops: 400, RowsRead: 400, BytesRead: 20000}
+}
+
+// randomCalls signs petitions and withdraws signatures, and repeats some of the calls much later.
+func randomCalls(t *grade.T) (calls []grade.Invocation) {
+	random := rand.New(rand.NewSource(t.Seed()))
+	pick := random.Intn
+	var withdrawals []grade.Invocation
+	for i, at := range random.Perm(10) {
+		signature, user := fmt.Sprint("s", i), []string{ann, ben}[pick(2)]
+		calls = append(calls, sign.With(signature, user, []string{parks, trams}[pick(2)], at))
+		withdrawals = append(withdrawals, withdraw.With(signature, user))
+		calls = append(calls, withdrawals[pick(len(withdrawals))], calls[pick(len(calls))])
+	}
+	return calls
+}
