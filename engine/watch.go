@@ -28,6 +28,9 @@ func (c *Router) Watch(
 		w.Close()
 		return nil, fmt.Errorf("watch %s: %w", name, err)
 	}
+	if report := task.OnVisit.Load(); report != nil {
+		(*report)(task.Visit{Program: at.r.prog, PState: at.pstate, Task: at.task, Path: p.Nav(), Proxy: true})
+	}
 	return w, nil
 }
 

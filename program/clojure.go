@@ -134,7 +134,8 @@ func clojureJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	remarks := map[string][]string{"": omittedModules(p, definitions)}
 	for _, w := range differences(checked, definitions) {
 		switch w.Rule {
-		case differs.AppendBeforeCommit, differs.CountAsLong, differs.ListKeyRange: // the translator handles these
+		case differs.AppendBeforeCommit, differs.CountAsLong, differs.ListKeyRange, differs.ListWithoutSize:
+			// The translator handles these.
 		default:
 			remarks[w.At] = append(remarks[w.At], w.Message())
 		}
@@ -156,6 +157,7 @@ func clojureJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	}
 	project := clojure.Export(values, recording, p.SourceOf, remarks)
 	project.ToWrite = append(project.ToWrite, remarks[""]...)
+	project.ToCheck = append(project.ToCheck, proxyDifferences(recording)...)
 	if incomplete != "" {
 		project.LeftOut = append(project.LeftOut, incomplete)
 	}

@@ -100,7 +100,7 @@ func TestLessonExamplesArePortable(t *testing.T) {
 	example := regexp.MustCompile("(?s)```go\n(.*?)```")
 	// Every rule involves one of these.
 	relevant := regexp.MustCompile(`Continue\(|In\(.*"\$\$|Sorted|Schema\(List|DepotAppend|Subindexed|Hook|Branch|` +
-		`OutStream|ops\.Count|GroupBy|NewVal|aggs\.M(in|ax)|LocalClear|HashBy\(func`)
+		`OutStream|ops\.Count|GroupBy|NewVal|aggs\.M(in|ax)|LocalClear|HashBy\(func|AllowYield|NoRetry`)
 	for _, c := range lessons.All() {
 		for _, l := range c.Lessons {
 			for _, m := range example.FindAllStringSubmatch(l.Text, -1) {

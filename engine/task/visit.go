@@ -18,9 +18,10 @@ type Visit struct {
 	// Args fill the holes of Path. They are valid only during the call of OnVisit.
 	Path []path.Nav
 	Args []any
-	// Client is set for a client's select, and Routed if the path's first key chose the task. The other fields are only
-	// for topologies.
+	// Client is set for a client's select, and Routed if the path's first key chose the task. Proxy is set instead when
+	// a client opens a proxy. The other fields are only for topologies.
 	Client, Routed bool
+	Proxy          bool
 	At             string
 	Root           Root
 	Write          bool

@@ -117,6 +117,10 @@ func hasPosition(ms []dataflow.Mistake, at string) bool {
 }
 
 func (r *Reads) visit(v task.Visit) {
+	if v.Proxy {
+		noteProxy(v)
+		return
+	}
 	if v.Client {
 		v.At = Where()
 	}

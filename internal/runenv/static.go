@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 )
 
@@ -65,8 +66,8 @@ func currentSource() Source {
 	return *static.source
 }
 
-// Built notes an *engine.Module or a *dataflow.Def that the program has compiled or launched, unless err is an error.
-// It returns err. The definition is not examined until somebody asks for the warnings.
+// Built notes an *engine.Module, a *dataflow.Def or a differs.ClientRead that the program has compiled or launched,
+// unless err is an error. It returns err. The definition is not examined until somebody asks for the warnings.
 func Built(definition any, err error) error {
 	static.Lock()
 	defer static.Unlock()
@@ -82,6 +83,8 @@ func Built(definition any, err error) error {
 		if d.At == "" && len(d.Body) > 0 { // the statements of a call of Run
 			key[1] = string(dataflow.PosOf(d.Body[0]))
 		}
+	case differs.ClientRead:
+		key[1] = string(d.At)
 	}
 	if static.variants == nil {
 		static.variants = map[[2]string]int{}
@@ -91,6 +94,12 @@ func Built(definition any, err error) error {
 		static.definitions = append(static.definitions, definition)
 	}
 	return nil
+}
+
+// noteProxy adds a proxy that the program has opened to the definitions.
+func noteProxy(v task.Visit) {
+	schema := v.Program.PStates[v.PState].Schema
+	_ = Built(differs.ClientRead{At: dataflow.Pos(Where()), Schema: schema, Path: v.Path, Proxy: true}, nil)
 }
 
 func forgetDefinitions() {

@@ -127,6 +127,9 @@ func (c *checker) objectCall(f flow, op dataflow.Callee, at dataflow.Pos) (_ flo
 		if o.Hop && strings.HasPrefix(o.PState, "$$") {
 			f = f.hop()
 		}
+		if o.Yield && c.mirrors[o.PState] { // a mirror cannot be passed as an argument
+			c.warn(yieldOnMirror, at, o.PState)
+		}
 		if v := c.variable(f, o.PState, at); !isScheduler(v.schema) {
 			results = []fact{c.navigate(access{flow: f, at: at}, v, o.Path)}
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Code identifies a Warning among the findings of a review and the notes of a cost report.
@@ -48,6 +49,7 @@ func Check(o Options, definitions ...any) []Warning {
 	c := &checker{Options: o, warned: map[Warning]bool{}, holdsLists: map[*pstate.Schema]bool{}}
 	for _, d := range definitions {
 		c.pstates, c.inStream, c.summaries = map[string]*pstate.Schema{}, false, map[invocation]exits{}
+		c.mirrors = map[string]bool{}
 		switch d := d.(type) {
 		case *engine.Module:
 			c.module(d, definitions)
@@ -55,6 +57,9 @@ func Check(o Options, definitions ...any) []Warning {
 			c.invoke(d, nil, nil, flow{})
 		case ClientRead:
 			c.navigate(access{at: d.At}, fact{schema: d.Schema, stored: true}, d.Path)
+			if d.Proxy && isWholeMap(d.Schema, d.Path) {
+				c.warn(wholeMapProxy, d.At)
+			}
 		}
 	}
 	for _, r := range c.orderedReads {
@@ -65,11 +70,12 @@ func Check(o Options, definitions ...any) []Warning {
 	return c.warnings
 }
 
-// ClientRead is a client's select from a PState.
+// ClientRead is a client's select from a PState, or its proxy.
 type ClientRead struct {
 	At     dataflow.Pos
 	Schema *pstate.Schema
 	Path   []path.Nav
+	Proxy  bool
 }
 
 type checker struct {
@@ -77,6 +83,7 @@ type checker struct {
 	warnings  []Warning
 	warned    map[Warning]bool // the warnings without their texts
 	pstates   map[string]*pstate.Schema
+	mirrors   map[string]bool
 	inStream  bool
 	summaries map[invocation]exits
 	active    []*activation
@@ -112,8 +119,12 @@ func (c *checker) module(m *engine.Module, definitions []any) {
 		if c.pstates[p.Name] = p.Schema; slices.ContainsFunc(children(p.Schema), hasPlainParent) {
 			c.warn(PlainParent, p.At, p.Name)
 		}
+		if hasListWithoutSize(p.Schema) {
+			c.warn(ListWithoutSize, p.At, p.Name)
+		}
 	}
 	for _, mirror := range m.Mirrors {
+		c.mirrors[mirror.Name] = true
 		for _, d := range definitions {
 			if other, ok := d.(*engine.Module); ok && other.Name == mirror.Module {
 				for _, p := range pstatesOf(other) {
@@ -137,6 +148,9 @@ func (c *checker) module(m *engine.Module, definitions []any) {
 	for i, t := range slices.Concat(m.Streams, m.Microbatches) {
 		c.inStream = i < len(m.Streams)
 		for _, s := range t.Sources {
+			if s.Retry == task.NoRetry && s.Start.From != task.FromEnd {
+				c.warn(startWithoutRetry, s.At, s.Depot)
+			}
 			c.block(start(s.Depot, s.In), s.Body)
 		}
 	}

@@ -83,6 +83,9 @@ func examples(setup *Setup, topologies *Topologies) {
 	parameters(func(body ...Stmt) { source(RamaOp(name("op"), In("$$p", "*x"), body...).Call("$$n", "*x")) })
 	appends(source)
 	values(source)
+	mirrors(setup, source)
+	sizes(s)
+	starts(setup, s)
 	untyped := MapSchema(Object, Object).Subindexed()
 	s.DeclarePState("$$untyped", FixedKeys{"pairs": untyped, "names": untyped, "set": SetSchema(Object).Subindexed()})
 	source(
@@ -106,6 +109,36 @@ func examples(setup *Setup, topologies *Topologies) {
 		batch(Compound("$$sums", M{"*x": L{aggs.Count().NewVal("*a"), aggs.Count().NewVal("*b")}})),
 		LocalTransform("$$sums", Key("a"), TermVal(1)), DepotAppend("*out", 1),
 	)
+}
+
+func mirrors(setup *Setup, source func(...Stmt)) {
+	setup.MirrorPState("$$theirs", "Other", "$$p")
+	source(HashPartitionOf("$$theirs", "*x"), LocalSelect("$$theirs", Key("*x"), All).AllowYield()) // want is a mirror
+	source(Select("$$theirs", Key("*x"), All).AllowYield())                                         // want is a mirror
+	source(Select("$$theirs", Key("*x"), All), LocalSelect("$$n", MapVals).AllowYield())
+}
+
+func sizes(s *StreamTopology) {
+	list := ListSchema(Long).Subindexed()
+	s.DeclarePState("$$uncounted", MapSchema(String, list.WithoutSize()))                 // want WithoutSize
+	s.DeclarePState("$$inField", MapSchema(String, FixedKeys{"log": list.WithoutSize()})) // want WithoutSize
+	s.DeclarePState("$$counted", MapSchema(String, MapSchema(Long, list).Subindexed().WithoutSize()))
+	s.DeclarePState("$$set", MapSchema(String, SetSchema(Long).Subindexed().WithoutSize()))
+}
+
+func starts(setup *Setup, s *StreamTopology) {
+	count := 0
+	with := func(o SourceOptions) SourceOptions {
+		count++
+		o.Depot = fmt.Sprint("*start", count)
+		setup.DeclareDepot(o.Depot, Random)
+		return o
+	}
+	s.SourceWith(with(SourceOptions{StartFrom: Beginning, Retry: NoRetry}), "*x")               // want NoRetry
+	s.SourceWith(with(SourceOptions{StartFrom: OffsetAgo(1, "records"), Retry: NoRetry}), "*x") // want NoRetry
+	s.SourceWith(with(SourceOptions{StartFrom: Beginning, Retry: AllAfter}), "*x")
+	s.SourceWith(with(SourceOptions{StartFrom: End, Retry: NoRetry}), "*x")
+	s.SourceWith(with(SourceOptions{Retry: NoRetry}), "*x")
 }
 
 func loops(loop func(...Stmt)) {

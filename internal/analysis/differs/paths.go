@@ -61,6 +61,12 @@ func (c *checker) navigate(a access, v fact, navs []path.Nav) fact {
 	return v
 }
 
+// isWholeMap reports whether a path ends where it starts, at the top-level map of a PState.
+func isWholeMap(s *pstate.Schema, navs []path.Nav) bool {
+	moves := func(n path.Nav) bool { return path.DefOf(n.Name).Move != path.Stays }
+	return s != nil && s.Kind == pstate.MapSchema && !slices.ContainsFunc(navs, moves)
+}
+
 func (c *checker) pathFunction(fn *path.Func, v fact) fact {
 	if fn == nil {
 		return fact{}

@@ -78,6 +78,30 @@ var (
 		"Declare the function at package level, and pass its name.",
 		"moving-to-rama",
 	}
+	wholeMapProxy = &Rule{
+		"This proxy watches a whole top-level map, which Rama's manual forbids. According to one user's report, the " +
+			"call hangs for about 100 seconds and then fails.",
+		"Watch one key, or a range of keys with SortedMapRange.",
+		"proxies",
+	}
+	yieldOnMirror = &Rule{
+		"This select has AllowYield, but %s is a mirror. Rama would throw an exception when it runs, according to one " +
+			"user's report.",
+		"Remove AllowYield. In Rama, a select on a mirror yields without it.",
+		"mirrors",
+	}
+	startWithoutRetry = &Rule{
+		"The source on %s has both StartFrom and NoRetry. Rama would refuse to launch it, according to one user's " +
+			"report, although its manual shows this combination.",
+		"Remove StartFrom, or use another retry mode.",
+		"moving-to-rama",
+	}
+	ListWithoutSize = &Rule{
+		"%s has a subindexed list with WithoutSize. Rama would reject that option for a list, according to one user's " +
+			"report.",
+		"Remove WithoutSize from the list, unless it is already deployed: an update cannot turn size tracking on.",
+		"subindexing",
+	}
 )
 
 const maxGroupKeys = 6

@@ -196,6 +196,10 @@ func hasPlainParent(s *pstate.Schema) bool {
 	return s != nil && (!s.Subindexed && hasSubindexed(s.Elem) || slices.ContainsFunc(children(s), hasPlainParent))
 }
 
+func hasListWithoutSize(s *pstate.Schema) bool {
+	return s != nil && (s.Kind == pstate.ListSchema && s.NoSize || slices.ContainsFunc(children(s), hasListWithoutSize))
+}
+
 // isScheduler recognizes the PState of a helpers.Scheduler. Its queue has lists as keys, but a port replaces the whole
 // helper with Rama's TopologyScheduler.
 func isScheduler(s *pstate.Schema) bool {

@@ -17,7 +17,9 @@ func (p *Program) differences(d *replay.Definitions, calls []*replay.Call) (out 
 	}
 	for _, c := range calls {
 		if state := d.PStates[c.Object]; c.Kind == replay.SelectCall && state != nil {
-			code = append(code, differs.ClientRead{At: dataflow.Pos(c.At), Schema: state.Schema, Path: c.Path.Nav()})
+			code = append(code, differs.ClientRead{
+				At: dataflow.Pos(c.At), Schema: state.Schema, Path: c.Path.Nav(), Proxy: c.Proxy,
+			})
 		}
 	}
 	o := differs.Options{IsLiteral: p.IsLiteral, Example: func(module, name string) []any {

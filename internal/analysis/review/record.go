@@ -114,7 +114,7 @@ func (r *recorder) add(c *replay.Call) *replay.Call {
 	c.Version, c.Microbatches = r.version, r.microbatches
 	if !c.IsRead() {
 		clear(r.reads)
-	} else if earlier := r.reads[c.Identity()]; earlier != nil {
+	} else if earlier := r.reads[c.Identity()]; earlier != nil && (earlier.Proxy || !c.Proxy) {
 		return earlier
 	} else if len(r.reads) < maxCallsPerShape {
 		r.reads[c.Identity()] = c
@@ -270,7 +270,9 @@ func (r *recorder) Watch(
 	ctx context.Context, module, pstate string, p *path.Compiled, pkey *any, feed task.Reply,
 ) (engine.Watching, error) {
 	r.rec.note("A proxy is replayed as a select, so its diffs were not checked.")
-	r.add(newSelect(module, pstate, p, pkey))
+	c := newSelect(module, pstate, p, pkey)
+	c.Proxy = true
+	r.add(c)
 	return r.Client.Watch(ctx, module, pstate, p, pkey, feed)
 }
 

@@ -177,8 +177,8 @@ func (t *translator) topology(s *engine.Topology, local, method string) *form {
 			}
 			unify(record, t.sharedShape(t.object(src.Depot)))
 			head := withOptions(t.call("StreamTopology.SourceWith", t.variable(src.Depot)), t.sourceOptions(src))
-			sources.add(withBlankLine(withPos(src.At, t.addOutputs(head, []dataflow.Bind{src.In}, outs)))).
-				add(t.statements(src.Body)...)
+			head = t.withRemarks(withPos(src.At, t.addOutputs(head, []dataflow.Bind{src.In}, outs)))
+			sources.add(withBlankLine(head)).add(t.statements(src.Body)...)
 		}
 		f.add(withBlankLine(sources))
 	}
@@ -318,6 +318,8 @@ func (t *translator) baseSchema(s *pstate.Schema, of *shape) *form {
 	switch {
 	case !s.Subindexed:
 		return literal
+	case s.NoSize && s.Kind == pstate.ListSchema:
+		return t.call(constructor, parts...).add(equivalent("CollSchema.Subindexed", nil)).with(explanation, noteListSize)
 	case s.NoSize:
 		return t.call(constructor, parts...).add(equivalent("CollSchema.WithoutSize", nil))
 	}

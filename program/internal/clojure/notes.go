@@ -32,6 +32,7 @@ const (
 	noteListKey = "Rama orders keys by their serialized bytes, so a range over vectors can select the wrong keys. Use " +
 		"nested subindexed maps, or strings of fixed width."
 	noteUnsorted   = "Rama sorts a nested collection only if it is subindexed."
+	noteListSize   = "WithoutSize is left out, because one user reports that Rama rejects it for a vector."
 	noteMixedKeys  = "A record, whose keys are keywords, meets a map with string keys here. Convert one of them."
 	noteRecordKeys = "The keys of a record are keywords. Convert them to strings with name."
 	noteMirror     = " is defined elsewhere. Check its namespace, and whether its keys are keywords or strings."

@@ -24,7 +24,7 @@ import (
 // Kind is the name of a client's method in the DSL.
 type Kind string
 
-// The kinds of calls that can be repeated.
+// The kinds of calls. A test repeats all but Proxy.
 const (
 	Launch  Kind = "Launch"
 	Update  Kind = "Update"
@@ -35,6 +35,7 @@ const (
 	Wait    Kind = "WaitForMicrobatch"
 	Pause   Kind = "PauseMicrobatch"
 	Resume  Kind = "ResumeMicrobatch"
+	Proxy   Kind = "Proxy"
 )
 
 // Call is a call of Main.
@@ -123,7 +124,7 @@ func (r *recorder) add(c *Call, err error) error {
 	if c.isRead() {
 		read = c.At + c.Module + c.Object + value.String(value.NewList(c.Args...))
 	}
-	if c.Path != nil {
+	if c.Kind == Select {
 		read += path.String(c.Path.Nav())
 	}
 	r.mu.Lock()
@@ -251,7 +252,9 @@ func (r *recorder) skip(kind Kind, object, why string) {
 func (r *recorder) Watch(
 	ctx context.Context, module, pstate string, p *path.Compiled, pkey *any, feed task.Reply,
 ) (engine.Watching, error) {
-	r.skip("Proxy", pstate, "because its callback is Go code")
+	c := &Call{Kind: Proxy, Module: module, Object: pstate, Path: p}
+	c.omit("because its callback is Go code")
+	_ = r.add(c, nil)
 	return r.Client.Watch(ctx, module, pstate, p, pkey, feed)
 }
 

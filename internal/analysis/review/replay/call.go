@@ -45,6 +45,8 @@ type Call struct {
 	// Args holds the record, the arguments of the query, the select's PKey if it has one, or an option's name and value.
 	Args []any
 	Path *path.Compiled
+	// Proxy is set if the select stands for a proxy of Main.
+	Proxy bool
 	// Result is what Main received.
 	Result []any
 	// Acked is set if Main waited for the append's full acknowledgement before its next call.
