@@ -251,7 +251,12 @@
         (default>)
         (|hash$$ $$rates *user))
       ;; Async: Rama takes a CompletableFuture, so the function must
-      ;; start the work and return one.
+      ;; start the work and return one. Only here does a stream commit
+      ;; the event's earlier writes first. One user reports that in
+      ;; Rama they stay invisible during the wait and are dropped if it
+      ;; times out, and that no later record of the topology starts on
+      ;; that task meanwhile. To commit the writes, put a partitioner
+      ;; before the call.
       (completable-future> (go-fn-5 *n) :> *same)
       (invoke-query *rate-query *same :> *rate)
       (<<shadowif *rate nil? 1)
