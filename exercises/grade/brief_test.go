@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/rama"
@@ -48,6 +49,45 @@ func TestPlayShortensAFailure(t *testing.T) {
 	const want = `Click(ctx, c, "home") Click(ctx, c, "home") Count(ctx, c, "home")`
 	if got := strings.Join(inputs, " "); r.Status != grade.NotYet || got != want {
 		t.Errorf("got %s with the calls %s", r.Status, got)
+	}
+}
+
+// outboxModule leaves each clicked page in an outbox. A tick delivers the page, and then removes what the path
+// selects from the outbox.
+func outboxModule(delivered rama.Nav) *rama.ModuleDef {
+	return rama.Module("Clicks", func(setup *rama.Setup, topologies *rama.Topologies) {
+		setup.DeclareDepot("*clicks", rama.Random, rama.Global)
+		setup.DeclareTickDepot("*tick", 20*time.Second)
+		s := topologies.Stream("core")
+		s.DeclarePState("$$outbox", rama.MapSchema(rama.String, rama.Bool), rama.Global)
+		s.DeclarePState("$$counts", rama.MapSchema(rama.String, rama.Long))
+		s.Source("*clicks", "*page", rama.LocalTransform("$$outbox", rama.Key("*page"), rama.TermVal(true)))
+		s.Source("*tick", "*now",
+			rama.LocalSelect("$$outbox", rama.MapKeys).Out("*page"),
+			rama.HashPartition("*page"),
+			rama.LocalTransform("$$counts", rama.Key("*page"), rama.TermVal(1)),
+			rama.GlobalPartition(),
+			rama.LocalTransform("$$outbox", delivered, rama.None),
+		)
+	})
+}
+
+func TestOvertakeRacesWithATick(t *testing.T) {
+	for name, test := range map[string]struct {
+		delivered rama.Nav
+		want      grade.Status
+	}{
+		"the tick removes its own page": {rama.Key("*page"), grade.Passed},
+		"the tick empties the outbox":   {rama.MapVals, grade.NotYet},
+	} {
+		b, click, count := clicksBrief()
+		b.Module, count.Lag = outboxModule(test.delivered), time.Minute
+		r := grade.Run(t.Context(), func(t *grade.T) {
+			t.Require(b, "it counts", "lost").Overtake(click.With("ann"), click.With("home"))
+		}, grade.Options{})
+		if r.Status != test.want {
+			t.Errorf("%s: got %s, want %s: %+v", name, r.Status, test.want, r.Checks)
+		}
 	}
 }
 

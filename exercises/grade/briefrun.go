@@ -160,14 +160,14 @@ func (r *briefRun) compareAll() {
 
 // outlastTicks lets the longest lag pass, if the module has a tick depot that could still change a result.
 func (r *briefRun) outlastTicks() {
-	if len(r.tickPeriods()) > 0 {
+	if len(r.requirement.brief.tickPeriods()) > 0 {
 		r.t.Pass(r.requirement.brief.longestLag())
 		r.settle()
 	}
 }
 
-func (r *briefRun) tickPeriods() []time.Duration {
-	def, err := ramabridge.Module(r.requirement.brief.Module)
+func (b *Brief) tickPeriods() []time.Duration {
+	def, err := ramabridge.Module(b.Module)
 	if err != nil { // the launch has reported it
 		return nil
 	}

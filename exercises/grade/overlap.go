@@ -1,6 +1,9 @@
 package grade
 
-import "iter"
+import (
+	"iter"
+	"slices"
+)
 
 // Overlap makes the calls, the last two of them at the same time on two web servers. One of these stops at each of its
 // points: between two requests, or while it waits for an append. The other then runs to its end, or to each of its own
@@ -47,6 +50,8 @@ func (q Requirement) overlap(before []Invocation, first, second Invocation) {
 
 // Overtake makes the calls, the last but one of them twice at the same time. The last call begins as soon as one of the
 // two has returned. Each hop is delayed in one run, so the last call can overtake the other one's record.
+//
+// If the module has tick depots, the last call also overtakes the work of a tick that follows the other calls.
 func (q Requirement) Overtake(calls ...Invocation) {
 	before, pair := q.splitOffPair("Overtake", calls)
 	repeated, last := pair[0], pair[1]
@@ -54,6 +59,29 @@ func (q Requirement) Overtake(calls ...Invocation) {
 	q.t.Explore("delay", 1, q.scenario(func(r *briefRun) {
 		r.t.WithoutFaults(func() { r.sendAll(before) })
 		r.interleave(repeated, repeated, isInFlight, isInFlight, &last)
+	}))
+	q.overtakeTick(calls[:len(calls)-1], last)
+}
+
+// overtakeTick makes the last call right after a tick. Each hop of that tick is delayed in one run.
+func (q Requirement) overtakeTick(before []Invocation, last Invocation) {
+	periods := q.brief.tickPeriods()
+	if len(periods) == 0 {
+		return
+	}
+	q.t.Explore("delay", 1, q.scenario(func(r *briefRun) {
+		r.t.WithoutFaults(func() {
+			r.sendAll(before)
+			r.settle()
+		})
+		r.t.sims[len(r.t.sims)-1].Skip(slices.Max(periods).Milliseconds())
+		r.facts = append(r.facts, "A tick came just before "+last.String()+".")
+		r.obstacle = "a call overtook the work of a tick"
+		r.t.WithoutFaults(func() {
+			r.send(last)
+			r.compareAll()
+			r.outlastTicks()
+		})
 	}))
 }
 

@@ -152,7 +152,7 @@ func (q Requirement) WithFaults(faults string, calls ...Invocation) {
 	q.t.Explore(faults, 1, q.scenario(func(r *briefRun) {
 		r.disturbed = r.t.Faults() != ""
 		r.sendAll(calls)
-		if periods := r.tickPeriods(); len(periods) > 0 { // the work of the next tick gets faults too
+		if periods := q.brief.tickPeriods(); len(periods) > 0 { // the work of the next tick gets faults too
 			r.settle()
 			r.t.Pass(min(slices.Max(periods), q.brief.longestLag()))
 		}
