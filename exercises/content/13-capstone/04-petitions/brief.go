@@ -84,13 +84,13 @@ func (s *site) signed(user string, before int64, limit int) (page []Entry) {
 }
 
 // On four tasks, these users and petitions are all on different ones.
-const ann, ben, parks, trams = "ann", "ben", "parks", "trams"
+const ann, ben, lakes, trams = "ann", "ben", "lakes", "trams"
 
 // firstPage is a bound that follows all times.
 const firstPage = math.MaxInt64
 
 func (s *site) reads() []grade.Invocation {
-	reads := []grade.Invocation{count.With(parks), count.With(trams)}
+	reads := []grade.Invocation{count.With(lakes), count.With(trams)}
 	for _, user := range []string{ann, ben} {
 		reads = append(reads, signed.With(user, firstPage, 100))
 		if current := s.current[user]; len(current) > 1 {

@@ -12,25 +12,25 @@ import (
 
 func Grade(t *grade.T) {
 	// Ann signs the same petition three times. s2 is refused while she has s1.
-	sign1, withdraw1 := sign.With("s1", ann, parks, 100), withdraw.With("s1", ann)
-	sign2, withdraw2 := sign.With("s2", ann, parks, 120), withdraw.With("s2", ann)
-	sign3, withdraw3 := sign.With("s3", ann, parks, 200), withdraw.With("s3", ann)
-	signBen := sign.With("s4", ben, parks, 100)
+	sign1, withdraw1 := sign.With("s1", ann, lakes, 100), withdraw.With("s1", ann)
+	sign2, withdraw2 := sign.With("s2", ann, lakes, 120), withdraw.With("s2", ann)
+	sign3, withdraw3 := sign.With("s3", ann, lakes, 200), withdraw.With("s3", ann)
+	signBen := sign.With("s4", ben, lakes, 100)
 
 	t.Require(petitionSite, "the functions have the right results", "wrong-result").Play(
 		sign1, sign2, withdraw2, signBen, withdraw1, sign3,
 		// These times arrive out of order, and have different numbers of digits.
 		sign.With("s5", ann, trams, 1000), sign.With("s6", ann, "bees", 30), sign.With("s7", ben, trams, 0),
-		withdraw3, withdraw.With("s4", ben), sign.With("s8", ann, parks, 50), withdraw.With("s5", ann),
+		withdraw3, withdraw.With("s4", ben), sign.With("s8", ann, lakes, 50), withdraw.With("s5", ann),
 		// Joined into one key, these users and petitions would be equal, on the same task.
 		sign.With("s9", ann, "6"+trams, 60), sign.With("s10", ann+"6", trams, 60),
 		// This signature has the task, the petition and the time of s1.
-		sign.With("s11", ann+"6", parks, 100),
+		sign.With("s11", ann+"6", lakes, 100),
 	)
 	repeat := t.Require(petitionSite, "a repeated call changes nothing", "wrong-after-repeat")
 	repeat.Play(
 		signBen, sign1, sign1, sign2, withdraw1, withdraw1, sign1, sign2, sign3, withdraw1, sign1,
-		sign.With("s5", ann, parks, 300), withdraw3, withdraw1,
+		sign.With("s5", ann, lakes, 300), withdraw3, withdraw1,
 	)
 	repeat.RepeatLater(1000*24*time.Hour, signBen, sign1, sign2, withdraw1)
 	t.Require(petitionSite, "the results are right if calls share a microbatch", "wrong-in-one-microbatch").
@@ -49,7 +49,7 @@ func Grade(t *grade.T) {
 		sign1, sign2, withdraw1, sign3,
 	)
 	t.Require(petitionSite, "the results are right after a request has failed", "wrong-after-error").FailRequests(
-		sign1, sign2, count.With(parks), signed.With(ann, firstPage, 100), withdraw1,
+		sign1, sign2, count.With(lakes), signed.With(ann, firstPage, 100), withdraw1,
 	)
 	t.Require(petitionSite, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
 		sign1, sign2, withdraw1, sign3,
@@ -79,7 +79,7 @@ func randomCalls(t *grade.T) (calls []grade.Invocation) {
 	var withdrawals []grade.Invocation
 	for i, at := range random.Perm(10) {
 		signature, user := fmt.Sprint("s", i), []string{ann, ben}[pick(2)]
-		calls = append(calls, sign.With(signature, user, []string{parks, trams}[pick(2)], at))
+		calls = append(calls, sign.With(signature, user, []string{lakes, trams}[pick(2)], at))
 		withdrawals = append(withdrawals, withdraw.With(signature, user))
 		calls = append(calls, withdrawals[pick(len(withdrawals))], calls[pick(len(calls))])
 	}
