@@ -13,7 +13,7 @@ import (
 
 var (
 	sign     = &grade.Function{Name: "Sign", Answer: Sign, Model: (*site).sign}
-	withdraw = &grade.Function{Name: "Withdraw", Answer: Withdraw, Model: (*site).withdraw, Allowed: (*site).mayWithdraw}
+	withdraw = &grade.Function{Name: "Withdraw", Answer: Withdraw, Model: (*site).withdraw, Allowed: (*site).decided}
 	count    = &grade.Function{Name: "Count", Answer: Count, Model: (*site).count, Lag: time.Minute}
 	signed   = &grade.Function{Name: "Signed", Answer: Signed, Model: (*site).signed, Lag: time.Minute}
 
@@ -60,9 +60,9 @@ func (s *site) signedBefore(user string, at int64) int {
 	return n
 }
 
-func (s *site) mayWithdraw(signature, _ string) bool {
-	_, decided := s.accepted[signature]
-	return decided
+func (s *site) decided(signature, _ string) bool {
+	_, found := s.accepted[signature]
+	return found
 }
 
 func (s *site) withdraw(signature, user string) {

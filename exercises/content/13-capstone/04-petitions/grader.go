@@ -54,7 +54,8 @@ func Grade(t *grade.T) {
 	t.Require(petitionSite, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
 		sign1, sign2, withdraw1, sign3,
 	)
-	t.Require(petitionSite, "the results are right after many calls", "wrong-after-random-calls").Play(randomCalls(t)...)
+	t.Require(petitionSite, "the results are right after many calls", "wrong-after-random-calls").
+		Play(randomCalls(t)...)
 
 	t.Budget(Workload, 0.07, writeLimit("Sign"), writeLimit("refused Sign"), writeLimit("Withdraw"),
 		grade.Limit{Operation: "Count", Requests: 1, Hops: 40, RowsRead: 40, BytesRead: 2000},
