@@ -18,7 +18,7 @@ import (
 // visit exactly the route's lessons and exercises, in order.
 func TestRouteDecidesWhatComesNext(t *testing.T) {
 	h := newHarness(t, 80, 24)
-	for _, id := range []string{"half-day", "two-day", "core"} {
+	for _, id := range []string{"half-day", "two-day", "core", "design"} {
 		h.press("r").has("ramaworkshop · " + id)
 		c, p := h.workshop.Course, h.workshop.Progress
 		var got, want []int
@@ -48,7 +48,7 @@ func TestRouteDecidesWhatComesNext(t *testing.T) {
 		if !slices.Equal(got, want) || len(want) == len(c.Items) {
 			t.Errorf("%s: visited %v, want %v", id, got, want)
 		}
-		if strings.Contains(h.text(), "On your own") {
+		if strings.Contains(h.text(), "Production") && id != "two-day" {
 			t.Errorf("%s lists a chapter that is not on the route", id)
 		}
 	}
@@ -68,7 +68,7 @@ func TestPlainFollowsCore(t *testing.T) {
 	suite.OnlyMedium(t)
 	h := newHarness(t, 80, 24)
 	out := transcript(t, h.workshop.Folder, h.set.env, "tour", "q", "open remove-list", "route core", "skip", "next", "list")
-	want := `(?s)type "route core".*Write the last handler.*The rules for functions.*Chapter 6.*remove-list.*fib.*Chapter 7`
+	want := `(?s)type "route core".*Write the last handler.*Review: the to-do app.*Chapter 6.*subindexing.*remove-list.*Chapter 7`
 	if !regexp.MustCompile(want).MatchString(out) {
 		t.Errorf("plain mode printed:\n%s", out)
 	}

@@ -50,6 +50,7 @@ var experiments = []struct{ lesson, sample, old, new, want string }{
 	{"transforms", "terminal", "Term(ops.Inc)", "TermVal(nil)", `{"a": [nil 3 nil]}`},
 	{"subindexing", "followers", "SetSchema(String)", "SetSchema(String).Subindexed()",
 		`select from $$users: a subindexed set cannot be read as one value (at ["ada" "followers"] in $$users): navigate into it with SetElem, All, Subselect(All) or a range`},
+	{"range-queries", "page", "50", "35", "[20 30]"},
 	{"range-queries", "page", "Max: 2", "IncludeEnd: true, Max: 2", "[40 50]"},
 	{"emitting", "knock", "Emit(\"a knock\"),\n\tops.Println(\"waiting for\", \"*who\"),\n\tEmit(\"another knock\"),", `ops.Println("waiting for", "*who"),`,
 		"waiting for Bob"},
@@ -126,8 +127,6 @@ var experiments = []struct{ lesson, sample, old, new, want string }{
 	{"seeks", "release", `Filter(ops.Eq("*claim", "*id")),`, `Filter(ops.Eq("*holder", "*user")),`, "{}"},
 	{"three-tasks", "stop", "//", "", `{"A": {"r1": "ann"}, "B": {"r2": "ann"}}`},
 	{"choosing-topologies", "race", `"*orders"`, `"*filled"`, "500"},
-	{"choosing-topologies", "deduplicate", "LocalSelect",
-		`LocalTransform("$$seen", Key("*id"), TermVal(true)), LocalSelect`, "nil"},
 	{"choosing-topologies", "cursor", "true", "false", `{2: "jam", 3: "oil"}`},
 	{"one-viral-key", "sold", "LocalSelect", `HashPartition("*product"), LocalSelect`,
 		"tea: 90; work per task: [108 560 92 88]"},
@@ -165,7 +164,6 @@ func TestExperimentCursors(t *testing.T) {
 	}
 	// Moving a line starts with its removal.
 	edits["stream-topologies/count"] = [2]string{`LocalTransform("$$counts", Key("*k2")`, ""}
-	edits["choosing-topologies/deduplicate"] = [2]string{"LocalTransform", ""}
 	// This experiment inserts code before the text that it quotes.
 	edits["once-and-for-each/words"] = [2]string{"Invoke(", ""}
 	for _, ch := range lessons.All() {
