@@ -158,7 +158,8 @@ func TestTheEnd(t *testing.T) {
 	all := h.workshop.Folder.Catalog.Exercises
 	last := all[len(all)-1]
 	h.open(last.ID).save(last.ID, solution(h)).has("✓ passed. Press n to continue.")
-	h.press("n").has("Review: a real backend").press("n").has("Moving to Rama").press("n").has("A first Rama project")
+	h.press("n").has("Review: design decisions").press("n").has("Moving to Rama").press("n").has("A first Rama project")
+	h.press("n").has("Conclusion")
 	h.press("n").has("Course summary", fmt.Sprintf("passed 1 of %d", len(all)))
 	h.press("esc").press("esc").has("Course complete").press("n").has("Course summary")
 	h.has("ramaworkshop new myapp", "ramaworkshop review myapp", "moving-to-rama")
@@ -188,9 +189,9 @@ func TestTheLastExercise(t *testing.T) {
 	h.open(first[0].ID).save(first[0].ID, solution(h)).has("✓ passed. This was the last exercise.")
 }
 
-func TestCoreOffersTheFailoverAfterItsLastReview(t *testing.T) {
+func TestCoreOffersTheFailoverAfterItsConclusion(t *testing.T) {
 	h := newHarness(t, 80, 24).press("r", "r", "r").has("ramaworkshop · core").skipAll()
-	h.open("first-update").press("n").has("Review: deploy")
+	h.open("first-update").press("n").has("Review: deploy").press("n").has("Conclusion")
 	h.continueToEnd()
 	h.press("end").has("Press enter for the finale")
 }

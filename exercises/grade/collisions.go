@@ -58,8 +58,9 @@ func explainCollision(o outcome) outcome {
 			} else if a, b := joined.describe(other), joined.describe(r); a != b {
 				_, at := placed("", site.at)
 				o = o.withCause(keyCollision, at, fmt.Sprintf("Two keys collide in %s. Your module joins fields into one "+
-					"string, so the record with %s and the record with %s both get the key %q. Any separator can also occur "+
-					"in the data. Use nested collections, with one level for each field.", site.pstate, a, b, path[len(path)-1]))
+					"string, so the record with %s and the record with %s both get the key %q. A separator helps only if "+
+					"the data cannot contain it. Use nested collections, with one level for each field.",
+					site.pstate, a, b, path[len(path)-1]))
 				o.Checks[len(o.Checks)-1].Event = r.ID
 				return o
 			}

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"math/rand"
 	"time"
 
@@ -26,6 +27,8 @@ func Grade(t *grade.T) {
 		sign.With("s9", ann, "6"+trams, 60), sign.With("s10", ann+"6", trams, 60),
 		// This signature has the task, the petition and the time of s1.
 		sign.With("s11", ann+"6", lakes, 100),
+		// A key of fixed width must have room for any time.
+		sign.With("s12", ben, "bees", math.MaxInt64-1), sign.With("s13", ben, "owls", 999_999_999_999_999_999),
 	)
 	repeat := t.Require(petitionSite, "a repeated call changes nothing", "wrong-after-repeat")
 	repeat.Play(
@@ -57,7 +60,8 @@ func Grade(t *grade.T) {
 	t.Require(petitionSite, "the results are right after many calls", "wrong-after-random-calls").
 		Play(randomCalls(t)...)
 
-	t.Budget(Workload, 0.07, writeLimit("Sign"), writeLimit("refused Sign"), writeLimit("Withdraw"),
+	t.Budget(Workload, 0.07, writeLimit("Sign"), writeLimit("Sign, popular"),
+		writeLimit("refused Sign"), writeLimit("Withdraw"),
 		grade.Limit{Operation: "Count", Requests: 1, Hops: 40, RowsRead: 40, BytesRead: 2000},
 		pageLimit("Signed"), pageLimit("Signed, old page"),
 		grade.Limit{Operation: grade.IdleTick, RowsRead: 200})

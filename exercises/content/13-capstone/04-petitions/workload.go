@@ -17,17 +17,18 @@ func Workload(w *grade.Workload) {
 	signOwn := func(i int) { w.Call(sign.With(fmt.Sprint("a", i), activist, petitionOf(i), timeOf(i))) }
 	signAgain := func(i int) { w.Call(sign.With(fmt.Sprint("b", i), activist, petitionOf(i), timeOf(i)+1)) }
 	withdrawOwn := func(i int) { w.Call(withdraw.With(fmt.Sprint("a", i), activist)) }
+	// The other users have long names and IDs, so that a collection of them soon exceeds the budget.
+	long := func(prefix string, i int) string { return fmt.Sprintf("%s%031d", prefix, i) }
 	signAs := func(user int, petition string) {
-		w.Call(sign.With(fmt.Sprint("c", user), fmt.Sprint("user", user), petition, timeOf(user)))
+		w.Call(sign.With(long("c", user), long("u", user), petition, timeOf(user)))
 	}
 
 	w.Load(w.Size, func(i int) {
 		signOwn(i)
-		switch i % 16 {
-		case 0:
+		if i%16 == 0 {
 			signAgain(i)
 			withdrawOwn(i)
-		case 1, 5, 9, 13:
+		} else if i%2 == 1 {
 			signAs(i, popular)
 		}
 	})
@@ -42,13 +43,12 @@ func Workload(w *grade.Workload) {
 	w.AwaitCall(signed.With(activist, firstPage, 10))
 
 	w.Probe("Sign", "call of Sign", func(i int) {
-		if i%2 == 0 {
-			signOwn(w.Size + i)
-			w.AwaitCall(count.With(petitionOf(w.Size + i)))
-		} else {
-			signAs(w.Size+i, popular)
-			w.AwaitCall(count.With(popular))
-		}
+		signOwn(w.Size + i)
+		w.AwaitCall(count.With(petitionOf(w.Size + i)))
+	})
+	w.Probe("Sign, popular", "call of Sign for a popular petition", func(i int) {
+		signAs(w.Size+i, popular)
+		w.AwaitCall(count.With(popular))
 	})
 	w.Probe("refused Sign", "refused call of Sign", func(i int) { signAgain(1 + i) })
 	w.Probe("Withdraw", "call of Withdraw", func(i int) {
@@ -56,7 +56,7 @@ func Workload(w *grade.Workload) {
 			withdrawOwn(w.Size/2 + 1 + i)
 			w.AwaitCall(count.With(petitionOf(w.Size/2 + 1 + i)))
 		} else {
-			w.Call(withdraw.With(fmt.Sprint("c", w.Size+i), fmt.Sprint("user", w.Size+i)))
+			w.Call(withdraw.With(long("c", w.Size+i), long("u", w.Size+i)))
 			w.AwaitCall(count.With(popular))
 		}
 	})
