@@ -138,6 +138,9 @@ func (c *Course) LessonOf(n int) *lessons.Lesson {
 // open behind it. When nothing is open it is where they were.
 func (c *Course) Next(p *grading.Progress) int {
 	at := c.savedPlace(p)
+	if n := c.afterOutdatedPlace(at, p); n >= 0 {
+		return n
+	}
 	if at >= 0 && c.OnRoute(at) && c.resumes(at, p) {
 		return at
 	}

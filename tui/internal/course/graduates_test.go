@@ -61,7 +61,7 @@ func TestEarlierGraduateOfCore(t *testing.T) {
 			visited = append(visited, c.Items[at].ID())
 		}
 		const want = "lesson:from-an-empty-file lesson:what-records-carry lesson:briefs"
-		if got := strings.Join(visited, " "); !strings.HasSuffix(got, want) {
+		if got := strings.Join(visited, " "); got != want {
 			t.Errorf("from %s, the brief follows %s", place, got)
 		}
 		p.Status[brief] = workshop.Passed
@@ -71,6 +71,22 @@ func TestEarlierGraduateOfCore(t *testing.T) {
 		summary := c.Summary(p, Recap{Exists: true, Saw: "nothing was lost"}, "")
 		if !strings.Contains(summary, "In the failover, nothing was lost") || strings.Contains(summary, "To see your app") {
 			t.Errorf("the summary has forgotten the finale:\n%s", summary)
+		}
+	}
+}
+
+// TestPlacesThatLeftCore stops at the items that followed the to-do app on core in v0.12.0.
+func TestPlacesThatLeftCore(t *testing.T) {
+	c := courseOn(lessons.CoreRoute)
+	const want = "lesson:at-least-once"
+	for _, place := range []string{
+		"lesson:once-and-last", "lesson:recursion", "exercise:fib", "lesson:taking-apart", "lesson:loops",
+		"exercise:explode-map",
+	} {
+		p := stoppedAt(c, c.Find(want))
+		p.Place = place
+		if got := c.Items[c.Next(p)].ID(); got != want {
+			t.Errorf("from %s, core resumes at %s", place, got)
 		}
 	}
 }

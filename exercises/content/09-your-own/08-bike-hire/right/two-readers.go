@@ -33,7 +33,8 @@ func newRide(bike string, start, end int64) Ride { return Ride{bike, start, end}
 // Bikes has two independent readers of one log. A stream answers the callers. A microbatch makes the same decisions
 // again, in the same order, and bills each ride exactly once.
 //
-// The orders are the same only because AllAfter holds newer records back during a retry. Rama does not promise that.
+// The orders are the same only because AllAfter holds back the records that have not started during a retry. Rama does
+// not promise that.
 var Bikes = Module("Bikes", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*commands", HashBy("bike"))
 	bikes := MapSchema(String, FixedKeys{"ride": String, "rider": String, "start": Long})
