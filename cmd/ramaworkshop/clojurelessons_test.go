@@ -52,7 +52,7 @@ func TestEveryRouteShowsClojure(t *testing.T) {
 	for _, r := range lessons.Routes() {
 		for _, c := range lessons.All()[:7] {
 			hasClojure := func(l *lessons.Lesson) bool { return clojureBlock.MatchString(l.On(r).Text) }
-			if !slices.ContainsFunc(r.LessonsOf(c), hasClojure) {
+			if r.Follows == "" && !slices.ContainsFunc(r.LessonsOf(c), hasClojure) {
 				t.Errorf("the route %s shows no Clojure in the chapter %s", r.ID, c.ID)
 			}
 		}

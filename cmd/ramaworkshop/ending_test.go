@@ -17,7 +17,7 @@ func skipCore(t *testing.T) *deployer {
 	d, _ := newDeployer(t, "")
 	d.expect("core", "route", "core")
 	for _, chapter := range strings.Fields(
-		"01-overview 02-depots 03-streams 04-pstates 05-dataflow 06-todo-app 07-microbatches 10-deploy") {
+		"01-overview 02-depots 03-streams 04-pstates 05-dataflow 06-todo-app 07-microbatches 09-your-own 10-deploy") {
 		d.expect("", "skip", chapter)
 	}
 	return d
@@ -62,17 +62,18 @@ func TestEndingFollowsTheReview(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
 	d := skipCore(t)
-	d.typePlain("open first-update\nnext\nnext\n",
-		"Review: deploy.*for the finale.*No node is running.*Course complete")
+	d.typePlain("open first-update\nnext\nnext\nnext\n",
+		"Review: deploy.*Conclusion.*for the finale.*No node is running.*Course complete")
 	w := openWindow(t, "ramaworkshop", "--dir", d.dir)
 	w.expect("", "exercises passed")
 	w.expect("/exercise:first-update\r\r", "1 Exercise")
 	w.expect("n", "Review: deploy")
+	w.expect("n", "Next steps · Conclusion")
 	w.expect("n", "A new version", "No node is running")
 	w.expect("n", "Course summary")
 }
 
-// openEnding opens the workshop at the review that precedes the ending.
+// openEnding opens the workshop at the conclusion, which precedes the ending.
 func (d *deployer) openEnding() *window {
 	// A restarted node runs the executable's file, so that must have the command's name. The window's link does not do.
 	command, err := exec.LookPath("ramaworkshop")
@@ -83,6 +84,7 @@ func (d *deployer) openEnding() *window {
 	w.expect("", "exercises passed")
 	w.expect("/exercise:first-update\r\r", "A new version", "Press n to continue")
 	w.expect("n", "Review: deploy")
+	w.expect("n", "Next steps · Conclusion")
 	return w
 }
 
@@ -177,8 +179,8 @@ func TestPlainEndingOnCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	d := skipCore(t)
 	d.deployCore()
-	const open = "open first-update\nnext\n" // the review comes first
-	d.typePlain("open first-update\ncheck\nnext\nnext\nskip\nquit\n",
+	const open = "open first-update\nnext\nnext\n" // the review and the conclusion come first
+	d.typePlain("open first-update\ncheck\nnext\nnext\nnext\nskip\nquit\n",
 		`Review: deploy.*for the finale.*to run: scale.*Course complete.*survive the loss.*running \(3 nodes\)`)
 	d.expect("Killed", "cluster", "kill", "node2")
 	d.typePlain(open+strings.Repeat("next\n", 4), `Input: cluster start node2.*Input: scale.*create a list.*create a list`)
@@ -220,11 +222,11 @@ func TestSummaryLeadsOn(t *testing.T) {
 		return oneLine(string(out))
 	}
 	summary := run(`printf 'open fib\nnext\n' | ramaworkshop --plain`)
-	commands := regexp.MustCompile(`ramaworkshop (new|review|lesson) [\w-]+`).FindAllString(summary, -1)
-	if len(commands) != 3 {
-		t.Fatalf("want new, review and lesson in:\n%s", summary)
+	commands := regexp.MustCompile(`ramaworkshop (route design|(new|review|lesson) [\w-]+)`).FindAllString(summary, -1)
+	if len(commands) != 4 {
+		t.Fatalf("want route, new, review and lesson in:\n%s", summary)
 	}
-	for i, want := range []string{"Created", "No errors found", "Moving to Rama"} {
+	for i, want := range []string{"Your route is design", "Created", "No errors found", "Moving to Rama"} {
 		if out := run(commands[i]); !strings.Contains(out, want) {
 			t.Errorf("%s: want %q in:\n%s", commands[i], want, out)
 		}

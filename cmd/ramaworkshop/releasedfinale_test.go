@@ -15,8 +15,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestReleasedFinale checks that a workshop folder of v0.12.0 remembers its finished finale, and that its cluster still
-// has the learner's app. internal/released/testdata/twelfth/write/workshop.sh describes the folder.
+// TestReleasedFinale checks that a workshop folder of v0.12.0 leads to the brief that core has gained, remembers its
+// finished finale, and still has the learner's app on its cluster. internal/released/testdata/twelfth/write/workshop.sh
+// describes the folder.
 func TestReleasedFinale(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
@@ -26,9 +27,10 @@ func TestReleasedFinale(t *testing.T) {
 	}
 	d.adoptCluster()
 	const (
-		open    = "open first-update\nnext\nnext\n" // the review comes first
+		open    = "open first-update\nnext\nnext\nnext\n" // the review and the conclusion come first
 		outcome = `node\d led "Trip" until you killed it.*took over.*1 list and 1 item`
 	)
+	d.typePlain("next\nnext\nnext\nnext\nskip\n", `open lesson from-an-empty-file.*Fishing contest.*Skipped`)
 	d.typePlain(open, `You have passed 3 of.*`+outcome)
 
 	d.expect("node3 ", "cluster", "up")
