@@ -49,7 +49,11 @@ func TestSummaryOffersDesignFirst(t *testing.T) {
 func TestEarlierGraduateOfCore(t *testing.T) {
 	const brief = "fishing-contest"
 	c := courseOn(lessons.CoreRoute)
-	for _, place := range []string{"exercise:first-update", "lesson:deploy-review"} {
+	const design = "lesson:from-an-empty-file lesson:what-records-carry lesson:briefs"
+	for place, want := range map[string]string{
+		"lesson:deploy-review":  design,
+		"exercise:first-update": "lesson:deploy-review lesson:conclusion " + design, // the review is still unread
+	} {
 		p := stoppedAt(c, c.Find("lesson:conclusion"))
 		p.Place = place
 		delete(p.Status, brief)
@@ -60,7 +64,6 @@ func TestEarlierGraduateOfCore(t *testing.T) {
 			}
 			visited = append(visited, c.Items[at].ID())
 		}
-		const want = "lesson:from-an-empty-file lesson:what-records-carry lesson:briefs"
 		if got := strings.Join(visited, " "); got != want {
 			t.Errorf("from %s, the brief follows %s", place, got)
 		}

@@ -72,17 +72,17 @@ func (c *Course) savedPlace(p *grading.Progress) int {
 	return at
 }
 
-// afterOutdatedPlace returns where to resume if the route has changed around the saved place, and otherwise -1. Either
-// the only open exercises precede the place, or the place is a lesson that the route omits, in a part that the learner
-// has finished. The result is the first of the lessons that lead to an open exercise.
+// afterOutdatedPlace returns where to resume if the route has changed around a saved lesson, and otherwise -1. Either
+// the only open exercises precede that lesson, or the route omits it, in a part that the learner has finished. The
+// result is the first of the lessons that lead to an open exercise.
 func (c *Course) afterOutdatedPlace(at int, p *grading.Progress) int {
-	if at < 0 {
+	if at < 0 || c.Items[at].Lesson == nil {
 		return -1
 	}
 	open := func(n int) bool { return c.open(n, p) }
 	earlier, later := c.Order[:c.Rank(at)], c.Order[c.Rank(at):]
 	if i := slices.IndexFunc(later, open); i >= 0 {
-		if c.Items[at].Lesson != nil && !c.OnRoute(at) && !c.resumes(at, p) {
+		if !c.OnRoute(at) && !c.resumes(at, p) {
 			return c.lead(later[i], false)
 		}
 	} else if i := slices.IndexFunc(earlier, open); i >= 0 {
