@@ -29,11 +29,28 @@ func failedCalls(v *exercises.Verdict, c grade.Check) *Failure {
 		f.untested = fmt.Sprintf(faultObstacle, f.entries[i].Text)
 	} else if l.InMemory && f.untested == "" {
 		f.untested = memoryObstacle
+	} else if hasFaultInTick(f.entries) && f.untested == "" {
+		f.untested = "its fault interrupted the work of a tick"
 	}
 	if f.untested == "" { // otherwise, another result may be correct here
 		f.read = read{got: c.Got, want: c.Want, certain: true, isCall: true}
 	}
 	return f
+}
+
+// hasFaultInTick reports whether a fault follows a tick, with no append of a client in between. The prompt can inject a
+// fault only before a call.
+func hasFaultInTick(entries []*journal.Entry) bool {
+	inTick := false
+	for _, e := range entries {
+		switch {
+		case isFault(e) && inTick:
+			return true
+		case e.Kind == journal.Append && e.Cause == 0:
+			inTick = e.Why == journal.WhyTick
+		}
+	}
+	return false
 }
 
 // exampleCalls returns a call of each exported function that takes a context and a cluster, in the order of the source.

@@ -51,3 +51,15 @@ func TestOffersReproduce(t *testing.T) {
 		t.Errorf("fewer than %d%% of the offers reproduce the failure", minPercent)
 	}
 }
+
+func TestFaultInTickIsNotOffered(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	verdicts := answertest.Open(t)
+	for name, want := range map[string]bool{"tick-deletes-first": false, "microbatch-appends": true} {
+		v, c, _ := gradeWrong(t, verdicts, bikeHire(), name)
+		if p := live.ProspectOf(v, c, nil); !p.Loads || p.Reproduces != want {
+			t.Errorf("%s: got %+v", name, p)
+		}
+	}
+}
