@@ -93,3 +93,14 @@ func TestPlacesThatLeftCore(t *testing.T) {
 		}
 	}
 }
+
+func TestResumingInTheClosingLessons(t *testing.T) {
+	c := courseOn(lessons.FullRoute)
+	for _, place := range []string{"lesson:your-repository", "lesson:moving-to-rama", "lesson:conclusion"} {
+		p := stoppedAt(c, c.Find(place))
+		delete(p.Status, "first-module")
+		if got := c.Items[c.Next(p)].ID(); got != place {
+			t.Errorf("with an earlier exercise open, %s resumes at %s", place, got)
+		}
+	}
+}

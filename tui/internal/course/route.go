@@ -72,9 +72,12 @@ func (c *Course) savedPlace(p *grading.Progress) int {
 	return at
 }
 
+// formerEnd is the lesson at which graduates of core stopped before that route had its brief and its conclusion.
+const formerEnd = "deploy-review"
+
 // afterOutdatedPlace returns where to resume if the route has changed around a saved lesson, and otherwise -1. Either
-// the only open exercises precede that lesson, or the route omits it, in a part that the learner has finished. The
-// result is the first of the lessons that lead to an open exercise.
+// that lesson is the former end of core, or the route omits it, in a part that the learner has finished. The result is
+// the first of the lessons that lead to an open exercise.
 func (c *Course) afterOutdatedPlace(at int, p *grading.Progress) int {
 	if at < 0 || c.Items[at].Lesson == nil {
 		return -1
@@ -85,7 +88,7 @@ func (c *Course) afterOutdatedPlace(at int, p *grading.Progress) int {
 		if !c.OnRoute(at) && !c.resumes(at, p) {
 			return c.lead(later[i], false)
 		}
-	} else if i := slices.IndexFunc(earlier, open); i >= 0 {
+	} else if i := slices.IndexFunc(earlier, open); i >= 0 && c.Items[at].Lesson.ID == formerEnd {
 		return c.lead(earlier[i], false)
 	}
 	return -1
