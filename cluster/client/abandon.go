@@ -5,6 +5,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // This file keeps a request from being sent after its caller has stopped waiting.
@@ -95,7 +96,7 @@ func (w *workerConn) sendHeld(c *Cluster) {
 		case c.ctx.Err() != nil:
 			w.close(task.ErrClosed)
 		default:
-			time.Sleep(reconnectPollInterval)
+			sleep.For(c.ctx, reconnectPollInterval)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // This file keeps the appends to a partition in order when workers change. Within one route table, they all take the
@@ -53,7 +54,7 @@ func (v *routeTable) drain(next *routeTable) {
 		}
 	}
 	var before int64
-	for lastReply := time.Now(); ; time.Sleep(time.Millisecond) {
+	for lastReply := time.Now(); ; {
 		appends, waits := int64(0), false
 		timedOut := time.Since(lastReply) >= drainTimeout
 		for _, w := range dropped {
@@ -68,6 +69,10 @@ func (v *routeTable) drain(next *routeTable) {
 		}
 		if appends != before {
 			before, lastReply = appends, time.Now()
+		}
+		if !sleep.For(v.m.c.ctx, time.Millisecond) {
+			v.close(task.ErrClosed)
+			return
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // Map locates the workers of modules.
@@ -198,12 +199,7 @@ func (c *Cluster) forget(m *module) {
 
 // backOff sleeps with exponential backoff before retry n.
 func backOff(ctx context.Context, n int) {
-	t := time.NewTimer(min(time.Second, 20*time.Millisecond<<min(n, 6)))
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
+	sleep.For(ctx, min(time.Second, 20*time.Millisecond<<min(n, 6)))
 }
 
 // isPermanent reports whether err is permanent, so that looking up the module again cannot help.

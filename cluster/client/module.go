@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // module is the client's state for one remote module. While the module is unavailable, messages are queued in order.
@@ -167,7 +168,7 @@ func (m *module) connectLoop(prev *routeTable) {
 					return
 				}
 				if v.workerLeaving.Load() {
-					time.Sleep(replacementPollInterval)
+					sleep.For(ctx, replacementPollInterval)
 				}
 				prev, n = v, -1
 				continue

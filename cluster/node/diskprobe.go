@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 const (
@@ -72,7 +73,7 @@ func (n *Node) watchDisk(ctx context.Context, onChange func(meta.Disk)) {
 			onChange(d)
 		}
 	}
-	for sleep(ctx, probeInterval-probeJitter+rand.N(2*probeJitter)) {
+	for sleep.For(ctx, probeInterval-probeJitter+rand.N(2*probeJitter)) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)

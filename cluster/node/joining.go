@@ -18,6 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/internal/oserr"
 	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // watchMembers logs nodes that join and leave, and remembers their addresses.
@@ -132,7 +133,7 @@ func (n *Node) join(ctx context.Context) {
 		if joined || len(failures) == 0 {
 			wait = slowJoinInterval
 		}
-		if !sleep(ctx, wait) {
+		if !sleep.For(ctx, wait) {
 			return
 		}
 	}
@@ -142,16 +143,6 @@ func (n *Node) join(ctx context.Context) {
 func failureKind(err error) string {
 	kind, _, _ := strings.Cut(err.Error(), " (")
 	return kind
-}
-
-// sleep waits for d. It returns false if ctx is done first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 // join joins the gossip cluster through the node at address. It returns a *joinRefusal or a protocol.ErrMismatch if

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -133,7 +134,7 @@ func (f *dataDir) irreparableError(s identityBackup, cause error) error {
 func (n *Node) watchStore(ctx context.Context) {
 	f := n.data
 	for f.db.Damage() == nil {
-		if !sleep(ctx, time.Second) {
+		if !sleep.For(ctx, time.Second) {
 			return
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 const (
@@ -122,7 +123,7 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 		return c.StateNow(ctx, api.StateQuery{After: v.version(), Log: true, Tokens: true, Hops: maxHops})
 	})
 	if err != nil || seen.Leader != leader.Name || seen.State.Version <= v.version() {
-		sleep(poll, viewInterval/10)
+		sleep.For(poll, viewInterval/10)
 	} else {
 		t.views.update(func(v *view) { v.adopt(seen.State) })
 	}
@@ -136,7 +137,7 @@ func (t *viewTracker) findLeader(ctx context.Context, lastLeaderID string) (memb
 	defer cancel()
 	all := slices.DeleteFunc(t.peersToAsk(), func(m member) bool { return !m.isConductor() })
 	ask := func(c *api.Client, ctx context.Context, m member) (meta.Progress, error) {
-		if lastLeaderID != "" && m.ID != lastLeaderID && !sleep(ctx, viewInterval) {
+		if lastLeaderID != "" && m.ID != lastLeaderID && !sleep.For(ctx, viewInterval) {
 			return meta.Progress{}, ctx.Err()
 		}
 		return c.Conducts(ctx)
@@ -210,9 +211,9 @@ func (t *viewTracker) survey(ctx context.Context) {
 			"hint", `start a majority of the conductors; if they are permanently lost, see "ramaworkshop node recover --help"`)
 	}
 	if start.Sub(t.lastWithLeader) < leaderGrace {
-		sleep(ctx, viewInterval/5)
+		sleep.For(ctx, viewInterval/5)
 	} else {
-		sleep(ctx, viewInterval)
+		sleep.For(ctx, viewInterval)
 	}
 }
 

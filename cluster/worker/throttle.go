@@ -3,6 +3,8 @@ package worker
 import (
 	"fmt"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 const (
@@ -31,7 +33,7 @@ func (o *outbox) throttleWhileFull(module string) {
 				p.conn.Throttle()
 			}
 		}
-		time.Sleep(throttleInterval)
+		sleep.For(w.alive, throttleInterval)
 	}
 }
 

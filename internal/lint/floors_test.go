@@ -102,6 +102,7 @@ var floors = map[string]int{
 	"internal/oserr":               1,
 	"internal/ports":               1,
 	"internal/plural":              1,
+	"internal/sleep":               1,
 	"engine/sched":                 2,
 	"engine/replica":               2,
 	"cmd/ramaworkshop":             8,

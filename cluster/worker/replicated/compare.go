@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -150,7 +151,7 @@ func (r *Replica) serveCheck(l *link.Link, c client.Check) link.Handler {
 // written since the last complete comparison.
 func (l *leader) compareInBackground(ctx context.Context) {
 	defer l.noMajority.Store(false)
-	for idleIndex := uint64(0); sleep(ctx, 2*l.cfg.CheckEvery); {
+	for idleIndex := uint64(0); sleep.For(ctx, 2*l.cfg.CheckEvery); {
 		last, err := l.lastCheckpoint()
 		g, _ := l.watchGroup()
 		if err != nil || !g.Steady || l.driver.status().Last == idleIndex {

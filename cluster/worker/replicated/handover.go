@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // handOverRetryInterval is the interval between attempts to move the leadership away from an impaired node.
@@ -100,7 +101,7 @@ func (l *leader) stopWithQuorum(w *worker.Worker) error {
 	l.transport.notify(noticeLeaving)
 	err := w.Leave(l.term.alive, true)
 	l.transport.notify(noticeStopped)
-	sleep(l.leadCtx, handOverTimeout) // let the followers exit, or they could elect a leader once more
+	sleep.For(l.leadCtx, handOverTimeout) // let the followers exit, or they could elect a leader once more
 	return err
 }
 

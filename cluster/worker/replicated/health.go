@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -19,25 +20,15 @@ const (
 	restFactor = 100
 )
 
-// sleep waits for d. It returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
 // throttle returns a callback that slows down a background check. After each step of the check, the callback sleeps for
 // restFactor times the step's duration.
 func throttle(ctx context.Context) func(time.Duration) {
-	return func(elapsed time.Duration) { sleep(ctx, restFactor*elapsed) }
+	return func(elapsed time.Duration) { sleep.For(ctx, restFactor*elapsed) }
 }
 
 // scrub verifies the store's files periodically, until it finds damage.
 func (r *Replica) scrub() {
-	for lastFromDisk := time.Now(); sleep(r.alive, r.cfg.CheckEvery) && r.db.Damage() == nil; {
+	for lastFromDisk := time.Now(); sleep.For(r.alive, r.cfg.CheckEvery) && r.db.Damage() == nil; {
 		scrub := r.db.ScrubCached
 		if time.Since(lastFromDisk) > diskCheckFactor*r.cfg.CheckEvery {
 			scrub, lastFromDisk = r.db.Scrub, time.Now()

@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // The replica group stores a few numbers in its replicated state, under these keys.
@@ -50,7 +51,7 @@ func (r *Replica) lead() {
 			// This replica's store is damaged. Transfer the leadership but keep running, because the next leader may
 			// need this replica's vote.
 			r.cfg.Worker.Report(fmt.Errorf("cannot lead: %w", err))
-			sleep(s.term.alive, time.Second) // give the followers time to catch up
+			sleep.For(s.term.alive, time.Second) // give the followers time to catch up
 			l.transfer(0)
 			continue
 		}
