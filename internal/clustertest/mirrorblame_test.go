@@ -121,7 +121,7 @@ func checkBlame(t *testing.T, object string) {
 	must(t, c.Update(t.Context(), broken, nil))
 	launch(caller("Near", "Users", object))
 	failures := map[string]error{}
-	modules := []string{"Near", "Far"}
+	modules := []string{"Far", "Near"}
 	if object[0] == '*' {
 		launch(caller("Far", "Near", "*stream"))
 	} else {
@@ -136,6 +136,9 @@ func checkBlame(t *testing.T, object string) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		failures[m+" microbatch"] = c.WaitForMicrobatch(ctx, m, "mb", 1)
 		cancel()
+		// The microbatch is retried forever. In a batch of Users, its record could fail before that of the next module.
+		must(t, c.Destroy(t.Context(), m))
+		synctest.Wait()
 	}
 	want := "input false, mirror Users"
 	if object == "throws" || object == "*throws" {
