@@ -76,8 +76,8 @@ func (c *Course) savedPlace(p *grading.Progress) int {
 const formerEnd = "deploy-review"
 
 // afterOutdatedPlace returns where to resume if the route has changed around a saved lesson, and otherwise -1. Either
-// that lesson is the former end of core, or the route omits it, in a part that the learner has finished. The result is
-// the first of the lessons that lead to an open exercise.
+// that lesson is formerEnd and only earlier exercises are open, on any route, or the route omits the lesson, in a part
+// that the learner has finished. The result is the first of the lessons that lead to an open exercise.
 func (c *Course) afterOutdatedPlace(at int, p *grading.Progress) int {
 	if at < 0 || c.Items[at].Lesson == nil {
 		return -1
