@@ -91,6 +91,37 @@ func TestOvertakeRacesWithATick(t *testing.T) {
 	}
 }
 
+func TestCollideKeys(t *testing.T) {
+	for name, test := range map[string]struct {
+		pstate string
+		key    any
+		want   grade.Status
+	}{
+		"a word beside the pages":       {"$$counts", "total", grade.NotYet},
+		"a key that no page can have":   {"$$counts", "#total", grade.Passed},
+		"a word in a PState of its own": {"$$totals", "total", grade.Passed},
+	} {
+		b, click, _ := clicksBrief()
+		b.Module = rama.Module("Clicks", func(setup *rama.Setup, topologies *rama.Topologies) {
+			setup.DeclareDepot("*clicks", rama.Random)
+			s := topologies.Stream("core")
+			s.DeclarePState("$$counts", rama.MapSchema(rama.String, rama.Long))
+			s.DeclarePState("$$totals", rama.MapSchema(rama.String, rama.Long))
+			s.Source("*clicks", "*page",
+				rama.HashPartition("*page"),
+				rama.LocalTransform("$$counts", rama.Key("*page"), rama.TermVal(1)),
+				rama.LocalTransform(test.pstate, rama.Key(test.key), rama.TermVal(100)),
+			)
+		})
+		r := grade.Run(t.Context(), func(t *grade.T) {
+			t.Require(b, "it counts", "collision").CollideKeys(click.With("home"))
+		}, grade.Options{})
+		if r.Status != test.want {
+			t.Errorf("%s: got %s, want %s: %+v", name, r.Status, test.want, r.Checks)
+		}
+	}
+}
+
 func TestBriefReportsMistakesOfItsAuthor(t *testing.T) {
 	for want, mistake := range map[string]func(t *grade.T, b *grade.Brief, click *grade.Function){
 		"Click takes 1 argument":    func(_ *grade.T, _ *grade.Brief, click *grade.Function) { click.With() },
