@@ -18,6 +18,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // failoverTiming holds the intervals and timeouts with which a client monitors the nodes.
@@ -197,12 +198,7 @@ func (a *failover) route(
 // watch periodically refreshes the list of nodes, until the client is closed. It tries to switch nodes if the current
 // node fails or knows no leader. It switches back to the initial node (a.home) once that node knows a leader.
 func (a *failover) watch() {
-	for {
-		select {
-		case <-a.ctx.Done():
-			return
-		case <-time.After(a.timing.refreshInterval):
-		}
+	for sleep.For(a.ctx, a.timing.refreshInterval) {
 		n := a.currentNode()
 		switch hasLeader, err := a.refresh(a.ctx, n); {
 		case err != nil, a.needsProbe.Swap(false) && a.probe(a.ctx, n.address) != nil:

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // Profiles lists the supported kinds of pprof profile.
@@ -46,10 +48,7 @@ func Profile(ctx context.Context, kind string, duration time.Duration) ([]byte, 
 		return nil, fmt.Errorf("another CPU profile of this process is in progress: retry when it has finished (%w)",
 			err)
 	}
-	select {
-	case <-time.After(duration):
-	case <-ctx.Done():
-	}
+	sleep.For(ctx, duration)
 	pprof.StopCPUProfile()
 	return b.Bytes(), context.Cause(ctx)
 }

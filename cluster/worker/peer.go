@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/engine/remote"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/sleep"
 )
 
 // A peer represents another worker of the same module. The peer stays valid when that worker restarts. Each pair of
@@ -138,10 +139,7 @@ func (p *peer) expire(l *link.Link) {
 // Gone implements link.Handler. It redials the peer, which may still be running if only the network has failed.
 func (p *peer) Gone(l *link.Link, cause error) {
 	if errors.Is(cause, link.ErrRefused) { // wait, because an immediate retry would be refused again
-		select {
-		case <-p.w.alive.Done():
-		case <-time.After(refusedRedialDelay):
-		}
+		sleep.For(p.w.alive, refusedRedialDelay)
 	}
 	p.mu.Lock()
 	if p.link != l || p.w.alive.Err() != nil {

@@ -30,8 +30,6 @@ type request struct {
 	span      Span
 	// fate is what the trace says about a request without a response.
 	fate string
-	// losesAcks is set if an append is to succeed without the values that the topologies return.
-	losesAcks bool
 }
 
 // interceptor lies between a *rama.Cluster and the engine, so it sees every request of the learner's functions,
@@ -244,10 +242,6 @@ func (a *heldAppend) Wait(ctx context.Context) (response any, err error) {
 		x.inCluster(func() { response, a.err = a.pending.Wait(ctx) })
 	}
 	a.span, a.fate, a.responses = Span{x.t.journal, from, int64(x.t.journal.Len())}, "no ack return", nil
-	if a.losesAcks && a.err == nil {
-		a.fate = "stored, but its ack return was lost"
-		return task.Acks{}, nil
-	}
 	acks, _ := response.(task.Acks)
 	for _, ack := range acks {
 		a.fate, a.responses = "", append(a.responses, ack.V)

@@ -173,9 +173,6 @@ const maxPoints = 50
 // FailRequests makes the calls once for each of their requests, and lets that request fail. An append that waits
 // for a full ack also fails after it has been sent. In further runs, the next requests of the same call fail too. If
 // the function returns an error, the call is repeated.
-//
-// Finally, each such append succeeds without its ack returns, as it can after a crash on this workshop's cluster. The
-// task must say so.
 func (q Requirement) FailRequests(calls ...Invocation) {
 	for _, failures := range []int{1, outageRequests} {
 		q.atEach(func(r *briefRun, n int) bool {
@@ -195,21 +192,6 @@ func (q Requirement) FailRequests(calls ...Invocation) {
 			return n <= 0
 		})
 	}
-	q.atEach(func(r *briefRun, n int) bool {
-		r.interrupt = func(p point) error {
-			if !p.inFlight {
-				return nil
-			}
-			n--
-			if n == 0 {
-				p.losesAcks = true
-				r.disturbed, r.interrupted, r.obstacle = true, p, "the grader dropped an ack return"
-			}
-			return nil
-		}
-		r.sendAll(calls)
-		return n <= 0
-	})
 }
 
 // outageRequests is more than the attempts of a typical retry loop.

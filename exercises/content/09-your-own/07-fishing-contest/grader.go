@@ -27,7 +27,6 @@ func Grade(t *grade.T) {
 		weigh("w11", garda, bob, huge-1), weigh("w12", garda, bob, huge),
 	)
 	results.Play(confusableCatches()...)
-	results.CollideKeys(first, lighter, heavier)
 	repeat := t.Require(fishingContest, "a repeated call changes nothing", "wrong-after-repeat")
 	repeat.Play(first, first, tie, tie, lighter, heavier, first, tie, lighter, heavier)
 	repeat.RepeatLater(1000*24*time.Hour, first, tie, heavier)

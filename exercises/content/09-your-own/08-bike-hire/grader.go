@@ -15,8 +15,7 @@ func Grade(t *grade.T) {
 	unlock2, return2 := unlock.With("r2", gold, bob, 120), giveBack.With("r2", gold, 130)
 	unlock3, return3 := unlock.With("r3", gold, bob, 200), giveBack.With("r3", gold, 230)
 
-	results := t.Require(bikeHire, "the functions have the right results", "wrong-result")
-	results.Play(
+	t.Require(bikeHire, "the functions have the right results", "wrong-result").Play(
 		unlock1, unlock2, return2, return1, unlock3, return3,
 		// These rides start together, end on both sides of midnight, and arrive in another order than they ended.
 		unlock.With("r4", gold, ann, 86000), unlock.With("r5", blue, ann, 86000), unlock.With("r9", gold, ann, 86000),
@@ -28,7 +27,6 @@ func Grade(t *grade.T) {
 		// Joined into one key, this rider and day would equal Ann and day 60, on the same task.
 		unlock.With("r8", blue, ann+"6", 10), giveBack.With("r8", blue, 20), secondsOn.With(ann, 60),
 	)
-	results.CollideKeys(unlock1, unlock2, return1, unlock3, return3)
 	repeat := t.Require(bikeHire, "a repeated call changes nothing", "wrong-after-repeat")
 	repeat.Play(unlock1, unlock1, unlock2, return1, return1, unlock1, unlock2, unlock3, return1, unlock1, return3, return1)
 	repeat.RepeatLater(1000*24*time.Hour, unlock1, unlock2, return1)

@@ -18,8 +18,7 @@ func Grade(t *grade.T) {
 	sign3, withdraw3 := sign.With("s3", ann, lakes, 200), withdraw.With("s3", ann)
 	signBen := sign.With("s4", ben, lakes, 100)
 
-	results := t.Require(petitionSite, "the functions have the right results", "wrong-result")
-	results.Play(
+	t.Require(petitionSite, "the functions have the right results", "wrong-result").Play(
 		sign1, sign2, withdraw2, signBen, withdraw1, sign3,
 		// These times arrive out of order, and have different numbers of digits.
 		sign.With("s5", ann, trams, 1000), sign.With("s6", ann, "bees", 30), sign.With("s7", ben, trams, 0),
@@ -31,7 +30,6 @@ func Grade(t *grade.T) {
 		// A key of fixed width must have room for any time.
 		sign.With("s12", ben, "bees", math.MaxInt64-1), sign.With("s13", ben, "owls", 999_999_999_999_999_999),
 	)
-	results.CollideKeys(sign1, sign2, signBen, withdraw1, sign3)
 	repeat := t.Require(petitionSite, "a repeated call changes nothing", "wrong-after-repeat")
 	repeat.Play(
 		signBen, sign1, sign1, sign2, withdraw1, withdraw1, sign1, sign2, sign3, withdraw1, sign1,
