@@ -38,7 +38,7 @@ func TestBriefMarksTheCause(t *testing.T) {
 		{"client-writes-twice", "The web server died between two requests of call 4", ".Append("},
 		{"return-ignores-error", "but Return returned no error", "ReturnBike{ride"},
 		{"read-ignores-error", "returned no error", ".Select"},
-		{"missing-ack-is-false", "An append of call 1 succeeded, but its ack return was missing.", "UnlockBike{ride"},
+		{"missing-ack-is-false", "An append of call 1 succeeded, but an ack return was missing.", "UnlockBike{ride"},
 		{"return-does-not-wait", "did not wait for a full ack", "ReturnBike{ride"},
 		{"state-in-sync-map", "they ran on several", "sync.Map"},
 		{"client-reads-each-ride", "requests", ".Select"},

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -19,8 +20,9 @@ type briefRun struct {
 	observers []*webServer
 	// calls has those that a verdict shows: all but the reads that only confirmed the model.
 	calls []*call
-	// interrupt is for the calls of the scenario, but not for the brief's reads.
+	// interrupt and keepAcks are for the calls of the scenario, but not for the brief's reads.
 	interrupt func(p point) error
+	keepAcks  func(a *request, acks task.Acks) task.Acks
 	// played counts the calls that Play has begun.
 	played int
 	// disturbed is set if a call may return an error.
@@ -38,6 +40,9 @@ const moduleLaunches = "the module launches"
 
 func (q Requirement) start(t *T) *briefRun {
 	r := &briefRun{caller: t.newCaller(), requirement: q, model: newPossibilities(q.brief), pool: []*webServer{{}}}
+	if q.fact != "" {
+		r.facts = append(r.facts, q.fact)
+	}
 	t.WithoutFaults(func() {
 		t.NoError(moduleLaunches, r.cluster.Launch(t.ctx, q.brief.Module, rama.Launch{Tasks: 4, Threads: 4}))
 	})
@@ -52,7 +57,8 @@ func (r *briefRun) begin(in Invocation) *call {
 		r.pool = append(r.pool[1:], server)
 	}
 	c := r.prepare(in, server)
-	c.interrupt, r.overtaken, r.calls = r.interrupt, nil, append(r.calls, c)
+	c.interrupt, c.keepAcks = r.interrupt, r.keepAcks
+	r.overtaken, r.calls = nil, append(r.calls, c)
 	c.run()
 	return c
 }

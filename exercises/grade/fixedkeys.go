@@ -1,9 +1,11 @@
 package grade
 
 import (
+	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -13,50 +15,32 @@ import (
 // CollideKeys finds each key that the module stores beside a string argument of the calls, such as "best" in a map of
 // IDs. It then makes the calls twice, with that key in place of the argument.
 //
-// The task must accept any word as a string argument: a letter, followed by up to 31 letters and digits.
-func (q Requirement) CollideKeys(calls ...Invocation) {
-	q.t.requireValid(q.brief, calls...)
+// allowed is a regular expression for the strings that the task allows as arguments. The earlier calls come first in
+// each run, and keep their arguments. They should make the module store its keys on every task.
+func (q Requirement) CollideKeys(allowed string, earlier []Invocation, calls ...Invocation) {
+	all := slices.Concat(earlier, calls)
+	q.t.requireValid(q.brief, all...)
+	isAllowed, taken := regexp.MustCompile(`^(?:`+allowed+`)$`).MatchString, stringArguments(all)
 	var keys []storedKey
 	q.t.Separately(q.scenario(func(r *briefRun) {
-		r.sendAll(calls)
+		r.sendAll(all)
 		r.settle()
-		keys = r.t.storedWords()
+		keys = r.t.storedKeys()
 	}))
-	var tried []substitution
-	for _, fixed := range keys {
-		for _, other := range keys {
-			s := substitution{other.word, fixed.word}
-			collides := fixed.level == other.level && hasArgument(calls, s.argument) && !hasArgument(calls, s.key)
-			if collides && !slices.Contains(tried, s) && len(tried) < maxPoints {
-				tried = append(tried, s)
-				q.playWith(s, calls)
-			}
+	tried := map[substitution]bool{}
+	for _, c := range collisions(keys, stringArguments(calls)) {
+		if !isAllowed(c.with) || slices.Contains(taken, c.with) || tried[c.substitution] || len(tried) == maxPoints {
+			continue
 		}
+		tried[c.substitution] = true
+		changed := *q.brief
+		changed.Reads = func(model any) []Invocation { return c.apply(q.brief.Reads(model)) }
+		run := q
+		run.brief = &changed
+		run.fact = fmt.Sprintf("The grader chose the argument %q, because your module also has the key %q in %s.",
+			c.with, c.key.text, c.key.level.pstate)
+		run.Play(slices.Concat(earlier, c.apply(calls), c.apply(calls))...)
 	}
-}
-
-// A substitution replaces each string argument that equals argument with key.
-type substitution struct{ argument, key string }
-
-// playWith makes the calls twice. The substitution also applies to the brief's reads.
-func (q Requirement) playWith(s substitution, calls []Invocation) {
-	substituted, reads := *q.brief, q.brief.Reads
-	substituted.Reads = func(model any) []Invocation { return s.apply(reads(model)) }
-	q.brief = &substituted
-	q.Play(s.apply(slices.Concat(calls, calls))...)
-}
-
-func (s substitution) apply(calls []Invocation) (changed []Invocation) {
-	for _, in := range calls {
-		in.args = slices.Clone(in.args)
-		for i, a := range in.args {
-			if isString(a, s.argument) {
-				in.args[i] = reflect.ValueOf(s.key).Convert(a.Type())
-			}
-		}
-		changed = append(changed, in)
-	}
-	return changed
 }
 
 // A keyLevel is a level of nesting in a PState.
@@ -67,17 +51,14 @@ type keyLevel struct {
 
 type storedKey struct {
 	level keyLevel
-	word  string
+	text  string
 }
 
-var keyWord = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9]{0,31}$`)
-
-// storedWords returns the distinct keys that the module has written and that match keyWord.
-func (t *T) storedWords() (keys []storedKey) {
+// storedKeys returns the distinct strings that the module has written as keys or as elements of sets.
+func (t *T) storedKeys() (keys []storedKey) {
 	add := func(level keyLevel, key any) {
-		word, _ := key.(string)
-		if k := (storedKey{level, word}); keyWord.MatchString(word) && !slices.Contains(keys, k) {
-			keys = append(keys, k)
+		if text, isString := key.(string); isString && !slices.Contains(keys, storedKey{level, text}) {
+			keys = append(keys, storedKey{level, text})
 		}
 	}
 	var addNested func(level keyLevel, v any)
@@ -99,12 +80,55 @@ func (t *T) storedWords() (keys []storedKey) {
 	return keys
 }
 
-func isString(argument reflect.Value, s string) bool {
-	return argument.Kind() == reflect.String && argument.String() == s
+// A collision is a substitution that would make the module derive an existing key from an argument.
+type collision struct {
+	substitution
+	key storedKey
 }
 
-func hasArgument(calls []Invocation, s string) bool {
-	return slices.ContainsFunc(calls, func(in Invocation) bool {
-		return slices.ContainsFunc(in.args, func(a reflect.Value) bool { return isString(a, s) })
-	})
+// collisions compares each key with those on its level that contain an argument. For example, if "w1" is stored as
+// "cw1" beside "catches", then the argument "atches" collides.
+func collisions(keys []storedKey, arguments []string) (found []collision) {
+	for _, key := range keys {
+		for _, derived := range keys {
+			if derived.level != key.level {
+				continue
+			}
+			for _, argument := range arguments {
+				prefix, suffix, isDerived := strings.Cut(derived.text, argument)
+				rest, hasPrefix := strings.CutPrefix(key.text, prefix)
+				if with, hasSuffix := strings.CutSuffix(rest, suffix); isDerived && hasPrefix && hasSuffix {
+					found = append(found, collision{substitution{argument, with}, key})
+				}
+			}
+		}
+	}
+	return found
+}
+
+func stringArguments(calls []Invocation) (arguments []string) {
+	for _, in := range calls {
+		for _, a := range in.args {
+			if a.Kind() == reflect.String && !slices.Contains(arguments, a.String()) {
+				arguments = append(arguments, a.String())
+			}
+		}
+	}
+	return arguments
+}
+
+// A substitution replaces each string argument that equals old.
+type substitution struct{ old, with string }
+
+func (s substitution) apply(calls []Invocation) (changed []Invocation) {
+	for _, in := range calls {
+		in.args = slices.Clone(in.args)
+		for i, a := range in.args {
+			if a.Kind() == reflect.String && a.String() == s.old {
+				in.args[i] = reflect.ValueOf(s.with).Convert(a.Type())
+			}
+		}
+		changed = append(changed, in)
+	}
+	return changed
 }

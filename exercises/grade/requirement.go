@@ -15,13 +15,15 @@ type Requirement struct {
 	t           *T
 	brief       *Brief
 	check, code string
+	// fact, if not empty, is a sentence for the finding of every scenario.
+	fact string
 }
 
 // Require returns a check of a brief. code is that of the finding for a wrong result.
 func (t *T) Require(b *Brief, check, code string) Requirement {
 	t.requireValid(b)
 	t.checkClient(b)
-	return Requirement{t, b, check, code}
+	return Requirement{t: t, brief: b, check: check, code: code}
 }
 
 // scenario returns the function that runs f on a new cluster, and finally compares all reads.

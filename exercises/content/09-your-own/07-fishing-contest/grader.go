@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -32,6 +33,9 @@ func Grade(t *grade.T) {
 	repeat.RepeatLater(1000*24*time.Hour, first, tie, heavier)
 	shared := t.Require(fishingContest, "the results are right if calls share a microbatch", "wrong-in-one-microbatch")
 	shared.InOneMicrobatch(first, first, tie, elsewhere, lighter, heavier, first)
+	t.Require(fishingContest, "any ID or name works", "wrong-for-some-names").CollideKeys(
+		`[A-Za-z].*`, catchesOnEveryTask(), first, lighter, heavier,
+	)
 
 	overlap := t.Require(fishingContest, "overlapping calls work as if they took turns", "wrong-after-overlap")
 	overlap.Overlap(first, tie)
@@ -41,9 +45,9 @@ func Grade(t *grade.T) {
 	overlap.Overtake(first, heavier)
 
 	t.Require(fishingContest, "a call takes effect completely or not at all", "half-done").Abandon(first, tie, heavier)
-	t.Require(fishingContest, "the results are right after a request has failed", "wrong-after-error").FailRequests(
-		first, lighter, heaviestCall.With(geneva), totalCall.With(ann),
-	)
+	failure := t.Require(fishingContest, "the results are right after a request has failed", "wrong-after-error")
+	failure.FailRequests(first, lighter, heaviestCall.With(geneva), totalCall.With(ann))
+	failure.LoseAcks(first, tie, lighter, first, heavier, first, tie, heaviestCall.With(geneva))
 	crash := t.Require(fishingContest, "the results are right after a crash", "wrong-after-fault")
 	crash.WithFaults("stop; lose; rerun", first, lighter, heavier)
 
@@ -55,6 +59,15 @@ func callLimit(operation string) grade.Limit {
 	return grade.Limit{
 		Operation: operation, Requests: 3, Hops: 6, RowsRead: 25, BytesRead: 1000, RowsWritten: 25, BytesWritten: 1000,
 	}
+}
+
+// catchesOnEveryTask has a catch for the usual lake and angler, and one for a lake and an angler of each task.
+func catchesOnEveryTask() []grade.Invocation {
+	calls := []grade.Invocation{weighCall.With("early", geneva, ann, 50)}
+	for i, name := range rama.HashingKeys("other", tasks) {
+		calls = append(calls, weighCall.With(fmt.Sprint("e", i), name, name, 2000))
+	}
+	return calls
 }
 
 // confusableCatches returns pairs of catches that are equal if a name and an ID are joined into one key, such as

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -33,6 +34,9 @@ func Grade(t *grade.T) {
 	t.Require(bikeHire, "the results are right if calls share a microbatch", "wrong-in-one-microbatch").InOneMicrobatch(
 		unlock1, unlock2, return1, return1, unlock3, return3,
 	)
+	t.Require(bikeHire, "any ID or name works", "wrong-for-some-names").CollideKeys(
+		`[A-Za-z].*`, ridesOnEveryTask(), unlock1, unlock2, return1, unlock3,
+	)
 
 	overlap := t.Require(bikeHire, "overlapping calls work as if they took turns", "wrong-after-overlap")
 	overlap.Overlap(unlock1, unlock2)
@@ -47,9 +51,13 @@ func Grade(t *grade.T) {
 	t.Require(bikeHire, "a call takes effect completely or not at all", "half-done").Abandon(
 		unlock1, unlock2, return2, return1, unlock.With("r4", gold, ann, 200), giveBack.With("r4", gold, 230),
 	)
-	t.Require(bikeHire, "the results are right after a request has failed", "wrong-after-error").FailRequests(
+	failure := t.Require(bikeHire, "the results are right after a request has failed", "wrong-after-error")
+	failure.FailRequests(
 		unlock1, unlock.With("r4", gold, ann, 110), riderOf.With(gold), return1, riderOf.With(gold),
 		history.With(ann, 999999, 100), secondsOn.With(ann, 0),
+	)
+	failure.LoseAcks(
+		unlock1, unlock2, unlock.With("r4", gold, ann, 110), riderOf.With(gold), return1, unlock1, unlock3, unlock2,
 	)
 	t.Require(bikeHire, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
 		unlock1, unlock2, return1, unlock3,
@@ -70,6 +78,18 @@ func writeLimit(function string) grade.Limit {
 
 func readLimit(function string) grade.Limit {
 	return grade.Limit{Operation: function, Requests: 2, Hops: 2, Seeks: 4, RowsRead: 5, BytesRead: 1000}
+}
+
+// ridesOnEveryTask finishes a ride of the usual bike and rider, and one of a bike and a rider of each task. Those bikes
+// are then in use again.
+func ridesOnEveryTask() []grade.Invocation {
+	calls := []grade.Invocation{unlock.With("early", gold, ann, 10), giveBack.With("early", gold, 20)}
+	for i, name := range rama.HashingKeys("other", tasks) {
+		ride := fmt.Sprint("e", i)
+		calls = append(calls, unlock.With(ride, name, name, 10), giveBack.With(ride, name, 20))
+		calls = append(calls, unlock.With(fmt.Sprint("f", i), name, name, 30))
+	}
+	return calls
 }
 
 // randomCalls unlocks and returns bikes around midnight, and repeats some of the calls much later.

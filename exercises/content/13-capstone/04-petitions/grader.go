@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -38,6 +39,9 @@ func Grade(t *grade.T) {
 	repeat.RepeatLater(1000*24*time.Hour, signBen, sign1, sign2, withdraw1)
 	t.Require(petitionSite, "the results are right if calls share a microbatch", "wrong-in-one-microbatch").
 		InOneMicrobatch(sign1, sign2, signBen, signBen, withdraw1, withdraw1, sign1, sign3, withdraw1)
+	t.Require(petitionSite, "any ID or name works", "wrong-for-some-names").CollideKeys(
+		`[A-Za-z0-9]{1,32}`, signaturesOnEveryTask(), sign1, sign2, signBen, withdraw1, sign3,
+	)
 
 	overlap := t.Require(petitionSite, "overlapping calls work as if they took turns", "wrong-after-overlap")
 	overlap.Overlap(sign1, sign2)
@@ -51,9 +55,9 @@ func Grade(t *grade.T) {
 	t.Require(petitionSite, "a call takes effect completely or not at all", "half-done").Abandon(
 		sign1, sign2, withdraw1, sign3,
 	)
-	t.Require(petitionSite, "the results are right after a request has failed", "wrong-after-error").FailRequests(
-		sign1, sign2, count.With(lakes), signed.With(ann, firstPage, 100), withdraw1,
-	)
+	failure := t.Require(petitionSite, "the results are right after a request has failed", "wrong-after-error")
+	failure.FailRequests(sign1, sign2, count.With(lakes), signed.With(ann, firstPage, 100), withdraw1)
+	failure.LoseAcks(sign1, sign2, sign1, withdraw1, sign1, sign2, sign3, sign2)
 	t.Require(petitionSite, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
 		sign1, sign2, withdraw1, sign3,
 	)
@@ -75,6 +79,15 @@ func writeLimit(function string) grade.Limit {
 
 func pageLimit(operation string) grade.Limit {
 	return grade.Limit{Operation: operation, Requests: 1, Hops: 400, RowsRead: 400, BytesRead: 20000}
+}
+
+// signaturesOnEveryTask lets the usual user sign a petition, and a user of each task sign a petition of that task.
+func signaturesOnEveryTask() []grade.Invocation {
+	calls := []grade.Invocation{sign.With("early", ann, trams, 10)}
+	for i, name := range rama.HashingKeys("other", tasks) {
+		calls = append(calls, sign.With(fmt.Sprint("e", i), name, name, 20))
+	}
+	return calls
 }
 
 // randomCalls signs petitions and withdraws signatures, and repeats some of the calls much later.
