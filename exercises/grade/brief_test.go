@@ -96,23 +96,31 @@ func TestOvertakeRacesWithATick(t *testing.T) {
 
 func TestCollideKeys(t *testing.T) {
 	for name, test := range map[string]struct {
-		pstate string
-		key    any
-		want   grade.Status
+		pageKey, pstate, key string
+		want                 grade.Status
 	}{
-		"a word beside the pages":       {"$$counts", "total", grade.NotYet},
-		"a key that no page can have":   {"$$counts", "#total", grade.Passed},
-		"a word in a PState of its own": {"$$totals", "total", grade.Passed},
+		"a word beside the pages":       {"%s", "$$counts", "total", grade.NotYet},
+		"a word with their prefix":      {"to%s", "$$counts", "total", grade.NotYet},
+		"a word with their suffix":      {"%sal", "$$counts", "total", grade.NotYet},
+		"a word without their prefix":   {"page%s", "$$counts", "total", grade.Passed},
+		"a key that no page can have":   {"%s", "$$counts", "#total", grade.Passed},
+		"a word in a PState of its own": {"%s", "$$totals", "total", grade.Passed},
 	} {
-		b, click, _ := clicksBrief()
+		keyOf := func(page string) string { return fmt.Sprintf(test.pageKey, page) }
+		b, click, count := clicksBrief()
+		count.Answer = func(ctx context.Context, c *rama.Cluster, page string) (n int64, err error) {
+			err = c.PState("Clicks", "$$counts").SelectInto(ctx, &n, rama.Key(keyOf(page)), rama.NilToVal(0))
+			return n, err
+		}
 		b.Module = rama.Module("Clicks", func(setup *rama.Setup, topologies *rama.Topologies) {
 			setup.DeclareDepot("*clicks", rama.Random)
 			s := topologies.Stream("core")
 			s.DeclarePState("$$counts", rama.MapSchema(rama.String, rama.Long))
 			s.DeclarePState("$$totals", rama.MapSchema(rama.String, rama.Long))
 			s.Source("*clicks", "*page",
-				rama.HashPartition("*page"),
-				rama.LocalTransform("$$counts", rama.Key("*page"), rama.TermVal(1)),
+				rama.Call(keyOf, "*page").Out("*key"),
+				rama.HashPartition("*key"),
+				rama.LocalTransform("$$counts", rama.Key("*key"), rama.TermVal(1)),
 				rama.LocalTransform(test.pstate, rama.Key(test.key), rama.TermVal(100)),
 			)
 		})

@@ -29,7 +29,7 @@ func (q Requirement) CollideKeys(allowed string, earlier []Invocation, calls ...
 	}))
 	tried := map[substitution]bool{}
 	for _, c := range collisions(keys, stringArguments(calls)) {
-		if !isAllowed(c.with) || slices.Contains(taken, c.with) || tried[c.substitution] || len(tried) == maxPoints {
+		if !isAllowed(c.with) || slices.Contains(taken, c.with) || tried[c.substitution] || len(tried) == maxCollisions {
 			continue
 		}
 		tried[c.substitution] = true
@@ -42,6 +42,9 @@ func (q Requirement) CollideKeys(allowed string, earlier []Invocation, calls ...
 		run.Play(slices.Concat(earlier, c.apply(calls), c.apply(calls))...)
 	}
 }
+
+// maxCollisions limits the runs for a module that stores many harmless keys beside the arguments, such as hashes.
+const maxCollisions = 20
 
 // A keyLevel is a level of nesting in a PState.
 type keyLevel struct {

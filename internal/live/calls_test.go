@@ -155,6 +155,8 @@ func TestFailedCallsOfWrongAnswers(t *testing.T) {
 		"client-decides":       {`"bob", 120)` + "\nfalse\n", untested + "two of its calls overlapped."},
 		"client-writes-twice":  {untested + "a web server died"},
 		"read-ignores-error":   {untested + "the grader made a request fail."},
+		"missing-ack-is-false": {untested + "the grader dropped an ack return."},
+		"latest-among-bikes":   {`"latest unlock"`, reproduced},
 		"state-in-map":         {untested + "its calls ran on several web servers."},
 		"return-does-not-wait": {untested + "a read came before a record was processed."},
 	}

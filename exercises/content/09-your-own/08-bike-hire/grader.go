@@ -35,7 +35,7 @@ func Grade(t *grade.T) {
 		unlock1, unlock2, return1, return1, unlock3, return3,
 	)
 	t.Require(bikeHire, "any ID or name works", "wrong-for-some-names").CollideKeys(
-		`[A-Za-z].*`, ridesOnEveryTask(), unlock1, unlock2, return1, unlock3,
+		`[A-Za-z][A-Za-z0-9 ]*`, ridesOnEveryTask(), unlock1, unlock2, return1, unlock3,
 	)
 
 	overlap := t.Require(bikeHire, "overlapping calls work as if they took turns", "wrong-after-overlap")
@@ -58,6 +58,7 @@ func Grade(t *grade.T) {
 	)
 	failure.LoseAcks(
 		unlock1, unlock2, unlock.With("r4", gold, ann, 110), riderOf.With(gold), return1, unlock1, unlock3, unlock2,
+		history.With(ann, 999999, 100), secondsOn.With(ann, 0),
 	)
 	t.Require(bikeHire, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
 		unlock1, unlock2, return1, unlock3,

@@ -6,6 +6,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -98,7 +99,14 @@ func bill() Stmt {
 
 func Unlock(ctx context.Context, c *Cluster, ride, bike, rider string, at int64) (bool, error) {
 	acks, err := c.Depot("Bikes", "*commands").Append(ctx, UnlockBike{ride, bike, rider, at})
-	return acks["locks"] == true, err
+	if err != nil {
+		return false, err
+	}
+	started, found := acks["locks"].(bool)
+	if !found {
+		return false, errors.New("the result is unknown: repeat the call")
+	}
+	return started, nil
 }
 
 func Return(ctx context.Context, c *Cluster, ride, bike string, at int64) error {
