@@ -323,7 +323,7 @@ func loadWrong(fsys fs.FS, dir, solution, label string) (out []Wrong, errs []err
 			case ".sh":
 				w.Text, w.Commands = nil, strings.TrimSpace(rest)
 			case ".diff":
-				text, err := changed(solution, rest)
+				text, err := applyDiff(fsys, dir, solution, rest)
 				if err != nil {
 					errs = append(errs, fmt.Errorf("%s: %w", name, err))
 					continue
@@ -345,7 +345,7 @@ func loadRight(fsys fs.FS, dir, solution string) (out []Answer, errs []error) {
 		errs = append(errs, err)
 	}
 	for _, d := range diffs {
-		text, err := changed(solution, string(d.Text))
+		text, err := applyDiff(fsys, dir, solution, string(d.Text))
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", path.Join(dir, d.Name+".diff"), err))
 			continue

@@ -20,6 +20,8 @@
 //	              finding that it has to get, and what follows is as diff -u solution.go wrong.go prints it
 //	wrong/*.go    wrong answers that are written out, with "// finding: CODE" in the first line
 //
+// A diff that starts with "--- right/NAME.go" changes that file instead of the solution.
+//
 // An exercise may be done in a shell, on the cluster of the learner's folder, and is graded by looking at that
 // (grade.T.Deployed). Then it also has
 //

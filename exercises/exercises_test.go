@@ -113,6 +113,32 @@ func TestWrongAsChanges(t *testing.T) {
 	}
 }
 
+func TestDiffOfARightAnswer(t *testing.T) {
+	load := func(diff string) (*exercises.Catalog, error) {
+		return exercises.Load(folder(map[string]string{
+			"01-basics/02-add/right/other.go":   "//go:build exercise\n\npackage main\n// other\n// add\n",
+			"01-basics/02-add/wrong/minus.go":   "",
+			"01-basics/02-add/wrong/minus.diff": "# finding: subtracts\n" + diff,
+		}))
+	}
+	c, err := load("--- right/other.go\t2027-01-08\n+++ wrong.go\n@@\n-// add\n+// subtract\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "// finding: subtracts\npackage main\n// other\n// subtract\n"
+	if got := string(c.Find("add").Wrong()[0].Text); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	for diff, want := range map[string]string{
+		"--- right/gone.go\n@@\n-// add\n":       "minus.diff: cannot read right/gone.go",
+		"--- right/other.go\n@@\n-// solution\n": "are not in right/other.go; edit the hunk to match right/other.go",
+	} {
+		if _, err := load(diff); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", diff, err, want)
+		}
+	}
+}
+
 // A right answer is a whole file or a diff. Both forms load to the same text.
 func TestRightAnswers(t *testing.T) {
 	const answer = "package main\n// other\n"

@@ -1,25 +1,47 @@
 package exercises
 
 import (
-	"errors"
 	"fmt"
+	"io/fs"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 )
 
-// The changed function returns the solution with a unified diff applied. Hunks are located by content, not by line
-// number, so each hunk must match exactly one place.
+// An original is the answer that a diff changes. Errors refer to it by its title.
+type original struct{ title, file, text string }
+
+var rightAnswerHeader = regexp.MustCompile(`^--- (right/[^\s/]+\.go)\s`)
+
+// applyDiff returns the answer that a diff in the folder dir describes. The diff changes the solution, unless its first
+// line names a file in right/.
+func applyDiff(fsys fs.FS, dir, solution, diff string) (string, error) {
+	header := rightAnswerHeader.FindStringSubmatch(diff)
+	if header == nil {
+		return original{"the solution", "solution.go", solution}.changed(diff)
+	}
+	file := header[1]
+	text, err := fs.ReadFile(fsys, path.Join(dir, "..", file))
+	if err != nil {
+		return "", fmt.Errorf("cannot read %s, which the diff changes: %w", file, err)
+	}
+	return original{file, file, string(trimTag(text))}.changed(diff)
+}
+
+// changed returns the text with a unified diff applied. Hunks are located by content, not by line number, so each hunk
+// must match exactly one place.
 //
-// The solution's build tag, which the caller has stripped, is restored temporarily in case a hunk quotes it.
-func changed(solution, diff string) (string, error) {
-	solution = buildTag + "\n\n" + solution
-	old := strings.Split(solution, "\n")
+// The build tag, which the caller has stripped, is restored temporarily in case a hunk quotes it.
+func (o original) changed(diff string) (string, error) {
+	text := buildTag + "\n\n" + o.text
+	old := strings.Split(text, "\n")
 	var out []string
 	at := 0
 	_, diff, hasHunks := strings.Cut("\n"+strings.TrimSuffix(diff, "\n"), "\n@@")
 	if !hasHunks {
-		return "", errors.New(`the diff has no hunks: add the output of "diff -u solution.go answer.go"`)
+		return "", fmt.Errorf(`the diff has no hunks: add the output of "diff -u %s answer.go"`, o.file)
 	}
 	for n, c := range strings.Split(diff, "\n@@") {
 		from, to, err := splitHunk(c)
@@ -30,23 +52,23 @@ func changed(solution, diff string) (string, error) {
 			return "", fmt.Errorf("hunk %d is empty: the file may be incomplete", n+1)
 		}
 		if len(from) == 0 {
-			return "", fmt.Errorf("hunk %d contains no line from the solution: add a context line, prefixed with a space", n+1)
+			return "", fmt.Errorf("hunk %d contains no line from %s: add a context line, prefixed with a space", n+1, o.title)
 		}
 		lines := old
 		// If there is no exact match, try again without trailing white space, which editors often add or remove.
 		if indexLines(old, from) < 0 {
 			if f, t, err := splitHunk(trimLineEnds(strings.TrimRight(c, " \t\n"))); err == nil && len(f) > 0 {
-				lines, from, to = strings.Split(trimLineEnds(solution), "\n"), f, t
+				lines, from, to = strings.Split(trimLineEnds(text), "\n"), f, t
 			}
 		}
 		i := indexLines(lines, from)
 		switch {
 		case i < 0:
-			return "", fmt.Errorf("hunk %d does not apply: its lines, starting with %q, are not in the solution; "+
-				"edit the hunk to match solution.go, or regenerate the diff", n+1, from[0])
+			return "", fmt.Errorf("hunk %d does not apply: its lines, starting with %q, are not in %s; "+
+				"edit the hunk to match %s, or regenerate the diff", n+1, from[0], o.title, o.file)
 		case indexLines(lines[i+1:], from) >= 0:
-			return "", fmt.Errorf("hunk %d is ambiguous: its lines, starting with %q, occur more than once in the solution; "+
-				"add context lines, prefixed with a space", n+1, from[0])
+			return "", fmt.Errorf("hunk %d is ambiguous: its lines, starting with %q, occur more than once in %s; "+
+				"add context lines, prefixed with a space", n+1, from[0], o.title)
 		case i < at:
 			return "", fmt.Errorf("hunk %d is out of order: it starts before the end of the previous hunk", n+1)
 		}
