@@ -14,6 +14,8 @@ type Route struct {
 	Tour bool
 	// Follows is the ID of the route that a learner takes before this one, or "".
 	Follows string
+	// FinaleChapter is the ID of the chapter that ends with the [Finale], or "".
+	FinaleChapter string
 }
 
 // Block is the part of a route that lies in one chapter.
@@ -173,7 +175,7 @@ var routes = []*Route{
 			Exercises: []string{"election", "replicate", "kill-the-leader"},
 		},
 	}},
-	{ID: CoreRoute, Title: "Build and deploy the to-do app", Tour: true, Blocks: []Block{
+	{ID: CoreRoute, Title: "Build and deploy the to-do app", Tour: true, FinaleChapter: "deploy", Blocks: []Block{
 		{
 			Chapter: "overview", Minutes: 25,
 			Lessons:   []string{"first-module", "one-platform", "tasks", "overview-review"},
@@ -276,6 +278,9 @@ func (r *Route) HasExercise(chapter, id string) bool {
 func (r *Route) HasChapter(chapter string) bool {
 	return r.has(chapter, func(b Block) bool { return b.Chapter == chapter })
 }
+
+// HasFinale reports whether the route has the finale. The whole course does not.
+func (r *Route) HasFinale() bool { return r != nil && r.FinaleChapter != "" }
 
 func (r *Route) has(chapter string, match func(b Block) bool) bool {
 	return r == nil || slices.ContainsFunc(r.Blocks, func(b Block) bool {

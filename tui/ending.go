@@ -12,7 +12,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
 // endingDock offers the steps of package ending below the panes of the route's last exercise.
@@ -23,27 +22,12 @@ type endingDock struct {
 	ended   time.Time   // when the last command ended
 }
 
-// leadsToEnding reports whether the ending follows this lesson, provided that no other item does.
-func (s *lessonScreen) leadsToEnding() bool {
-	return s.workshop.Course.OnRoute(s.item) && s.workshop.Course.Ending(s.workshop.Progress) >= 0
-}
-
-// openEnding opens the exercise in which the failover is offered, and shows the first step.
-func (w *workshopUI) openEnding() tea.Cmd {
-	open := w.openItem(w.Course.Ending(w.Progress))
-	return tea.Batch(open, w.exercise.continueEnding())
-}
-
-// continueEnding shows the App pane with the first step, or takes the step that is shown.
+// continueEnding takes the step that is shown.
 func (s *exerciseScreen) continueEnding() tea.Cmd {
 	w, d := s.workshop, &s.ending
-	if w.Course.Ending(w.Progress) != s.exercise.Item {
-		return w.openEnding()
-	}
 	if d.step.Done {
-		return w.openSummary()
+		return w.leaveFinale()
 	}
-	s.exercise.InEnding = true
 	s.turnTo(pane.App) // which starts the prompt
 	if d.step.Command != "" && !ending.Outdated(w.Folder.Dir, s.conn.view.Snapshot) {
 		d.guide.Accept(s.app.view.Selected())
@@ -57,19 +41,6 @@ func (s *exerciseScreen) runStep(command string) {
 	if s.prompt.live != nil && ending.AtHome(s.conn.commands) {
 		s.ending.running = command
 		s.prompt.live.pane.EnterFor(prompt.Request{Text: command})
-	}
-}
-
-// stopNodesAction returns the key binding that accepts the offer of the course summary.
-func (s *exerciseScreen) stopNodesAction() *action {
-	return &action{
-		id: "summary.stop", keys: []string{"S"}, in: scope.Summary, short: "stop the nodes", rank: 1,
-		long: "in the course summary: stop the nodes, and keep their data",
-		do: func() tea.Cmd {
-			s.ui.over = nil
-			s.runStep(ending.Stop)
-			return nil
-		},
 	}
 }
 

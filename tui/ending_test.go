@@ -52,7 +52,7 @@ func TestTallPromptLeavesRoomInTheFinale(t *testing.T) {
 			h.Update(msg)
 		}
 	}
-	give(applyMsg(h.workshop.openEnding))
+	give(applyMsg(h.workshop.openFinale))
 	s := h.workshop.exercise
 	s.conn.commands.Connect(s.conn.commands.Home)
 	give(nil, keyPress("1"), keyPress("8"), tea.PasteMsg{Content: strings.Repeat("x\n", 25)})

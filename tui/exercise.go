@@ -34,7 +34,7 @@ type exerciseScreen struct {
 func (w *workshopUI) openExercise(item int) tea.Cmd {
 	x, onCluster := subject.NewExercise(w.Workshop, item, &w.ui.display), grading.OnCluster(w.Course.Items[item].Exercise)
 	s := &exerciseScreen{workbench: newWorkbench(w.ui, x, exerciseTiling), workshop: w, exercise: x}
-	s.conn.local, s.back = w.cluster, func() { w.goHome(item, "") }
+	s.conn.local, s.back = w.cluster, func() { w.goHome(x.Place(), "") }
 	s.app = appDock{bench: s.workbench, view: x.App}
 	if onCluster {
 		s.tiling = clusterExerciseTiling
@@ -165,17 +165,14 @@ func (s *exerciseScreen) announce(ev grading.Event) {
 	u, a := s.ui, s.exercise.Attempt
 	unseen := s.focus == pane.Task && ev.Cause == grading.ByCluster && u.notice == "" && !s.sees(pane.Verdict)
 	switch {
+	case s.exercise.InEnding && ev.Cause != grading.BySave: // the finale is not graded
 	case a.Status() == grade.Passed:
 		if u.over != nil && u.over.kind == scope.Hints {
 			u.over = nil // they have done what they are for
 		}
 		u.notice = "✓ passed. " + s.exercise.Continuation()
 		if u.scope()&scope.Exercise == 0 { // where keys go elsewhere
-			u.notice = "✓ passed. Press esc to close this view."
-			hasNext := s.workshop.Course.After(s.exercise.Item, s.workshop.Progress) >= 0
-			if hasNext || s.workshop.Course.Ending(s.workshop.Progress) >= 0 { // the last continuation gives esc another meaning
-				u.notice += " " + s.exercise.Continuation()
-			}
+			u.notice = "✓ passed. Press esc to close this view. " + s.exercise.Continuation()
 		}
 	case s.prompt.isFocused(): // the header has the verdict, and the key 2 would be typed
 	case a.Untouched && u.notice != "": // after a reset, the notice explains how to undo it

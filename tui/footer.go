@@ -15,7 +15,7 @@ const footerKeys = 5
 func (u *window) footer() string {
 	var as []*action
 	for _, a := range u.keys.in(u.scope()) {
-		if a.short != "" && a.isOffered() {
+		if a.short != "" && a.keys[0] != u.ignored && a.isOffered() {
 			as = append(as, a)
 		}
 	}

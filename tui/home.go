@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"cmp"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -179,7 +181,7 @@ func (v *homeView) Render(w, h int, c *course.Course, p *grading.Progress) []str
 	}
 	v.Scroll.Clamp(len(rows), h)
 	next := c.Next(p)
-	if c.Over(p) {
+	if c.Finished(p) {
 		next = -1
 	}
 	var out []string
@@ -205,7 +207,11 @@ func (v *homeView) row(r homeRow, c *course.Course, p *grading.Progress, w int, 
 		end = " " + draw.Suggested.Render("← next") + " "
 	}
 	if r.item < 0 {
-		return draw.Justify(mark+v.chapter(r.chapter, c, here), chapterTally(c, p, r.chapter)+" ", w)
+		title, tally := mark+v.chapter(r.chapter, c, here)+" ", chapterTally(c, p, r.chapter)+" "
+		if note := chapterNote(c, p, r.chapter); note != "" && !v.open[r.chapter] && v.filter == "" {
+			tally = draw.Muted.Render(draw.Truncate(note, w-draw.Width(title+tally)-2)+"  ") + tally
+		}
+		return draw.Justify(title, tally, w)
 	}
 	it := c.Items[r.item]
 	text := it.Title()
@@ -219,6 +225,9 @@ func (v *homeView) row(r homeRow, c *course.Course, p *grading.Progress, w int, 
 	}
 	if h, ok := v.hits[r.item]; ok && !next {
 		end = " " + h.Excerpt(max(0, w-draw.Width(mark+lead+text)-4)) + " "
+	}
+	if result := c.Result(r.item, p); result != "" && (next || end == "") {
+		end = " " + draw.Muted.Render(result) + cmp.Or(end, " ")
 	}
 	return draw.Justify(mark+lead+text, end, w)
 }
@@ -235,14 +244,28 @@ func (v *homeView) chapter(n int, c *course.Course, here bool) string {
 	return draw.Muted.Render(sign) + style.Render(strconv.Itoa(n+1)+" "+c.Chapters[n].Title)
 }
 
+// chapterNote sums up the reviews and the finale of a collapsed chapter that the learner has reached.
+func chapterNote(c *course.Course, p *grading.Progress, chapter int) string {
+	passed, all := c.Tally(p, chapter)
+	sum, incomplete := c.Reviews(p, chapter)
+	switch finale := c.Finale(); {
+	case sum.Answered == 0 && passed+c.Skipped(p, chapter) < all:
+		return ""
+	case sum.Answered == 0 && incomplete > 0:
+		return "review not answered"
+	case incomplete > 0:
+		return "review unfinished"
+	case c.Ending(p) >= 0 && c.Items[finale].Chapter == chapter && p.Lessons.Finale() != workshop.Done:
+		return "finale " + c.Result(finale, p)
+	case sum.Answered > 0:
+		return fmt.Sprintf("review %d of %d right", sum.Right, sum.Answered)
+	}
+	return ""
+}
+
 func chapterTally(c *course.Course, p *grading.Progress, chapter int) string {
 	passed, all := c.Tally(p, chapter)
-	skipped := 0
-	for n, it := range c.Items {
-		if it.Chapter == chapter && it.Exercise != nil && c.OnRoute(n) && p.Status[it.Exercise.ID] == workshop.Skipped {
-			skipped++
-		}
-	}
+	skipped := c.Skipped(p, chapter)
 	tally := strconv.Itoa(passed) + " of " + strconv.Itoa(all) + " passed"
 	switch {
 	case all == 0:

@@ -22,7 +22,9 @@ type homeScreen struct {
 	workshop *workshopUI
 }
 
-func (s *homeScreen) keys() keymap { return under("Chapters", s.homeKeys()...) }
+func (s *homeScreen) keys() keymap {
+	return append(under("Chapters", s.homeKeys()...), s.workshop.summaryKeys()...)
+}
 
 func (s *homeScreen) scope() scope.Set { return scope.Home | scope.Screen }
 func (s *homeScreen) likely() string   { return "home.open" }
@@ -172,8 +174,12 @@ func (s *homeScreen) strip() string {
 	if it.Exercise != nil {
 		return s.ui.set.env.Tilde(s.workshop.Folder.File(it.Exercise))
 	}
-	switch n := len(it.Lesson.On(s.workshop.Course.Route).Exercises); n {
-	case 0:
+	switch n := len(it.Lesson.On(s.workshop.Course.Route).Exercises); {
+	case it.IsFinale():
+		return "A guided failover of your app on the local cluster."
+	case n == 0 && s.workshop.Course.Result(r.item, s.workshop.Progress) != "":
+		return "A review. Its result counts your first choices, and it blocks nothing."
+	case n == 0:
 		return "A lesson without exercises."
 	default:
 		return "A lesson with " + plural.Count(n, "exercise") + "."

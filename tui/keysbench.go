@@ -23,7 +23,7 @@ func (s *exerciseScreen) keys() keymap {
 	}
 	return slices.Concat(under("Exercise", append(edit, s.benchKeys()...)...), s.workbench.keys(),
 		under("Panes", check, s.costAction()),
-		under("Popups", append(s.hintKeys(), s.nextDesignAction(), s.stopNodesAction())...),
+		under("Popups", append(s.hintKeys(), s.nextDesignAction())...), s.workshop.summaryKeys(),
 		under("App", s.app.keys()...))
 }
 
@@ -38,16 +38,13 @@ func (s *exerciseScreen) benchKeys() []*action {
 				if !course.Settled(s.workshop.Progress.Status[e.ID]) && s.exercise.Attempt.Status() != grade.Passed {
 					return "You have not passed this exercise yet. Press S to skip it; you can return to it at any time."
 				}
-				if c, p := s.workshop.Course, s.workshop.Progress; c.After(s.exercise.Item, p) < 0 && c.Ending(p) < 0 {
-					return "You have passed or skipped every exercise. Press b to return to the chapters."
-				}
 				return ""
 			},
 			do: func() tea.Cmd {
-				if n := s.workshop.Course.After(s.exercise.Item, s.workshop.Progress); n >= 0 && !s.exercise.InEnding {
-					return s.workshop.openItem(n)
+				if s.exercise.InEnding {
+					return s.continueEnding()
 				}
-				return s.continueEnding()
+				return s.workshop.openAfter(s.exercise.Item)
 			},
 		},
 		s.workshop.previousAction("previous", scope.Exercise, s.exercise.Item),
@@ -146,8 +143,11 @@ func (s *exerciseScreen) fileKeys() []*action {
 		},
 		{
 			id: "skip", keys: []string{"S"}, in: scope.Exercise,
-			long: "skip this exercise without passing it",
+			long: "skip this exercise without passing it, or skip the finale",
 			why: func() string {
+				if s.exercise.InEnding {
+					return ""
+				}
 				switch s.workshop.Progress.Status[s.exercise.Exercise.ID] {
 				case workshop.Passed:
 					return "You have already passed this exercise. " + s.exercise.Continuation()
@@ -157,6 +157,9 @@ func (s *exerciseScreen) fileKeys() []*action {
 				return ""
 			},
 			do: func() tea.Cmd {
+				if s.exercise.InEnding {
+					return s.workshop.leaveFinale()
+				}
 				e := s.exercise.Exercise
 				return s.workshop.change(func(f *workshop.Folder) error { return f.Skip(e) },
 					func() tea.Cmd { // the skip may have finished the route

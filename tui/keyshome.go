@@ -24,7 +24,7 @@ func (s *homeScreen) homeKeys() []*action {
 					s.fold(s.workshop.Course, !s.open[r.chapter])
 					return nil
 				}
-				if s.workshop.Course.Items[r.item].Exercise != nil {
+				if it := s.workshop.Course.Items[r.item]; it.Exercise != nil || it.IsFinale() {
 					return s.workshop.openItem(r.item)
 				}
 				lesson := newLessonScreen(s.workshop, r.item)
@@ -36,7 +36,7 @@ func (s *homeScreen) homeKeys() []*action {
 			id: "home.next", keys: []string{"n"}, in: scope.Home, short: "next", rank: 2,
 			long: "open the next lesson or exercise",
 			do: func() tea.Cmd {
-				if s.workshop.Course.Over(s.workshop.Progress) {
+				if s.workshop.Course.Finished(s.workshop.Progress) {
 					return s.workshop.openSummary()
 				}
 				return s.workshop.openItem(s.workshop.Course.Next(s.workshop.Progress))
@@ -78,7 +78,7 @@ func (s *homeScreen) homeKeys() []*action {
 			id: "home.all", keys: []string{"esc"}, in: scope.Home, long: "clear the filter",
 			why: func() string {
 				if s.filter == "" && s.begun == nil {
-					if s.workshop.Course.Over(s.workshop.Progress) {
+					if s.workshop.Course.Finished(s.workshop.Progress) {
 						return "You have completed the course. Press n for a summary."
 					}
 					return "No filter to clear. Press q to quit."

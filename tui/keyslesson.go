@@ -10,7 +10,7 @@ import (
 // lessonKeys are the actions of a lesson.
 func (s *lessonScreen) lessonKeys() []*action {
 	return []*action{
-		s.chooseAction(),
+		s.chooseAction(), s.skipQuestionAction(), s.retakeAction(),
 		{
 			id: "lesson.more", keys: []string{"enter"}, in: scope.Lesson | scope.Marked, short: "continue", rank: 1,
 			long: "page down, continue after a pause, or go to the next lesson or exercise",
@@ -20,34 +20,12 @@ func (s *lessonScreen) lessonKeys() []*action {
 				}
 				return "enter", "continue"
 			},
-			do: func() tea.Cmd {
-				if s.alone {
-					s.closeSample()
-					return nil
-				}
-				if s.more() {
-					s.pageDown()
-					return nil
-				}
-				if s.atPause() {
-					s.resume()
-					return nil
-				}
-				return s.ui.do(s.ui.keys.find("n", scope.Lesson))
-			},
+			why: s.awaitedReason, do: s.readOn,
 		},
 		{
 			id: "lesson.next", keys: []string{"n"}, in: scope.Lesson, short: "skip ahead", rank: 4,
 			long: "go to the next lesson or exercise",
-			do: func() tea.Cmd {
-				if n := s.workshop.Course.After(s.item, s.workshop.Progress); n >= 0 {
-					return s.workshop.openItem(n)
-				}
-				if s.leadsToEnding() {
-					return s.workshop.openEnding()
-				}
-				return s.workshop.openSummary()
-			},
+			do:   func() tea.Cmd { return s.workshop.openAfter(s.item) },
 		},
 		s.workshop.previousAction("lesson.previous", scope.Lesson|scope.Marked, s.item),
 		{
@@ -137,4 +115,19 @@ func (s *lessonScreen) lessonKeys() []*action {
 			},
 		},
 	}
+}
+
+// readOn shows more of the lesson, or opens what follows it.
+func (s *lessonScreen) readOn() tea.Cmd {
+	switch {
+	case s.alone:
+		s.closeSample()
+	case s.more():
+		s.pageDown()
+	case s.atPause():
+		s.resume()
+	default:
+		return s.ui.do(s.ui.keys.find("n", scope.Lesson))
+	}
+	return nil
 }

@@ -11,10 +11,18 @@ import (
 // pauseNote ends the text while it pauses after an experiment.
 const pauseNote = "⋯ Predict first. The explanation follows."
 
-// untilPause returns the lines and the samples of c that precede the pause.
+// untilPause returns the lines and the samples of c that precede the pause, or all of them with a review's result. The
+// lines of a withheld question are empty.
 func (v *lessonView) untilPause(c composition, w int) composition {
+	if v.alone {
+		return c
+	}
+	if from := v.withheld(c); from >= 0 {
+		c.lines = append(slices.Clip(c.lines[:from]), make([]string, len(c.lines)-from)...)
+	}
 	pause := v.reading.Pause()
-	if pause == nil || v.alone {
+	if pause == nil {
+		c.lines = slices.Concat(c.lines, v.resultLines(w))
 		return c
 	}
 	c.lines = slices.Clip(c.lines[:c.end(v.reading.Shown-1)])
@@ -78,9 +86,12 @@ func (v *lessonView) pageStart(c composition, next int) int {
 		next = min(next, max(c.starts[v.reading.Shown-2], len(c.lines)-v.h))
 	}
 	if i := c.partAt(next); i >= 0 && v.reading.Parts[i].Question != nil {
-		first := slices.Index(v.reading.Parts, v.reading.Parts[i].Question.Parts[0])
-		if c.starts[first] > v.Top {
-			return c.starts[first]
+		at := v.questionLines(c, v.reading.Asked(v.reading.Parts[i].Question))
+		if at.from > v.Top {
+			return at.from
+		}
+		if v.reading.Asked(v.reading.Parts[i].Question).IsAwaited() { // keep as much of a long question as fits
+			return max(v.Top+1, min(next, at.to-v.h))
 		}
 	}
 	return next

@@ -81,7 +81,7 @@ func (v *lessonView) visibleQuestion(c composition) (found *subject.Asked, choic
 			continue
 		}
 		at := span{from: c.starts[i], to: c.end(i)}
-		if c.starts[i-len(q.Parts)+1] >= v.Top+v.h || at.to <= v.Top {
+		if start := c.starts[i-len(q.Parts)+1]; start >= v.Top+v.h || at.to <= v.Top || start == v.withheld(c) {
 			continue
 		}
 		if at.from >= v.Top && at.from < v.Top+v.h {
@@ -92,6 +92,47 @@ func (v *lessonView) visibleQuestion(c composition) (found *subject.Asked, choic
 		}
 	}
 	return found, choices
+}
+
+// questionLines returns the place of a question with its choices.
+func (v *lessonView) questionLines(c composition, q *subject.Asked) span {
+	list := slices.Index(v.reading.Parts, q.List())
+	return span{from: c.starts[list-len(q.Parts)+1], to: c.end(list)}
+}
+
+// withheld returns the first line of the awaited question if it is left to the next page, because this one would cut
+// off its choices. Otherwise, it returns -1. Nothing is withheld while the learner scrolls by lines or searches.
+func (v *lessonView) withheld(c composition) int {
+	q := v.reading.Awaited()
+	if q == nil || v.alone || v.Top > 0 && !v.paged || v.words.Word != "" {
+		return -1
+	}
+	if at := v.questionLines(c, q); at.from > v.Top && at.to > v.Top+v.h && at.to-at.from <= v.h {
+		return at.from
+	}
+	return -1
+}
+
+// showResumed scrolls to the question to which the learner returns. It does so once, when the size is known.
+func (s *lessonScreen) showResumed(r rect) {
+	if q := s.reading.Resumed; q != nil {
+		if at := s.questionLines(s.compose(r.w, !s.notesOpen), q); at.to > r.h {
+			s.Top, s.paged = at.from, true
+		}
+		s.reading.Resumed = nil
+	}
+}
+
+// resultLines draws the result of a review, once the learner has reached its end.
+func (v *lessonView) resultLines(w int) []string {
+	text := v.reading.Result()
+	if text == "" || v.reading.Awaited() != nil {
+		return nil
+	}
+	if v.reading.RetakeReason() == "" {
+		text += " Press r to take it again."
+	}
+	return append([]string{""}, draw.WrapStyled(draw.Notice.Render(text), w)...)
 }
 
 // showsChoices reports whether the choices of the question on the screen have come into view.
@@ -108,7 +149,7 @@ func (s *lessonScreen) choose(choice int) {
 	c, at := s.compose(s.body().w, !s.notesOpen), slices.Index(s.reading.Parts, q.List())
 	s.Top = max(s.Top, min(c.end(at)-s.h, c.starts[at]))
 	for i, sample := range s.samples.All {
-		if sample.Question == q.Question {
+		if sample.Question == q.Original {
 			s.samples.Selected, s.samples.chosen = i, true
 			if _, edited := s.samples.Edit(i); edited && s.ui.notice == "" {
 				s.ui.notice = "The sample now has your earlier edit. Press R for the question's code."
@@ -131,6 +172,7 @@ func (s *lessonScreen) chooseAction() *action {
 		},
 		press: func(key string) tea.Cmd {
 			if choice := strings.Index(lessons.ChoiceLetters, key); choice < len(s.question.Choices) {
+				s.ui.ignored = key
 				s.choose(choice)
 			} else if usual := s.ui.keys.find(key, scope.Lesson); usual != nil {
 				return s.ui.do(usual)
@@ -140,20 +182,63 @@ func (s *lessonScreen) chooseAction() *action {
 	}
 }
 
+// awaitedReason says why enter does not continue, or returns "".
+func (s *lessonScreen) awaitedReason() string {
+	isWhole := s.question.IsAwaited() && s.choiceLines.to <= s.Top+s.h
+	switch {
+	case s.alone:
+	case isWhole:
+		return "Answer this question first: press " + s.question.Letters() + ". To skip it, press S."
+	case !s.more() && s.reading.Awaited() != nil:
+		return "A question is waiting for your answer. Press esc to clear the search."
+	}
+	return ""
+}
+
+// skipQuestionAction returns the action that continues without an answer.
+func (s *lessonScreen) skipQuestionAction() *action {
+	return &action{
+		id: "question.skip", keys: []string{"S"}, in: scope.Question, short: "skip question", rank: 2,
+		long: "skip the question on the screen",
+		do: func() tea.Cmd {
+			q := s.question
+			q.Skipped = true
+			if s.reading.Pause() == q.List() {
+				s.resume()
+			} else {
+				s.Top, s.paged = s.choiceLines.to+1, true
+			}
+			return nil
+		},
+	}
+}
+
+// retakeAction returns the action that asks the questions of a review again.
+func (s *lessonScreen) retakeAction() *action {
+	return &action{
+		id: "lesson.retake", keys: []string{"r"}, in: scope.Lesson, short: "take again", rank: 3,
+		long: "take a review again", why: s.reading.RetakeReason,
+		do: func() tea.Cmd {
+			if err := s.reading.Retake(); err != nil {
+				s.ui.notice = draw.ErrorNotice(err)
+				return nil
+			}
+			again := newLessonScreen(s.workshop, s.item)
+			again.from = s.from
+			return s.workshop.openLesson(again)
+		},
+	}
+}
+
 // questionStrip says how to answer the question on the screen.
 func (s *lessonScreen) questionStrip() string {
-	enter := draw.Key.Render("enter")
 	if s.choiceLines.to > s.Top+s.h {
-		return "The question continues. Press " + enter + " to see its choices."
+		return "The question continues. Press " + draw.Key.Render("enter") + " to see its choices."
+	}
+	alternative := draw.Key.Render("S") + " to skip it"
+	if s.question.Skipped {
+		alternative = draw.Key.Render("enter") + " to continue"
 	}
 	letters, number := draw.Key.Render(s.question.Letters()), strconv.Itoa(s.question.Position)
-	effect := "skip it"
-	switch {
-	case s.reading.Pause() == s.question.List():
-	case s.more() || s.atPause(): // the screen can have further questions
-		effect = "read on"
-	default:
-		effect = "leave the lesson"
-	}
-	return "Press " + letters + " to answer question " + number + ", or " + enter + " to " + effect + "."
+	return "Press " + letters + " to answer question " + number + ", or " + alternative + "."
 }

@@ -50,7 +50,7 @@ func TestQuestionShowsReasonsAfterTheChoice(t *testing.T) {
 	}
 	h.press("f", "a").has("✗ a. 1", "why-p-a", "✓ b. 2", "why-p-b", "x watch it happen").lacks("why-p-c", "Asking q")
 	h.press("c").lacks("why-p-c").press("enter").has("question 2 of 2").lacks("why-", "The end")
-	h.press("enter").has("The end").press("up", "up", "up", "up", "b").has("why-q-b").lacks("✗")
+	h.press("S").has("The end").press("up", "up", "up", "up", "b").has("why-q-b").lacks("✗")
 	h.press("end", "enter").has("Next.")
 }
 
@@ -70,49 +70,98 @@ func TestLongQuestionTakesNoChoiceThatIsOutOfSight(t *testing.T) {
 	h.press("b").has("The choices are below.").press("enter", "b").has("your choice is right")
 }
 
-func TestMissedQuestionIsAskedOnceMore(t *testing.T) {
-	t.Parallel()
-	h := newHarness(t, 80, 60).useCourse(questionText("p")+questionText("q"), "No review.", questionText("p")+"\nEnd.")
-	h.openLesson("one").press("a", "enter", "b")
-	h.openLesson("two").lacks("question")
-	h.openLesson("three").press("enter").has("question 2 of 2, which you missed in “Title one”").lacks("why-", "End.")
-	h.openLesson("three").press("b", "enter").has("which you missed") // skipping it has not used it up
-	h.press("c").has("why-p-c", "▸ sample 2 of 2")
-	h.openLesson("three").has("question 1 of 1", "why-p-b")
-	h.openLesson("one").has("why-p-c", "why-q-b").lacks("missed")
-
-	h = newHarness(t, 80, 60).useCourse(questionText("p")).openLesson("one").press("a")
-	h.openLesson("one").has("which you missed before").lacks("why-").press("a")
-	h.openLesson("one").has("why-p-a").lacks("missed")
-}
-
 // The key is about the course's code, so an edit from the first time must not pass for it.
 func TestRepeatedQuestionReportsAnEditedSample(t *testing.T) {
 	t.Parallel()
 	missAndEdit := func() *harness {
 		h := newHarness(t, 80, 60).useCourse(questionText("p") + "\nEnd.").openLesson("one")
-		return h.press("a", "e", "7", "esc").has("71 + 1", "edited")
+		return h.press("a", "e", "7", "esc").has("71 + 1", "edited").press("enter")
 	}
-	h := missAndEdit().openLesson("one").has("missed before").lacks("71")
+	h := missAndEdit().press("r").lacks("71")
 	h.press("b").has("71 + 1", "your earlier edit. Press R").lacks("watch it happen")
 	h.press("R").lacks("71").press("u").has("71 + 1")
 
-	h = missAndEdit()
-	got := typing(t, func(in io.Reader, out io.Writer) error {
-		return plain.Workshop(t.Context(), plain.Options{In: in, Out: out}, h.workshop.Workshop)
-	}, "lesson one", "b")
+	got := missAndEdit().typePlain("lesson one", "again", "b")
 	if !strings.Contains(got, `earlier edit. Type "sample 1 restore"`) || strings.Contains(got, "watch it happen") {
 		t.Errorf("plain mode does not report the edit:\n%s", got)
 	}
 }
 
-func TestQuestionSaysWhatEnterDoes(t *testing.T) {
+// typePlain returns the output of plain mode for words that are typed at a terminal.
+func (h *harness) typePlain(words ...string) string {
+	return typing(h.t.(*testing.T), func(in io.Reader, out io.Writer) error {
+		return plain.Workshop(h.t.Context(), plain.Options{In: in, Out: out}, h.workshop.Workshop)
+	}, words...)
+}
+
+func TestEnterDoesNotPassAQuestion(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, 80, 60).useCourse(questionText("p")+questionText("q")+"\nEnd.", "Next.").openLesson("one")
-	h.has("question 1, or enter to skip it").press("a", "enter", "a", "enter").has("End.")
-	h.openLesson("one").has("Asking q", "question 1, or enter to leave the lesson").press("enter").has("Next.")
-	h.send(tea.WindowSizeMsg{Width: 80, Height: 20})
-	h.openLesson("one").has("question 1, or enter to read on").press("enter").has("Asking q")
+	for _, end := range []string{"", "\nEnd."} {
+		h := newHarness(t, 80, 24).useCourse(questionText("p")+questionText("q")+end, "Next.").openLesson("one")
+		h.has("question 1, or S to skip it").press("enter", "enter", "space", "end", "enter")
+		h.has("Asking p", "Answer this question first").lacks("Asking q", "enter continue")
+		h.press("S", "enter", "enter").has("Asking q").lacks("Result")
+		h.press("S").has("Result of this review: not answered.").press("enter").has("Next.")
+		h.openLesson("one").press("enter", "enter").has("Asking p").lacks("Asking q")
+	}
+}
+
+func TestDoubledLetterOnlyAnswers(t *testing.T) {
+	t.Parallel()
+	choices := ""
+	for _, letter := range lessons.ChoiceLetters[1:] {
+		choices += fmt.Sprintf("- [ ] %c\n\n  No.\n", letter)
+	}
+	question := "\n<!-- question: @ -->\nWhich @?\n\n- [x] a\n\n  Yes.\n" + choices
+	text := strings.ReplaceAll(question, "@", "p") + strings.ReplaceAll(question, "@", "q")
+	for _, letter := range strings.Split(lessons.ChoiceLetters, "") {
+		h := newHarness(t, 80, 60).useCourse(text).openLesson("one")
+		h.lesson().reading.Shown = len(h.lesson().reading.Parts) // as after a link from the glossary
+		once := h.press("up", letter).has("your choice", "Which q").text()
+		if twice := h.press(letter, letter).text(); twice != once {
+			t.Errorf("a second %s changes the screen to\n%s", letter, twice)
+		}
+		h.press("up", letter).has("of 2 right").lacks("not answered")
+	}
+}
+
+// Every built-in question is reached with enter alone. Its choices are then on the screen, with all of it if it fits.
+func TestQuestionsOpenWithTheirChoices(t *testing.T) {
+	t.Parallel()
+	for _, size := range [][2]int{{80, 24}, {120, 36}, {minWidth, minHeight}}[:suite.Few(t, 1, 3)] {
+		h := newHarness(t, size[0], size[1])
+		for _, it := range h.workshop.Course.Items {
+			if it.Lesson == nil || !it.Lesson.MayAsk() {
+				continue
+			}
+			s := h.openLesson(it.Lesson.ID).lesson()
+			for _, q := range s.reading.Questions {
+				for range 10 {
+					if s.question == nil {
+						h.lacks(s.reading.QuestionLabel(q)).press("enter")
+					}
+				}
+				at := s.questionLines(s.compose(s.body().w, true), q)
+				if s.question != q || at.to-at.from <= s.h && (at.from < s.Top || at.to > s.Top+s.h) {
+					t.Fatalf("at %v, question %s of %s opens as\n%s", size, q.ID, it.Lesson.ID, h.text())
+				}
+				h.press("enter", "enter", "enter", "enter").has("Answer this question first").press(lessons.Letter(q.Right))
+			}
+		}
+	}
+}
+
+func TestReviewReopensAtItsQuestion(t *testing.T) {
+	t.Parallel()
+	text := strings.Repeat("\nRecap.\n", 15) + questionText("p") + questionText("q") + questionText("r")
+	h := newHarness(t, 80, 24).useCourse(text).openLesson("one").has("Recap").lacks("Asking")
+	h.openLesson("one").has("Recap").press("enter", "enter").has("Asking p", "a-c choose")
+	h.openLesson("one").has("Asking p", "a-c choose").press("a")
+	h.openLesson("one").has("why-p-a", "why-p-b").press("enter", "S").has("Asking r")
+	h.openLesson("one").has("Asking r", "a-c choose")
+	if got := h.typePlain("open one"); !strings.Contains(got, "Asking r") || strings.Contains(got, "Recap") {
+		t.Errorf("plain mode does not continue at the question:\n%s", got)
+	}
 }
 
 func TestQuestionIsAskedAgainWithoutAValidChoice(t *testing.T) {
@@ -141,7 +190,7 @@ func TestQuestionIsAskedAgainWithoutAValidChoice(t *testing.T) {
 // letter has been pressed for its question.
 func TestNoKeyGivesAnAnswerAway(t *testing.T) {
 	t.Parallel()
-	keys := strings.Fields("enter enter enter space up down pgup end home ] [ n p c a / w h y - esc esc tab t R u right")
+	keys := strings.Fields("enter enter enter S r space up down pgup end home ] [ n p c a / w h y - esc esc tab t R u right")
 	text := questionText("p") + "\n> **Difference from Rama.** One.\n>\n> Two.\n" + questionText("q") + "\nEnd."
 	for seed := range suite.Few(t, 2, 20) {
 		h, rng := newHarness(t, 80, 24).useCourse(text, questionText("r")), rand.New(rand.NewPCG(uint64(seed), 0))
@@ -176,8 +225,8 @@ func TestPlainModeAsksUnlessItIsScripted(t *testing.T) {
 		}, words...)
 	}
 	compareGolden(t, "plain-questions-scripted", strings.SplitN(session(true, "lesson one", "a", "continue"), "> ", 2)[1])
-	got := session(false, "lesson one", "a", "sample 2", "continue", "sample 2", "d", "answer 2", "answer 2 a", "A", "b", "continue",
-		"continue", "continue", "lesson one", "a", "answer 2 c", "b")
+	got := session(false, "lesson one", "a", "sample 2", "continue", "sample 2", "d", "answer 2", "answer 2 a", "A", "b",
+		"continue", "continue", "again", "skip", "continue", "lesson one", "c", "a", "continue", "again", "c", "list")
 	compareGolden(t, "plain-questions", strings.SplitN(got, "> ", 2)[1])
 }
 

@@ -6,6 +6,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
@@ -25,7 +26,12 @@ type lessonScreen struct {
 }
 
 func newLessonScreen(w *workshopUI, item int) *lessonScreen {
-	reading, err := w.Read(w.Course.Items[item].Lesson)
+	return readLesson(w, item, w.Course.Items[item].Lesson)
+}
+
+// readLesson returns the screen of a lesson, from which the course continues after an item.
+func readLesson(w *workshopUI, item int, l *lessons.Lesson) *lessonScreen {
+	reading, err := w.Read(l)
 	w.ui.notice = draw.ErrorNotice(err)
 	s := &lessonScreen{basicScreen: basicScreen{w.ui}, workshop: w, item: item}
 	s.reading = reading
@@ -40,6 +46,8 @@ func (s *lessonScreen) showFound(word string) {
 	s.look(word, s.body())
 	if len(s.words.Matches) == 0 {
 		s.words = markdown.Search{} // it is in the title
+	} else {
+		s.reading.Resumed = nil
 	}
 }
 
@@ -51,7 +59,7 @@ func (s *lessonScreen) hasFocus() bool { return s.bench == nil || s.bench.focus 
 func (s *lessonScreen) keys() keymap {
 	k := slices.Concat(under("Lesson", s.lessonKeys()...), under("Samples", s.sampleKeys()...),
 		under("Panes", digitKeys(scope.Lesson, func(string, pane.ID) string { return "" }, s.focusDigit)...),
-		under("Prompt", s.ui.promptAction(scope.Lesson, s.openPrompt)))
+		under("Prompt", s.ui.promptAction(scope.Lesson, s.openPrompt)), s.workshop.summaryKeys())
 	if s.bench != nil {
 		return append(k, s.bench.keys()...)
 	}
@@ -108,12 +116,16 @@ func (s *lessonScreen) arrange(msg tea.Msg) (cmd tea.Cmd) {
 	if s.ui.filter == nil {
 		s.continueToMatch(r)
 	}
+	s.showResumed(r)
 	s.fit(r.w, r.h, s.runningLine())
 	if edit := s.ui.keys.find("e", s.scope()); s.samples.hasKeys != (edit != nil && edit.id == "sample.edit") {
 		s.samples.hasKeys = !s.samples.hasKeys
 		s.fit(r.w, r.h, s.runningLine()) // a folded note names its key, which can change its height
 	}
-	if s.reading.Pause() == nil && !s.alone && !s.more() && s.words.Word == "" {
+	if s.question != nil && s.question == s.reading.Awaited() {
+		s.reading.Reach(s.question)
+	}
+	if !s.alone && !s.more() && s.words.Word == "" {
 		s.reading.Finish()
 	}
 	return cmd
@@ -134,7 +146,11 @@ func (s *lessonScreen) render() (p picture) {
 	if s.alone {
 		where = "esc for the text"
 	}
-	head := draw.Justify(" "+s.workshop.chapterPrefix(s.item)+draw.Title.Render(s.title()),
+	chapter := s.workshop.chapterPrefix(s.item)
+	if s.reading.Lesson == lessons.MissedQuestions() {
+		chapter = ""
+	}
+	head := draw.Justify(" "+chapter+draw.Title.Render(s.title()),
 		s.workshop.sharingBadge("")+draw.Muted.Render("lesson · "+where)+" ", s.ui.w)
 	if s.bench != nil {
 		p = s.bench.renderWith(head)
@@ -173,13 +189,13 @@ func (s *lessonScreen) strip() string {
 		return enter + " for " + s.afterPause() + "."
 	}
 	n := s.workshop.Course.After(s.item, s.workshop.Progress)
-	if n < 0 && s.leadsToEnding() {
-		return enter + " for the finale, in which your app survives the loss of a node."
-	}
 	if n < 0 {
-		return "This is the end of the last lesson. " + enter + " for a summary."
+		return enter + " for the course summary."
 	}
 	next := s.workshop.Course.Items[n]
+	if next.IsFinale() {
+		return enter + " for the finale, in which your app survives the loss of a node."
+	}
 	kind := "the next lesson"
 	if next.Exercise != nil {
 		kind = "the exercise"

@@ -103,6 +103,10 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 
 // press does what a key means where the learner is.
 func (m *model) press(key tea.KeyPressMsg) tea.Cmd {
+	if key.String() == m.ignored {
+		return nil
+	}
+	m.ignored = ""
 	if a := m.keys.find(key.String(), m.scope()); a != nil {
 		if a.press != nil {
 			return a.press(key.String())

@@ -12,7 +12,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
@@ -32,6 +31,7 @@ type workshopUI struct {
 
 	cluster    clusterview.Cluster // of the folder
 	hasCluster bool                // the last exercise had the Cluster pane because that cluster exists
+	recap      course.Recap        // of the last summary
 }
 
 // newWorkshopUI opens the chapters.
@@ -51,7 +51,7 @@ func newWorkshopUI(u *window, ws *subject.Workshop, cluster clusterview.Cluster)
 		if i := w.Course.Find(course.Item{Lesson: l}.ID()); i >= 0 {
 			return func() tea.Cmd {
 				s := newLessonScreen(w, i)
-				s.reading.Shown = len(s.reading.Parts) // the term may be defined after a pause
+				s.reading.Shown, s.reading.Resumed = len(s.reading.Parts), nil // the term may be defined after a pause
 				return w.openLesson(s)
 			}
 		}
@@ -198,10 +198,20 @@ func (w *workshopUI) openItem(i int) tea.Cmd {
 	switch {
 	case i < 0 || i >= len(w.Course.Items):
 		return nil
+	case w.Course.Items[i].IsFinale() && w.Course.Ending(w.Progress) >= 0:
+		return w.openFinale()
 	case w.Course.Items[i].Exercise == nil:
 		return w.openLesson(newLessonScreen(w, i))
 	}
 	return tea.Batch(w.keepPlace(i), w.openExercise(i))
+}
+
+// openAfter shows what follows an item.
+func (w *workshopUI) openAfter(item int) tea.Cmd {
+	if n := w.Course.After(item, w.Progress); n >= 0 {
+		return w.openItem(n)
+	}
+	return w.openSummary()
 }
 
 func (w *workshopUI) openLesson(s *lessonScreen) tea.Cmd {
@@ -218,21 +228,9 @@ func (w *workshopUI) goHome(at int, search string) {
 	} else {
 		w.home.begun = nil
 	}
-	if w.Course.Over(w.Progress) {
+	if w.Course.Finished(w.Progress) {
 		w.ui.notice = "Course complete: you have passed or skipped every exercise. Press n for a summary."
 	}
-}
-
-// openSummary shows the screen that ends the course.
-func (w *workshopUI) openSummary() tea.Cmd {
-	recap, kind, stopHint := ending.Recall(w.Folder.Dir), scope.Notes, ""
-	if s := w.exercise; s != nil && s.exercise.InEnding && recap.Running && ending.AtHome(s.conn.commands) {
-		kind, stopHint = kind|scope.Summary, "Press `S` to stop them, or `esc` to return to your app."
-	}
-	md, text := w.ui.markdown(), w.Course.Summary(w.Progress, recap, stopHint)
-	lines := func(width int) []string { return md.Render(text, width) }
-	w.ui.lay(&overlay{kind: kind, title: "Course summary", text: lines, hidesProgress: true})
-	return nil
 }
 
 // keepPlace remembers where the learner is when they open an item on their way.

@@ -102,6 +102,7 @@ func Open(dir string) (*Folder, error) {
 	}
 	f.WriteReadmes()
 	f.checkSettings()
+	f.checkLessonRecords()
 	f.checkIdentity()
 	return f, nil
 }

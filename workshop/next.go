@@ -84,17 +84,26 @@ func (f *Folder) SetPlace(item string) error {
 	return f.Keep(placeName, append(b, '\n'))
 }
 
-// NextLesson returns the lesson to read next, or nil if no exercise is left. Normally, that is the lesson of the next
-// exercise. But if unread lessons without exercises directly precede it, they come first.
-func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
+// NextLesson returns the lesson to read next. Normally, that is the lesson of the next exercise. But if unread lessons
+// without exercises directly precede it, they come first. If no exercise is left, it is the first unread review, or nil.
+func (f *Folder) NextLesson(p *Progress, records LessonRecords) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {
+		for _, l := range route.Order(f.Chapters) {
+			if route.HasLesson(l.Chapter, l.ID) && records.IsUnreadReview(l, route) {
+				return l
+			}
+		}
 		return nil
 	}
 	started := f.Status(p, next) != NotStarted || place == "exercise:"+next.ID
 	var unread *lessons.Lesson
 	for _, c := range lessons.StudyOrder(f.Chapters) {
 		for _, l := range route.LessonsOf(c) {
+			if r := records.Review(l, route); r != nil && r.Complete && len(l.Exercises) == 0 {
+				unread = nil
+				continue
+			}
 			if unread == nil || started || place == "lesson:"+l.ID {
 				unread = l
 			}

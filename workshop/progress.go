@@ -70,7 +70,7 @@ func (f *Folder) Progress() (*Progress, error) {
 	return p, err
 }
 
-// damaged is the error of a progress file that is no progress: it says why.
+// damaged is the error for a file of progress or choices that cannot be parsed. It says why.
 type damaged struct{ error }
 
 func isDamaged(err error) bool { return errors.As(err, &damaged{}) }
@@ -128,17 +128,23 @@ func (f *Folder) progress() (*Progress, error) {
 	if !isDamaged(why) {
 		return p, why
 	}
-	path := f.state("progress.json")
-	aside := fmt.Sprintf("%s.broken-%s", path, time.Now().Format("20060102-150405"))
-	for n := 2; exists(aside); n++ {
-		aside = fmt.Sprintf("%s.broken-%s-%d", path, time.Now().Format("20060102-150405"), n)
-	}
-	if err := durable.Rename(path, aside); err != nil {
-		return nil, explain(f.Dir, err)
+	aside, err := f.moveAside("progress.json")
+	if err != nil {
+		return nil, err
 	}
 	f.note(fmt.Sprintf("The progress file could not be read, so it was moved to %s. Your exercise files are unchanged. "+
 		`Run "ramaworkshop check --all" to rebuild your progress. The error was: %v.`, aside, why))
 	return f.readProgress()
+}
+
+// moveAside gives a damaged file of the folder's state an unused name, and returns its new path.
+func (f *Folder) moveAside(name string) (aside string, err error) {
+	path := f.state(name)
+	aside = fmt.Sprintf("%s.broken-%s", path, time.Now().Format("20060102-150405"))
+	for n := 2; exists(aside); n++ {
+		aside = fmt.Sprintf("%s.broken-%s-%d", path, time.Now().Format("20060102-150405"), n)
+	}
+	return aside, explain(f.Dir, durable.Rename(path, aside))
 }
 
 func exists(path string) bool {

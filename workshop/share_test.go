@@ -233,8 +233,8 @@ func TestNextLessonFollowsTheRoute(t *testing.T) {
 	next := func(want string) {
 		t.Helper()
 		p, err := f.Progress()
-		if must(t, err); f.NextLesson(p).ID != want {
-			t.Errorf("the next lesson is %s, want %s", f.NextLesson(p).ID, want)
+		if must(t, err); f.NextLesson(p, nil).ID != want {
+			t.Errorf("the next lesson is %s, want %s", f.NextLesson(p, nil).ID, want)
 		}
 	}
 	for _, r := range f.Routes() {

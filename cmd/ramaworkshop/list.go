@@ -26,12 +26,14 @@ type listingChapter struct {
 	ID      string          `json:"id"`
 	Title   string          `json:"title"`
 	Lessons []listingLesson `json:"lessons"`
+	Finale  grade.Status    `json:"finale,omitempty"` // set for the chapter that ends with it
 }
 
 type listingLesson struct {
-	ID        string            `json:"id"`
-	Title     string            `json:"title"`
-	Exercises []listingExercise `json:"exercises"`
+	ID        string                 `json:"id"`
+	Title     string                 `json:"title"`
+	Exercises []listingExercise      `json:"exercises"`
+	Review    *workshop.ReviewResult `json:"review,omitempty"`
 }
 
 type listingExercise struct {
@@ -46,7 +48,8 @@ func newList(f *flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the chapters, lessons and exercises", Args: cobra.NoArgs,
 		Long: `List the chapters, lessons and exercises of the course, with their IDs and the
-status of each exercise. If you have chosen a route, only its parts are listed.`,
+status of each exercise and review. If you have chosen a route, only its parts
+are listed.`,
 		Example: "  ramaworkshop list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			folder, err := f.open(cmd)
@@ -90,13 +93,21 @@ func list(folder *workshop.Folder, route *lessons.Route) (listing, error) {
 	if err != nil {
 		return l, err
 	}
+	records, err := folder.LessonRecords()
+	if err != nil {
+		return l, err
+	}
 	for _, c := range folder.Chapters {
 		if !route.HasChapter(c.ID) {
 			continue
 		}
 		lc := listingChapter{ID: c.ID, Title: c.Title}
+		if route.HasFinale() && route.FinaleChapter == c.ID {
+			lc.Finale = records.Finale()
+		}
 		for _, le := range route.LessonsOf(c) {
 			ll := listingLesson{ID: le.ID, Title: le.Title, Exercises: []listingExercise{}}
+			ll.Review = records.Review(le, folder.Route())
 			for _, e := range exercisesOf(folder, route, le) {
 				ll.Exercises = append(ll.Exercises, listingExercise{e.ID, e.Title, folder.Status(p, e), folder.File(e)})
 			}
@@ -117,9 +128,15 @@ func printList(w io.Writer, folder *workshop.Folder, l listing) {
 		fmt.Fprintf(w, "\n%d. %s\n", i+1, c.Title)
 		for _, le := range c.Lessons {
 			fmt.Fprintf(w, "   %-34s lesson %s\n", le.Title, le.ID)
+			if le.Review != nil {
+				fmt.Fprintf(w, "       %s\n", le.Review)
+			}
 			for _, e := range le.Exercises {
 				fmt.Fprintf(w, "     %s %-11s %s\n", tui.StatusGlyph(e.Status), e.Status, e.ID)
 			}
+		}
+		if c.Finale != "" {
+			fmt.Fprintf(w, "   %s\n       %s\n", lessons.Finale().Title, c.Finale)
 		}
 	}
 }

@@ -22,9 +22,10 @@ func newProgress(f *flags) *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
 		Use: "progress", Short: "Show your progress and what to read next", Args: cobra.NoArgs,
-		Long: "Show the status of the exercises in each chapter, the terms that you have\nlearned, and the next lesson to " +
-			"read. If you needed many attempts or hints for a\nlesson's exercises, the command suggests that you review the " +
-			"lesson.",
+		Long: `Show the status of the exercises in each chapter, the terms that you have
+learned, the results of the reviews, and the next lesson to read. If you needed
+many attempts or hints for a lesson's exercises, the command suggests that you
+review the lesson.`,
 		Example: "  ramaworkshop progress\n  ramaworkshop progress export progress.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			folder, err := f.open(cmd)
@@ -35,7 +36,11 @@ func newProgress(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			l := newProgressReport(folder, p)
+			records, err := folder.LessonRecords()
+			if err != nil {
+				return err
+			}
+			l := newProgressReport(folder, p, records)
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), l)
 			}
@@ -111,6 +116,8 @@ type progressReport struct {
 	Passed    int               `json:"passed"`
 	Exercises int               `json:"exercises"`
 	Chapters  []chapterProgress `json:"chapters"`
+	Reviews   []reviewProgress  `json:"reviews"`
+	Finale    grade.Status      `json:"finale,omitempty"` // set if the route has one
 	// Next is the ID of the lesson to read next.
 	//
 	// Again lists the lessons that the learner found hard and should repeat.
@@ -130,18 +137,30 @@ type chapterProgress struct {
 	Words []string `json:"words"`
 }
 
+type reviewProgress struct {
+	ID    string `json:"id"`
+	Title string `json:"title"`
+	workshop.ReviewResult
+	isReached bool // the learner has begun it, or has no exercise left before it in its chapter
+}
+
 // The progress report recommends repeating a lesson if one of its exercises was hard. An exercise is hard if the
 // learner passed it with at least hardAttempts attempts or at least hardHints hints.
 const hardAttempts, hardHints = 6, 2
 
-func newProgressReport(folder *workshop.Folder, p *workshop.Progress) *progressReport {
-	l := &progressReport{Version: 1, Dir: folder.Dir, Again: []string{}, Sharing: folder.Sharing()}
-	if next := folder.NextLesson(p); next != nil {
+func newProgressReport(folder *workshop.Folder, p *workshop.Progress, records workshop.LessonRecords) *progressReport {
+	l := &progressReport{
+		Version: 1, Dir: folder.Dir, Reviews: []reviewProgress{}, Again: []string{}, Sharing: folder.Sharing(),
+	}
+	if next := folder.NextLesson(p, records); next != nil {
 		l.Next = next.ID
 	}
 	route := folder.Route()
 	if route != nil {
 		l.Route = route.ID
+	}
+	if route.HasFinale() {
+		l.Finale = records.Finale()
 	}
 	for i, c := range folder.Chapters {
 		if !route.HasChapter(c.ID) {
@@ -151,6 +170,11 @@ func newProgressReport(folder *workshop.Folder, p *workshop.Progress) *progressR
 		var terms []lessons.Term // of the lessons that lead to the next exercises
 		for _, le := range route.LessonsOf(c) {
 			terms = append(terms, lessons.TermsOf(le)...)
+			if r := records.Review(le, route); r != nil {
+				_, begun := records[le.ID]
+				open := slices.Contains(ch.Statuses, workshop.NotStarted) || slices.Contains(ch.Statuses, workshop.NotYet)
+				l.Reviews = append(l.Reviews, reviewProgress{le.ID, le.Title, *r, begun || !open})
+			}
 			es := exercisesOf(folder, route, le)
 			done := 0
 			for _, e := range es {
@@ -209,14 +233,37 @@ func (l *progressReport) print(w io.Writer) error {
 	if l.Route != "" {
 		fmt.Fprintf(w, "Your route is %s; other exercises are not counted.\n", l.Route)
 	}
+	l.printReviews(w)
+	if l.Finale != "" {
+		fmt.Fprintf(w, "Finale: %s.\n", strings.ReplaceAll(string(l.Finale), "-", " "))
+	}
 	if l.Sharing.On() {
 		fmt.Fprintln(w, l.Sharing)
 	}
-	if l.Next != "" {
+	if slices.ContainsFunc(l.Reviews, func(r reviewProgress) bool { return r.ID == l.Next }) {
+		fmt.Fprintf(w, "Next is the review %s. To answer it, run ramaworkshop.\n", l.Next)
+	} else if l.Next != "" {
 		fmt.Fprintf(w, "Read next: ramaworkshop lesson %s\n", l.Next)
 	}
 	if len(l.Again) > 0 {
 		fmt.Fprintf(w, "Suggested for review (you needed several attempts or hints): %s\n", strings.Join(l.Again, ", "))
 	}
 	return nil
+}
+
+// printReviews prints the number of answered reviews, and the result of each one that the learner has reached.
+func (l *progressReport) printReviews(w io.Writer) {
+	if len(l.Reviews) == 0 {
+		return
+	}
+	complete, rows := 0, ""
+	for _, r := range l.Reviews {
+		if r.Complete {
+			complete++
+		}
+		if r.isReached {
+			rows += fmt.Sprintf("   %-34s %s\n", r.Title, r.ReviewResult)
+		}
+	}
+	fmt.Fprintf(w, "%d of %s answered.\n%s", complete, plural.Count(len(l.Reviews), "review"), rows)
 }

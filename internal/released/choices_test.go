@@ -36,11 +36,18 @@ func TestChoices(t *testing.T) {
 	if len(choices) != 2 {
 		t.Errorf("the choices are %+v, want two", choices)
 	}
-	if right := choices["same-id"]; right.Index != 1 || right.Repeat {
+	if right := choices["same-id"]; right.Index != 1 {
 		t.Errorf("the right choice is %+v, want b", right)
 	}
-	if wrong := choices["gift"]; wrong.Index != 0 || !wrong.Repeat {
-		t.Errorf("the wrong choice is %+v, want a, to be repeated", wrong)
+	if wrong := choices["gift"]; wrong.Index != 0 {
+		t.Errorf("the wrong choice is %+v, want a", wrong)
+	}
+	review := lessons.Find(f.Chapters, "streams-review")
+	if r := records.Review(review, f.Route()); r.Answered != 2 || r.Right != 1 || r.Missed != 1 {
+		t.Errorf("the result is %+v, want one right and one missed question", *r)
+	}
+	if got := records.Finale(); got != workshop.Done {
+		t.Errorf("the finale is %s, want done", got)
 	}
 
 	// An edited question is asked again, but another way of computing digests would discard every choice.

@@ -22,6 +22,8 @@ type Progress struct {
 	Notes  []string
 	Place  string // the item that was open last
 	Seq    int    // of two readings the one with the higher number is the later one
+	// Lessons is not part of a reading. The front end keeps it up to date.
+	Lessons workshop.LessonRecords
 
 	Sharing      workshop.Sharing
 	ShareWarning string // set in the first reading after sharing has failed

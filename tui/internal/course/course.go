@@ -1,4 +1,4 @@
-// Package course orders the lessons and exercises, and finds the next one for a learner.
+// Package course orders the lessons, the exercises and the finale, and finds the next one for a learner.
 package course
 
 import (
@@ -27,6 +27,9 @@ func (i Item) ID() string {
 	}
 	return "lesson:" + i.Lesson.ID
 }
+
+// IsFinale reports whether the item is the finale. Its lesson is shown only while the finale cannot start.
+func (i Item) IsFinale() bool { return i.Lesson == lessons.Finale() }
 
 // Title returns the title of the lesson or exercise.
 func (i Item) Title() string {
@@ -89,6 +92,9 @@ func New(chapters []*lessons.Chapter, catalog *exercises.Catalog) *Course {
 				c.Items = append(c.Items, Item{home: n, Exercise: e})
 			}
 		}
+		if catalog == exercises.All() && ch.ID == lessons.FindRoute(lessons.CoreRoute).FinaleChapter {
+			c.Items = append(c.Items, Item{home: n, Lesson: lessons.Finale()})
+		}
 	}
 	c.arrange()
 	return c
@@ -100,6 +106,9 @@ func (c *Course) OnRoute(n int) bool { return c.Items[n].isOn(c.Route) }
 func (i Item) isOn(r *lessons.Route) bool {
 	if i.Exercise != nil {
 		return r.HasExercise(i.Exercise.Chapter, i.Exercise.ID)
+	}
+	if i.IsFinale() {
+		return r.HasFinale()
 	}
 	return r.HasLesson(i.Lesson.Chapter, i.Lesson.ID)
 }
@@ -134,121 +143,6 @@ func (c *Course) LessonOf(n int) *lessons.Lesson {
 	return nil
 }
 
-// Next is the item that is taken up next: where the learner was, or, when that is done with, what is
-// open behind it. When nothing is open it is where they were.
-func (c *Course) Next(p *grading.Progress) int {
-	at := c.savedPlace(p)
-	if n := c.afterOutdatedPlace(at, p); n >= 0 {
-		return n
-	}
-	if at >= 0 && c.OnRoute(at) && c.resumes(at, p) {
-		return at
-	}
-	if n := c.After(at, p); n >= 0 {
-		return n
-	}
-	if at < 0 || !c.OnRoute(at) {
-		return c.Neighbour(len(c.Items), -1)
-	}
-	return at
-}
-
-// OnWay reports whether an item is reached with nothing passed over that is open. Others are only looked at until they
-// are worked on: who opens one does not lose the place.
-func (c *Course) OnWay(n int, p *grading.Progress) bool {
-	from, to := c.Rank(c.Next(p)), c.Rank(n)
-	return from <= to && !slices.ContainsFunc(c.Order[from:to], func(i int) bool { return c.open(i, p) })
-}
-
-// resumes reports whether an item is not done with: an exercise that is open, or a lesson that leads to one.
-func (c *Course) resumes(at int, p *grading.Progress) bool {
-	for ; at >= 0; at = c.Neighbour(at, 1) {
-		if c.Items[at].Exercise != nil && c.OnRoute(at) {
-			return c.open(at, p)
-		}
-	}
-	return true // a lesson behind all exercises
-}
-
-// open reports whether an item is an exercise of the route that is neither passed nor skipped.
-func (c *Course) open(n int, p *grading.Progress) bool {
-	e := c.Items[n].Exercise
-	return e != nil && !Settled(p.Status[e.ID]) && c.OnRoute(n)
-}
-
-// After is what follows an item for who is done with it, -1 for nothing. That is the first exercise behind it
-// that is open, else the first that is open at all, with the lessons that lead to it. Behind a lesson the next
-// one is read, too. A review is read after the exercises before it, and then leads to the next open exercise, if the
-// course has one.
-func (c *Course) After(at int, p *grading.Progress) int {
-	if n := c.toReview(at, p); n >= 0 {
-		return n
-	}
-	next := c.Neighbour(at, 1)
-	lesson := at >= 0 && c.Items[at].Exercise == nil
-	if lesson && next >= 0 && c.isReview(at) {
-		from, to := c.Items[at].Chapter, c.Items[next].Chapter
-		lesson = to == from || to > from && c.Over(p) // a postponed chapter is passed over below
-	}
-	behind := func(n int) bool { return c.open(n, p) || lesson && c.Items[n].Exercise == nil && c.OnRoute(n) }
-	for _, n := range c.Order[c.Rank(at)+1:] {
-		if behind(n) {
-			if at >= 0 && c.AllLessons(at, n) {
-				return next
-			}
-			return c.lead(n, at < 0)
-		}
-	}
-	// Nothing later is open. Pass over a postponed chapter, which the learner has therefore already taken.
-	rest := next
-	for at >= 0 && rest >= 0 && c.Items[rest].Chapter < c.Items[at].Chapter {
-		rest = c.Neighbour(rest, 1)
-	}
-	if rest >= 0 && c.Items[rest].Exercise == nil && c.AllLessons(rest, len(c.Items)) {
-		return rest
-	}
-	for _, n := range c.Order[:max(0, c.Rank(at))] {
-		if c.open(n, p) {
-			return c.lead(n, false)
-		}
-	}
-	return -1
-}
-
-// toReview returns the first lesson after an exercise, if only settled exercises and lessons lie between the exercise
-// and a review in its chapter. Otherwise, it returns -1. The review is then read even if no open exercise follows it.
-func (c *Course) toReview(at int, p *grading.Progress) int {
-	if at < 0 || c.Items[at].Exercise == nil || !c.OnRoute(at) {
-		return -1
-	}
-	first := c.Neighbour(at, 1)
-	for first >= 0 && c.Items[first].Exercise != nil && !c.open(first, p) {
-		first = c.Neighbour(first, 1)
-	}
-	for n := first; n >= 0 && c.Items[n].Exercise == nil; n = c.Neighbour(n, 1) {
-		if c.Items[n].Chapter == c.Items[at].Chapter && c.isReview(n) {
-			return first
-		}
-	}
-	return -1
-}
-
-func (c *Course) isReview(lesson int) bool {
-	return len(c.Items[lesson].Lesson.On(c.Route).Page().Questions) > 0
-}
-
-// lead is the first of the lessons right before an item: of all, or of those in its chapter.
-func (c *Course) lead(n int, all bool) int {
-	first := n
-	for i := c.Neighbour(n, -1); i >= 0 && c.Items[i].Exercise == nil; i = c.Neighbour(i, -1) {
-		if !all && c.Items[i].Chapter != c.Items[n].Chapter {
-			break
-		}
-		first = i
-	}
-	return first
-}
-
 // AllLessons reports whether the route has only lessons between two items.
 func (c *Course) AllLessons(from, to int) bool {
 	for _, n := range c.Order[c.Rank(from)+1 : c.Rank(to)] {
@@ -259,7 +153,13 @@ func (c *Course) AllLessons(from, to int) bool {
 	return true
 }
 
-// Over reports whether nothing is left to take up: every exercise is passed or skipped.
+// open reports whether an item is an exercise of the route that is neither passed nor skipped.
+func (c *Course) open(n int, p *grading.Progress) bool {
+	e := c.Items[n].Exercise
+	return e != nil && !Settled(p.Status[e.ID]) && c.OnRoute(n)
+}
+
+// Over reports whether every exercise is passed or skipped.
 func (c *Course) Over(p *grading.Progress) bool {
 	for n := range c.Items {
 		if c.open(n, p) {
@@ -284,6 +184,24 @@ func (c *Course) Tally(p *grading.Progress, chapter int) (passed, all int) {
 		}
 	}
 	return passed, all
+}
+
+// Skipped counts the skipped exercises of a chapter.
+func (c *Course) Skipped(p *grading.Progress, chapter int) (skipped int) {
+	for n, it := range c.Items {
+		if it.Chapter == chapter && it.Exercise != nil && c.OnRoute(n) && p.Status[it.Exercise.ID] == workshop.Skipped {
+			skipped++
+		}
+	}
+	return skipped
+}
+
+// Result describes how far the learner is with a review or the finale. It returns "" for any other item.
+func (c *Course) Result(n int, p *grading.Progress) string {
+	if l := c.Items[n].Lesson; l != nil {
+		return p.Lessons.Result(l, c.Route)
+	}
+	return ""
 }
 
 // IsNewcomer reports whether the learner has opened nothing in the built-in course yet.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 func courseOn(route string) *Course {
@@ -36,7 +35,7 @@ func TestDesignStartsAtItsBeginning(t *testing.T) {
 func TestSummaryOffersDesignFirst(t *testing.T) {
 	for _, r := range lessons.Routes() {
 		c := courseOn(r.ID)
-		summary := c.Summary(stoppedAt(c, c.Find("lesson:conclusion")), Recap{}, "")
+		summary := c.Summary(stoppedAt(c, c.Find("lesson:conclusion")), Recap{}, Offers{})
 		_, first, _ := strings.Cut(summary, "\n1. ")
 		first, _, _ = strings.Cut(first, "\n")
 		if strings.Contains(first, "`ramaworkshop route design`") != (r.ID == lessons.CoreRoute) {
@@ -47,32 +46,19 @@ func TestSummaryOffersDesignFirst(t *testing.T) {
 
 // TestEarlierGraduateOfCore has passed every exercise that core had in v0.12.0, and has seen the finale.
 func TestEarlierGraduateOfCore(t *testing.T) {
-	const brief = "fishing-contest"
 	c := courseOn(lessons.CoreRoute)
-	const design = "lesson:from-an-empty-file lesson:what-records-carry lesson:briefs"
-	for place, want := range map[string]string{
-		"lesson:deploy-review":  design,
-		"exercise:first-update": "lesson:deploy-review lesson:conclusion " + design, // the review is still unread
-	} {
+	const want = "lesson:from-an-empty-file lesson:what-records-carry lesson:briefs exercise:fishing-contest " +
+		"lesson:your-own-review lesson:conclusion"
+	for _, place := range []string{"lesson:deploy-review", "exercise:first-update"} {
 		p := stoppedAt(c, c.Find("lesson:conclusion"))
 		p.Place = place
-		delete(p.Status, brief)
-		var visited []string
-		for at := c.Next(p); at != c.Find("exercise:"+brief); at = c.After(at, p) {
-			if at < 0 || len(visited) > 10 {
-				t.Fatalf("from %s, the brief does not follow %q", place, visited)
-			}
-			visited = append(visited, c.Items[at].ID())
+		delete(p.Status, "fishing-contest")
+		delete(p.Lessons, "your-own-review")
+		if got := strings.Join(walk(t, c, p), " "); got != want {
+			t.Errorf("from %s, the course continues with %s", place, got)
 		}
-		if got := strings.Join(visited, " "); got != want {
-			t.Errorf("from %s, the brief follows %s", place, got)
-		}
-		p.Status[brief] = workshop.Passed
-		if last := c.Ending(p); last != c.Find("exercise:first-update") {
-			t.Errorf("the finale is at item %d", last)
-		}
-		summary := c.Summary(p, Recap{Exists: true, Saw: "nothing was lost"}, "")
-		if !strings.Contains(summary, "In the failover, nothing was lost") || strings.Contains(summary, "To see your app") {
+		summary := c.Summary(p, Recap{Saw: "nothing was lost"}, Offers{})
+		if !strings.Contains(summary, "In the failover, nothing was lost") || strings.Contains(summary, "not finished") {
 			t.Errorf("the summary has forgotten the finale:\n%s", summary)
 		}
 	}

@@ -30,6 +30,9 @@ func (c *Course) arrange() {
 			}
 		}
 		order := c.Route.Order(c.Chapters)
+		if n := c.Finale(); n >= 0 {
+			order = slices.Insert(order, slices.Index(order, c.LessonOf(n-1))+1, lessons.Finale())
+		}
 		slices.SortStableFunc(c.Order, func(a, b int) int {
 			return slices.Index(order, c.LessonOf(a)) - slices.Index(order, c.LessonOf(b))
 		})
@@ -72,24 +75,14 @@ func (c *Course) savedPlace(p *grading.Progress) int {
 	return at
 }
 
-// formerEnd is the lesson at which graduates of core stopped before that route had its brief and its conclusion.
-const formerEnd = "deploy-review"
-
-// afterOutdatedPlace returns where to resume if the route has changed around a saved lesson, and otherwise -1. Either
-// that lesson is formerEnd and only earlier exercises are open, on any route, or the route omits the lesson, in a part
-// that the learner has finished. The result is the first of the lessons that lead to an open exercise.
+// afterOutdatedPlace returns where to resume if the route omits a saved lesson, in a part that the learner has
+// finished, and otherwise -1. The result is the first of the lessons that lead to the next item that is due.
 func (c *Course) afterOutdatedPlace(at int, p *grading.Progress) int {
-	if at < 0 || c.Items[at].Lesson == nil {
+	if at < 0 || c.Items[at].Lesson == nil || c.OnRoute(at) || c.resumes(at, p) {
 		return -1
 	}
-	open := func(n int) bool { return c.open(n, p) }
-	earlier, later := c.Order[:c.Rank(at)], c.Order[c.Rank(at):]
-	if i := slices.IndexFunc(later, open); i >= 0 {
-		if !c.OnRoute(at) && !c.resumes(at, p) {
-			return c.lead(later[i], false)
-		}
-	} else if i := slices.IndexFunc(earlier, open); i >= 0 && c.Items[at].Lesson.ID == formerEnd {
-		return c.lead(earlier[i], false)
+	if n := c.firstDue(c.Order[c.Rank(at):], p); n >= 0 {
+		return c.lead(n, false, p)
 	}
 	return -1
 }

@@ -10,15 +10,27 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop/grading"
 )
 
-// stoppedAt returns the progress of a learner who has passed every exercise before an item, in the order of c.
+// stoppedAt returns the progress of a learner who has taken every exercise and review before an item, in the order of c.
 func stoppedAt(c *Course, item int) *grading.Progress {
-	p := &grading.Progress{Place: c.Items[item].ID(), Status: map[string]grade.Status{}}
+	p := &grading.Progress{Place: c.Items[item].ID(), Status: map[string]grade.Status{}, Lessons: workshop.LessonRecords{}}
 	for _, n := range c.Order[:c.Rank(item)] {
-		if e := c.Items[n].Exercise; e != nil {
-			p.Status[e.ID] = workshop.Passed
+		if it := c.Items[n]; it.Lesson == nil || it.Lesson.MayAsk() || it.IsFinale() {
+			take(it, p)
 		}
 	}
 	return p
+}
+
+// take passes an exercise, finishes the finale, or reads a lesson to its end.
+func take(it Item, p *grading.Progress) {
+	switch {
+	case it.Exercise != nil:
+		p.Status[it.Exercise.ID] = workshop.Passed
+	case it.IsFinale():
+		p.Lessons[it.Lesson.ID] = workshop.LessonRecord{Status: workshop.Done}
+	default:
+		p.Lessons[it.Lesson.ID] = workshop.LessonRecord{Read: true}
+	}
 }
 
 func TestResumingAtAPostponedLesson(t *testing.T) {
@@ -98,7 +110,7 @@ func TestReviewsAmongSettledExercises(t *testing.T) {
 		{"core", "exercise:three-nodes", "exercise:four-edits", "lesson:pstates-review"},
 		{"core", "exercise:three-nodes", "lesson:pstates-review", "lesson:nodes"},
 		{"core", "exercise:analytics", "exercise:remove-list", "lesson:todo-app-review"},
-		{"core", "lesson:deploy-review", "lesson:overview-review", "lesson:logs"},
+		{"core", "lesson:deploy-review", "lesson:overview-review", "lesson:deploy-review"},
 		{"full", "exercise:my-lists", "exercise:analytics", "lesson:microbatches-review"},
 		{"full", "lesson:moving-to-rama", "exercise:diagnose", "lesson:your-repository"},
 		{"full", "lesson:moving-to-rama", "lesson:design-review", "lesson:moving-to-rama"},

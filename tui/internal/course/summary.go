@@ -17,62 +17,104 @@ const closingLesson = "moving-to-rama"
 // punctuation matches the characters that a backslash escapes in Markdown.
 var punctuation = regexp.MustCompile(`[[:punct:]]`)
 
-// Ending returns the exercise in which the failover is offered, or -1 unless the learner has finished the route core.
-func (c *Course) Ending(p *grading.Progress) int {
-	if c.Route == nil || c.Route.ID != lessons.CoreRoute || !c.Over(p) {
-		return -1
-	}
-	last := c.Neighbour(len(c.Items), -1)
-	for c.Items[last].Exercise == nil {
-		last = c.Neighbour(last, -1)
-	}
-	if c.Items[last].Exercise.App() == "" { // another course has a route of that name
-		return -1
-	}
-	return last
-}
-
 // A Recap is what the course summary says about a workshop folder's cluster.
 type Recap struct {
-	Exists, Running bool
-	Degraded        bool   // some nodes are running, and others are not
-	Saw             string // describes the last failover, or is ""
+	Running  bool
+	Degraded bool   // some nodes are running, and others are not
+	Saw      string // describes the last failover, or is ""
+}
+
+// Offers has the sentences that say how to act on the summary in a front end.
+type Offers struct {
+	Stop   string // stops the running nodes
+	Missed string // asks the missed questions again
+	Again  string // takes a review again
 }
 
 // Summary returns the Markdown text of the course's final screen: what the learner has completed, and what to do next.
-// stopHint says how to stop the running nodes without a shell, and may be "".
-func (c *Course) Summary(p *grading.Progress, recap Recap, stopHint string) string {
-	skipped := make([]int, len(c.Chapters))
-	var firstSkipped string
-	for _, n := range c.Order {
-		it := c.Items[n]
-		if it.Exercise != nil && c.OnRoute(n) && p.Status[it.Exercise.ID] == workshop.Skipped {
-			if skipped[it.Chapter]++; firstSkipped == "" {
-				firstSkipped = it.Exercise.ID
+func (c *Course) Summary(p *grading.Progress, recap Recap, offers Offers) string {
+	var b strings.Builder
+	if passed, all := c.Tally(p, -1); all > 0 {
+		fmt.Fprintf(&b, "You have passed %d of %s.%s\n\n", passed, plural.Count(all, "exercise"), c.built(p))
+	}
+	b.WriteString(c.questionsLeft(p, offers.Missed))
+	if recap.Saw != "" { // it has the name of a list
+		b.WriteString("In the failover, " + literal(recap.Saw) + "\n\n")
+	}
+	if c.Ending(p) >= 0 && p.Lessons.Finale() != workshop.Done {
+		fmt.Fprintf(&b, "You have not finished the finale. To take it, open *%s*.\n\n", lessons.Finale().Title)
+	}
+	if recap.Degraded {
+		b.WriteString("Not all of your nodes are running. `ramaworkshop cluster up` starts the others.\n\n")
+	}
+	if recap.Running {
+		fmt.Fprintf(&b, "Your cluster has running nodes. Stopping them keeps their data. %s\n\n", offers.Stop)
+	}
+	b.WriteString(c.nextSteps(p))
+	b.WriteString(c.reviewTable(p, offers.Again))
+	b.WriteString(c.chapterTable(p))
+	return b.String()
+}
+
+// literal returns Markdown that shows a text as it is.
+func literal(text string) string { return punctuation.ReplaceAllString(text, `\$0`) }
+
+// questionsLeft returns a paragraph about the unanswered reviews and the missed questions, or "" if there are none.
+func (c *Course) questionsLeft(p *grading.Progress, offer string) string {
+	var sentences []string
+	if _, incomplete := c.Reviews(p, -1); incomplete > 0 {
+		sentences = append(sentences, "You have unanswered questions in "+plural.Count(incomplete, "review")+".")
+	}
+	if missed := len(p.Lessons.Missed(c.Chapters, c.Route)); missed > 0 {
+		sentences = append(sentences, "You have "+plural.Count(missed, "missed question")+" left. "+offer)
+	}
+	if sentences == nil {
+		return ""
+	}
+	return strings.Join(sentences, " ") + "\n\n"
+}
+
+// Reviews adds up the results of the reviews in a chapter, or in all with -1, and counts those that have an unanswered
+// question.
+func (c *Course) Reviews(p *grading.Progress, chapter int) (sum workshop.ReviewResult, incomplete int) {
+	for n, it := range c.Items {
+		if it.Lesson == nil || chapter >= 0 && it.Chapter != chapter || !c.OnRoute(n) {
+			continue
+		}
+		if r := p.Lessons.Review(it.Lesson, c.Route); r != nil {
+			sum.Answered, sum.Right = sum.Answered+r.Answered, sum.Right+r.Right
+			if !r.Complete {
+				incomplete++
 			}
 		}
 	}
-	var b strings.Builder
-	passed, all := c.Tally(p, -1)
-	fmt.Fprintf(&b, "You have passed %d of %d exercises.%s\n\n", passed, all, c.built(p))
-	if recap.Saw != "" { // it has the name of a list, which must stay text
-		b.WriteString("In the failover, " + punctuation.ReplaceAllString(recap.Saw, `\$0`) + "\n\n")
-	}
-	if last := c.Ending(p); last >= 0 && recap.Degraded {
-		b.WriteString("Not all of your nodes are running. ")
-		fmt.Fprintf(&b, "To start or resume the finale, open `%s` and continue from there.\n\n", c.Items[last].Exercise.ID)
-	}
-	if recap.Running {
-		fmt.Fprintf(&b, "Your cluster has running nodes. Stopping them keeps their data. %s\n\n", stopHint)
-	}
-	b.WriteString(c.nextSteps(p, firstSkipped, recap.Exists && recap.Saw == "" && !recap.Degraded))
-	b.WriteString("\n## Chapters\n\n| chapter | passed | skipped |\n|---|---|---|\n")
-	for n, ch := range c.Chapters {
-		if passed, all := c.Tally(p, n); all > 0 {
-			fmt.Fprintf(&b, "| %s | %d of %d | %d |\n", strings.ReplaceAll(ch.Title, "|", `\|`), passed, all, skipped[n])
+	return sum, incomplete
+}
+
+func (c *Course) reviewTable(p *grading.Progress, again string) string {
+	rows := ""
+	for _, n := range c.Order {
+		if result := c.Result(n, p); result != "" && c.OnRoute(n) && !c.Items[n].IsFinale() {
+			rows += fmt.Sprintf("| %s | %s |\n", literal(c.Items[n].Title()), result)
 		}
 	}
-	return b.String()
+	if rows == "" {
+		return ""
+	}
+	return "\n## Reviews\n\n| review | first choices |\n|---|---|\n" + rows + "\n" + again + "\n"
+}
+
+func (c *Course) chapterTable(p *grading.Progress) string {
+	rows := ""
+	for n, ch := range c.Chapters {
+		if passed, all := c.Tally(p, n); all > 0 {
+			rows += fmt.Sprintf("| %s | %d of %d | %d |\n", literal(ch.Title), passed, all, c.Skipped(p, n))
+		}
+	}
+	if rows == "" {
+		return ""
+	}
+	return "\n## Chapters\n\n| chapter | passed | skipped |\n|---|---|---|\n" + rows
 }
 
 // built returns a sentence, after a space, about the learner's part in the to-do app. It returns "" if there is none.
@@ -106,29 +148,28 @@ func (c *Course) recommendations() (steps []string) {
 		"Test its design: `ramaworkshop review myapp` looks for data on the wrong task, races and unsafe retries.")
 	if l := lessons.Find(c.Chapters, closingLesson); l != nil {
 		steps = append(steps,
-			fmt.Sprintf("Take it to Clojure or Java with the lesson *%s*: `ramaworkshop lesson %s`.", l.Title, l.ID))
+			fmt.Sprintf("Take it to Clojure or Java with the lesson *%s*: `ramaworkshop lesson %s`.", literal(l.Title), l.ID))
 	}
 	return steps
 }
 
-// nextSteps returns the summary's section on what to do after the course. firstSkipped is an exercise's ID, or "".
-func (c *Course) nextSteps(p *grading.Progress, firstSkipped string, untried bool) string {
+// nextSteps returns the summary's section on what to do after the course.
+func (c *Course) nextSteps(p *grading.Progress) string {
 	var b strings.Builder
 	b.WriteString("## Next steps\n\n")
 	for i, step := range c.recommendations() {
 		fmt.Fprintf(&b, "%d. %s\n", i+1, step)
 	}
-	if firstSkipped != "" {
-		fmt.Fprintf(&b, "\nYou can return to the exercises that you skipped. The first is `%s`.\n", firstSkipped)
+	for _, n := range c.Order {
+		if e := c.Items[n].Exercise; e != nil && c.OnRoute(n) && p.Status[e.ID] == workshop.Skipped {
+			fmt.Fprintf(&b, "\nYou can return to the exercises that you skipped. The first is `%s`.\n", e.ID)
+			break
+		}
 	}
 	if c.Route != nil {
 		b.WriteString("\nThis route is only a part of the course. `ramaworkshop route full` selects all of it.\n")
 	}
-	if last := c.Ending(p); last >= 0 {
-		if untried {
-			fmt.Fprintf(&b, "\nTo see your app survive the loss of a node, open `%s` and continue from there.\n",
-				c.Items[last].Exercise.ID)
-		}
+	if c.Route.HasFinale() {
 		b.WriteString("\n`ramaworkshop cluster stop` stops any nodes that are still running, and " +
 			"`ramaworkshop cluster down` also deletes their data.\n")
 	}

@@ -149,5 +149,5 @@ func Recall(dir string) course.Recap {
 	faults, _ := c.Faults()
 	running := slices.ContainsFunc(nodes, func(n *local.Node) bool { return n.PID != 0 })
 	down := slices.ContainsFunc(nodes, func(n *local.Node) bool { return n.PID == 0 })
-	return course.Recap{Exists: len(nodes) > 0, Running: running, Degraded: running && down, Saw: lastOutcome(faults)}
+	return course.Recap{Running: running, Degraded: running && down, Saw: lastOutcome(faults)}
 }

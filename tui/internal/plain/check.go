@@ -160,9 +160,6 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 		for _, d := range a.Result.Verdict.Differences {
 			p.say("Warning: %s", d)
 		}
-		if p.Course.Ending(p.Progress) >= 0 && p.Course.After(p.item, p.Progress) < 0 {
-			p.say("The route ends with a finale, in which your app survives the loss of a node.")
-		}
 		if p.opened != nil && p.opened.App != nil {
 			p.say(`Type "app" to see your app as its users do.`)
 		}

@@ -48,8 +48,11 @@ func Workshop(ctx context.Context, o Options, w *subject.Workshop) error {
 		if course.IsNewcomer(p.Folder, p.Progress) {
 			p.say(`Type "tour" for a five-minute tour.`)
 		}
-		p.say(`Type "next" to open %s. Other commands: list, help, quit.`,
-			p.named(p.Course.Next(p.Progress)))
+		next := "the course summary"
+		if !p.Course.Finished(p.Progress) {
+			next = p.named(p.Course.Next(p.Progress))
+		}
+		p.say(`Type "next" to open %s. Other commands: list, help, quit.`, next)
 	})
 }
 
@@ -72,10 +75,13 @@ func (p *workshopMode) courseWords() []word {
 		{name: "tour", does: "take the five-minute tour", do: p.tourCommand},
 		{name: "route", args: "[NAME]", does: "list the routes, or choose one", do: p.route},
 		{name: "next", does: "go to the next lesson or exercise", do: p.next},
+		{name: "stop", args: "nodes", does: "stop the nodes of the local cluster, and keep their data", do: p.stopNodes},
 		{name: "open", args: "ID", does: "open a lesson or an exercise", do: p.open},
 		{name: "lesson", args: "[ID]", does: "read a lesson", do: p.lesson},
 		{name: "continue", does: "read on after an experiment or a question", do: p.resume},
 		{name: "answer", args: "[N] LETTER", does: "answer a question; the letter alone also works", do: p.answer},
+		{name: "again", does: "take the open review again", do: p.again},
+		{name: "missed", does: "answer the questions that you have missed", do: p.missed},
 		{name: "sample", args: "N [edit|restore|undo]", does: "run or change a sample of the lesson",
 			do: p.sample},
 		{name: "task", does: "show the exercise's instructions and file path", do: p.task},
@@ -93,7 +99,7 @@ func (p *workshopMode) courseWords() []word {
 		{name: "reset", does: "restore the start file", do: p.reset},
 		{name: "undo", does: "undo the last reset", do: p.undo},
 		{name: "redo", does: "reverse the last undo", do: p.redo},
-		{name: "skip", does: "skip this exercise without passing it", do: p.skip},
+		{name: "skip", does: "skip this question, exercise or finale", do: p.skip},
 	}
 }
 
@@ -119,6 +125,8 @@ func (p *workshopMode) list([]string) error {
 			case it.Chapter != n || !p.Course.OnRoute(i):
 			case it.Exercise != nil:
 				p.say("  %s: %s.", p.named(i), verdictview.StatusSign(p.Progress.Status[it.Exercise.ID]).Word)
+			case p.Course.Result(i, p.Progress) != "":
+				p.say("  %s: %s.", p.named(i), p.Course.Result(i, p.Progress))
 			default:
 				p.say("  %s%s", p.named(i), draw.FullStop(p.named(i)))
 			}
@@ -128,24 +136,29 @@ func (p *workshopMode) list([]string) error {
 }
 
 func (p *workshopMode) next([]string) error {
-	i := p.Course.Next(p.Progress)
-	if p.item >= 0 {
-		e := p.Course.Items[p.item].Exercise
-		if e != nil && !course.Settled(p.Progress.Status[e.ID]) {
-			p.say(`You have not passed "%s" yet. Type "check" to grade it, or type "skip" to leave it for later.`, e.Title)
-			return nil
-		}
-		i = p.Course.After(p.item, p.Progress)
-		if (i < 0 || p.inEnding) && p.Course.Ending(p.Progress) >= 0 {
-			return p.continueEnding()
-		}
-		if i < 0 {
-			p.summary()
-			return nil
-		}
+	switch {
+	case p.inEnding:
+		return p.continueEnding()
+	case p.item < 0 && p.Course.Finished(p.Progress):
+		p.summary()
+	case p.item < 0:
+		p.show(p.Course.Next(p.Progress))
+	case p.opened != nil && !course.Settled(p.Progress.Status[p.opened.Exercise.ID]):
+		p.say(`You have not passed "%s" yet. Type "check" to grade it, or type "skip" to leave it for later.`,
+			p.opened.Exercise.Title)
+	default:
+		p.showAfter(p.item)
 	}
-	p.show(i)
 	return nil
+}
+
+// showAfter opens what follows an item.
+func (p *workshopMode) showAfter(item int) {
+	if i := p.Course.After(item, p.Progress); i >= 0 {
+		p.show(i)
+	} else {
+		p.summary()
+	}
 }
 
 func (p *workshopMode) open(args []string) error {
@@ -201,8 +214,12 @@ func (p *workshopMode) turnTo(i int) {
 
 // show opens an item.
 func (p *workshopMode) show(i int) {
-	p.turnTo(i)
 	it := p.Course.Items[i]
+	if it.IsFinale() && p.Course.Ending(p.Progress) >= 0 {
+		p.openFinale()
+		return
+	}
+	p.turnTo(i)
 	if it.Exercise != nil {
 		_ = p.task(nil)
 		return

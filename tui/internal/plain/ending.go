@@ -11,16 +11,8 @@ import (
 
 // continueEnding runs the command that was last offered, if it is still the next step, and offers the following one.
 func (p *workshopMode) continueEnding() error {
-	if last := p.Course.Ending(p.Progress); last != p.item {
-		p.turnTo(last)
-	}
-	p.inEnding = true
 	offered := p.offered
 	p.offered = ""
-	if offered == ending.Stop && ending.AtHome(p.opened.Prompt().Commands) {
-		p.runStep(offered)
-		return nil
-	}
 	step, holders := p.awaitStep()
 	accepted := step.Command != "" && step.Command == offered
 	if accepted {
@@ -91,14 +83,4 @@ func (p *workshopMode) runStep(command string) {
 		p.runClusterCommand(nil)
 		p.stopClusterCommands()
 	}
-}
-
-func (p *workshopMode) summary() {
-	recap, stopHint := ending.Recall(p.Folder.Dir), ""
-	p.offered = ""
-	if recap.Running && p.inEnding && ending.AtHome(p.opened.Prompt().Commands) {
-		p.offered, stopHint = ending.Stop, `Type "next" to stop them.`
-	}
-	p.say("Course complete: you have passed or skipped every exercise.")
-	p.text(p.Course.Summary(p.Progress, recap, stopHint))
 }

@@ -131,8 +131,11 @@ func (p *workshopMode) redo([]string) error {
 }
 
 func (p *workshopMode) skip([]string) error {
-	if p.opened != nil && p.item == p.Course.Ending(p.Progress) {
-		p.summary()
+	if p.awaited() != nil {
+		return p.skipQuestion()
+	}
+	if p.inEnding {
+		p.leaveFinale()
 		return nil
 	}
 	e := p.exercise()

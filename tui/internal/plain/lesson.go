@@ -13,7 +13,9 @@ import (
 // sayLesson writes a lesson with the learner's versions of its samples. Unless the input is scripted, it stops at the
 // first pause. Repeating the open lesson keeps the position in it.
 func (p *workshopMode) sayLesson(l *lessons.Lesson) {
-	if p.reading == nil || p.reading.Lesson != l.On(p.Course.Route) {
+	if p.reading != nil && p.reading.Lesson == l.On(p.Course.Route) {
+		p.reading.Resumed = nil
+	} else {
 		read := p.Read
 		if p.Scripted {
 			read = p.WholeLesson
@@ -24,7 +26,12 @@ func (p *workshopMode) sayLesson(l *lessons.Lesson) {
 		}
 	}
 	p.fragments(p.reading.Lesson.Page().Title)
-	p.sayParts(0)
+	from := 0
+	if q := p.reading.Resumed; q != nil && q.Position > 1 {
+		p.say("Continuing at question %d. Type \"lesson\" to read from the start.\n", q.Position)
+		from = slices.Index(p.reading.Parts, q.Parts[0])
+	}
+	p.sayParts(from)
 }
 
 // sayParts writes the shown parts that start at an index, and then says how to continue from a pause.
@@ -55,6 +62,8 @@ func (p *workshopMode) sayParts(from int) {
 		}
 	}
 	switch pause := r.Pause(); {
+	case r.Awaited() != nil:
+		r.Reach(r.Awaited())
 	case pause == nil:
 		r.Finish()
 	case pause.Kind == lessons.ExperimentPart:
@@ -79,8 +88,8 @@ func (p *workshopMode) sayChoices(q *subject.Asked) {
 	switch {
 	case q.Chosen != subject.Unanswered:
 		p.sayVerdict(q)
-	case q == p.pausedQuestion():
-		p.say(`Type a letter, %s, to answer, or "continue" to skip the question.`, q.Letters())
+	case q == p.reading.Awaited():
+		p.sayAwaited()
 	default:
 		p.say("To answer, type \"answer %d\" and a letter, %s.\n", q.Position, q.Letters())
 	}
@@ -97,16 +106,64 @@ func (p *workshopMode) sayVerdict(q *subject.Asked) {
 	p.fragments(q.Verdict(q.Right)...)
 }
 
-// pausedQuestion returns the question at which the lesson pauses, or nil.
-func (p *workshopMode) pausedQuestion() *subject.Asked {
-	if p.reading == nil || p.reading.Pause() == nil {
+// awaited returns the question that the learner must answer or skip to read on, or nil.
+func (p *workshopMode) awaited() *subject.Asked {
+	if p.reading == nil {
 		return nil
 	}
-	return p.reading.Asked(p.reading.Pause().Question)
+	return p.reading.Awaited()
+}
+
+func (p *workshopMode) sayAwaited() {
+	p.say(`Type a letter, %s, to answer, or "skip" to skip the question.`, p.awaited().Letters())
+}
+
+// skipQuestion continues without an answer to the awaited question.
+func (p *workshopMode) skipQuestion() error {
+	p.awaited().Skipped = true
+	if p.reading.Pause() != nil {
+		return p.resume(nil)
+	}
+	p.sayLessonEnd()
+	return nil
+}
+
+// again asks the questions of the open review again.
+func (p *workshopMode) again([]string) error {
+	if p.reading == nil {
+		p.say(`No review is open. Type "open" followed by its ID.`)
+	} else if why := p.reading.RetakeReason(); why != "" {
+		p.say("%s", why)
+	} else if err := p.reading.Retake(); err != nil {
+		p.say("%s", draw.ErrorNotice(err))
+	} else {
+		l := p.reading.Lesson
+		p.reading = nil
+		p.sayLesson(l)
+	}
+	return nil
+}
+
+// missed asks all questions that the learner has yet to answer correctly.
+func (p *workshopMode) missed([]string) error {
+	switch {
+	case len(p.Progress.Lessons.Missed(p.Course.Chapters, p.Course.Route)) == 0:
+		p.say("No missed question is left.")
+	case p.Scripted:
+		p.say("Questions are asked only if the input is a terminal.")
+	default:
+		p.offered, p.reading = "", nil
+		p.sayLesson(lessons.MissedQuestions())
+	}
+	return nil
 }
 
 // resume writes the lesson up to its next pause.
 func (p *workshopMode) resume([]string) error {
+	if p.awaited() != nil {
+		p.sayAwaited()
+		return nil
+	}
 	if p.reading == nil || p.reading.Pause() == nil {
 		p.say(`No lesson is paused. Type "next" for the next lesson or exercise.`)
 		return nil
@@ -118,37 +175,44 @@ func (p *workshopMode) resume([]string) error {
 	return nil
 }
 
-// sayLessonEnd says what follows the open lesson, if it has been written to its end.
+// sayLessonEnd gives the result of the open lesson and says what follows it, if it has been written to its end.
 func (p *workshopMode) sayLessonEnd() {
-	if p.reading.Pause() != nil || p.opened != nil {
+	r := p.reading
+	if r.Pause() != nil || r.Awaited() != nil {
 		return
 	}
-	if n := p.Course.After(p.item, p.Progress); n >= 0 {
-		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), draw.FullStop(p.named(n)))
-	} else if p.Course.Ending(p.Progress) >= 0 {
+	r.Finish()
+	if r.RetakeReason() == "" {
+		p.say(`%s Type "again" to take it again.`, r.Result())
+	} else if r.Result() != "" {
+		p.say("%s", r.Result())
+	}
+	switch n := p.Course.After(p.item, p.Progress); {
+	case p.opened != nil:
+	case n < 0:
+		p.say(`End of the lesson. Type "next" for the course summary.`)
+	case p.Course.Items[n].IsFinale():
 		p.say(`End of the lesson. Type "next" for the finale, in which your app survives the loss of a node.`)
-	} else {
-		p.say("End of the last lesson.")
+	default:
+		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), draw.FullStop(p.named(n)))
 	}
 }
 
-// questionFor returns the written question with a number. For 0, it returns the question at the pause, or else the only
-// unanswered one. The result is nil if there is no such question.
+// questionFor returns the written question with a number, or for 0 the one that was written last. The result is nil if
+// there is no such question.
 func (p *workshopMode) questionFor(n int) *subject.Asked {
-	if q := p.pausedQuestion(); p.reading == nil || n == 0 && q != nil {
-		return q
-	}
-	var found []*subject.Asked
-	for _, part := range p.reading.Parts[:p.reading.Shown] {
-		q := p.reading.Asked(part.Question)
-		if q != nil && part == q.Parts[0] && (q.Position == n || n == 0 && q.Chosen == subject.Unanswered) {
-			found = append(found, q)
-		}
-	}
-	if len(found) != 1 {
+	if p.reading == nil {
 		return nil
 	}
-	return found[0]
+	if n == 0 {
+		return p.reading.LastQuestion()
+	}
+	for _, part := range p.reading.Parts[:p.reading.Shown] {
+		if q := p.reading.Asked(part.Question); q != nil && q.Position == n {
+			return q
+		}
+	}
+	return nil
 }
 
 // answer takes a letter, which may follow the number of a question.
@@ -181,16 +245,19 @@ func (p *workshopMode) answer(args []string) error {
 func (p *workshopMode) sayAfterAnswer(q *subject.Asked) {
 	for i, s := range p.reading.All {
 		switch _, edited := p.reading.Edit(i); {
-		case s.Question != q.Question:
+		case s.Question != q.Original:
 		case edited:
 			p.say(`Sample %d has your earlier edit. Type "sample %[1]d restore" to run the question's code.`, i+1)
 		default:
 			p.say(`Type "sample %d" to watch it happen.`, i+1)
 		}
 	}
-	if p.reading.Pause() != nil {
+	if p.awaited() != nil {
+		p.sayAwaited()
+	} else if p.reading.Pause() != nil {
 		p.say(`Type "continue" to read on.`)
 	}
+	p.sayLessonEnd()
 }
 
 // choiceIndex returns the index of the choice that a letter names, or -1.

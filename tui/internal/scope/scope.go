@@ -50,7 +50,7 @@ const (
 	AppText     // its text is typed
 	PredictText // a prediction has some text
 	Question    // an unanswered question of a lesson is on the screen
-	Summary     // the course summary, while it offers to stop the nodes
+	Summary     // the course summary
 )
 
 // Anywhere has every scope.

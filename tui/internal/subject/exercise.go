@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/costview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -28,7 +29,7 @@ type Exercise struct {
 	Attempt  *verdictview.Attempt
 	Asked    bool      // the learner has asked for a verdict
 	App      *app.View // nil unless the exercise runs the to-do app
-	InEnding bool      // the screen offers the steps that end the route
+	InEnding bool      // the screen shows the finale
 
 	workshop *Workshop
 	display  *Display
@@ -62,6 +63,22 @@ func NewExercise(w *Workshop, item int, d *Display) *Exercise {
 		x.StoreVerdict()
 	}
 	return x
+}
+
+// Title implements Subject.
+func (x *Exercise) Title() string {
+	if x.InEnding {
+		return lessons.Finale().Title
+	}
+	return x.base.Title()
+}
+
+// Place returns the index of the item that is shown: the exercise, or the finale that runs on its app.
+func (x *Exercise) Place() int {
+	if x.InEnding {
+		return x.workshop.Course.Finale()
+	}
+	return x.Item
 }
 
 // Keys implements Subject.
@@ -138,14 +155,14 @@ func (x *Exercise) Status() string {
 	a, stored := x.Attempt, x.workshop.Progress.Status[x.Exercise.ID]
 	unsolvedStart := a.Untouched && a.Status() == workshop.NotYet
 	switch {
+	case x.InEnding: // the finale stops nodes on purpose, so a verdict on the cluster says nothing
+		return draw.Muted.Render(x.workshop.Course.Result(x.Place(), x.workshop.Progress))
 	case a.Grading:
 		return draw.Muted.Render(a.Working())
 	case unsolvedStart && x.Asked:
 		return a.Summary() + draw.Muted.Render(" · start file")
 	case unsolvedStart || a.Status() == "":
 		return verdictview.StatusSign(stored).String()
-	case x.InEnding && stored == workshop.Passed && a.Status() != workshop.Passed: // the ending stops nodes on purpose
-		return draw.Muted.Render("passed earlier")
 	case stored == workshop.Passed && a.Status() != workshop.Passed:
 		return a.Summary() + draw.Muted.Render(" · passed earlier")
 	}
@@ -158,12 +175,10 @@ func (x *Exercise) Continuation() string {
 	switch n := c.After(x.Item, x.workshop.Progress); {
 	case x.InEnding:
 		return "The next step is shown above the prompt."
-	case n < 0 && c.Ending(x.workshop.Progress) >= 0:
-		return "Press n for the finale, in which your app survives the loss of a node."
-	case n < 0 && c.AllLessons(x.Item, len(c.Items)):
-		return "This was the last exercise. Press esc to return to the chapters."
 	case n < 0:
-		return "No exercises remain. Press esc to return to the chapters."
+		return "No exercises remain. Press n for the course summary."
+	case c.Items[n].IsFinale():
+		return "Press n for the finale, in which your app survives the loss of a node."
 	case c.Rank(n) < c.Rank(x.Item):
 		return "Press n to return to an unfinished part of the course: " + c.Items[n].Title() + "."
 	case x.App != nil && x.display.Focus != pane.App:

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/verdictview"
@@ -36,6 +38,7 @@ func NewWorkshop(s *grading.Session, env environ.Env) (*Workshop, error) {
 		return nil, errors.New("there are no lessons")
 	}
 	c.SetRoute(p.Route)
+	p.Lessons, _ = s.Folder.LessonRecords() // opening a lesson reports the error
 	return &Workshop{s, s.Folder, c, p, env, map[*exercises.Exercise]*verdictview.Attempt{}}, nil
 }
 
@@ -52,9 +55,23 @@ func (w *Workshop) Update(p *grading.Progress) bool {
 	if p == nil || p.Seq < w.Progress.Seq {
 		return false
 	}
-	p.Place, w.Progress = w.Progress.Place, p
+	p.Place, p.Lessons, w.Progress = w.Progress.Place, w.Progress.Lessons, p
 	w.Course.SetRoute(p.Route)
 	return true
+}
+
+// record changes what the learner has done in a lesson. The change counts even if it cannot be stored.
+func (w *Workshop) record(lesson string, change func(r *workshop.LessonRecord)) error {
+	w.Progress.Lessons.Update(lesson, change)
+	return w.Folder.UpdateLessonRecord(lesson, change)
+}
+
+// SetFinale changes the status of the finale, unless it is done.
+func (w *Workshop) SetFinale(status grade.Status) error {
+	if old := w.Progress.Lessons.Finale(); old == workshop.Done || old == status {
+		return nil
+	}
+	return w.record(lessons.Finale().ID, func(r *workshop.LessonRecord) { r.Status = status })
 }
 
 // LacksRoute reports whether the learner is on the whole course, although it has shorter routes.
