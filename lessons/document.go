@@ -3,7 +3,6 @@ package lessons
 import (
 	"bytes"
 	"errors"
-	"html"
 	"regexp"
 	"strings"
 	"unicode"
@@ -14,6 +13,7 @@ import (
 
 // Document is a Markdown file of a course.
 type Document struct {
+	// Title is plain text on one line. It must be escaped before it is used in Markdown.
 	Title string
 	// Text is the document's Markdown without HTML comments. It starts with the title as a heading.
 	Text     string
@@ -91,11 +91,27 @@ func (d *Document) findTitle() error {
 	d.Text = strings.TrimSpace(d.Text)
 	first, _, _ := strings.Cut(d.Text, "\n")
 	m := titleLine.FindStringSubmatch(strings.TrimSpace(first))
-	if m == nil {
+	if m != nil {
+		d.Text = "# " + m[1] + d.Text[len(first):]
+		d.Title = readTitle(m[1], d.Text)
+	}
+	if d.Title == "" {
 		return errors.New(`the first line must be the title, as in "# Title"`)
 	}
-	d.Title, d.Text = html.UnescapeString(m[1]), "# "+m[1]+d.Text[len(first):]
 	return nil
+}
+
+// readTitle returns the text of a document's first heading. Every command reads all titles, so it parses only a title
+// that may have markup, and the rest of the document only if the title may refer to a link definition.
+func readTitle(markdown, document string) string {
+	if !strings.ContainsAny(markdown, "\\&*_`<[#") {
+		return titleText(markdown)
+	}
+	if !strings.Contains(markdown, "[") {
+		document = "# " + markdown
+	}
+	doc := Parse(document)
+	return doc.Of(doc.Blocks[0]).AsTitle()
 }
 
 // Directive returns the values listed in all comments with the given name. For example, the comment <!-- name: a, b -->

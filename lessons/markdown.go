@@ -6,6 +6,7 @@ import (
 	"html"
 	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
@@ -13,6 +14,8 @@ import (
 	"github.com/yuin/goldmark/parser"
 	gmhtml "github.com/yuin/goldmark/renderer/html"
 	gmtext "github.com/yuin/goldmark/text"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // markdownParser reads CommonMark with tables. All text of a course is parsed by it, wherever it is shown.
@@ -86,6 +89,20 @@ func (f Fragment) Words() string {
 		f.writeWords(&b, n)
 	}
 	return strings.TrimSpace(b.String())
+}
+
+// AsTitle is like Words, but returns one line that is safe to print on a terminal.
+func (f Fragment) AsTitle() string { return titleText(f.Words()) }
+
+// titleText removes control characters, and replaces each run of white space with one space.
+func titleText(text string) string {
+	text = strings.Map(func(r rune) rune {
+		if value.IsControl(r) && !unicode.IsSpace(r) {
+			return -1
+		}
+		return r
+	}, text)
+	return strings.Join(strings.Fields(text), " ")
 }
 
 func (f Fragment) writeWords(b *strings.Builder, n ast.Node) {

@@ -143,8 +143,9 @@ func readCourse(source string, files fs.FS) (*Course, error) {
 	c := &Course{Files: files}
 	if readme, readErr := fs.ReadFile(files, "README.md"); readErr == nil {
 		d, _ := lessons.ParseDocument(string(readme)) // a README needs no title
-		title, _, _ := strings.Cut(d.Title, "[![")    // badges follow
-		c.Name = lessons.Parse("# " + title).Words()
+		beforeBadges, _, _ := strings.Cut(d.Text, "[![")
+		d, _ = lessons.ParseDocument(beforeBadges)
+		c.Name = d.Title
 	}
 	if err == nil {
 		c.Chapters, c.Flaws, err = lessons.Draft(files)

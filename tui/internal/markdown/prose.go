@@ -54,7 +54,11 @@ func (p *prose) block(n ast.Node, w int) []string {
 		if n.Level == 1 {
 			style = ansi.Style{}.ForegroundColor(draw.AccentInk).Bold()
 		}
-		lines = draw.WrapStyled(p.inline(n, style), w)
+		text := p.inline(n, style)
+		if n.Level == 1 && n.Pos() == 0 { // the title, which must read as it does in lists
+			text = styled(style, p.doc.Of(n).AsTitle())
+		}
+		lines = draw.WrapStyled(text, w)
 	case *ast.Blockquote:
 		lines = prefixed(p.blocks(p.doc.Children(n), w-2, false), draw.Border.Render("│")+" ")
 	case *ast.List:

@@ -83,7 +83,7 @@ func (c *converter) question(s Section, q *lessons.Question) string {
 	if q.Sample != nil {
 		answer.WriteString(c.html(inputs(q.Sample), result(q.Sample)))
 	}
-	fmt.Fprintf(&c.answers, "<h4>%s, question %d</h4>\n%s", html.EscapeString(s.Title.Words()), q.Number, &answer)
+	fmt.Fprintf(&c.answers, "<h4>%s, question %d</h4>\n%s", html.EscapeString(s.Title.AsTitle()), q.Number, &answer)
 	fmt.Fprintf(&b, "</ol>\n<details><summary>Show the answer</summary>\n%s</details></div>\n", &answer)
 	return b.String()
 }

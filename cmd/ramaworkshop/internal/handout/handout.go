@@ -136,8 +136,8 @@ func (h *Handout) chapter(c *lessons.Chapter) *Chapter {
 			return added
 		}
 	}
-	title, _, _ := strings.Cut(c.Intro, "\n")
-	added := &Chapter{Section: h.introduction(c, title), source: c}
+	added := &Chapter{Section: h.introduction(c, c.Intro), source: c}
+	added.Parts = nil
 	h.Chapters = append(h.Chapters, added)
 	h.added[sectionKey{"chapter", c.ID}] = true
 	return added
