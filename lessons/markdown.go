@@ -63,6 +63,14 @@ func IsParagraph(n ast.Node) bool {
 	return n.Kind() == ast.KindParagraph || n.Kind() == ast.KindTextBlock
 }
 
+// SplitParagraph separates the paragraph with which a fragment starts, if any, from the other blocks.
+func (f Fragment) SplitParagraph() (paragraph, rest Fragment) {
+	if len(f.Blocks) > 0 && IsParagraph(f.Blocks[0]) {
+		return f.Of(f.Blocks[0]), f.Of(f.Blocks[1:]...)
+	}
+	return f.Of(), f.Of(f.Blocks...)
+}
+
 // Code returns the text and the language of a block that is displayed verbatim. That includes a block of HTML, because
 // a course's HTML is never interpreted. ok is false for any other node.
 func (f Fragment) Code(n ast.Node) (text, language string, ok bool) {

@@ -2,13 +2,11 @@ package lessons
 
 import (
 	"bytes"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 
 	"github.com/yuin/goldmark/ast"
-	extast "github.com/yuin/goldmark/extension/ast"
 )
 
 // Page is the structure of a lesson. The screen, plain mode and the handout present it.
@@ -149,8 +147,7 @@ func (p *Page) findExperiments() {
 
 // canBeIntroduced reports whether a part is a block of code, a list or a table that has no role yet.
 func (p *Part) canBeIntroduced() bool {
-	kinds := []ast.NodeKind{ast.KindFencedCodeBlock, ast.KindCodeBlock, ast.KindList, extast.KindTable}
-	return p.Kind == ProsePart && p.Question == nil && slices.Contains(kinds, p.Blocks[0].Kind())
+	return p.Kind == ProsePart && p.Question == nil && (isCodeOrTable(p.Blocks[0]) || p.Blocks[0].Kind() == ast.KindList)
 }
 
 // NextPause returns the number of parts up to and including the first experiment or choices at index from or later. If

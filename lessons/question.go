@@ -33,9 +33,6 @@ type Question struct {
 // List returns the part that has the choices.
 func (q *Question) List() *Part { return q.Parts[len(q.Parts)-1] }
 
-// Choice is a possible answer, with the reason why it is right or wrong.
-type Choice struct{ Text, Reason Fragment }
-
 // ChoiceLetters names the choices of a question, and so limits their number. Digits would be mistaken for the values
 // that many choices consist of.
 const ChoiceLetters = "abcdef"
@@ -43,10 +40,7 @@ const ChoiceLetters = "abcdef"
 // Letter returns the name of the ith choice.
 func Letter(i int) string { return ChoiceLetters[i : i+1] }
 
-var (
-	questionID = regexp.MustCompile(`^[\pL\pM\pN_.-]+$`)
-	checkBox   = regexp.MustCompile(`^\[[ xX]\](?:[ \t]+|\n|$)`)
-)
+var questionID = regexp.MustCompile(`^[\pL\pM\pN_.-]+$`)
 
 // findQuestions attaches each valid question to its parts. The parts of an invalid one remain ordinary text.
 func (p *Page) findQuestions(marked []markedPart) {
@@ -130,14 +124,6 @@ func hasSecondParagraph(item ast.Node) bool {
 	return item.ChildCount() > 1 && IsParagraph(item.FirstChild().NextSibling())
 }
 
-// boxOf returns the check box with which a list item starts, including the space after it, or "".
-func boxOf(item Fragment) string {
-	if len(item.Blocks) == 0 || !IsParagraph(item.Blocks[0]) {
-		return ""
-	}
-	return string(checkBox.Find(item.Blocks[0].Lines().Value(item.Source)))
-}
-
 // readChoices sets the choices from the last part. If they are valid, it removes their check boxes from the document.
 func (q *Question) readChoices() error {
 	list := q.List()
@@ -149,24 +135,18 @@ func (q *Question) readChoices() error {
 	seen := map[string]bool{}
 	for i, n := range items {
 		item := list.Children(n)
-		box, text := boxOf(item), ""
-		if box != "" {
-			text = strings.TrimSpace(string(item.Blocks[0].Lines().Value(item.Source))[len(box):])
+		c, err := newChoice(item, Letter(i))
+		if err != nil {
+			return err
 		}
-		switch {
-		case box == "":
-			return fmt.Errorf("has no [ ] or [x] at the start of choice %s; add one", Letter(i))
-		case text == "":
-			return fmt.Errorf("has no text in choice %s; write it after the check box", Letter(i))
-		case len(item.Blocks) == 1:
-			return fmt.Errorf("has no reason for choice %s; add an indented paragraph below it, after an empty line", Letter(i))
-		case seen[text]:
+		if seen[c.spelling()] {
 			return fmt.Errorf("repeats an earlier choice as choice %s; change one", Letter(i))
-		case box[1] != ' ':
+		}
+		if boxOf(item)[1] != ' ' {
 			q.Right, right = i, append(right, Letter(i))
 		}
-		seen[text] = true
-		q.Choices = append(q.Choices, Choice{item.Of(item.Blocks[0]), item.Of(item.Blocks[1:]...)})
+		seen[c.spelling()] = true
+		q.Choices = append(q.Choices, c)
 	}
 	if len(right) == 0 {
 		return errors.New("has no right choice; mark one with [x]")
@@ -174,22 +154,10 @@ func (q *Question) readChoices() error {
 	if len(right) > 1 {
 		return fmt.Errorf("has more than one right choice (%s); mark only one with [x]", strings.Join(right, ", "))
 	}
-	for _, c := range q.Choices {
-		removeStart(c.Text.Blocks[0], len(boxOf(c.Text)))
+	for i := range q.Choices {
+		q.Choices[i].removeBox()
 	}
 	return nil
-}
-
-// removeStart removes the first n bytes of a paragraph.
-func removeStart(paragraph ast.Node, n int) {
-	end := paragraph.Pos() + n
-	for first := paragraph.FirstChild(); first != nil && first.Pos() < end; first = paragraph.FirstChild() {
-		if text, ok := first.(*ast.Text); ok && text.Segment.Stop > end {
-			text.Segment.Start = end
-			return
-		}
-		paragraph.RemoveChild(paragraph, first)
-	}
 }
 
 // attach makes the parts and the samples refer to the question, and computes its digest.

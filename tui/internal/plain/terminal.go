@@ -41,10 +41,12 @@ func (p *terminal) fragments(fragments ...lessons.Fragment) {
 			p.blocks(f)
 			continue
 		}
-		p.prose(f, f.Label)
-		if !f.Tight {
+		paragraph, rest := f.SplitParagraph()
+		p.prose(paragraph, f.Label)
+		if !f.Tight && len(rest.Blocks) == 0 {
 			p.say("")
 		}
+		p.blocks(rest)
 	}
 }
 
@@ -67,10 +69,8 @@ func (p *terminal) list(f lessons.Fragment, list *ast.List) {
 	for i, item := range items {
 		rest := f.Children(item)
 		if list.IsOrdered() {
-			first := f.Of()
-			if len(rest.Blocks) > 0 && lessons.IsParagraph(rest.Blocks[0]) {
-				first.Blocks, rest.Blocks = rest.Blocks[:1], rest.Blocks[1:]
-			}
+			var first lessons.Fragment
+			first, rest = rest.SplitParagraph()
 			p.prose(first, markdown.ItemMarker(list, i))
 			if !list.IsTight || len(rest.Blocks) > 0 || i == len(items)-1 {
 				p.say("")

@@ -71,14 +71,16 @@ func (c *converter) question(s Section, q *lessons.Question) string {
 	}
 	b.WriteString(`<ol type="a" dir="auto">`)
 	for _, choice := range q.Choices {
-		b.WriteString("<li>" + c.inline(choice.Text) + "</li>\n")
+		paragraph, rest := choice.Text.SplitParagraph()
+		b.WriteString("<li>" + c.inline(paragraph) + c.html(rest) + "</li>\n")
 	}
 	for _, f := range q.Answer() {
 		if f.Label != "" {
-			answer.WriteString(`<p class="verdict"><strong>` + f.Label + "</strong><bdi>" + c.inline(f) + "</bdi></p>\n")
-		} else {
-			answer.WriteString(c.html(f))
+			paragraph, rest := f.SplitParagraph()
+			fmt.Fprintf(&answer, "<p class=\"verdict\"><strong>%s</strong><bdi>%s</bdi></p>\n", f.Label, c.inline(paragraph))
+			f = rest
 		}
+		answer.WriteString(c.html(f))
 	}
 	if q.Sample != nil {
 		answer.WriteString(c.html(inputs(q.Sample), result(q.Sample)))
