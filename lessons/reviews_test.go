@@ -17,6 +17,9 @@ func TestCourseQuestionsAreValid(t *testing.T) {
 					t.Errorf("route %s: %v", r.ID, err)
 				}
 				for _, q := range page.Questions {
+					if err := q.CheckContext(); err != nil {
+						t.Errorf("route %s: %v", r.ID, err)
+					}
 					if questions++; q.Sample != nil {
 						tested++
 					}

@@ -32,6 +32,8 @@ type Sample struct {
 	Question *Question
 	// cursor is the offset in Code at which the experiment starts, or nil if it is not specified.
 	cursor *int
+	// includes has the names of the samples whose code is part of the setup.
+	includes []string
 }
 
 // samplesFile is a .samples file. Its text is "" if it does not exist.
@@ -182,6 +184,7 @@ func (s *Sample) addSetup(p *samplePart, samples map[string]*Sample, fail func(i
 			fail(p.line+1+i, "there is no sample named %s to include", include[1])
 		default:
 			*into += samples[include[1]].Code + "\n"
+			s.includes = append(s.includes, include[1])
 		}
 	}
 }

@@ -37,6 +37,11 @@ func (d *Checker) CheckSamples(ctx context.Context, ids []string) (passed int) {
 			if len(ids) == 0 {
 				page := l.Page()
 				check(slices.Concat(page.SampleErrors, page.QuestionErrors), nil, page.Samples...)
+				for _, q := range page.Questions {
+					if err := q.CheckContext(); err != nil {
+						d.report(err.Error())
+					}
+				}
 			}
 		}
 	}
