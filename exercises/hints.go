@@ -133,7 +133,7 @@ func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 func matchesCheck(target string, c grade.Check) bool {
 	rest, ok := strings.CutPrefix(c.Name, target)
 	next, _ := utf8.DecodeRuneInString(rest)
-	return target == c.Code || ok && !unicode.IsLetter(next) && !unicode.IsDigit(next)
+	return target == c.Code || ok && !unicode.In(next, unicode.Letter, unicode.Mark, unicode.Digit)
 }
 
 // CheckHints verifies that the check names and finding codes mentioned by the hints exist. It looks for each one in

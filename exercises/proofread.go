@@ -100,7 +100,7 @@ var (
 	nonProse     = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`|<!--.*?-->|\\]\\([^)\n]*\\)|https?://\\S+|&\\w+;")
 	markdownLink = regexp.MustCompile(`\[[^\]\n]*\]\(\s*([^)\s]+)[^)\n]*\)`)
 	commandRef   = regexp.MustCompile(
-		`ramaworkshop (?:lesson|hint|solution|reset|skip|check) ([a-z0-9]+(?:-[a-z0-9]+)*)`)
+		`ramaworkshop (?:lesson|hint|solution|reset|skip|check) ([\p{Ll}\pM0-9]+(?:-[\p{Ll}\pM0-9]+)*)`)
 )
 
 // maskNonProse replaces everything except prose with spaces, so that offsets are preserved.

@@ -15,9 +15,9 @@ var (
 	literalValue = regexp.MustCompile(`^(nil|true|false|-?\d+(\.\d+)?|"[^"]*"|\[.*\]|#?\{.*\})$`)
 	// programText matches code that is part of a program, such as HashBy("k"), ops.Inc, AllAfter or *name. It rejects
 	// printed text, such as "sent 2".
-	programText = regexp.MustCompile(`^(\*|\$\$|[\w.]+\(|(\w+\.)?[A-Z]\w*$)`)
+	programText = regexp.MustCompile(`^(\*|\$\$|[\pL\pM\pN_.]+\(|([\pL\pM\pN_]+\.)?\p{Lu}[\pL\pM\pN_]*$)`)
 	// valueToken splits a value so that spacing and commas do not matter, except in strings.
-	valueToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[\pL\pN_.-]+|[^\s,]`)
+	valueToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[\pL\pM\pN_.-]+|[^\s,]`)
 )
 
 // words returns the text of a choice, without a final period.

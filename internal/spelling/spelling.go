@@ -16,6 +16,8 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+
+	"golang.org/x/text/unicode/norm"
 )
 
 // packed is the sorted, prefix-compressed dictionary. Each entry starts with a capital letter, which gives the length
@@ -51,7 +53,7 @@ func (c *Checker) Know(text string) {
 	if c.known == nil {
 		c.known = map[string]bool{}
 	}
-	for _, w := range word.FindAllString(text, -1) {
+	for _, w := range word.FindAllString(norm.NFC.String(text), -1) {
 		c.known[strings.ToLower(w)] = true
 		for _, part := range camelCasePart.FindAllString(w, -1) { // split names such as NumPartitions
 			c.known[strings.ToLower(part)] = true
@@ -70,12 +72,12 @@ func (c *Checker) Names(text string) {
 }
 
 var (
-	word          = regexp.MustCompile(`\pL+(?:['’]\pL+)*`)
+	word          = regexp.MustCompile(`\pL[\pL\pM]*(?:['’]\pL[\pL\pM]*)*`)
 	camelCasePart = regexp.MustCompile(`\p{Lu}*\p{Ll}+`)
 )
 
-// Doubt is a likely misspelling. Word is the word as written, At is the word's offset in the text, and Meant is the
-// suggested correction.
+// Doubt is a likely misspelling. Word is the word with its accents composed, At is its offset in the text, and Meant is
+// the suggested correction.
 type Doubt struct {
 	Word, Meant string
 	At          int
@@ -88,7 +90,7 @@ func (c *Checker) Check(text string) []Doubt {
 	seen := map[string]bool{}
 	unknown, total := 0, 0
 	for _, at := range word.FindAllStringIndex(text, -1) {
-		w := text[at[0]:at[1]]
+		w := norm.NFC.String(text[at[0]:at[1]])
 		if !isSeparateWord(text, at[0], at[1]) || strings.ToLower(w[1:]) != w[1:] {
 			continue
 		}
