@@ -1,7 +1,7 @@
 package lessons
 
 import (
-	"bytes"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -97,6 +97,12 @@ func boldStart(n ast.Node) ast.Node {
 	return nil
 }
 
+var (
+	wordWithPeriod = regexp.MustCompile(`([\pL\pM\pN'’]*)\.(?: |$)`)
+	// abbreviation matches a word whose period need not end a sentence. A single letter ends "e.g.", "i.e." or "z. B.".
+	abbreviation = regexp.MustCompile(`(?i)^(\pL\pM*|al|approx|ca|cf|eg|esp|etc|excl|fig|ie|incl|resp|viz|vs)$`)
+)
+
 // findNote sets the kind and the summary of a part that is a note.
 func (p *Part) findNote() {
 	quote := p.Blocks[0]
@@ -111,13 +117,14 @@ func (p *Part) findNote() {
 			continue
 		}
 		words := text.Value(p.Source)
-		period := bytes.Index(words, []byte(". "))
-		if period < 0 && bytes.HasSuffix(words, []byte(".")) && (text.SoftLineBreak() || n.NextSibling() == nil) {
-			period = len(words) - 1
-		}
-		if period >= 0 {
-			p.Summary.End = text.Segment.Start + period + 1
-			return
+		for _, m := range wordWithPeriod.FindAllSubmatchIndex(words, -1) {
+			end := m[3] + len(".")
+			endsWord := end < len(words) || text.SoftLineBreak()
+			endsParagraph := end == len(words) && n.NextSibling() == nil
+			if endsParagraph || endsWord && !abbreviation.Match(words[m[2]:m[3]]) {
+				p.Summary.End = text.Segment.Start + end
+				return
+			}
 		}
 	}
 }
