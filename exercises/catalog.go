@@ -41,6 +41,8 @@ type Exercise struct {
 	app    AppRole
 	// Handler is the record type whose handler the learner writes in this exercise of the to-do app, or "".
 	Handler string
+	// ShowsPlacement is set if exercise.md asks for the picture of tasks on threads and workers.
+	ShowsPlacement bool
 	// ThirdParty is set for the exercises of Load and Draft. Their code may open real data while it is graded.
 	ThirdParty bool
 

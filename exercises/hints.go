@@ -47,6 +47,7 @@ func (e *Exercise) readText(text string) error {
 		e.Continues = ids[0]
 	}
 	e.module = cmp.Or(d.Directive("module")...)
+	e.ShowsPlacement = slices.Contains(d.Directive("show"), "placement")
 	e.app, e.Handler = AppRole(cmp.Or(d.Directive("app")...)), cmp.Or(d.Directive("handler")...)
 	headings := func(s string) [][]int {
 		comments := lessons.Comments(s)

@@ -10,6 +10,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
+func TestPlacementNeedsItsDirective(t *testing.T) {
+	for text, want := range map[string]bool{"# Threads and workers": false, "# T\n<!-- show: placement -->": true} {
+		c, err := exercises.Load(folder(map[string]string{"01-basics/02-add/exercise.md": text}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Find("add").ShowsPlacement; got != want {
+			t.Errorf("%q: got %v", text, got)
+		}
+	}
+}
+
 func TestHintHeadings(t *testing.T) {
 	for second, want := range map[string][]string{
 		"## Hint \t\ntwo":            {"one", "two"},

@@ -19,6 +19,7 @@ func TestProofread(t *testing.T) {
 		"01-a/01-first.md": {Data: []byte("# First\n\nThe partitons of `wrod` and a [picture](pic.txt).\n\n```text\n" + strings.Repeat("=", 90) + "\nteh\n```\n")},
 		"01-a/02-next.md": {Data: []byte("# Next\n\nAfter [the first](first), [this](01-first.md#x) and [that](02-secnd.md).\r\n" +
 			"Look at [it](https://go.dev/doc), [not](https:///x) there.\nType `ramaworkshop lesson frist`.\n")},
+		"01-a/03-cafe\u0301.md":      {Data: []byte("# Accents\n\nType `ramaworkshop lesson cafe\u0301`.\n")},
 		"01-a/02-second/exercise.md": {Data: []byte("# Second\n\nType `ramaworkshop hint second`, or `f[T](x)`. Recieve it.\n")},
 		"01-a/pic.txt":               {Data: []byte("x")},
 	}

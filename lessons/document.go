@@ -33,6 +33,7 @@ type marker struct {
 const (
 	sampleMarker   = "sample"
 	questionMarker = "question"
+	stepsMarker    = "prompt-steps"
 )
 
 var (
@@ -52,7 +53,7 @@ func ParseDocument(text string) (Document, error) {
 		d.comments = append(d.comments, comment)
 		kind, name, hasName := strings.Cut(strings.TrimSpace(comment), ":")
 		name = strings.TrimSpace(name)
-		isMarker := hasName && kind == sampleMarker || kind == questionMarker
+		isMarker := hasName && kind == sampleMarker || kind == questionMarker || kind == stepsMarker
 		kept = append(kept, text[from:span[0]]...)
 		before, after := bytes.TrimRight(kept, " \t"), strings.TrimLeft(text[span[1]:], " \t")
 		startsLine, endsLine := len(before) == 0 || before[len(before)-1] == '\n', after == "" || after[0] == '\n'
@@ -61,7 +62,7 @@ func ParseDocument(text string) (Document, error) {
 			kept, after = before, strings.TrimPrefix(after, "\n")
 			if bytes.HasSuffix(kept, []byte("\n\n")) {
 				after = strings.TrimPrefix(after, "\n")
-			} else if isMarker && (kind == sampleMarker || questionID.MatchString(name)) {
+			} else if isMarker && (kind != questionMarker || questionID.MatchString(name)) {
 				// The marked block must not become part of the previous one.
 				kept = append(kept, '\n')
 			}

@@ -77,6 +77,7 @@ func newPage(file string, d Document, samples func(marked []markedPart) ([]*Samp
 	}
 	p.Samples, p.SampleErrors = samples(marked[sampleMarker])
 	p.findQuestions(marked[questionMarker])
+	p.findPromptSteps(marked[stepsMarker])
 	p.findExperiments()
 	return p
 }

@@ -28,6 +28,8 @@ type Sample struct {
 	Want *string
 	// Experiment follows the sample. Its Text is "" if there is none.
 	Experiment Experiment
+	// PromptSteps is the later paragraph that says what to enter at the sample's prompt, or nil.
+	PromptSteps *PromptSteps
 	// Question contains the sample, or is nil.
 	Question *Question
 	// cursor is the offset in Code at which the experiment starts, or nil if it is not specified.
@@ -98,7 +100,7 @@ func attachSamples(byName map[string]*Sample, marked []markedPart) (attached []*
 		}
 		if code, _, _ := m.part.Code(m.part.Blocks[0]); code == s.Code {
 			own := *s
-			own.Experiment, own.Question = Experiment{}, nil // they belong to the page
+			own.Experiment, own.PromptSteps, own.Question = Experiment{}, nil, nil // they belong to the page
 			m.part.Kind, m.part.Sample, seen[m.name] = SamplePart, &own, true
 			attached = append(attached, &own)
 		}

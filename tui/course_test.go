@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -83,13 +84,17 @@ func TestLessonPages(t *testing.T) {
 
 // A heading that would be the last line of a page begins the next one.
 func TestPagesKeepHeadings(t *testing.T) {
-	lines := strings.Split("a b c d e f g h", " ")
-	lines = append(lines, "", " "+markdown.HeadingPrefix+"Heading", "", "text", "more")
-	if next := nextPage(lines, 0, 11); next != 9 {
-		t.Errorf("the next page begins with line %d", next)
-	}
-	if next := nextPage(lines, 0, 8); next != 9 {
-		t.Errorf("the next page begins with line %d", next)
+	const rows = 11
+	for block, want := range map[string]int{
+		"## Heading": 8, "# Heading": 8, "## " + strings.Repeat("long ", 12): 8, "**Bold** text.": 10,
+	} {
+		page := lessonOf(t, "# T\n\na\n\nb\n\nc\n\nd\n\n"+block+"\n\ntext\\\nmore\\\nand more", "").Page()
+		reading := &subject.Reading{Samples: &subject.Samples{}, Parts: page.Parts, Shown: len(page.Parts)}
+		v := lessonView{reading: reading, samples: sampleView{Samples: reading.Samples}}
+		v.fit(40, rows, 0)
+		if v.turn(40); v.Top != want {
+			t.Errorf("after %q, the next page begins with line %d, want %d", block, v.Top, want)
+		}
 	}
 }
 

@@ -1,12 +1,11 @@
 package tui
 
 import (
-	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/yuin/goldmark/ast"
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -32,8 +31,8 @@ type lessonView struct {
 	// textTop. Only the code scrolls, and codeRows of it are visible.
 	alone             bool
 	textTop, codeRows int
-	// recipe replaces the experiment while the prompt has the focus, unless it is "".
-	recipe string
+	// steps replace the experiment while the prompt has the focus, unless they are nil.
+	steps *lessons.PromptSteps
 
 	// paged says that the last page may have empty lines at its end, so that what is new on it
 	// begins at the top.
@@ -115,8 +114,8 @@ func (v *lessonView) compose(w int, fold bool) composition {
 // afterSample returns an empty line and the experiment or the question of the ith sample, or nil if it has none.
 func (v *lessonView) afterSample(i, w int) []string {
 	lines := v.md.Fragment(v.samples.All[i].Experiment.Fragment, w)
-	if v.recipe != "" {
-		lines = v.md.Render(v.recipe, w)
+	if v.steps != nil {
+		lines = v.promptSteps(v.steps, w)
 	} else if q := v.reading.Asked(v.samples.All[i].Question); q != nil {
 		lines = v.questionBelowSample(q, w)
 	}
@@ -126,28 +125,20 @@ func (v *lessonView) afterSample(i, w int) []string {
 	return append([]string{""}, lines...)
 }
 
-// recipePattern matches the words that send the reader to the prompt.
-var recipePattern = regexp.MustCompile("`8`\\sfor\\sthe\\sprompt")
-
-// findRecipe returns the instructions for the prompt that follow a sample, with any block of inputs joined, or "".
-func findRecipe(parts []*lessons.Part, s *lessons.Sample) string {
-	var latest *lessons.Sample
-	for i, part := range parts {
-		latest = cmp.Or(part.Sample, latest)
-		if latest == nil || latest.At != s.At || !recipePattern.MatchString(part.Markdown) {
-			continue
+// promptSteps draws instructions for the prompt. It joins their inputs, to leave room for the prompt itself.
+func (v *lessonView) promptSteps(steps *lessons.PromptSteps, w int) []string {
+	var inputs []string
+	for line := range strings.Lines(steps.Inputs) {
+		if line = strings.TrimSpace(line); line != "" {
+			quote := strings.Repeat("`", strings.Count(line, "`")+1)
+			inputs = append(inputs, quote+" "+line+" "+quote)
 		}
-		var inputs []string
-		if i+1 < len(parts) {
-			if code, language, _ := part.Code(parts[i+1].Blocks[0]); language == "text" {
-				for line := range strings.Lines(code) {
-					inputs = append(inputs, "`"+strings.TrimSpace(line)+"`")
-				}
-			}
-		}
-		return part.Markdown + "\n\n" + strings.Join(inputs, " · ")
 	}
-	return ""
+	lines := v.md.Fragment(steps.Paragraph.Fragment, w)
+	if len(inputs) == 0 {
+		return lines
+	}
+	return slices.Concat(lines, []string{""}, v.md.Render(strings.Join(inputs, " · "), w))
 }
 
 // sampleRows returns the number of lines of the selected sample with its label, and that of its experiment.
@@ -314,8 +305,17 @@ func (v *lessonView) turn(w int) {
 		v.Top += v.codeRows
 	case v.more():
 		c := v.visible(w)
-		v.Top, v.paged = v.pageStart(c, nextPage(c.lines, v.Top, v.h)), true
+		v.Top, v.paged = v.pageStart(c, v.withHeading(c, nextPage(c.lines, v.Top, v.h))), true
 	}
+}
+
+// withHeading moves the start of the next page up to a heading that would otherwise end the current page.
+func (v *lessonView) withHeading(c composition, next int) int {
+	i := c.partAt(next - 1)
+	if i >= 0 && v.reading.Parts[i].Blocks[0].Kind() == ast.KindHeading && c.starts[i] > v.Top+v.h/2 {
+		return c.starts[i]
+	}
+	return next
 }
 
 // nextPage is where the page after the one at top begins: at the first line that was not seen, or
@@ -332,20 +332,7 @@ func nextPage(lines []string, top, h int) int {
 	for end < len(lines)-1 && draw.IsBlank(lines[end]) {
 		end++
 	}
-	// A heading goes with what it is of.
-	last := end - 1
-	for last > top && draw.IsBlank(lines[last]) {
-		last--
-	}
-	if last > top+h/2 && heading(lines[last]) {
-		return last
-	}
 	return end
-}
-
-// heading reports whether a rendered line is a heading inside of a text: those are bold from the beginning.
-func heading(l string) bool {
-	return strings.HasPrefix(strings.TrimLeft(l, " "), markdown.HeadingPrefix)
 }
 
 // widest is how far the text can be scrolled sideways.

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -99,16 +100,17 @@ func (s *lessonScreen) arrangeSample() {
 		b.zoom = b.zoom && b.focus != pane.Task
 		b.prompt.arrange()
 	}
-	s.recipe = ""
+	s.steps = nil
 	if len(s.samples.All) == 0 || !editing && !s.runsSelected() {
 		s.setAlone(false)
 		return
 	}
-	if b != nil && b.prompt.isFocused() {
-		s.recipe = findRecipe(s.reading.Parts[:s.reading.Shown], s.samples.All[s.samples.Selected])
+	steps, shown := s.samples.All[s.samples.Selected].PromptSteps, s.reading.Parts[:s.reading.Shown]
+	if b != nil && b.prompt.isFocused() && steps != nil && slices.Contains(shown, steps.Paragraph) {
+		s.steps = steps
 	}
 	sample, experiment := s.sampleRows(s.body().w)
-	s.setAlone(narrow && b != nil || s.recipe != "" || sample+experiment > s.body().h)
+	s.setAlone(narrow && b != nil || s.steps != nil || sample+experiment > s.body().h)
 	if !narrow || b == nil || b.promptRows == 0 {
 		return
 	}

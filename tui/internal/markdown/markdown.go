@@ -110,6 +110,3 @@ func trimBlank(lines []string) []string {
 	}
 	return lines
 }
-
-// HeadingPrefix is the escape sequence with which a rendered heading begins, unless it is top-level.
-const HeadingPrefix = "\x1b[1m"

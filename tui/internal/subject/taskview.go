@@ -22,11 +22,8 @@ type Display struct {
 	Editor string // the name of the learner's editor, or ""
 }
 
-// asksAboutThreads reports whether an exercise is about threads or workers, according to its title.
-func asksAboutThreads(e *exercises.Exercise) bool {
-	title := strings.ToLower(e.Title)
-	return strings.Contains(title, "thread") || strings.Contains(title, "worker")
-}
+// asksAboutThreads reports whether an exercise is about threads or workers.
+func asksAboutThreads(e *exercises.Exercise) bool { return e.ShowsPlacement }
 
 // taskView shows what is to be done, and where the file is.
 type taskView struct {
