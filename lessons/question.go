@@ -93,7 +93,7 @@ func (p *Page) findQuestions(marked []markedPart) {
 
 // hasReason reports whether the first choice has a reason, which the item of an ordinary task list lacks.
 func (q *Question) hasReason() bool {
-	return q.Parts != nil && q.List().Blocks[0].FirstChild().ChildCount() > 1
+	return q.Parts != nil && secondBlock(q.List().Blocks[0].FirstChild()) != nil
 }
 
 // throughChoices returns the parts up to and including the first list that starts with a check box, or else the last
@@ -121,7 +121,15 @@ func throughChoices(parts []*Part, starts map[*Part]bool) (found []*Part) {
 }
 
 func hasSecondParagraph(item ast.Node) bool {
-	return item.ChildCount() > 1 && IsParagraph(item.FirstChild().NextSibling())
+	return secondBlock(item) != nil && IsParagraph(secondBlock(item))
+}
+
+// secondBlock returns the second block of a list item, or nil. goldmark's ChildCount is wrong if the item has a table.
+func secondBlock(item ast.Node) ast.Node {
+	if first := item.FirstChild(); first != nil {
+		return first.NextSibling()
+	}
+	return nil
 }
 
 // readChoices sets the choices from the last part. If they are valid, it removes their check boxes from the document.
