@@ -108,7 +108,7 @@ func readTitle(markdown, document string) string {
 	if !strings.ContainsAny(markdown, "\\&*_`<[#") {
 		return titleText(markdown)
 	}
-	if !strings.Contains(markdown, "[") {
+	if !strings.Contains(markdown, "[") || !strings.Contains(document, "]:") {
 		document = "# " + markdown
 	}
 	doc := Parse(document)

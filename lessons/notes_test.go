@@ -4,9 +4,29 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
+
+func TestSummaryDoesNotEndAtAnAbbreviation(t *testing.T) {
+	for _, sentence := range []string{
+		"Some types, e.g. `UUID`, differ.", "Some (i.e. Java's) differ.", "Some differ, e.g.\n> Kafka.",
+		"Maps, sets etc. differ, cf. Java vs. Go.", "Manche, z. B. Listen.", "It is *e.g.* 5 ms.", "It is Rama's.",
+	} {
+		chapters, err := lessons.Load(fstest.MapFS{
+			"1-c/chapter.md": {Data: []byte("# C")},
+			"1-c/1-l.md":     {Data: []byte("# T\n> **Difference from Rama.** " + sentence + " More.")},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		summary := chapters[0].Lessons[0].Page().Parts[0].Summary
+		if got := string(summary.Source[:summary.End]); !strings.HasSuffix(got, sentence) {
+			t.Errorf("%q folds after %q", sentence, got)
+		}
+	}
+}
 
 // TestNotesAboutRama checks that all notes about differences from Rama use the same label.
 func TestNotesAboutRama(t *testing.T) {

@@ -73,6 +73,20 @@ func TestMalformedQuestions(t *testing.T) {
 		"<!-- question: r -->\nWhy?\n":                                  "has no choices",
 		"<!-- question: r s -->\nWhy?\n\n" + rightChoice + wrongChoice:  "needs an ID",
 		question: "has the same ID",
+
+		marker + "- [x] a | b\n  --|--\n  1 | 2\n- [ ] none\n\n  No.\n": "beside the check box of choice a",
+
+		marker + "- [x] a | b\n  --|--\n\n  Yes.\n- [ ] c | d\n  --|--\n\n  No.\n": "beside the check box of choice a",
+
+		marker + "- a | b\n  --|--\n" + rightChoice: "no [ ] or [x] at the start of choice a",
+
+		marker + rightChoice + "- [ ] | a | b |\n  |--|--|\n\n  No.\n": "beside the check box of choice b",
+
+		marker + rightChoice + "- [ ] ```go\n  f()\n  ```\n\n  No.\n": "beside the check box of choice b",
+
+		marker + rightChoice + "- [ ] This\n  ```go\n  f()\n  ```\n": "no reason for choice b",
+
+		marker + "- [x]\n  ```\n  f()\n  ```\n  Yes.\n- [ ]\n  ```\n  f()\n  ```\n  No.\n": "repeats an earlier choice",
 	} {
 		p := lessonWith(t, "# T\n\n"+question+"\nText.\n\n"+text, "").Page()
 		got := fmt.Sprint(p.QuestionErrors)
@@ -129,6 +143,58 @@ func TestDigestFollowsTheMeaning(t *testing.T) {
 	}
 }
 
+func TestBlocksInChoices(t *testing.T) {
+	const code, table = "  ```go\n  f()\n  ```\n", "  | h |\n  |---|\n  | c |\n"
+	for item, want := range map[string][2]string{
+		" This\n" + code + "\n  No.\n":      {"This f()", "No."},
+		" This\n" + table + "\n  No.\n":     {"This h c", "No."},
+		" This:\n\n" + code + "\n  No.\n":   {"This: f()", "No."},
+		" This:\n\n      f()\n\n  No.\n":    {"This: f()", "No."},
+		" This:\n\n" + table + "\n" + code:  {"This: h c", "f()"},
+		"\n" + code + table + "\n  No.\n":   {"f() h c", "No."},
+		"\n" + table + "\n  No.\n":          {"h c", "No."},
+		"\n\n" + code + "\n  No.\n":         {"f()", "No."},
+		" This\n\n" + code:                  {"This", "f()"},
+		" This\n\n      f()\n":              {"This", "f()"},
+		" This\n  \n" + table + "\n  No.\n": {"This", "h c No."},
+		" This:\n\n  No:\n" + code:          {"This:", "No: f()"},
+		" This\n  - No.\n":                  {"This", "No."},
+	} {
+		p := lessonWith(t, "# T\n\n"+question+"- [ ]"+item, "").Page()
+		if len(p.Questions) != 1 {
+			t.Errorf("%q: %v", item, p.QuestionErrors)
+			continue
+		}
+		c := p.Questions[0].Choices[2]
+		if got := [2]string{printed([]Fragment{c.Text}), printed([]Fragment{c.Reason})}; got != want {
+			t.Errorf("%q: got the choice and the reason %q, want %q", item, got, want)
+		}
+	}
+}
+
+func TestQuestionThatNeedsEarlierCode(t *testing.T) {
+	const (
+		marker = "<!-- question: q -->\n"
+		base   = "<!-- sample: base -->\n```go\nx := 7\n```\n\n"
+		own    = "<!-- sample: own -->\n```go\nx * 2\n```\n\n"
+	)
+	for _, c := range []struct{ text, setup, want string }{
+		{base + marker + "What?\n\n" + own, "SAMPLE base", `includes the sample "base"`},
+		{base + marker + "What?\n\n" + own, "x := 7", ""},
+		{marker + "What?\n\n" + base + own, "SAMPLE base", ""},
+		{base + marker + "After the code\n*above*, what?\n\n" + own, "", `refers to "the code above"`},
+		{base + own + marker + "The previous sample prints what?\n\n", "", `refers to "The previous sample"`},
+		{base + marker + own + "What does the code above print?\n\n", "", ""},
+		{base + own + marker + "Is the price above 5?\n\n", "", ""},
+	} {
+		p := lessonWith(t, "# T\n\n"+c.text+rightChoice+wrongChoice, "-- own/setup --\n"+c.setup).Page()
+		err := p.Questions[0].CheckContext()
+		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%q with the setup %q: got %v, want %q", c.text, c.setup, err, c.want)
+		}
+	}
+}
+
 func TestCheckKey(t *testing.T) {
 	for _, c := range []struct{ right, wrong, output, want string }{
 		{"`1`", "`2`", "1", ""},
@@ -139,6 +205,8 @@ func TestCheckKey(t *testing.T) {
 		{"an error", "`nil`", "failed: no such key", ""},
 		{"`HashBy(\"a\")`", "`Random`", "1", ""},
 		{"Add `1`.", "Remove it.", "2", ""},
+		{"`cafe\u0301s`", "`cafe\u0301 s`", "cafe\u0301s", ""},
+		{"`Cafe\u0301(1)`", "`Random`", "1", ""},
 		{"`2`", "`1`", "1", "which is choice a, but choice b is marked"},
 		{"`1`", "1", "1", "which is choice a"},
 		{"It depends.", "`1`", "1", "which is choice a"},

@@ -20,16 +20,17 @@ func (q *Question) CheckContext() error {
 	}
 	hasCode := false
 	for _, part := range q.Parts[:len(q.Parts)-1] {
-		_, _, isCode := part.Code(part.Blocks[0])
-		hasCode = hasCode || isCode
+		hasCode = hasCode || isCodeOrTable(part.Blocks[0])
 		if m := earlierCode.FindStringSubmatch(part.Words()); m != nil && !hasCode {
-			return fail(fmt.Sprintf("refers to %q", m[1]+" "+m[2]), "put the code between the question's marker and those words")
+			return fail(fmt.Sprintf("refers to %q", m[1]+" "+m[2]),
+				"show that code between the question's marker and those words, or reword the question")
 		}
 		if part.Kind != SamplePart {
 			continue
 		}
 		for _, name := range part.Sample.includes {
-			if !slices.ContainsFunc(q.Parts, func(p *Part) bool { return p.Kind == SamplePart && p.Sample.Name == name }) {
+			isIncluded := func(p *Part) bool { return p.Kind == SamplePart && p.Sample.Name == name }
+			if !slices.ContainsFunc(q.Parts, isIncluded) {
 				return fail(fmt.Sprintf("includes the sample %q from outside the question", name),
 					"show that code in the question, or copy it into the setup if the answer does not depend on it")
 			}

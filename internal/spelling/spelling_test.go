@@ -15,6 +15,19 @@ import (
 
 var wordLists = flag.String("words", "", "lists of words, with commas between, that are packed anew")
 
+func TestDecomposedAccents(t *testing.T) {
+	var c Checker
+	if got := c.Check("a cre\u0300merie"); len(got) > 0 {
+		t.Errorf("got %v for a part of a word", got)
+	}
+	if a, b := c.Check("a d\u00e9pot"), c.Check("a de\u0301pot"); len(a) != 1 || !slices.Equal(a, b) {
+		t.Errorf("got %v with a composed accent, but %v with a decomposed one", a, b)
+	}
+	if c.Know("de\u0301pot"); len(c.Check("a d\u00e9pot")) > 0 {
+		t.Error("a word that was added with a decomposed accent is unknown")
+	}
+}
+
 func TestCheck(t *testing.T) {
 	var c Checker
 	c.Know("func hashMod(qwertz int) { rebalancer }")

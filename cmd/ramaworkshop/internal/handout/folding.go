@@ -77,7 +77,8 @@ func (c *converter) question(s Section, q *lessons.Question) string {
 	for _, f := range q.Answer() {
 		if f.Label != "" {
 			paragraph, rest := f.SplitParagraph()
-			fmt.Fprintf(&answer, "<p class=\"verdict\"><strong>%s</strong><bdi>%s</bdi></p>\n", f.Label, c.inline(paragraph))
+			fmt.Fprintf(&answer, "<p class=\"verdict\"><strong>%s</strong><bdi>%s</bdi></p>\n",
+				f.Label, c.inline(paragraph))
 			f = rest
 		}
 		answer.WriteString(c.html(f))
