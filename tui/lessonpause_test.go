@@ -18,10 +18,14 @@ func (h *harness) openLesson(id string) *harness {
 	return h
 }
 
-// continueToEnd presses enter until the open lesson has no pause left.
+// continueToEnd presses enter, and skips questions, until the open lesson has no pause left.
 func (h *harness) continueToEnd() {
-	for h.send(nil); h.lesson().reading.Pause() != nil; {
-		h.press("enter")
+	for h.send(nil); h.lesson().reading.Pause() != nil || h.lesson().reading.Awaited() != nil; {
+		if h.lesson().question.IsAwaited() {
+			h.press("S")
+		} else {
+			h.press("enter")
+		}
 	}
 }
 

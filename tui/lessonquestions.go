@@ -50,10 +50,10 @@ func (v *lessonView) choice(q *subject.Asked, i, w int) []string {
 		mark, remark, style = "✗", "your choice", draw.Warning
 	}
 	lines := slices.Clone(v.md.Fragment(q.Choices[i].Text, w-choiceIndent))
-	last := len(lines) - 1
+	last, blocks := len(lines)-1, q.Choices[i].Text.Blocks
 	switch remark = style.Render("  " + remark); {
 	case draw.IsBlank(remark):
-	case last >= 0 && choiceIndent+draw.Width(lines[last]+remark) <= w:
+	case last >= 0 && lessons.IsParagraph(blocks[len(blocks)-1]) && choiceIndent+draw.Width(lines[last]+remark) <= w:
 		lines[last] += remark
 	default:
 		lines = append(lines, remark)

@@ -198,6 +198,9 @@ func TestNoKeyGivesAnAnswerAway(t *testing.T) {
 		h.openLesson("one")
 		for range 150 {
 			key := keys[rng.IntN(len(keys))]
+			if key == "r" && is[*homeScreen](h) {
+				continue // it would choose a route of the built-in course
+			}
 			if is[*lessonScreen](h) && h.lesson().question != nil && (key == "a" || key == "c") {
 				answered[h.lesson().question.ID] = true
 			}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/environ"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -41,10 +42,13 @@ func TestNext(t *testing.T) {
 			p.Status[e.ID] = workshop.Passed
 		}
 	}
+	if got := c.Items[c.After(c.Find("exercise:find-the-counts"), p)].ID(); got != "lesson:streams-review" {
+		t.Errorf("%s comes before an unread review", got)
+	}
+	p.Lessons = reviewsRead()
 	for place, want := range map[string]string{
 		"exercise:find-the-counts": "lesson:recursion", "lesson:hops": "lesson:routing",
 		"exercise:fib": "exercise:fib", "exercise:move-todo": "lesson:logs",
-		"exercise:remove-list": "lesson:todo-app-review",
 	} {
 		p.Place = place
 		if got := c.Items[c.After(c.Find(place), p)].ID(); got != want && place != "exercise:fib" {
@@ -54,13 +58,27 @@ func TestNext(t *testing.T) {
 			t.Errorf("after %s got %s, want %s", place, got, want)
 		}
 	}
+	if got := c.Items[c.After(c.Find("exercise:remove-list"), p)].ID(); got != "lesson:todo-app-review" {
+		t.Errorf("%s follows the last exercise of a chapter", got)
+	}
 	p.Place = ""
 	for _, e := range f.Catalog.Exercises {
 		p.Status[e.ID] = workshop.Passed
 	}
-	if got := c.Next(p); got != len(c.Items)-1 {
-		t.Errorf("at the end got %d of %d", got, len(c.Items))
+	if got := next(); got != "lesson:moving-to-rama" {
+		t.Errorf("at the end got %s", got)
 	}
+}
+
+// reviewsRead returns the records of a learner who has skipped every question.
+func reviewsRead() workshop.LessonRecords {
+	records := workshop.LessonRecords{}
+	for _, l := range (*lessons.Route)(nil).Order(lessons.All()) {
+		if l.MayAsk() {
+			records[l.ID] = workshop.LessonRecord{Read: true}
+		}
+	}
+	return records
 }
 
 // Every exercise is somewhere in the course, once.

@@ -42,7 +42,7 @@ func TestReviewHasAResult(t *testing.T) {
 	h.press("r").has("which you missed in “Title one”", "Asking q").lacks("why-").answer(false)
 	h.has("Course summary", "1 missed question").press("r").answer(true).has("2 of 3 right at first")
 	h.lacks("missed question").press("esc", "esc", "left").has("review 2 of 3 right")
-	if got := h.typePlain("list"); !strings.Contains(got, "Title one: 2 of 3 right at first.") {
+	if got := h.typePlain("list"); !strings.Contains(got, "Title one (2 of 3 right at first).") {
 		t.Errorf("plain mode lists\n%s", got)
 	}
 }
@@ -91,7 +91,7 @@ func TestFinaleIsAStepOfTheCourse(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).press("r", "r", "r")
 	h.openLesson("finale").has("starts once you", "A new version")
-	h.skipAll().openLesson("deploy-review").press("esc").has("Finale: survive a failover", "not started")
+	h.skipAll().openLesson("deploy-review").press("esc", "down").has("Finale: survive a failover", "not started")
 	for _, want := range []string{"started", "started", "skipped"} {
 		h.openLesson("deploy-review")
 		h.Update(keyPress("n")) // press would wait for the prompt to end

@@ -31,6 +31,9 @@ func TestRouteDecidesWhatComesNext(t *testing.T) {
 					want = append(want, c.Find("exercise:"+e))
 				}
 			}
+			if chapter.ID == c.Route.FinaleChapter {
+				want = append(want, c.Finale())
+			}
 		}
 		for _, row := range h.workshop.home.rows(c) {
 			if row.item >= 0 {
@@ -43,6 +46,8 @@ func TestRouteDecidesWhatComesNext(t *testing.T) {
 		for n := c.Next(p); n >= 0 && len(got) <= len(want); n = c.After(n, p) {
 			if got = append(got, n); c.Items[n].Exercise != nil {
 				p.Status[c.Items[n].Exercise.ID] = workshop.Passed
+			} else if c.Items[n].IsFinale() {
+				p.Lessons["finale"] = workshop.LessonRecord{Status: workshop.Done}
 			}
 		}
 		if !slices.Equal(got, want) || len(want) == len(c.Items) {

@@ -155,6 +155,11 @@ func TestLongGrading(t *testing.T) {
 // After the last exercise there is nothing to go on to.
 func TestTheEnd(t *testing.T) {
 	h := newHarness(t, 80, 24).skipAll()
+	for id, read := range reviewsRead() {
+		if err := h.workshop.Folder.UpdateLessonRecord(id, func(r *workshop.LessonRecord) { *r = read }); err != nil {
+			t.Fatal(err)
+		}
+	}
 	all := h.workshop.Folder.Catalog.Exercises
 	last := all[len(all)-1]
 	h.open(last.ID).save(last.ID, solution(h)).has("✓ passed. Press n to continue.")
@@ -171,7 +176,7 @@ func TestTheEnd(t *testing.T) {
 		t.Error("the last is not passed")
 	}
 	// One in the middle is not the last, though nothing else is open.
-	h.open(all[0].ID).save(all[0].ID, solution(h)).has("✓ passed. No exercises remain. Press esc to return")
+	h.open(all[0].ID).save(all[0].ID, solution(h)).has("✓ passed. No exercises remain.").press("n").has("Course summary")
 }
 
 // A route can end with an exercise, so that not even a lesson follows.
@@ -186,13 +191,13 @@ func TestTheLastExercise(t *testing.T) {
 	chapter, first := *lessons.All()[0], exercises.All().Exercises[:1]
 	chapter.Lessons = chapter.Lessons[:1]
 	h.workshop.Course = course.New([]*lessons.Chapter{&chapter}, &exercises.Catalog{Exercises: first})
-	h.open(first[0].ID).save(first[0].ID, solution(h)).has("✓ passed. This was the last exercise.")
+	h.open(first[0].ID).save(first[0].ID, solution(h)).has("✓ passed. No exercises remain.")
+	h.press("n").has("Course summary")
 }
 
-func TestCoreOffersTheFailoverAfterItsConclusion(t *testing.T) {
+func TestCoreOffersTheFinaleAfterItsLastReview(t *testing.T) {
 	h := newHarness(t, 80, 24).press("r", "r", "r").has("ramaworkshop · core").skipAll()
-	h.open("first-update").press("n").has("Review: deploy").press("n").has("Conclusion")
-	h.continueToEnd()
+	h.open("first-update").press("n").has("Review: deploy").continueToEnd()
 	h.press("end").has("Press enter for the finale")
 }
 

@@ -105,7 +105,7 @@ func (u *window) open(s screen) {
 	if u.screen != nil {
 		u.screen.close()
 	}
-	u.screen, u.filter = s, nil
+	u.screen, u.filter, u.ignored = s, nil, ""
 	u.bindKeys()
 }
 

@@ -38,9 +38,9 @@ func (r ReviewResult) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// Choice returns the answers to a question of a lesson. ok is false if there are none for this version of it.
-func (rs LessonRecords) Choice(lesson string, q *lessons.Question) (c Choice, ok bool) {
-	c = rs[lesson].Choices[q.ID]
+// Choice returns the answers to a question. ok is false if there are none for this version of it.
+func (r LessonRecord) Choice(q *lessons.Question) (c Choice, ok bool) {
+	c = r.Choices[q.ID]
 	return c, c.Digest == q.Digest && c.Index >= 0 && c.Index < len(q.Choices)
 }
 
@@ -58,7 +58,7 @@ func (rs LessonRecords) Review(l *lessons.Lesson, route *lessons.Route) *ReviewR
 		return nil
 	}
 	for _, q := range questions {
-		c, ok := rs.Choice(l.ID, q)
+		c, ok := rs[l.ID].Choice(q)
 		if !ok {
 			r.Unanswered++
 			continue
@@ -109,7 +109,7 @@ func (rs LessonRecords) Missed(chapters []*lessons.Chapter, route *lessons.Route
 			continue
 		}
 		for _, q := range l.On(route).Page().Questions {
-			if c, ok := rs.Choice(l.ID, q); ok && c.Index != q.Right {
+			if c, ok := rs[l.ID].Choice(q); ok && c.Index != q.Right {
 				missed = append(missed, MissedQuestion{l, q, len(c.Earlier)})
 			}
 		}

@@ -31,10 +31,8 @@ func (c *Course) Next(p *grading.Progress) int {
 		return next
 	case at >= 0 && c.OnRoute(at):
 		return at
-	case c.hasRead(c.Last(), p):
-		return c.Last()
 	}
-	return c.lead(c.Last(), true, p)
+	return c.Last()
 }
 
 // Last returns the last item of the route.

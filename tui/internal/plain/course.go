@@ -126,7 +126,7 @@ func (p *workshopMode) list([]string) error {
 			case it.Exercise != nil:
 				p.say("  %s: %s.", p.named(i), verdictview.StatusSign(p.Progress.Status[it.Exercise.ID]).Word)
 			case p.Course.Result(i, p.Progress) != "":
-				p.say("  %s: %s.", p.named(i), p.Course.Result(i, p.Progress))
+				p.say("  %s (%s).", p.named(i), p.Course.Result(i, p.Progress))
 			default:
 				p.say("  %s%s", p.named(i), draw.FullStop(p.named(i)))
 			}

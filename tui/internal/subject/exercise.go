@@ -210,7 +210,7 @@ func (x *Exercise) Describe(shown *runview.Run) Description {
 // Annotate implements Subject.
 func (x *Exercise) Annotate(_ *runview.Run, focus pane.ID) Annotations {
 	// The placement in the start file's run would give the answer away.
-	notes := Annotations{Placement: asksAboutThreads(x.Exercise) && !x.Attempt.Untouched}
+	notes := Annotations{Placement: x.Exercise.ShowsPlacement && !x.Attempt.Untouched}
 	if n := x.CostNote(); n != nil && focus == pane.Cost {
 		notes.Mark = n.At
 	}

@@ -49,7 +49,7 @@ func (q *Asked) Letters() string {
 // ask adds a question to the reading. It has the learner's latest choice, unless it is to be answered again.
 func (r *Reading) ask(l *lessons.Lesson, q *lessons.Question, again bool) {
 	asked := &Asked{Original: q, Lesson: l, Chosen: Unanswered, Position: len(r.Questions) + 1}
-	switch c, answered := r.workshop.Progress.Lessons.Choice(l.ID, q); {
+	switch c, answered := r.workshop.Progress.Lessons[l.ID].Choice(q); {
 	case !answered:
 		asked.Question, asked.order = q.Shuffled(0)
 	case again:
@@ -78,7 +78,7 @@ func (r *Reading) askRepeats() {
 			continue
 		}
 		for _, q := range l.On(c.Route).Page().Questions {
-			if _, answered := records.Choice(l.ID, q); q.ID == ref.Question && answered {
+			if _, answered := records[l.ID].Choice(q); q.ID == ref.Question && answered {
 				r.ask(l, q, false)
 				room--
 			}
@@ -124,7 +124,7 @@ func (r *Reading) Choose(q *Asked, choice int) error {
 	q.Chosen = choice
 	err := r.workshop.record(q.Lesson.ID, func(record *workshop.LessonRecord) {
 		c := workshop.Choice{Digest: q.Digest, Index: q.order[choice]}
-		if old := record.Choices[q.ID]; old.Digest == q.Digest {
+		if old, answered := record.Choice(q.Original); answered {
 			c.Earlier = append(slices.Clip(old.Earlier), old.Index)
 		}
 		record.Choices[q.ID] = c

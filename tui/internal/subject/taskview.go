@@ -6,7 +6,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
@@ -21,9 +20,6 @@ type Display struct {
 	Focus  pane.ID
 	Editor string // the name of the learner's editor, or ""
 }
-
-// asksAboutThreads reports whether an exercise is about threads or workers.
-func asksAboutThreads(e *exercises.Exercise) bool { return e.ShowsPlacement }
 
 // taskView shows what is to be done, and where the file is.
 type taskView struct {
