@@ -40,7 +40,7 @@ type Health struct {
 	abandoned bool
 	// superseded is set if an operation was replacing the workers during the request, which explains their silence.
 	superseded bool
-	// updated is the time of the module's latest update. It is set only if a topology is failing.
+	// updated is when the module's latest successful update began. It is set only if a topology is failing.
 	updated time.Time
 	// reported caches the result of topologyProblems, which reads every failing record.
 	reported []Problem
@@ -87,7 +87,8 @@ type Failing struct {
 	Mirror    string     `json:"mirror,omitempty"` // the module that BlameMirror refers to
 
 	failure       *task.Failure
-	batchFailures int // see task.FailingRecord
+	batchFailures int   // see task.FailingRecord
+	oldestMillis  int64 // see task.FailingRecord
 }
 
 // Microbatch is the status of a microbatch topology.
@@ -101,6 +102,8 @@ type Microbatch struct {
 	Mirror   string `json:"mirror,omitempty"` // the module that BlameMirror refers to
 
 	failure *task.Failure
+	// oldestMillis is when the oldest unprocessed record of a failing topology was appended, or 0 if that is unknown.
+	oldestMillis int64
 }
 
 // Migration is the progress of the migration of a depot or a PState.

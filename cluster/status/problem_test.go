@@ -103,13 +103,41 @@ func TestProblemTexts(t *testing.T) {
 			h.Failing = []Failing{failingRecord(0, task.Failure{Cause: task.CauseTimeout})}
 		},
 		"updated 3 hours ago": func(_ *meta.Module, h *Health) {
-			h.Microbatches, h.updated = []Microbatch{{Failed: 2}}, time.Now().Add(-3*time.Hour)
+			h.Microbatches = []Microbatch{{Failed: 2, oldestMillis: time.Now().UnixMilli()}}
+			h.updated = time.Now().Add(-3 * time.Hour)
 		},
 	} {
 		m, h := twoWorkers(), Health{}
 		plant(m, &h)
 		if got := problemsOf(m, h); len(got) != 1 || len(got[0].Remedies) == 0 || !strings.Contains(fmt.Sprint(got), want) {
 			t.Errorf("got %v, want one problem with %q", got, want)
+		}
+	}
+}
+
+func TestUpdateIsMentionedOnlyBeforeFailures(t *testing.T) {
+	updated := time.Now().Add(-4 * time.Minute)
+	before, after := updated.UnixMilli()-1, updated.UnixMilli()+1
+	for name, c := range map[string]struct {
+		appended  []int64
+		mentioned bool
+	}{
+		"after":     {[]int64{after, after}, true},
+		"before":    {[]int64{before}, false},
+		"both":      {[]int64{after, before}, false},
+		"not known": {[]int64{after, 0}, false},
+	} {
+		h := Health{updated: updated, Microbatches: []Microbatch{{Failed: 2, oldestMillis: slices.Min(c.appended)}}}
+		for offset, millis := range c.appended {
+			f := failingRecord(offset, task.Failure{At: "m.go:1", Cause: task.CauseThrown})
+			f.oldestMillis = millis
+			h.Failing = append(h.Failing, f)
+		}
+		got := fmt.Sprint(problemsOf(twoWorkers(), h))
+		for _, phrase := range []string{"updated 4 minutes ago", "previous version"} {
+			if n := strings.Count(got, phrase); c.mentioned && n != 2 || !c.mentioned && n != 0 {
+				t.Errorf("%s: got %q %d times in %s", name, phrase, n, got)
+			}
 		}
 	}
 }

@@ -64,6 +64,11 @@ func (q request) health(ctx context.Context, c *client.Opened, m *meta.Module) H
 	if !h.superseded && (hasFailures || !h.Complete()) {
 		h.addOperations(ctx, c, m, hasFailures)
 	}
+	for i := range h.Microbatches {
+		if b := &h.Microbatches[i]; b.Failed > 0 && !h.updated.IsZero() && h.Silent == "" && len(h.Missing) == 0 {
+			b.oldestMillis = oldestUnprocessed(ctx, c, m.Name, b.Topology)
+		}
+	}
 	h.reported = h.topologyProblems(m)
 	return h
 }
@@ -82,7 +87,7 @@ func (h *Health) addOperations(ctx context.Context, c *client.Opened, m *meta.Mo
 		switch {
 		case o.Module != m.Name || o.Ended == nil || o.Failed != "":
 		case o.What == "update":
-			h.updated = *o.Ended
+			h.updated = o.At
 		case o.What == "destroy": // the earlier updates were those of another module with this name
 			h.updated = time.Time{}
 		}
@@ -265,7 +270,8 @@ func (h *Health) collect(ctx context.Context, c *client.Opened, m *meta.Module, 
 	for _, records := range failing {
 		for _, r := range records {
 			f := Failing{Topology: r.Topology, Depot: r.Depot, Source: r.Source, Partition: r.Partition, Offset: r.Offset,
-				Attempts: r.Attempts, GivenUp: r.GivenUp, failure: r.Why, batchFailures: r.BatchFailures}
+				Attempts: r.Attempts, GivenUp: r.GivenUp, failure: r.Why, batchFailures: r.BatchFailures,
+				oldestMillis: r.OldestMillis}
 			if r.NextMillis > 0 && !r.GivenUp {
 				next := time.UnixMilli(r.NextMillis)
 				f.Next = &next

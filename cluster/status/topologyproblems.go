@@ -80,7 +80,8 @@ func stoppedMigration(m *meta.Module, g Migration) Problem {
 		Text: fmt.Sprintf("The migration of %s has stopped. Values that it cannot convert are unreadable.", g.Object),
 		Remedies: []Remedy{
 			{Text: "Fix the migration function without changing the migration's ID, and deploy it.", Command: updateCommand(m)},
-			{Text: "To go back instead, deploy the previous version. If it needs a reverse migration, deploy says so."},
+			{Text: "To go back instead, deploy the version without this migration. If it needs a reverse migration, " +
+				"deploy says so."},
 		},
 	}
 }
@@ -88,7 +89,9 @@ func stoppedMigration(m *meta.Module, g Migration) Problem {
 // failingRecords returns the problem of one stream topology.
 func (h *Health) failingRecords(m *meta.Module, records []Failing) Problem {
 	p := Problem{Kind: RecordsFailing, Topology: records[0].Topology}
-	p.Text = countAre(len(records), "record") + " failing in " + p.Topology + "." + h.describeUpdate()
+	oldest := slices.MinFunc(records, func(a, b Failing) int { return cmp.Compare(a.oldestMillis, b.oldestMillis) })
+	updated := h.updateBefore(oldest.oldestMillis)
+	p.Text = countAre(len(records), "record") + " failing in " + p.Topology + "." + describeUpdate(updated)
 	// A record that fails only because of its batch says nothing about the cause.
 	suspects := lists.Filter(records, func(f Failing) bool { return f.Blame != BlameBatch })
 	if len(suspects) == 0 {
@@ -102,20 +105,28 @@ func (h *Health) failingRecords(m *meta.Module, records []Failing) Problem {
 	if anyGivenUp(records) {
 		fate = givenUp + " "
 	}
-	p.Remedies = []Remedy{h.codeRemedy(m, fate)}
+	p.Remedies = []Remedy{h.codeRemedy(m, fate, updated)}
 	at := slices.IndexFunc(records, Failing.Skippable)
 	if at < 0 || h.OtherCause() != "" {
 		return p
 	}
-	f := records[at]
-	args := command("skip-record", m.Name, f.Topology, f.Depot, strconv.Itoa(f.Partition), fmt.Sprint(f.Offset))
+	p.Remedies = append(p.Remedies, Remedy{
+		Text: "If a record is invalid, you can skip it instead.", Command: records[at].SkipCommand(m.Name),
+		Discards: "its remaining effects",
+	})
+	return p
+}
+
+// Reason returns the statement and the error of the record's latest failure.
+func (f Failing) Reason() string { return errorText(f.failure, f.Why) }
+
+// SkipCommand returns the words of the command that skips the record.
+func (f Failing) SkipCommand(module string) []string {
+	args := command("skip-record", module, f.Topology, f.Depot, strconv.Itoa(f.Partition), fmt.Sprint(f.Offset))
 	if f.Source != "" {
 		args = append(args, "--source", f.Source)
 	}
-	p.Remedies = append(p.Remedies, Remedy{
-		Text: "If a record is invalid, you can skip it instead.", Command: args, Discards: "its remaining effects",
-	})
-	return p
+	return args
 }
 
 const givenUp = "Failing records are stored. Those that have reached topology.max.retries are retried after an update."
@@ -125,11 +136,12 @@ func anyGivenUp(records []Failing) bool {
 }
 
 func (h *Health) failingMicrobatch(m *meta.Module, b Microbatch) Problem {
+	updated := h.updateBefore(b.oldestMillis)
 	p := Problem{
 		Kind: MicrobatchFailing, Topology: b.Topology, Details: []string{errorText(b.failure, b.Why)},
 		Text: fmt.Sprintf("Topology %s is blocked after %s.%s", b.Topology, plural.Count(b.Failed, "failed attempt"),
-			h.describeUpdate()),
-		Remedies: []Remedy{h.codeRemedy(m, "The records are stored, and will be retried. ")},
+			describeUpdate(updated)),
+		Remedies: []Remedy{h.codeRemedy(m, "The records are stored, and will be retried. ", updated)},
 	}
 	if b.Blame == BlameRecord && h.OtherCause() == "" {
 		p.Remedies = append(p.Remedies, Remedy{
@@ -218,28 +230,15 @@ func (h *Health) OtherCause() string {
 }
 
 // codeRemedy returns the harmless remedy for a failing topology. fate says what happens to the records meanwhile.
-func (h *Health) codeRemedy(m *meta.Module, fate string) Remedy {
+// updated is the result of updateBefore.
+func (h *Health) codeRemedy(m *meta.Module, fate string, updated time.Time) Remedy {
 	switch {
 	case h.OtherCause() != "":
 		return Remedy{Text: fate + h.OtherCause() + " can make valid records fail, so repair that first."}
-	case h.updated.IsZero():
+	case updated.IsZero():
 		return Remedy{Text: fate + "If the code is at fault, deploy a fix.", Command: updateCommand(m)}
 	}
 	return Remedy{Text: fate + "If the code is at fault, deploy a fix or the previous version.", Command: updateCommand(m)}
-}
-
-// describeUpdate returns a space and a sentence about the module's latest update, if that was in the last day.
-func (h *Health) describeUpdate() string {
-	const format = " The module was updated %s ago."
-	switch age := time.Since(h.updated); {
-	case age < time.Minute:
-		return fmt.Sprintf(format, "less than a minute")
-	case age < time.Hour:
-		return fmt.Sprintf(format, plural.Count(int(age.Minutes()), "minute"))
-	case age < 24*time.Hour:
-		return fmt.Sprintf(format, plural.Count(int(age.Hours()), "hour"))
-	}
-	return ""
 }
 
 // describeErrors groups failing records by their statement and error, and describes the largest groups. Errors often
@@ -247,7 +246,7 @@ func (h *Health) describeUpdate() string {
 func describeErrors(records []Failing) (out []string) {
 	statement := func(f Failing) string { return cmp.Or(f.failure, &task.Failure{}).At }
 	describe := func(f Failing, group string) {
-		out = append(out, fmt.Sprintf("%s (%s%s partition %d offset %d, %s)", errorText(f.failure, f.Why), group, f.Depot,
+		out = append(out, fmt.Sprintf("%s (%s%s partition %d offset %d, %s)", f.Reason(), group, f.Depot,
 			f.Partition, f.Offset, plural.Count(f.Attempts, "attempt")))
 	}
 	for _, ofStatement := range largestFirst(groupBy(records, statement)) {

@@ -324,6 +324,25 @@ func TestProblemsInEveryView(t *testing.T) {
 	}
 }
 
+// TestProblemsMentionOnlyAnEarlierUpdate has records that fail after one update, and still fail after the next.
+func TestProblemsMentionOnlyAnEarlierUpdate(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	m := startMeters(t)
+	broken := append([]string{"/*microbatch*/", `Call(reject, "*k"),`}, rejects...)
+	problems := m.views()["status"]
+	m.update(broken...)
+	m.store([]string{"!a"})
+	m.await("after a bad update", problems, `(?s)(The module was updated.*previous version.*){2}`)
+	m.update(append(broken, "/*setup*/", "/*changed*/")...)
+	m.await("after another update", problems, `(?s)failing in ingest.*totals is blocked`)
+	for name, view := range m.views() {
+		if text := view(); strings.Contains(text, "was updated") || strings.Contains(text, "previous version") {
+			t.Errorf("%s blames an update for older failures:\n%s", name, text)
+		}
+	}
+}
+
 func TestProblemsWithoutLeader(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

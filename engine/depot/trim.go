@@ -15,7 +15,7 @@ func (p *Partition) After(millis int64) (int64, error) {
 	low, high := p.start, p.visible
 	for low < high {
 		mid := low + (high-low)/2
-		at, ok, err := p.millisAt(mid)
+		at, ok, err := p.MillisAt(mid)
 		switch {
 		case err != nil:
 			return 0, err
@@ -28,8 +28,8 @@ func (p *Partition) After(millis int64) (int64, error) {
 	return low, nil
 }
 
-// millisAt returns when a record was appended; ok is false where it is not there.
-func (p *Partition) millisAt(offset int64) (millis int64, ok bool, err error) {
+// MillisAt returns when a record was appended; ok is false where it is not there.
+func (p *Partition) MillisAt(offset int64) (millis int64, ok bool, err error) {
 	b, ok, err := p.db.Get(nil, p.key(nil, offset))
 	if err != nil || !ok || len(b) < 8 {
 		return 0, false, err

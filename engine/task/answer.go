@@ -105,6 +105,7 @@ func (w *wire) failingRecord(r *FailingRecord) {
 	integer(w, &r.Attempts)
 	integer(w, &r.BatchFailures)
 	w.long(&r.NextMillis)
+	w.long(&r.OldestMillis)
 	w.flag(&r.GivenUp)
 	w.failure(&r.Why)
 	w.flag(&r.OnlyWaits)

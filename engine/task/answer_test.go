@@ -30,7 +30,7 @@ func everyAnswer() []any {
 		Followed{4, records, []int64{3}, 1},
 		Update{2, diff.Diff{Kind: diff.KindResync, Value: "v"}},
 		[]FailingRecord{{Topology: "t", Depot: "*d", Source: "s", Partition: 1, Offset: 2, Attempts: 3, GivenUp: true,
-			Why: why, BatchFailures: 2}},
+			Why: why, BatchFailures: 2, OldestMillis: 7}},
 		[]Migrating{{Object: "$$p", Global: true, Moving: pstate.Moving{Rows: 3, Done: true}, InheritedErr: true}},
 		Progressed{Decided: 3, Records: 9, Tries: 1, Why: why, Sources: []SourceProgress{{"*d", "s", 1, 2, 3, 4}}},
 		pstate.Preview{Elems: []pstate.PreviewElem{{Key: "k", Value: int64(3), Cut: true}, {}}, More: true},

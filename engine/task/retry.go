@@ -39,6 +39,9 @@ type FailingRecord struct {
 	BatchFailures int
 	// NextMillis is when the next one begins; 0 while one runs, and when GivenUp.
 	NextMillis int64
+	// OldestMillis is when the oldest failing record of the same source and partition was appended, or 0 if that is
+	// unknown. None of those records has failed before then. Unlike Attempts, it survives a restart.
+	OldestMillis int64
 	// GivenUp says that it was tried as often as topology.max.retries allows: it waits to be skipped.
 	GivenUp bool
 	// Why is the last failure, with its statement.
@@ -298,16 +301,29 @@ func (t *Task) failing(m *Failing) {
 	out := []FailingRecord{}
 	for i := range s.sources {
 		src := &s.sources[i]
-		for _, o := range slices.Sorted(maps.Keys(src.failing)) {
+		var oldest int64
+		for n, o := range slices.Sorted(maps.Keys(src.failing)) {
+			if n == 0 {
+				oldest = src.appendedAt(o)
+			}
 			f := src.failing[o]
 			out = append(out, FailingRecord{
 				Topology: s.prog.Name, Depot: t.th.env.Program.Depots[src.Depot].Name, Source: src.ID, Partition: s.partition(src),
 				Offset: o, Attempts: f.attempts, NextMillis: t.th.dayAt(f.next), GivenUp: f.givenUp, Why: f.why,
-				BatchFailures: f.inBatch,
+				BatchFailures: f.inBatch, OldestMillis: oldest,
 			})
 		}
 	}
 	t.th.answer(m.Reply, append(out, s.waitingForMirror()...), nil)
+}
+
+// appendedAt returns when a failing record was appended, in milliseconds, or 0 if the record cannot be read.
+func (src *source) appendedAt(offset int64) int64 {
+	if src.away != nil {
+		return src.away.kept[offset].Millis
+	}
+	millis, _, _ := src.depot.MillisAt(offset) // a retry of the record reports the error
+	return millis
 }
 
 // skip counts a failing record as processed, also while an attempt runs.
