@@ -250,3 +250,20 @@ func TestNilEntryIsNotShownAsMissing(t *testing.T) {
 	}
 	t.Errorf("no check expects a missing entry instead of nil: %+v", v.Checks)
 }
+
+// TestReplacedSchemaComesFirst grades answers that drop the error of a write, or panic with it. That error names a type
+// that is only in the grader's schema.
+func TestReplacedSchemaComesFirst(t *testing.T) {
+	e := exercises.All().Find("build-the-value")
+	for _, handling := range []string{"_ = err", "panic(err)"} {
+		answer := strings.Replace(string(e.Solution), "return err", handling, 1)
+		r, err := grader(t).Grade(t.Context(), e, []byte(answer), patient)
+		if err != nil {
+			t.Fatal(err)
+		}
+		at := slices.IndexFunc(r.Checks, func(c grade.Check) bool { return c.Status == grade.NotYet })
+		if at < 0 || !strings.HasPrefix(r.Checks[at].Finding, "The grader used a schema of its own") {
+			t.Errorf("%s: got %+v", handling, r.Checks)
+		}
+	}
+}

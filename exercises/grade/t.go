@@ -28,6 +28,7 @@ type T struct {
 	checks   []Check
 	checking *C     // the check that is running, or nil
 	defect   string // describes a panic of the grader after a failed check
+	premise  string // set by Premise
 	finding  *finding
 	slips    slips
 	evidence *evidence         // nil until a check fails
@@ -139,6 +140,10 @@ func (t *T) DiagnoseAt(at string, event int64, code, format string, args ...any)
 	}
 }
 
+// Premise states something that the grader has changed and the learner cannot see, such as a replaced schema. Every
+// finding from now on starts with the text, including that of a panic. Run the checks that it applies to last.
+func (t *T) Premise(format string, args ...any) { t.premise = sprintf(format, args...) + "\n" }
+
 // Check runs a named check. It holds when f reports no failure. Checks of one name are one check,
 // which holds when all of them do.
 func (t *T) Check(name string, f func(c *C)) {
@@ -185,6 +190,9 @@ func (t *T) record(c Check, span *Span) {
 		c.hasCause = c.hasCause || c.Finding != observed
 	}
 	c.Finding, c.At = placed(c.Finding, c.At)
+	if c.Status == NotYet {
+		c.Finding = t.premise + c.Finding
+	}
 	for i := range t.checks {
 		if t.checks[i].Name == c.Name {
 			if t.checks[i].Status == Passed {
@@ -411,6 +419,7 @@ func (t *T) panicked(r any, o Options) (reason string) {
 	}
 	c := Check{Name: "it runs", Status: NotYet, Code: "panic", At: at, Finding: "Your code panicked: " + text}
 	t.slips.before(&c, own(at))
+	c.Finding = t.premise + c.Finding
 	t.checks = append(t.checks, c)
 	return ""
 }

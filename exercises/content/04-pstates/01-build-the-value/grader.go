@@ -55,16 +55,6 @@ func Grade(t *grade.T) {
 	if !Equal(got, want) {
 		return
 	}
-	t.Check("Build returns the error when a write is rejected", func(k *grade.C) {
-		for _, refused := range places {
-			p := NewTestPState(without(refused))
-			defer p.Close()
-			if err := Build(p); err == nil {
-				k.Fail("error-dropped", "The grader used a schema that rejects the list at the path Key(%q, %q), but Build "+
-					"returned no error. Build must return the error from Transform.", refused.outer, refused.inner)
-			}
-		}
-	})
 	besideEachList(t)
 	old := M{"a0": M{"a1": L{1, 2, 3, 4}, "b1": L{0}}, "b0": M{"c1": L{"old"}}}
 	got, span, err = builtOn(t, old)
@@ -80,6 +70,26 @@ func Grade(t *grade.T) {
 		if !Equal(got, alone) {
 			k.Fail("not-replaced", "%s.", why)
 			k.Equal(got, alone, "")
+		}
+	})
+	if Equal(got, alone) {
+		returnsErrors(t)
+	}
+}
+
+// returnsErrors makes each of the three writes fail in turn.
+func returnsErrors(t *grade.T) {
+	t.Premise("The grader used a schema of its own instead of Tree, to make your writes fail: one list at a time " +
+		"accepts only Bool elements.")
+	t.Check("Build returns the error when a write is rejected", func(k *grade.C) {
+		for _, refused := range places {
+			p := NewTestPState(without(refused))
+			defer p.Close()
+			if err := Build(p); err == nil {
+				k.Fail("error-dropped", "That schema rejects the list at the path Key(%q, %q), but Build returned no error. "+
+					"Build must return the error from Transform.", refused.outer, refused.inner)
+				return
+			}
 		}
 	})
 }
