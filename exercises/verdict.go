@@ -20,6 +20,9 @@ type Verdict struct {
 	DurationMS int64  `json:"duration_ms"`
 	// Omitted explains why files of the answer were not graded.
 	Omitted []string `json:"omitted,omitempty"`
+	// Failing describes the records that are failing on the learner's cluster. It does not affect the Status, and a
+	// Grader does not set it.
+	Failing []Failing `json:"failing,omitempty"`
 	// SolutionChecks is the number of checks that the reference solution passes, or 0 if that is not recorded. A wrong
 	// answer can get fewer checks, because a grader may stop at a failure.
 	SolutionChecks int `json:"solution_checks,omitempty"`
@@ -30,6 +33,14 @@ type Verdict struct {
 	Journal []*journal.Entry `json:"-"`
 	// Labels is moved here from the Result: like the journal that it describes, it is not printed.
 	Labels grade.Labels `json:"-"`
+}
+
+// Failing describes the failing records of one module. Its fields can contain users' text, which is not escaped.
+type Failing struct {
+	Text string `json:"text"`
+	// Advice introduces Command, which is quoted for a shell.
+	Advice  string `json:"advice"`
+	Command string `json:"command"`
 }
 
 // LinkLessons gives each finding a lesson: the one about its cause if the course teaches that before the exercise, and

@@ -20,8 +20,8 @@ import (
 // notification when a record is appended to a depot.
 const clusterPollInterval = time.Second
 
-// ClusterChanges signals changes to a workshop folder's cluster: its nodes, modules, workers and
-// depot sizes. The channel is closed when ctx is done.
+// ClusterChanges signals changes to a workshop folder's cluster: its nodes, modules, workers,
+// depot sizes and failing records. The channel is closed when ctx is done.
 func ClusterChanges(ctx context.Context, dir string) <-chan struct{} {
 	out := make(chan struct{})
 	go func() {
@@ -127,6 +127,7 @@ func (p *clusterPoller) writeState(ctx context.Context, address string, b *strin
 			return err
 		}
 	}
+	fmt.Fprintln(b, failingRecords(ctx, opened, seen.State))
 	return nil
 }
 

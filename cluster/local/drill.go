@@ -12,6 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
+// DrillModule is the module that a drill launches.
+const DrillModule = "DrillOrders"
+
 // Drill describes a troubleshooting drill, in which the learner must diagnose a secretly injected fault. A grader
 // compares the learner's diagnosis with this record.
 type Drill struct {

@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	drillModule  = "DrillOrders"
+	drillModule  = local.DrillModule
 	drillTasks   = 4
 	drillTimeout = 2 * time.Minute
 )

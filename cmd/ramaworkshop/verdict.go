@@ -66,6 +66,10 @@ func verdictText(w io.Writer, file, path string, v *exercises.Verdict, plainly b
 	if note := v.Outlook(); note != "" {
 		fmt.Fprintf(&b, "  %s\n", note)
 	}
+	for _, f := range v.Failing {
+		fmt.Fprintf(&b, "  %s\n", wrapped("Warning: "+value.Escape(f.Text)+"\n"+f.Advice))
+		fmt.Fprintf(&b, "        %s\n", value.Escape(f.Command))
+	}
 	if v.Output != "" && v.Status != grade.Passed {
 		fmt.Fprintf(&b, "  Program output:\n      %s\n", indent(printedText(v.Output)))
 	}

@@ -2,10 +2,12 @@ package grading
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // attempt is the session's record of one exercise. Session.mu guards it.
@@ -150,7 +152,25 @@ func (s *Session) finish(ctx context.Context, a *attempt, r Result) {
 		s.start(a, a.Files, ByCluster)
 	} else if a.Measuring {
 		s.run(a, func(ctx context.Context) { s.measure(ctx, a, r.Files) })
+	} else if a.stale {
+		s.refreshFailing(a)
 	}
+}
+
+// refreshFailing updates the failing records of a verdict that has passed, without grading again. s.mu must be held.
+func (s *Session) refreshFailing(a *attempt) {
+	a.cancel()
+	s.run(a, func(ctx context.Context) {
+		failing := workshop.FailingRecords(ctx, s.Folder.Dir)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if ctx.Err() == nil && !slices.Equal(failing, a.Result.Verdict.Failing) {
+			v := *a.Result.Verdict // earlier events still refer to the original
+			v.Failing = failing
+			a.Result.Verdict, a.Cause = &v, ByCluster
+			s.emit(a, Event{Kind: Verdict})
+		}
+	})
 }
 
 func (s *Session) measure(ctx context.Context, a *attempt, files Files) {

@@ -56,7 +56,8 @@ func (r Result) Status() grade.Status {
 
 func (r Result) sameVerdict(other Result) bool {
 	v, w := r.Verdict, other.Verdict
-	return v != nil && w != nil && v.Status == w.Status && slices.EqualFunc(v.Checks, w.Checks, sameCheck)
+	return v != nil && w != nil && v.Status == w.Status && slices.EqualFunc(v.Checks, w.Checks, sameCheck) &&
+		slices.Equal(v.Failing, w.Failing)
 }
 
 // sameCheck compares two checks without their explanations, which are not part of the verdict.
@@ -95,6 +96,9 @@ func runGrader(
 		return Result{Files: files, Err: err}
 	case v == nil:
 		return Result{Files: files, Err: errors.New("the grader returned no verdict")}
+	}
+	if OnCluster(e) {
+		v.Failing = workshop.FailingRecords(ctx, folder.Dir)
 	}
 	return Result{Files: files, Verdict: v}
 }

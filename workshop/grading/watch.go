@@ -142,6 +142,8 @@ func (s *Session) clusterChanged(e *exercises.Exercise) {
 		a.stale = true
 	} else if known && a.Result.Status() != grade.Passed {
 		s.start(a, a.Files, ByCluster)
+	} else if known && !a.Measuring {
+		s.refreshFailing(a)
 	}
 	s.mu.Unlock()
 	if !known {

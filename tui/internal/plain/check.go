@@ -160,6 +160,7 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 		for _, d := range a.Result.Verdict.Differences {
 			p.say("Warning: %s", d)
 		}
+		p.sayFailing(a)
 		if p.opened != nil && p.opened.App != nil {
 			p.say(`Type "app" to see your app as its users do.`)
 		}
@@ -179,6 +180,14 @@ func (p *workshopMode) verdict(a *verdictview.Attempt) {
 	}
 	if note := a.Result.Verdict.Outlook(); note != "" {
 		p.say("%s", note)
+	}
+	p.sayFailing(a)
+}
+
+// sayFailing warns about the records that are failing on the learner's cluster.
+func (p *workshopMode) sayFailing(a *verdictview.Attempt) {
+	for _, f := range a.Result.Verdict.Failing {
+		p.say("Warning: %s\n%s\n  %s", draw.OneLine(f.Text), f.Advice, f.Command)
 	}
 }
 

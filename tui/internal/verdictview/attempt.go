@@ -164,12 +164,12 @@ func (a *Attempt) Summary() string {
 	case a.Result.Unread != nil:
 		return s + draw.Muted.Render(" · file missing")
 	case a.Broken():
-		return s + draw.Muted.Render(" · does not compile")
+		s += draw.Muted.Render(" · does not compile")
 	case a.Status() == grade.NotYet:
-		return s + draw.Muted.Render(" · "+a.Holding())
-	case a.Result.Verdict != nil && len(a.Result.Verdict.Differences) > 0:
-		warnings := plural.Count(len(a.Result.Verdict.Differences), "warning")
-		return s + draw.Warning.Render(" · "+warnings)
+		s += draw.Muted.Render(" · " + a.Holding())
+	}
+	if v := a.Result.Verdict; v != nil && len(v.Differences)+len(v.Failing) > 0 {
+		s += draw.Warning.Render(" · " + plural.Count(len(v.Differences)+len(v.Failing), "warning"))
 	}
 	return s
 }

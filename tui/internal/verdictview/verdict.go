@@ -120,10 +120,25 @@ func (v *View) lines(w int, a *Attempt, keys Keys) (lines []string, from, to int
 	if n := len(lines); n > 0 && lines[n-1] == "" {
 		lines = lines[:n-1]
 	}
+	if a.Result.Verdict != nil {
+		lines = append(lines, failingLines(a.Result.Verdict.Failing, w)...)
+	}
 	if v.Note != "" {
 		lines = slices.Concat(lines, []string{""}, draw.Wrap(draw.Sanitize(v.Note), w))
 	}
 	return lines, from, to
+}
+
+// failingLines draws the warnings about failing records, each after a blank line.
+func failingLines(failing []exercises.Failing, w int) (lines []string) {
+	for _, f := range failing {
+		text := draw.Warning.Render("Warning: ") + draw.OneLine(f.Text)
+		lines = slices.Concat(lines, []string{""}, draw.Wrap(text, w), draw.Wrap(f.Advice, w))
+		for _, l := range draw.WrapCommand(draw.OneLine(f.Command), w-2) {
+			lines = append(lines, "  "+draw.Code.Render(l))
+		}
+	}
+	return lines
 }
 
 // headline is what there is to say about the verdict as a whole. The outcome itself is at the head

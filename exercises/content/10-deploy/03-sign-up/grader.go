@@ -45,8 +45,8 @@ func Grade(t *grade.T) {
 			for _, r := range edits {
 				if f := grade.Field(r, "field"); f != nil && f != "location" {
 					k.Fail("other-field", `*userDepot contains the record %v, which edits the field %q instead of "location". If `+
-						"the profile schema has no such field, the record fails and is retried indefinitely. To see how to skip the "+
-						"record, run:\n  ramaworkshop status TodoAppModule", Value(r), fmt.Sprint(f))
+						"the profile schema has no such field, the record fails, and is retried until it is skipped.",
+						Value(r), fmt.Sprint(f))
 					return
 				}
 			}
