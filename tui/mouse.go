@@ -111,9 +111,9 @@ func (b *workbench) clickPanes(f frame, at clickMsg) {
 
 // titleAt returns the pane whose title is at cell x of a line of titles that has a width.
 func (b *workbench) titleAt(group []pane.ID, top pane.ID, x, width int) (pane.ID, bool) {
-	tabs, gap := b.tabs(group, top, width)
+	tabs, separator := b.tabs(group, top, width)
 	for _, t := range tabs {
-		w := draw.Width(t.title) + 1 + gap
+		w := draw.Width(t.title + separator)
 		if x < w {
 			return t.id, x >= 0
 		}

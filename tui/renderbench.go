@@ -72,32 +72,43 @@ func (b *workbench) isEmpty(id pane.ID) bool {
 	return empty != nil && empty()
 }
 
-// tab is the title of a pane, with a cell of space after it if there is room.
+// tab is the title of a pane. It starts with a cell for the marker and ends with a space, if there is room for them.
 type tab struct {
 	id    pane.ID
 	title string
 }
 
-// tabs returns the tabs of a group of panes for a line of w cells, and the gap between them. Each has a cell before it.
-// Panes with nothing to show get none, nor do the last ones if the line is full. The pane on top always gets one, and
-// the keys of the others still work. The App pane and its cluster lose their tabs last.
-func (b *workbench) tabs(group []pane.ID, top pane.ID, w int) (tabs []tab, gap int) {
+// marked returns the title of the focused tab, which always has a cell for the marker.
+func (t tab) marked() string { return draw.Focused.Render(draw.HereGlyph + t.title[1:]) }
+
+// tabBar separates tabs that have no room for spaces around them.
+const tabBar = "│"
+
+// tabs returns the tabs of a group of panes for a line of w cells, and the separator between them. Panes with nothing
+// to show get none, nor do the last ones if the line is full. The pane on top always gets one, and the keys of the
+// others still work. The App pane and its cluster lose their tabs last.
+func (b *workbench) tabs(group []pane.ID, top pane.ID, w int) (tabs []tab, separator string) {
 	group = slices.DeleteFunc(slices.Clone(group), func(id pane.ID) bool { return id != top && b.isEmpty(id) })
-	fit := func(after string, gap int) bool {
-		tabs = tabs[:0]
-		need := -gap
+	fit := func(between string) bool {
+		tabs, separator = tabs[:0], between
+		need := draw.Width(separator) * (len(group) - 1)
 		for _, id := range group {
-			title := b.find(id).Title() + after
-			tabs, need = append(tabs, tab{id, title}), need+1+len(title)+gap
+			title := b.find(id).Title()
+			if separator != tabBar {
+				title = " " + title + " "
+			} else if id == top {
+				title = " " + title
+			}
+			tabs, need = append(tabs, tab{id, title}), need+len(title)
 		}
 		return need <= w
 	}
-	if fit(" ", 1) {
-		return tabs, 1
+	if fit(" ") {
+		return tabs, separator
 	}
 	hasApp := slices.Contains(group, pane.App)
 	stays := func(id pane.ID) bool { return id == top || hasApp && (id == pane.App || id == pane.Cluster) }
-	for !fit(" ", 0) && !fit("", 0) && len(group) > 1 {
+	for !fit("") && !fit(tabBar) && len(group) > 1 {
 		last := len(group) - 1
 		for last > 0 && stays(group[last]) {
 			last--
@@ -107,23 +118,26 @@ func (b *workbench) tabs(group []pane.ID, top pane.ID, w int) (tabs []tab, gap i
 		}
 		group = slices.Delete(group, last, last+1)
 	}
-	return tabs, 0
+	return tabs, separator
 }
 
 // tabLine names the panes, the focused one marked.
 func (b *workbench) tabLine(w int) string {
 	var out []string
-	tabs, gap := b.tabs(b.paneIDs(), b.focus, w)
+	tabs, separator := b.tabs(b.paneIDs(), b.focus, w)
 	for _, t := range tabs {
 		if t.id == b.focus && !b.prompt.isFocused() {
-			out = append(out, draw.Focused.Render(draw.HereGlyph+t.title))
+			out = append(out, t.marked())
 		} else if b.sees(t.id) {
-			out = append(out, draw.Title.Render(" "+t.title))
+			out = append(out, draw.Title.Render(t.title))
 		} else {
-			out = append(out, draw.Muted.Render(" "+t.title))
+			out = append(out, draw.Muted.Render(t.title))
 		}
 	}
-	return draw.Fit(strings.Join(out, draw.Spaces(gap)), w)
+	if separator == tabBar {
+		separator = draw.Muted.Render(tabBar)
+	}
+	return draw.Fit(strings.Join(out, separator), w)
 }
 
 // drawPane draws a pane with the titles of its place.
@@ -149,21 +163,17 @@ func (b *workbench) drawPane(p placed) []string {
 
 // placeTitle names the panes of a place on a line; the one on top is marked when it has the focus.
 func (b *workbench) placeTitle(p placed, border draw.BoxBorder) string {
-	s := ""
-	tabs, gap := b.tabs(p.group, p.id, p.w-2)
-	for i, tab := range tabs {
-		id, t := tab.id, tab.title
+	var out []string
+	tabs, separator := b.tabs(p.group, p.id, p.w-2)
+	for _, t := range tabs {
 		switch {
-		case id == b.focus && id == p.id && !b.prompt.isFocused():
-			s += draw.Focused.Render(draw.HereGlyph + t)
-		case id == p.id:
-			s += draw.Title.Render(" " + t)
+		case t.id == b.focus && t.id == p.id && !b.prompt.isFocused():
+			out = append(out, t.marked())
+		case t.id == p.id:
+			out = append(out, draw.Title.Render(t.title))
 		default:
-			s += draw.Muted.Render(" " + t)
-		}
-		if i < len(tabs)-1 {
-			s += border.Rule(gap)
+			out = append(out, draw.Muted.Render(t.title))
 		}
 	}
-	return s
+	return strings.Join(out, border.Rule(draw.Width(separator)))
 }
