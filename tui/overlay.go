@@ -1,10 +1,10 @@
 package tui
 
 import (
-	"slices"
 	"strconv"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
@@ -133,9 +133,12 @@ func (o *overlay) seen(lines []string, w, h int) []string {
 	return out
 }
 
-// lay puts a drawn rectangle over a screen.
+// lay puts a drawn rectangle over a screen, and dims the rest of the screen.
 func lay(screen, over []string, r rect) []string {
-	out := slices.Clone(screen)
+	out := make([]string, len(screen))
+	for y, l := range screen {
+		out[y] = draw.Muted.Render(ansi.Strip(l))
+	}
 	for i, l := range over {
 		if y := r.y + i; y >= 0 && y < len(out) {
 			under := out[y]
