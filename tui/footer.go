@@ -79,7 +79,7 @@ func (a *action) isOffered() bool {
 // rank orders the footer. Who reads the task or the verdict is not stepping now.
 func (b *workbench) rank(a *action) int {
 	const (
-		texts    = scope.Task | scope.Verdict | scope.Review | scope.Cluster | scope.Cost | scope.App
+		texts    = scope.TextPanes | scope.App
 		runPanes = scope.Partitions | scope.PStates | scope.Journal | scope.Source
 	)
 	switch in := b.ui.scope(); {

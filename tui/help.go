@@ -51,6 +51,7 @@ var sharedRows = []helpRow{
 	{"step.write.back step.write.on", "go to the previous or next write"},
 	{"step.replica.back step.replica.on", "go to the previous or next step of an election"},
 	{"step.first step.last", "go to the start or end of the run"},
+	{"play play.space", "play or pause the run"},
 	{"play.slower play.faster", "play slower or faster"},
 	{"move.up move.down", "move up or down"},
 	{"move.half.up move.half.down", "half a page up or down"},

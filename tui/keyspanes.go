@@ -84,6 +84,17 @@ func (b *workbench) paneKeys() []*action {
 			},
 		},
 		{
+			id: "pane.page", keys: []string{"space"}, in: scope.TextPanes,
+			long: "in a pane of text, such as the Verdict: page down",
+			why: func() string {
+				if !b.scrollOf(b.focus).Below {
+					return "Already at the bottom."
+				}
+				return ""
+			},
+			do: func() tea.Cmd { b.move(b.page()); return nil },
+		},
+		{
 			id: "pane.right", keys: []string{"L"}, in: scope.Source | scope.Journal | scope.Task, short: "scroll right", rank: 7,
 			long: "scroll right",
 			why: func() string {

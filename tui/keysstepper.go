@@ -70,8 +70,13 @@ func (b *workbench) stepperKeys() []*action {
 			func() string { b.Travel.GoToEnd(); return "" }, "$"),
 		b.historyAction(),
 		{
-			id: "play", keys: []string{"r", "space"}, in: scope.Stepper, except: scope.App, short: "play", rank: 12,
+			id: "play", keys: []string{"r"}, in: scope.Stepper, except: scope.App, short: "play", rank: 12,
 			long: "play or pause the run", why: b.noJournal,
+			do: func() tea.Cmd { return b.play() },
+		},
+		{
+			id: "play.space", keys: []string{"space"}, in: scope.Stepper, except: scope.App | scope.TextPanes,
+			long: "in a pane that shows the run: play or pause it", why: b.noJournal,
 			do: func() tea.Cmd { return b.play() },
 		},
 		{

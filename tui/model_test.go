@@ -483,7 +483,7 @@ func TestLaterProgressCounts(t *testing.T) {
 
 func TestPlayStops(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.press("r")
+	h.press("3", "r")
 	seq := h.bench().Playing
 	if seq == 0 || h.bench().Travel.Pos != 0 {
 		t.Fatalf("playing %d at %d", seq, h.bench().Travel.Pos)

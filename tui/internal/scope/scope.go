@@ -59,5 +59,8 @@ const Anywhere = ^Set(0)
 // Text is what lies over a screen and is read, and not gone through row by row.
 const Text = Help | Hints | Solution | Notes | Names
 
+// TextPanes has the panes that are read from top to bottom, and that do not show a position in a run.
+const TextPanes = Task | Verdict | Review | Cluster | Cost
+
 // Panes has the scope of every pane.
 const Panes = Task | Verdict | Review | Partitions | PStates | Journal | Source | Cluster | Cost | App | OtherPane
