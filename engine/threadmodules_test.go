@@ -15,6 +15,13 @@ var modules = map[string]func(*Setup, *Topologies){
 	"Local": countingModule(),
 	// The module "Hop" moves each record to task 1 and counts it there.
 	"Hop": countingModule(DirectPartition(1)),
+	// The module "Quiet" returns a value from a LocalOp, but only for the record "loud".
+	"Quiet": func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", Random)
+		topologies.Stream("t").Source("*in", "*k", DirectPartition(1),
+			LocalOp("%answer", nil, AckReturn("*k")),
+			If(ops.Eq("*k", "loud"), Invoke("%answer")))
+	},
 	// The module "Door" fails all records until it receives the record "open".
 	"Door": countingModule(
 		LocalSelect("$$n", Key("open")).Out("*open"),

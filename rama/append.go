@@ -20,8 +20,8 @@ type Future struct {
 	err error
 }
 
-// Wait waits for the append and returns what topologies returned. An error says that the record
-// was not processed cleanly, not that the depot does not have it.
+// Wait waits for the append and returns what topologies returned. The record can be stored, and even processed,
+// despite an error: see [Depot.Stored].
 func (f *Future) Wait(ctx context.Context) (Acks, error) {
 	if f.err != nil {
 		if f.p != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -21,19 +22,25 @@ func (d *Depot) Stored(err error) (stored, known bool) {
 }
 
 // AppendAtLeastOnce is like [Depot.Append], but resends the record as long as the error is ErrUnanswered and ctx is not
-// done. It never resends a record that is known to be stored.
+// done. It resends a record that is known to be stored only if its return values were lost.
 //
 // A resent record can be stored and processed more than once, and a copy can be processed after the records of other
 // clients. The call is therefore safe only if every topology that reads the depot ignores a copy, for example by an ID
 // in the record. That includes microbatch topologies, which process each copy. The Acks are those of the last copy.
 func (d *Depot) AppendAtLeastOnce(ctx context.Context, v any, opts ...Option) (Acks, error) {
 	var unanswered error // of the previous attempt, which may have stored the record
+	acksLost := false    // an earlier attempt has stored the record
 	for {
 		acks, err := d.Append(ctx, v, opts...)
 		stored, known := d.Stored(err)
 		switch {
+		case errors.Is(err, task.ErrAcksLost) && ctx.Err() == nil:
+			acksLost = true
 		case stored:
 			return acks, err
+		case acksLost && (!errors.Is(err, ErrUnanswered) || ctx.Err() != nil):
+			return nil, fmt.Errorf("%w, but its AckReturn values were lost, and resending it failed: %s",
+				task.ErrStored, strings.TrimPrefix(err.Error(), task.ErrNotStored.Error()+": "))
 		case known && unanswered != nil:
 			// Do not wrap err, because Stored would then report that the depot has no copy.
 			return nil, fmt.Errorf("%w; resending the record failed: %s", unanswered, err.Error())

@@ -128,8 +128,7 @@ func (q *QueryClient) InvokeInto(ctx context.Context, dst any, args ...any) erro
 // Into stores the value that a topology returned where dst points, converted to that type. If the value does not fit,
 // the error is a *ConvertError.
 //
-// If the topology returned nothing, found is false and dst is unchanged. That is not an error, because a failover can
-// lose the return values of a record that was processed.
+// If the topology returned nothing, found is false and dst is unchanged. That is not an error.
 //
 //	var id int64
 //	found, err := acks.Into("accounts", &id)

@@ -203,8 +203,9 @@ func (r *retryingReply) Answer(v any, err error) {
 			return d.Name == stored.Depot && d.Mirror == nil
 		})
 		r.table.workerLeaving.Store(true)
-		r.table.m.resend(r.table, queuedMessage{table: r.table, seq: r.msg.seq,
-			m: &task.Await{Task: stored.Partition, Depot: depot, Offset: stored.Offset, Reply: r.caller}})
+		r.table.m.resend(r.table, queuedMessage{table: r.table, seq: r.msg.seq, m: &task.Await{
+			Task: stored.Partition, Depot: depot, Offset: stored.Offset, Earlier: &stored.Partial, Reply: r.caller,
+		}})
 	case errors.Is(err, task.ErrMoved), isOutcomeUnknown(err) && r.mayRepeat(err):
 		if errors.Is(err, task.ErrMoved) {
 			r.table.workerLeaving.Store(true)

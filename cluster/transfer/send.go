@@ -37,6 +37,8 @@ type Depot struct {
 	// KeepGoing makes Send continue if a record is invalid or if a topology fails to process it. If the cluster fails
 	// to store a record, Send always stops.
 	KeepGoing bool
+	// ignoresAcks is set if the caller does not use Outcome.Acks, so that their loss is no failure.
+	ignoresAcks bool
 }
 
 // Outcome is the result of one append. Its Err is nil after a success.
@@ -76,6 +78,9 @@ func (d Depot) Send(ctx context.Context, next func() (Record, bool), onOutcome f
 	go d.feed(ctx, w, next)
 	for f := range w.queue {
 		o := f.wait(waitCtx)
+		if d.ignoresAcks && errors.Is(o.Err, task.ErrAcksLost) {
+			o.Err = nil
+		}
 		if errors.Is(o.Err, context.Canceled) && ctx.Err() != nil {
 			o.Sent = o.Sent && !errors.Is(o.Err, task.ErrNotStored)
 			o.Err = context.Cause(ctx)

@@ -317,6 +317,18 @@ func TestImportFindsTheRecordThatFailsItsBatch(t *testing.T) {
 	}
 }
 
+func TestImportDoesNotNeedReturnValues(t *testing.T) {
+	c := &scriptedClient{result: func(context.Context, any) error { return task.ErrAcksLost }}
+	r, err := transfer.NewReader(strings.NewReader("1\n2\n"), transfer.Auto, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := transfer.Import(t.Context(), transfer.Depot{Client: c}, &task.Program{}, r, nil)
+	if err != nil || !got.Complete || got.Records != 2 || len(got.Unprocessed) > 0 {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
 // TestWindow runs Send against a cluster that never responds. Send must stop at the in-flight limit, and report the
 // outcome of each sent record as unknown.
 func TestWindow(t *testing.T) {

@@ -63,9 +63,9 @@ func newAppend() *cobra.Command {
 		Long: "Append a record to a depot, wait until the stream topologies have processed it,\nand print the values that " +
 			"the topologies return.\n\nWrite the record as JSON. If the record has a type that the module declares,\nwrite " +
 			"it as a Go literal instead, as in the third example.\n\nExit status:\n\n  0  The record was stored, and the " +
-			"stream topologies have processed it.\n  1  The record was stored, but has not been processed. Do not resend it: " +
-			"that\n     would create a duplicate.\n  2  The record was not stored.\n  3  The outcome is unknown. Resending " +
-			"the record may create a duplicate.\n\n" + importHelp,
+			"stream topologies have processed it.\n  1  The record was stored, but has not been processed, or its return values " +
+			"were\n     lost. Do not resend it: that would create a duplicate.\n  2  The record was not stored.\n  3  The " +
+			"outcome is unknown. Resending the record may create a duplicate.\n\n" + importHelp,
 		Example: "  ramaworkshop append Words '*words' '\"hello\"'\n" +
 			"  ramaworkshop append Users '*users' '{\"name\": \"Alice\", \"age\": 30}'\n" +
 			"  ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), \"alice\", \"Alice\"}'\n" +
@@ -140,7 +140,7 @@ func newAppend() *cobra.Command {
 }
 
 // failedAppend returns the error for a failed append. Both its message and its JSON form say whether the record was
-// stored. The exit status is 1 if the record was stored but not yet processed, and 3 if the outcome is unknown.
+// stored. The exit status is 1 if the record was stored, and 3 if the outcome is unknown.
 func failedAppend(err error, sent bool, module ...string) error {
 	f := client.FailedAppend(err, sent)
 	text := strings.Replace(f.Error, err.Error(), errorText(err), 1)
@@ -152,6 +152,8 @@ func failedAppend(err error, sent bool, module ...string) error {
 		return &failure{err, exitUsage, f}
 	case f.Stored == nil:
 		return &failure{errors.New(text), exitBroken, f}
+	case errors.Is(err, task.ErrAcksLost):
+		return &failure{errors.New(text), exitNotYet, f}
 	case *f.Stored:
 		text += fmt.Sprintf("\nRun \"ramaworkshop status %s\" to see whether the record is being retried.",
 			cliargs.Quote(module[0]))

@@ -68,6 +68,9 @@ func (c *checker) call(a *Call) {
 				"AckReturn can be used only in the body of a stream topology: emit the value from this function or operation "+
 					"instead, and call AckReturn in the topology"))
 		}
+		for around := c; around != nil; around = around.outer {
+			around.prog.acks = true
+		}
 		c.add(&nAckReturn{a.At, c.expr(a.At, a.Args[0])})
 		return
 	}

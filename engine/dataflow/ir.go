@@ -327,6 +327,7 @@ type prog struct {
 	loops    int
 	points   []*point
 	async    bool // it may leave the task before it ends
+	acks     bool // it or one of its locals contains an AckReturn
 	body     *block
 	def      *Def
 	locals   []*prog

@@ -76,6 +76,10 @@ func (u *Unit) addExpr(x expr) {
 	}
 }
 
+// CanAckReturn reports whether the source can return a value to an appender. AckReturn is allowed only in a source's
+// body and its LocalOps, so the functions and operations that it calls do not matter.
+func (s *Source) CanAckReturn() bool { return s.prog.acks }
+
 // Run runs the source for one record.
 func (s *Source) Run(x *Exec, h Host, record any) error {
 	return x.run(h, s.prog.at, func() error {

@@ -30,12 +30,7 @@ func answerOf[T any](fields func(w *wire, v *T)) answerKind {
 // with a negative number for an error.
 var answerKinds = [...]answerKind{
 	{matches: func(v any) bool { return v == nil }, fields: func(*wire, *any) {}},
-	answerOf(func(w *wire, v *Acks) {
-		each(w, (*[]Ack)(v), func(in *wire, a *Ack) {
-			in.text(&a.Topology)
-			in.value(&a.V)
-		})
-	}),
+	answerOf((*wire).acks),
 	answerOf(func(w *wire, v *[]any) { w.list(v) }),
 	answerOf(func(w *wire, v *[]depot.Record) { w.records(v) }),
 	answerOf(func(w *wire, v *int64) { w.long(v) }),
@@ -85,6 +80,13 @@ var answerKinds = [...]answerKind{
 	}),
 	answerOf((*wire).entryPage),
 	answerOf((*wire).sampled),
+}
+
+func (w *wire) acks(acks *Acks) {
+	each(w, (*[]Ack)(acks), func(in *wire, a *Ack) {
+		in.text(&a.Topology)
+		in.value(&a.V)
+	})
 }
 
 func (w *wire) migrating(m *Migrating) {
@@ -187,6 +189,7 @@ func (w *wire) error(err *error) {
 		in.text(&s.Depot)
 		integer(in, &s.Partition)
 		in.long(&s.Offset)
+		in.partial(&s.Partial)
 	})
 	if !w.reads || w.err != nil {
 		return

@@ -66,7 +66,8 @@ func TestErrorsTravel(t *testing.T) {
 		&Failure{Topology: "t", At: "main.go:3:1", Text: "oh", Cause: CauseThrown},
 		fmt.Errorf("select from $$p: %w", schema),
 		errors.Join(ErrClosed, schema),
-		&Stored{"*d", 3, 17},
+		&Stored{"*d", 3, 17, Partial{Acks{{"done", "v"}}, []string{"busy"}}},
+		ErrAcksLost,
 		fmt.Errorf("%w: %w", ErrNotStored, errors.New("the disk is full")),
 		fmt.Errorf("%w, but the disk is full", ErrStored),
 	} {

@@ -2,6 +2,7 @@ package task
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
@@ -20,6 +21,10 @@ var (
 	// ErrNotStored. If neither matches, the outcome is unknown.
 	ErrNotStored = errors.New("nothing was stored")
 	ErrStored    = errors.New("the record was stored")
+	// ErrAcksLost reports that every stream topology has processed the record, but that an AckReturn value may be
+	// missing. A caller that does not use those values can treat it as a success.
+	ErrAcksLost = fmt.Errorf("%w and processed, but its AckReturn values were lost with the first response; read "+
+		"the result from a PState, because resending the record would create a duplicate", ErrStored)
 
 	// ErrMigration reports that the depot's migration function failed on a record.
 	ErrMigration = depot.ErrMigration
@@ -44,7 +49,7 @@ func AppendOutcome(err error) (stored, known bool) {
 var wireErrors = []error{
 	ErrUnroutable, ErrModuleNotFound, ErrObjectNotFound, ErrPrivate, ErrClosed, ErrLost, ErrMoved, ErrCrashed,
 	ErrThrottled, ErrTimeout, ErrOption, ErrNotFailing, depot.ErrOffset, storage.ErrBroken, storage.ErrUnsure,
-	ErrNotStored, ErrStored, ErrMigration, ErrInvalidRead, errPartitioner,
+	ErrNotStored, ErrStored, ErrMigration, ErrInvalidRead, errPartitioner, ErrAcksLost,
 }
 
 // markedError makes an error also match mark, and keeps its message.

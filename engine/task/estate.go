@@ -26,6 +26,8 @@ func NewEstate(env *Env) *Estate { return &Estate{env: env} }
 type owed struct {
 	depot string
 	w     *waiting
+	// missing is the value for Stored.Missing.
+	missing []string
 }
 
 // Dest implements Message.
@@ -54,7 +56,17 @@ func (e *Estate) owe(w *waiting) {
 		slices.ContainsFunc(e.owed, func(o *owed) bool { return o.w == w }) {
 		return
 	}
-	e.owed = append(e.owed, &owed{e.env.Program.Depots[w.depot].Name, w})
+	e.owed = append(e.owed, &owed{e.env.Program.Depots[w.depot].Name, w, w.missing()})
+}
+
+// missing returns the topologies whose return values w may lack.
+func (w *waiting) missing() (names []string) {
+	for _, r := range w.task.th.env.Program.find().readers[w.depot] {
+		if s := w.task.streams[r.topology]; w.acksLost || !s.books.Done(r.source, w.offset) {
+			names = append(names, s.prog.Name)
+		}
+	}
+	return names
 }
 
 // Drain empties the Estate and returns its messages in order.
@@ -198,7 +210,7 @@ func (e *Estate) Settle() {
 		if w.depot >= 0 {
 			w.journalAck("", nil)
 		}
-		w.reply.Answer(w.acks, nil)
+		w.reply.Answer(w.result())
 		w.reply, w.closed = nil, true
 	}
 	e.owed = nil

@@ -1,6 +1,7 @@
 package task
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -259,6 +260,9 @@ func (h *host) later(at dataflow.Pos, why string, m *dataflow.Message) *back {
 func (b *back) Answer(v any, err error) {
 	defer b.call.end()
 	p := b.page
+	if errors.Is(err, ErrAcksLost) && !p.Frames.BindsResult() {
+		v, err = Acks{}, nil
+	}
 	if err != nil {
 		b.env.failed(p.Root, p.Task, p.Frames.At(), err)
 		return

@@ -3,6 +3,9 @@ package task
 import (
 	"errors"
 	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
 // A worker that is being replaced answers each pending request with one of two errors:
@@ -19,6 +22,19 @@ type Stored struct {
 	Depot     string
 	Partition int
 	Offset    int64
+	Partial
+}
+
+// Partial is the part of an append's answer that a worker had collected when it shut down.
+type Partial struct {
+	Acks Acks
+	// Missing has the names of the topologies that had not reported their return values.
+	Missing []string
+}
+
+func (w *wire) partial(p *Partial) {
+	w.acks(&p.Acks)
+	each(w, &p.Missing, (*wire).text)
 }
 
 func (s *Stored) Error() string {
@@ -31,7 +47,7 @@ func (s *Stored) Error() string {
 // *Stored if m is an append whose record is already stored, and ErrMoved otherwise.
 func Succeeded(m Message) error {
 	if o, ok := m.(*owed); ok {
-		return &Stored{o.depot, o.w.task.ID, o.w.offset}
+		return &Stored{o.depot, o.w.task.ID, o.w.offset, Partial{o.w.acks, o.missing}}
 	}
 	return ErrMoved
 }
@@ -54,11 +70,13 @@ func Redirect(m Message, replace func(old Reply) Reply) {
 }
 
 // Await is a request to wait until a stored record has been processed. The answer holds the topologies' ack values, as
-// for an Append. If a topology finished the record before its task started, its ack value is omitted.
+// for an Append. It is ErrAcksLost if a topology has finished the record earlier, and its value is no longer known.
 type Await struct {
 	Task, Depot int
 	Offset      int64
-	Reply       Reply
+	// Earlier is what the previous worker had collected. It is nil if that worker's response was lost.
+	Earlier *Partial
+	Reply   Reply
 }
 
 // Dest implements Message.
@@ -72,6 +90,7 @@ func (m *Await) fields(w *wire) {
 	integer(w, &m.Task)
 	w.below(&m.Depot, len(w.p.Depots))
 	w.long(&m.Offset)
+	optional(w, &m.Earlier, (*wire).partial)
 }
 
 func (m *Await) run(t *Task) {
@@ -80,17 +99,31 @@ func (m *Await) run(t *Task) {
 		return
 	}
 	w := &waiting{reply: m.Reply, task: t, depot: m.Depot, offset: m.Offset, left: 1}
+	w.acks = Acks{}
+	if m.Earlier != nil {
+		w.acks = append(w.acks, m.Earlier.Acks...)
+	}
 	for _, r := range t.th.env.Program.find().readers[m.Depot] {
-		if s := t.streams[r.topology]; !s.books.Done(r.source, m.Offset) {
+		s := t.streams[r.topology]
+		src := &s.sources[r.source]
+		if !s.hasFinished(src, m.Offset) {
 			w.left++
-			s.await(&s.sources[r.source], m.Offset, w)
-		} else {
-			s.claim(&s.sources[r.source], m.Offset, w)
+			s.await(src, m.Offset, w)
+		} else if !s.claim(src, m.Offset, w) && (m.Earlier == nil || slices.Contains(m.Earlier.Missing, s.prog.Name)) {
+			w.acksLost = true
 		}
 	}
 	if w.left--; w.left == 0 && !w.closed {
-		w.answer(append(Acks{}, w.acks...), nil)
+		w.answer(w.result())
 	}
+}
+
+// hasFinished reports whether a source has processed a record in an earlier turn. The books alone cannot tell, because
+// they count a record as done before its turn is durable, and with NoRetry as soon as it begins.
+func (s *stream) hasFinished(src *source, offset int64) bool {
+	isRecord := func(t *topology.Tree) bool { return t.Key.Source == src.index && t.Key.Offset == offset }
+	return s.books.Done(src.index, offset) && !slices.ContainsFunc(s.ended, isRecord) &&
+		s.books.Find(topology.Key{Source: src.index, Offset: offset, Attempt: src.epoch}) == nil
 }
 
 // await makes the client request w wait until the record at the given offset has been processed.

@@ -238,6 +238,7 @@ func (s *stream) dropped(i int, from, to int64) {
 		if !s.books.Done(i, from) {
 			s.touch()
 			s.books.Complete(i, from)
+			s.keepUnclaimed(&s.sources[i], from, nil)
 		}
 	}
 }

@@ -388,7 +388,7 @@ func (s *stream) end(tree *topology.Tree) {
 			v, fail = s.ackOf(src, tree.Acks) // what fails here is the appender's alone
 		}
 		if owner == nil || src.unclaimed != nil {
-			s.keepUnclaimed(src, tree)
+			s.keepUnclaimed(src, k.Offset, tree.Acks)
 		}
 	case s.fails(src, tree, failureOf(s.prog.Name, fail)):
 		src.own(k.Offset, owner)

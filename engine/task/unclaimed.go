@@ -1,13 +1,9 @@
 package task
 
-import (
-	"slices"
+import "slices"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/topology"
-)
-
-// This file keeps the AckReturn values of the records that a task found unprocessed when it started. After an update,
-// the clients that were waiting for them ask the new worker, which may have processed them by then.
+// This file keeps the AckReturn values of the records that a task found unprocessed when it started. After an update
+// or a crash, the clients that were waiting for them ask the new worker, which may have processed them by then.
 
 const (
 	// Only the last unclaimedRecords records of a partition can have had a waiting client.
@@ -16,37 +12,30 @@ const (
 	unclaimedMillis = 60_000
 )
 
-// keepUnclaimed keeps the return values of a finished record for which no append is waiting.
-func (s *stream) keepUnclaimed(src *source, tree *topology.Tree) {
-	th, offset := s.t.th, tree.Key.Offset
-	if th.now-th.env.Began > unclaimedMillis || !th.cutsTurns() {
+// keepUnclaimed keeps the return values of a finished record for which no append is waiting, even if there are none.
+func (s *stream) keepUnclaimed(src *source, offset int64, acks []any) {
+	if th := s.t.th; th.now-th.env.Began > unclaimedMillis {
 		src.unclaimed = nil
 		return
 	}
 	end := s.t.began[src.Depot]
-	if len(tree.Acks) == 0 || offset >= end || offset < end-unclaimedRecords {
+	if !src.Program.CanAckReturn() || offset >= end || offset < end-unclaimedRecords {
 		return
 	}
 	if src.unclaimed == nil {
 		src.unclaimed = map[int64][]any{}
 	}
-	src.unclaimed[offset] = slices.Clone(tree.Acks)
+	src.unclaimed[offset] = slices.Clone(acks)
 }
 
-// claim passes the return values of a processed record to w, if they are known.
-func (s *stream) claim(src *source, offset int64, w *waiting) {
-	isRecord := func(t *topology.Tree) bool { return t.Key.Source == src.index && t.Key.Offset == offset }
-	if s.t.th.cutsTurns() && slices.ContainsFunc(s.ended, isRecord) { // it has finished in the running turn
-		w.left++
-		s.await(src, offset, w)
-		return
-	}
+// claim passes the return values of a processed record to w. It returns false if they are not known.
+func (s *stream) claim(src *source, offset int64, w *waiting) (isKnown bool) {
 	acks, ok := src.unclaimed[offset]
 	if !ok {
-		return
+		return !src.Program.CanAckReturn()
 	}
-	delete(src.unclaimed, offset)
 	w.left++
 	v, err := s.ackOf(src, acks)
 	w.done(s.prog.Name, v, err)
+	return true
 }

@@ -13,6 +13,8 @@ type waiting struct {
 	left   int32 // how many sources have not told what became of the record
 	closed bool
 	traced bool // the record has a trace
+	// acksLost is set if a source has processed the record earlier, and its return values are not known.
+	acksLost bool
 	// postponed is set if the record must not begin in the turn that stores it.
 	postponed bool
 	// byTopology is set if a topology has appended the record, and own if that belongs to this module. marks are
@@ -38,8 +40,16 @@ func (w *waiting) done(topology string, v any, fail error) {
 	case fail != nil:
 		w.answer(nil, fail)
 	case w.left == 0:
-		w.answer(w.acks, nil)
+		w.answer(w.result())
 	}
+}
+
+// result returns the answer to an append whose record every source has processed.
+func (w *waiting) result() (Acks, error) {
+	if w.acksLost {
+		return nil, ErrAcksLost
+	}
+	return w.acks, nil
 }
 
 // refused is done for a record that has not begun; it is no failure for who does not wait.

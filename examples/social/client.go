@@ -23,8 +23,8 @@ func (c Client) SignUp(ctx context.Context, s SignUp) error {
 	if err := c.append(ctx, "*signUps", s); err != nil {
 		return err
 	}
-	// Read the account to check whether this request created it. An AckReturn would not be reliable, because a failover
-	// can lose its value. Lit keeps a name such as "*bob" from being treated as a variable.
+	// Read the account to check whether this request created it. Lit keeps a name such as "*bob" from being
+	// treated as a variable.
 	var key string
 	if err := c.Cluster.PState(Social.Name, "$$accounts").SelectInto(ctx, &key, Key(Lit(s.Name), "key")); err != nil {
 		return err

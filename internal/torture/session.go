@@ -3,6 +3,7 @@ package torture
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -60,7 +61,7 @@ func (s session) append(ctx context.Context, o op, depot string, record any) op 
 	if err != nil { // the record was never sent
 		return end(rejected, nil, err)
 	}
-	if _, err = pending.Wait(ctx); err == nil {
+	if _, err = pending.Wait(ctx); err == nil || errors.Is(err, task.ErrAcksLost) { // no workload uses return values
 		return end(acknowledged, nil, nil)
 	} else if ctx.Err() != nil {
 		pending.GiveUp()
