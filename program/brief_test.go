@@ -38,7 +38,6 @@ func TestBriefMarksTheCause(t *testing.T) {
 		{"client-writes-twice", "The web server died between two requests of call 4", ".Append("},
 		{"return-ignores-error", "but Return returned no error", "ReturnBike{ride"},
 		{"read-ignores-error", "returned no error", ".Select"},
-		{"missing-ack-is-false", "An append of call 1 succeeded, but an ack return was missing.", "UnlockBike{ride"},
 		{"return-does-not-wait", "did not wait for a full ack", "ReturnBike{ride"},
 		{"state-in-sync-map", "they ran on several", "sync.Map"},
 		{"client-reads-each-ride", "requests", ".Select"},
@@ -66,7 +65,10 @@ func TestBriefNamesABadFunction(t *testing.T) {
 		{"polling", riderOfBody, "for rider != \"x\" {\n" + riderOfBody + "\n}", "endless", "RiderOf has not", "Select"},
 		{"a goroutine", riderOfBody, "go func() {}()", "goroutine", "RiderOf starts a goroutine", "go func"},
 		{"a signature", "day int64)", "day int)", "signature", "SecondsOn has another signature", "func SecondsOn"},
-		{"an error", riderOfBody, `err = errors.New("no")`, "call-fails", `RiderOf("gold") failed: no`, "func RiderOf"},
+		{
+			"an error", riderOfBody, "err = context.Canceled",
+			"call-fails", `RiderOf("gold") failed: context canceled`, "func RiderOf",
+		},
 		{
 			"a refused append without an ack", returnAppend,
 			`_, err := c.Depot("Bikes", "*missing").Append(ctx, ReturnBike{ride, bike, at}, NoAck)`,

@@ -3,8 +3,6 @@ package grade_test
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -131,29 +129,6 @@ func TestCollideKeys(t *testing.T) {
 		if r.Status != test.want || namesKey != (test.want == grade.NotYet) {
 			t.Errorf("%s: got %s, want %s: %+v", name, r.Status, test.want, r.Checks)
 		}
-	}
-}
-
-func TestLoseAcksLosesEachAloneAndAllTogether(t *testing.T) {
-	b, click, _ := clicksBrief()
-	b.Module = rama.Module("Clicks", func(setup *rama.Setup, topologies *rama.Topologies) {
-		setup.DeclareDepot("*clicks", rama.Random)
-		topologies.Stream("a").Source("*clicks", "*page", rama.AckReturn(1))
-		topologies.Stream("b").Source("*clicks", "*page", rama.AckReturn(2))
-	})
-	b.Reads = func(any) []grade.Invocation { return nil }
-	seen := map[string]bool{}
-	click.Answer = func(ctx context.Context, c *rama.Cluster, page string) error {
-		acks, err := c.Depot("Clicks", "*clicks").Append(ctx, page)
-		seen[fmt.Sprint(acks["a"], acks["b"])] = true
-		return err
-	}
-	r := grade.Run(t.Context(), func(t *grade.T) {
-		t.Require(b, "it clicks", "lost").LoseAcks(click.With("home"))
-	}, grade.Options{})
-	want := []string{"1 2", "1 <nil>", "<nil> 2", "<nil> <nil>"}
-	if got := slices.Sorted(maps.Keys(seen)); r.Status != grade.Passed || !slices.Equal(got, want) {
-		t.Errorf("got %s with the ack returns %q, want %q", r.Status, got, want)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -20,9 +19,8 @@ type briefRun struct {
 	observers []*webServer
 	// calls has those that a verdict shows: all but the reads that only confirmed the model.
 	calls []*call
-	// interrupt and keepAcks are for the calls of the scenario, but not for the brief's reads.
+	// interrupt is for the calls of the scenario, but not for the brief's reads.
 	interrupt func(p point) error
-	keepAcks  func(a *request, acks task.Acks) task.Acks
 	// played counts the calls that Play has begun.
 	played int
 	// disturbed is set if a call may return an error.
@@ -57,8 +55,7 @@ func (r *briefRun) begin(in Invocation) *call {
 		r.pool = append(r.pool[1:], server)
 	}
 	c := r.prepare(in, server)
-	c.interrupt, c.keepAcks = r.interrupt, r.keepAcks
-	r.overtaken, r.calls = nil, append(r.calls, c)
+	c.interrupt, r.overtaken, r.calls = r.interrupt, nil, append(r.calls, c)
 	c.run()
 	return c
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -19,8 +18,6 @@ type call struct {
 	requests []*request
 	// interrupt, if not nil, is called at each point. The request fails with its error.
 	interrupt func(p point) error
-	// keepAcks, if not nil, chooses which ack returns of an append reach the function.
-	keepAcks func(a *request, acks task.Acks) task.Acks
 
 	result any
 	err    error

@@ -140,9 +140,6 @@ func (r *briefRun) interruption() (fact string, marked *request) {
 	switch {
 	case p.call.died:
 		return "The web server died between two requests of " + name + ", and nobody repeated that call.", p.request
-	case p.lostAcks:
-		return "An append of " + name + " succeeded, but an ack return was missing. On this workshop's cluster, that " +
-			"can happen after a crash.", p.request
 	case r.overlapping != nil && p.inFlight:
 		return "The record of " + name + " was in flight during " + r.nameOf(r.overlapping) + ".", nil
 	case r.overlapping != nil:

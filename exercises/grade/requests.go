@@ -30,8 +30,6 @@ type request struct {
 	span      Span
 	// fate is what the trace says about a request without a response.
 	fate string
-	// lostAcks is set if the scenario has withheld an ack return of an append.
-	lostAcks bool
 }
 
 // interceptor lies between a *rama.Cluster and the engine, so it sees every request of the learner's functions,
@@ -245,13 +243,6 @@ func (a *heldAppend) Wait(ctx context.Context) (response any, err error) {
 	}
 	a.span, a.fate, a.responses = Span{x.t.journal, from, int64(x.t.journal.Len())}, "no ack return", nil
 	acks, _ := response.(task.Acks)
-	if keep := a.call.keepAcks; keep != nil && a.err == nil {
-		acks = keep(a.request, acks)
-		response = acks
-	}
-	if a.lostAcks {
-		a.fate = "stored, but its ack return was lost"
-	}
 	for _, ack := range acks {
 		a.fate, a.responses = "", append(a.responses, ack.V)
 	}

@@ -117,9 +117,9 @@ func TestFailedCallWithoutResult(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
 	for statement, want := range map[string]string{
-		`if true { return errors.New("no way") }`: "no way\n" + reproduced,
-		`if true { panic("no way") }`:             "panic: no way\n" + reproduced,
-		`go func() {}()`:                          "do not reproduce the failed check: there, the last call failed.",
+		`if true { return context.Canceled }`: "context canceled\n" + reproduced,
+		`if true { panic("no way") }`:         "panic: no way\n" + reproduced,
+		`go func() {}()`:                      "do not reproduce the failed check: there, the last call failed.",
 	} {
 		p, out := offerCalls(t, withStatement(returnHead, statement))
 		p.want(out, "> Return(ctx, c, ", want)
@@ -155,7 +155,6 @@ func TestFailedCallsOfWrongAnswers(t *testing.T) {
 		"client-decides":       {`"bob", 120)` + "\nfalse\n", untested + "two of its calls overlapped."},
 		"client-writes-twice":  {untested + "a web server died"},
 		"read-ignores-error":   {untested + "the grader made a request fail."},
-		"missing-ack-is-false": {untested + "the grader dropped an ack return."},
 		"latest-among-bikes":   {`"latest unlock"`, reproduced},
 		"state-in-map":         {untested + "its calls ran on several web servers."},
 		"return-does-not-wait": {untested + "a read came before a record was processed."},

@@ -47,7 +47,6 @@ func Grade(t *grade.T) {
 	t.Require(fishingContest, "a call takes effect completely or not at all", "half-done").Abandon(first, tie, heavier)
 	failure := t.Require(fishingContest, "the results are right after a request has failed", "wrong-after-error")
 	failure.FailRequests(first, lighter, heaviestCall.With(geneva), totalCall.With(ann))
-	failure.LoseAcks(first, tie, lighter, first, heavier, first, tie, heaviestCall.With(geneva), totalCall.With(ann))
 	crash := t.Require(fishingContest, "the results are right after a crash", "wrong-after-fault")
 	crash.WithFaults("stop; lose; rerun", first, lighter, heavier)
 

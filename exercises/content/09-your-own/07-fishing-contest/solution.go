@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"errors"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -48,11 +47,7 @@ func Weigh(ctx context.Context, c *Cluster, catch, lake, angler string, grams in
 	if err != nil {
 		return false, err
 	}
-	isRecord, found := acks["scales"].(bool)
-	if !found { // on this workshop's cluster, a failover can lose it
-		return false, errors.New("the result is unknown: repeat the call")
-	}
-	return isRecord, nil
+	return acks["scales"] == true, nil
 }
 
 // Heaviest returns the grams of the heaviest catch on a lake, or 0.

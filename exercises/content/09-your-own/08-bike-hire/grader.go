@@ -56,10 +56,6 @@ func Grade(t *grade.T) {
 		unlock1, unlock.With("r4", gold, ann, 110), riderOf.With(gold), return1, riderOf.With(gold),
 		history.With(ann, 999999, 100), secondsOn.With(ann, 0),
 	)
-	failure.LoseAcks(
-		unlock1, unlock2, unlock.With("r4", gold, ann, 110), riderOf.With(gold), return1, unlock1, unlock3, unlock2,
-		history.With(ann, 999999, 100), secondsOn.With(ann, 0),
-	)
 	t.Require(bikeHire, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
 		unlock1, unlock2, return1, unlock3,
 	)

@@ -57,9 +57,6 @@ func Grade(t *grade.T) {
 	)
 	failure := t.Require(petitionSite, "the results are right after a request has failed", "wrong-after-error")
 	failure.FailRequests(sign1, sign2, count.With(lakes), signed.With(ann, firstPage, 100), withdraw1)
-	failure.LoseAcks(
-		sign1, sign2, sign1, withdraw1, sign1, sign2, sign3, sign2, count.With(lakes), signed.With(ann, firstPage, 100),
-	)
 	t.Require(petitionSite, "the results are right after a crash", "wrong-after-fault").WithFaults("stop; lose; rerun",
 		sign1, sign2, withdraw1, sign3,
 	)

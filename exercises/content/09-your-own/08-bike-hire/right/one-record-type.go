@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"errors"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -61,11 +60,7 @@ func Unlock(ctx context.Context, c *Cluster, ride, bike, rider string, at int64)
 	if err != nil {
 		return false, err
 	}
-	ok, found := acks["core"].(bool)
-	if !found {
-		return false, errors.New("unknown result")
-	}
-	return ok, nil
+	return acks["core"] == true, nil
 }
 
 // Return ends a ride, if it has the bike.

@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"errors"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -62,11 +61,7 @@ func Unlock(ctx context.Context, c *Cluster, ride, bike, rider string, at int64)
 	if err != nil {
 		return false, err
 	}
-	ok, found := acks["core"].(bool)
-	if !found {
-		return false, errors.New("unknown result")
-	}
-	return ok, nil
+	return acks["core"] == true, nil
 }
 
 func Return(ctx context.Context, c *Cluster, ride, bike string, at int64) error {

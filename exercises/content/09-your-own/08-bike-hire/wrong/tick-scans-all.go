@@ -6,7 +6,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -69,11 +68,7 @@ func Unlock(ctx context.Context, c *Cluster, ride, bike, rider string, at int64)
 	if err != nil {
 		return false, err
 	}
-	ok, found := acks["core"].(bool)
-	if !found {
-		return false, errors.New("unknown result")
-	}
-	return ok, nil
+	return acks["core"] == true, nil
 }
 
 func Return(ctx context.Context, c *Cluster, ride, bike string, at int64) error {

@@ -6,7 +6,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -100,11 +99,7 @@ func Unlock(ctx context.Context, c *Cluster, ride, bike, rider string, at int64)
 	if err != nil {
 		return false, err
 	}
-	started, found := acks["locks"].(bool)
-	if !found {
-		return false, errors.New("the result is unknown: repeat the call")
-	}
-	return started, nil
+	return acks["locks"] == true, nil
 }
 
 func Return(ctx context.Context, c *Cluster, ride, bike string, at int64) error {
