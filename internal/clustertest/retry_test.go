@@ -28,8 +28,8 @@ func must(t testing.TB, err error) {
 }
 
 // ledgerModule returns a module that counts how often each record is processed. $$seen holds the stream topology's
-// counts, and $$times holds the microbatch topology's.
-func ledgerModule(t testing.TB) *engine.Module {
+// counts, and $$times holds the microbatch topology's. Each of the extra statements becomes a further stream topology.
+func ledgerModule(t testing.TB, extra ...Stmt) *engine.Module {
 	m, err := ramabridge.Module(Module("Ledger", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*random", Random)
 		setup.DeclareDepot("*routed", PartitionBy(func(v any, n int) int { return len(v.(string)) % n }))
@@ -44,6 +44,11 @@ func ledgerModule(t testing.TB) *engine.Module {
 				HashPartition("*id"),
 				Compound("$$times", M{"*id": aggs.Count()}),
 			)
+		}
+		for i, body := range extra {
+			s := topologies.Stream(fmt.Sprint("extra", i))
+			s.Source("*random", "*id", body)
+			s.Source("*routed", "*id", body)
 		}
 	}))
 	must(t, err)
@@ -154,6 +159,37 @@ func TestAppendsAreStoredOnceAcrossCrashes(t *testing.T) {
 	}
 	l.awaitProgress(t)
 	l.verify(t)
+}
+
+// TestHandoversLoseNoAcks runs a workload that fails if the return values of any append are lost.
+func TestHandoversLoseNoAcks(t *testing.T) {
+	suite.OnlyMedium(t)
+	for _, replication := range []int{1, 3} {
+		t.Run(fmt.Sprint("factor ", replication), func(t *testing.T) {
+			t.Parallel()
+			c, err := clustertest.New(t.TempDir(), 2, func(string) {})
+			must(t, err)
+			t.Cleanup(func() { c.Close() })
+			c.Replication = replication
+			m := ledgerModule(t, AckReturn("*id"), Do(ShufflePartition(), Filter(false), AckReturn("never")))
+			must(t, c.Launch(t.Context(), m, engine.Launch{Tasks: 4, Threads: 2}))
+			l := startLoad(t, c)
+			for i := range suite.Size(2, 20) {
+				l.awaitProgress(t)
+				if replication == 1 {
+					must(t, c.Restart(t.Context(), "Ledger", i%2))
+				} else {
+					old := awaitLeader(t, c, i%2)
+					must(t, old.Leave(t.Context(), true))
+					must(t, old.Start(t.Context()))
+				}
+				l.awaitProgress(t)
+				must(t, c.Update(t.Context(), m, nil))
+			}
+			l.awaitProgress(t)
+			l.verify(t)
+		})
+	}
 }
 
 // TestReplyToStaleAddress makes a restarted worker forward an append to a peer that still has the worker's old address.
