@@ -63,9 +63,9 @@ func newAppend() *cobra.Command {
 		Long: "Append a record to a depot, wait until the stream topologies have processed it,\nand print the values that " +
 			"the topologies return.\n\nWrite the record as JSON. If the record has a type that the module declares,\nwrite " +
 			"it as a Go literal instead, as in the third example.\n\nExit status:\n\n  0  The record was stored, and the " +
-			"stream topologies have processed it.\n  1  The record was stored, but has not been processed, or its return values " +
-			"were\n     lost. Do not resend it: that would create a duplicate.\n  2  The record was not stored.\n  3  The " +
-			"outcome is unknown. Resending the record may create a duplicate.\n\n" + importHelp,
+			"stream topologies have processed it.\n  1  The record was stored, but has not been processed, or its return " +
+			"values\n     were lost. Do not resend it: that would create a duplicate.\n  2  The record was not stored.\n" +
+			"  3  The outcome is unknown. Resending the record may create a duplicate.\n\n" + importHelp,
 		Example: "  ramaworkshop append Words '*words' '\"hello\"'\n" +
 			"  ramaworkshop append Users '*users' '{\"name\": \"Alice\", \"age\": 30}'\n" +
 			"  ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), \"alice\", \"Alice\"}'\n" +
