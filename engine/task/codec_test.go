@@ -194,7 +194,7 @@ func TestTraceContextTravels(t *testing.T) {
 
 // TestWireFormat notices a change to the encoding, which releases with the same protocol number must share.
 func TestWireFormat(t *testing.T) {
-	const want uint64 = 0xbade6e53fc4ebfaa
+	const want uint64 = 0x113c6adc055642f7
 	p := hashingProgram(t)
 	b := EncodeCatalog(nil, p)
 	add := func(encoded []byte, err error) {

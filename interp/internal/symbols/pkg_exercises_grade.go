@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "78d29835b37ad2a5",
+		API:        "b0a6d2e29f169fd9",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Advice":         reflect.ValueOf((*grade.Advice)(nil)),
