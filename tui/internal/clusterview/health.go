@@ -56,9 +56,12 @@ func pollConnected[S any](
 		s, complete := sample(ctx, c, seen.State)
 		wait := minInterval
 		// Limit the load on the cluster by waiting at least ten times as long as the sample took. An incomplete sample
-		// is exempt: its time was spent waiting for an unresponsive worker, which causes no load.
-		if complete {
-			wait = max(wait, 10*time.Since(began))
+		// is exempt: its time was spent waiting for an unresponsive worker, which causes no load. So is a sample
+		// during which the metadata has changed: it may have waited for an election, and is then already outdated.
+		if backoff := 10 * time.Since(began); complete && backoff > wait {
+			if now, err := c.Node().State(ctx, api.StateQuery{}); err != nil || now.State.Version == seen.State.Version {
+				wait = backoff
+			}
 		}
 		select {
 		case <-ctx.Done():
