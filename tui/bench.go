@@ -31,6 +31,7 @@ type workbench struct {
 	*runview.Run
 	recorded *runview.Run // the subject's own run
 	job      *job         // nil unless a program is running for the panes
+	choosing bool         // letters answer the question of the finale
 
 	prompt     promptDock
 	conn       *connection
@@ -70,6 +71,9 @@ func (b *workbench) scope() scope.Set {
 	s := cmp.Or(b.find(b.focus).Keys, scope.OtherPane) | b.subject.Keys() | scope.Stepper | scope.Screen
 	if b.Kind == runview.Cluster {
 		s |= scope.RealData
+	}
+	if b.choosing {
+		s |= scope.Choice
 	}
 	return s
 }

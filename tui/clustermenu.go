@@ -15,7 +15,7 @@ import (
 // that the menu does not reveal the fault of a drill.
 func (c *connection) nodeMenuAction() *action {
 	return &action{
-		id: "node.menu", keys: []string{"a"}, in: scope.Cluster, short: "node actions", rank: 3,
+		id: "node.menu", keys: []string{"a"}, in: scope.Cluster, except: scope.Choice, short: "node actions", rank: 3,
 		long: "in the Cluster pane: choose a command that stops or restores a node",
 		why: func() string {
 			switch s := c.view.Snapshot; {

@@ -1,7 +1,9 @@
 package tui
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -12,14 +14,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 )
 
 // endingDock offers the steps of package ending below the panes of the route's last exercise.
 type endingDock struct {
-	guide   ending.Guide
 	step    ending.Step // the zero value while none is offered
 	running string      // the accepted command, until it has ended
 	ended   time.Time   // when the last command ended
+	// answered is the turn in which the prediction was made. Until the focus moves, a repeated letter does nothing.
+	answered int
 }
 
 // continueEnding takes the step that is shown.
@@ -30,18 +34,46 @@ func (s *exerciseScreen) continueEnding() tea.Cmd {
 	}
 	s.turnTo(pane.App) // which starts the prompt
 	if d.step.Command != "" && !ending.Outdated(w.Folder.Dir, s.conn.view.Snapshot) {
-		d.guide.Accept(s.app.view.Selected())
-		s.runStep(d.step.Command)
+		s.runStep(w.guide.Accept(d.step))
+	} else if d.step.Asks {
+		s.ui.notice = "Make your prediction first."
 	}
 	return nil
 }
 
 // runStep enters a command of the ending at the prompt.
-func (s *exerciseScreen) runStep(command string) {
+func (s *exerciseScreen) runStep(r prompt.Request) {
 	if s.prompt.live != nil && ending.AtHome(s.conn.commands) {
-		s.ending.running = command
-		s.prompt.live.pane.EnterFor(prompt.Request{Text: command})
+		s.ending.running = cmp.Or(r.Echo, r.Text)
+		s.prompt.live.pane.EnterFor(r)
 	}
+}
+
+// withChoiceKeys adds the keys that answer the finale's question to an exercise's actions, which yield their letters.
+func (s *exerciseScreen) withChoiceKeys(actions []*action) []*action {
+	for _, a := range actions {
+		if slices.Contains(ending.Letters(), a.keys[0]) {
+			a.except |= scope.Choice
+		}
+	}
+	return append(actions, &action{
+		id: "finale.predict", keys: ending.Letters(), in: scope.Choice, short: "predict",
+		long:   "in the finale: make your prediction",
+		offer:  func() bool { return s.ending.step.Asks },
+		footer: func() (key, word string) { return "a-c", "predict" },
+		do:     func() tea.Cmd { s.ui.notice = "Press the letter of your choice."; return nil },
+		press: func(key string) tea.Cmd {
+			s.ui.notice = "You have already made your prediction."
+			if s.workshop.guide.Predict(key) {
+				s.ui.notice, s.ending.answered = "", s.turns
+			}
+			return nil
+		},
+	}, &action{
+		id: "finale.leave", keys: []string{"esc"}, in: scope.Choice, short: "back", rank: 12,
+		long: "in the finale: go back, and keep the question or your prediction",
+		do:   func() tea.Cmd { s.leave(); return nil },
+	})
 }
 
 // followEnding keeps the step up to date, from what the Cluster and App panes have read. No command is offered from a
@@ -55,20 +87,21 @@ func (s *exerciseScreen) followEnding() tea.Cmd {
 		s.exercise.InEnding = false
 	}
 	if !s.exercise.InEnding {
-		d.step, s.stage, s.offer = ending.Step{}, nil, nil
+		d.step, s.stage, s.offer, s.choosing = ending.Step{}, nil, nil, false
 		return nil
 	}
 	cluster, data := &s.conn.view, s.app.view
 	if s.app.source != (watchKey{active: true, target: s.conn.commands.Home}) { // the views show another target
 		cluster, data = &clusterview.View{}, &app.View{}
 	}
-	d.step = d.guide.Next(s.conn.commands, cluster, data)
+	d.step = w.guide.Next(s.conn.commands, cluster, data)
 	unsaved := d.step.Unsaved
 	isEarly := d.step.Command != "" && cluster.Snapshot.At.Before(d.ended)
 	if d.running != "" || isEarly {
-		d.step = ending.Step{}
+		d.step = ending.Step{Text: ending.Checking, Failing: d.step.Failing, Remedy: d.step.Remedy}
 	}
-	s.stage = append([]string{}, ending.Holders(cluster, data).Draw(s.ui.w)...) // not nil, even without nodes
+	s.choosing = d.step.Asks || d.answered > 0 && d.answered == s.turns
+	s.stage = append([]string{}, w.guide.Holders(cluster, data).Draw(s.ui.w)...) // not nil, even without nodes
 	s.offer = s.endingLines()
 	if unsaved == nil {
 		return nil
@@ -85,25 +118,45 @@ func (s *exerciseScreen) endingLines() []string {
 	if s.ui.filter != nil || s.quiz.prediction != nil {
 		return nil
 	}
-	text, keys := d.step.Text, "Press b to leave."
+	text, keys := d.step.Text, "Press esc to leave."
 	if d.running != "" {
-		text = "Running: " + d.running
-	} else if d.step == (ending.Step{}) {
-		text = ending.Checking
+		text, keys = "Running: "+d.running, "Press esc to leave, or 8 and then ctrl+c to interrupt the command."
 	}
 	switch {
 	case s.scope()&s.subject.Keys() == 0: // a menu or a text field has the keys
 		keys = ""
+	case d.step.Asks:
+		keys = "Press a, b or c to predict. The kill will show the answer."
 	case d.step.Done:
 		keys = "Press n for the course summary."
 	case d.step.Command != "":
-		keys = "Press n to run: " + d.step.Command + " · b back"
+		keys = "Press n to run: " + d.step.Command + " · esc back"
 	}
+	// The other rows are the head, the tabs, two rules, one row of the pane, and the footer.
+	const otherRows = 6
 	w := s.ui.w - 2
-	lines := draw.TruncateLines(draw.Wrap(draw.OneLine(text), w), s.ui.h/4, w)
-	lines = append(lines, draw.Wrap(draw.OneLine(keys), w)...)
+	last := wrapAll(w, append(d.step.Choices(), keys)...)
+	room := max(1, s.ui.h-otherRows-s.prompt.usualRows()-len(last))
+	lines := draw.TruncateLines(wrapAll(w, text, d.step.Explanation), room, w)
+	if d.step.Failing != "" {
+		note := append(wrapAll(w, "! "+d.step.Failing), draw.WrapCommand("  "+d.step.Remedy, w)...)
+		if len(note)+len(lines) <= room { // a part of the command would be of no use
+			lines = append(note, lines...)
+		}
+	}
+	lines = append(lines, last...)
 	for i, l := range lines {
 		lines[i] = " " + draw.Notice.Render(l)
+	}
+	return lines
+}
+
+// wrapAll wraps each paragraph that is not empty to w cells.
+func wrapAll(w int, paragraphs ...string) (lines []string) {
+	for _, p := range paragraphs {
+		if p != "" {
+			lines = append(lines, draw.Wrap(draw.OneLine(p), w)...)
+		}
 	}
 	return lines
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest/fakecluster"
 )
 
@@ -65,6 +67,27 @@ func TestTallPromptLeavesRoomInTheFinale(t *testing.T) {
 		h.has("node3 took over").fits()
 		if rows := s.layout().panes[0].inner().h; rows < 1 {
 			t.Errorf("at %v, the pane has %d rows:\n%s", size, rows, h.text())
+		}
+	}
+}
+
+// At 80x24, the longest texts of the finale are whole, even below a failing record and above the open prompt.
+func TestFinaleTextIsNotCut(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 24).open("first-update")
+	s := h.workshop.exercise
+	for _, step := range []ending.Step{
+		{Text: strings.Repeat("word ", 115) + "end", Command: "cluster start node1"},
+		{Text: strings.Repeat("word ", 40), Explanation: strings.Repeat("word ", 70) + "end", Done: true},
+		{Text: strings.Repeat("word ", 40) + "end", Asks: true},
+	} {
+		step.Failing, step.Remedy = strings.Repeat("failing ", 18), "ramaworkshop skip-record A core '*userDepot' 1 1"
+		s.ending.step = step
+		got := tuitest.PlainLines(s.endingLines())
+		for _, want := range append(step.Choices(), "end", step.Remedy, "Press") {
+			if !strings.Contains(got, want) {
+				t.Errorf("want %q in:\n%s", want, got)
+			}
 		}
 	}
 }

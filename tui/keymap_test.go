@@ -63,6 +63,8 @@ func places(t *testing.T) map[string]place {
 		"futures": scope.Overlay | scope.Futures, "summary": scope.Overlay | scope.Notes | scope.Summary,
 	})
 	addPanes("exercise")
+	h.bench().choosing = true
+	addPanes("finale")
 	h.openProject(Project{}, []exercises.File{{Name: "main.go"}})
 	addPanes("project")
 	h.openRecording()
@@ -133,7 +135,7 @@ func TestPaneKeys(t *testing.T) {
 			want = 6
 		case "step":
 			want = len(pane.OfRun)
-		case "exercise", "project":
+		case "exercise", "finale", "project":
 			want = 8
 		}
 		for i, n := range []int{1, 2, 3, 4, 5, 6, 7, 9} { // 8 opens the prompt

@@ -30,7 +30,7 @@ func (b *workbench) paneKeys() []*action {
 			do:   func() tea.Cmd { b.zoom = !b.zoom; return nil },
 		},
 		{
-			id: "leave", keys: []string{"esc", "b"}, in: scope.Stepper, short: "back", rank: 12,
+			id: "leave", keys: []string{"esc", "b"}, in: scope.Stepper, except: scope.Choice, short: "back", rank: 12,
 			long: "go back from a value, a filter, zoom or this screen",
 			why: func() string {
 				outermost := b.back == nil && b.prompt.mode != promptStepping

@@ -12,7 +12,7 @@ import (
 )
 
 // stopNodesKey stops the local cluster from the summary.
-const stopNodesKey = "Q"
+const stopNodesKey = "Z"
 
 // openSummary shows the screen that ends the course.
 func (w *workshopUI) openSummary() tea.Cmd {

@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
@@ -28,6 +29,8 @@ type workshopUI struct {
 	tour *tourScreen
 	// exercise is the screen of the open exercise, or nil.
 	exercise *exerciseScreen
+	// guide outlives the screen of the finale, so that leaving it keeps the prediction.
+	guide ending.Guide
 
 	cluster    clusterview.Cluster // of the folder
 	hasCluster bool                // the last exercise had the Cluster pane because that cluster exists

@@ -3,7 +3,9 @@
 package main
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -107,12 +109,18 @@ func TestEndingOnCluster(t *testing.T) {
 	// The name must stay text in the summary, which is Markdown.
 	const list, name = "018f0000-0000-7000-8000-000000000001", `"*Trip* <b>"`
 	d.expect("", "append", "TodoAppModule", "*listDepot", "CreateList{"+list+`, "alice", `+name+"}")
-	w.expect("", "★ leads "+name, "n to run: cluster kill")
-	w.expect("b", "exercises passed")
+	w.expect("", "★ leads "+name, "n to run: append AddTodo")
+	w.expect("nn", "[ ] buy stamps", "c to predict", "!n to run")
+	w.expect("b", "You predicted", "n to run: cluster kill")
+	w.expect("b", "already made your prediction", "n to run: cluster kill")
+	w.expect("\x1b", "exercises passed")
 	w.expect("q", "keeps running (3 nodes)", "cluster stop --dir")
 
 	w = d.openEnding()
-	w.expect("n", "n to run: cluster kill")
+	w.expect("n", "n to run: append AddTodo") // the prediction has ended with the program
+	w.expect("n", "c to predict")
+	w.expect("n", "Make your prediction first", "c to predict")
+	w.expect("cc", "You predicted", "already made your prediction", "n to run: cluster kill", "!wrong")
 	_, others := offeredKill(t, w.text())
 	d.expect("Killed", "cluster", "kill", others[0])
 	w.expect("", others[0]+" is down. To continue", "n to run: cluster start "+others[0])
@@ -120,11 +128,13 @@ func TestEndingOnCluster(t *testing.T) {
 	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "passport"}`)
 	w.expect("", "[ ] passport", "n to run: cluster kill")
 	leader, _ := offeredKill(t, w.text())
-	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "app read the same", "n to run: cluster start "+leader)
+	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "You predicted", "n to run: cluster start "+leader)
 	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "tickets"}`)
 	w.expect("", "[ ] tickets", "✓ passed")
-	const outcome = "had a copy, and took over. Writes are replicated before they are acknowledged, " +
-		"and the app read the same data before and after the kill: 1 list and 1 item."
+	const outcome = `had a copy, and took over. You predicted that "buy stamps" cannot be read until the leader is ` +
+		`restarted. That is wrong: a new leader does not wait for the old one. At least 2 of the 3 copies had ` +
+		`"buy stamps" on disk when it was acknowledged, and the app read it after the kill. ` +
+		"The app read the same data before and after the kill: 1 list and 3 items."
 	says := func(text string) {
 		t.Helper()
 		if !strings.Contains(oneLine(strings.ReplaceAll(w.text(), "│", "")), text) {
@@ -145,19 +155,23 @@ func TestEndingOnCluster(t *testing.T) {
 	w = d.openEnding()
 	w.expect("n", "n to run: cluster start "+leader)
 	says(outcome)
+	_, others = offeredKill(t, "to run: cluster kill "+leader)
+	d.expect("Killed", "cluster", "kill", others[0])
+	w.expect("", "✗ no majority", "tasks have no majority", "n to run: cluster up --nodes 3")
 	w.expect("n", "its copies have caught up", "!offline", "n for the course summary")
-	w.expect("nn", "─ Course summary ─", "You have passed 1 of", leader+" led "+name, "Press S")
+	says("only one of those can take over.")
+	w.expect("nn", "─ Course summary ─", "You have passed 1 of", leader+" led "+name, "Press Z")
 	says(outcome)
 	if pids := d.pids(); slices.Min(pids) == 0 {
 		t.Errorf("the summary has stopped nodes: %v", pids)
 	}
-	w.expect("SS", "The cluster is stopped", "n for the course summary", "!cannot read", "✓ passed")
+	w.expect("ZZ", "The cluster is stopped", "n for the course summary", "!cannot read", "✓ passed")
 	if pids := d.pids(); slices.Max(pids) != 0 {
 		t.Errorf("nodes are still running: %v", pids)
 	}
 	w.expect("n", "Course summary", "!running nodes")
 	w.expect("q", "!Course summary")
-	w.expect("8cluster up\r", "[ ] tickets", "!The cluster is stopped")
+	w.expect("8cluster up\r", "[ ] buy stamps", "!The cluster is stopped")
 }
 
 // TestEndingComparesOnlyTheCluster kills the leader while the prompt runs a simulation, which has other data.
@@ -168,11 +182,13 @@ func TestEndingComparesOnlyTheCluster(t *testing.T) {
 	d.expect("", "scale", "--module", "TodoAppModule", "--replication-factor", "3")
 	d.expect("", "append", "TodoAppModule", "*listDepot", `CreateList{NewUUID(), "alice", "Trip"}`)
 	w := d.openEnding()
-	w.expect("n", "n to run: cluster kill")
+	w.expect("n", "n to run: append AddTodo")
+	w.expect("n", "c to predict")
+	w.expect("a", "n to run: cluster kill")
 	leader, _ := offeredKill(t, w.text())
 	w.expect("8disconnect\r", "needs this folder's cluster", "load the example", "!has a copy")
 	d.expect("Killed", "cluster", "kill", leader)
-	w.expect("connect\r", leader+` led "Trip"`, "app read the same", "!differs")
+	w.expect("connect\r", leader+` led "Trip"`, "1 list and 1", "!differs")
 }
 
 func TestPlainEndingOnCluster(t *testing.T) {
@@ -185,13 +201,39 @@ func TestPlainEndingOnCluster(t *testing.T) {
 	d.expect("Killed", "cluster", "kill", "node2")
 	d.typePlain(open+strings.Repeat("next\n", 4), `Input: cluster start node2.*Input: scale.*create a list.*create a list`)
 	d.expect("", "append", "TodoAppModule", "*listDepot", `CreateList{NewUUID(), "alice", "Trip"}`)
-	d.typePlain(open+"next\nnext\n",
-		`node\d: leads "Trip".*Killed node.*node\d: offline.*Trip alice.*took over.*1 list and 0 items`+
+	d.typePlain(open+"next\nb\nnext\nnext\n\nd\nanswer a\nb\nnext\n",
+		`node\d: leads "Trip".*no open question.*stored and processed.*c\. It.*c\. It.*to predict.*You predicted.*may be lost`+
+			`.*no open question.*Killed node.*node\d: offline.*Trip alice.*took over.*may be lost.*That is wrong`+
+			`.*read it after the kill.*1 list and 1 item`+
 			`.*to run: cluster start.*running \(2 nodes\)`)
 	// The summary no longer suggests the failover between its last two paragraphs.
 	d.typePlain(open+"next\nnext\nnext\napp\n",
-		`took over.*have caught up.*You have passed 1 of.*took over.*"next" to stop them.*all of it\. .?ramaworkshop cluster stop`+
+		`took over.*have caught up.*Rama differs.*You have passed 1 of.*took over.*"next" to stop them.*all of it\. .?ramaworkshop cluster stop`+
 			`.*Stopped the cluster.*The cluster is stopped.*>$`)
+}
+
+// TestEndingWithBrokenHandler runs the finale on an app that cannot add an item.
+func TestEndingWithBrokenHandler(t *testing.T) {
+	suite.OnlyLong(t)
+	d := skipCore(t)
+	d.startCluster(3)
+	source := filepath.Join(t.TempDir(), "main.go")
+	broken := strings.Replace(string(d.folder.Catalog.Find("remove-list").Solution), "return TodoItem{",
+		`panic("broken"); return TodoItem{`, 1)
+	if err := os.WriteFile(source, []byte(broken), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	d.expect("", "deploy", "--action", "launch", "--source", source, "--replication-factor", "3")
+	d.expect("", "append", "TodoAppModule", "*userDepot", `CreateUser{NewUUID(), "alice", "Alice"}`)
+	d.expect("", "append", "TodoAppModule", "*listDepot", `CreateList{NewUUID(), "alice", "Trip"}`)
+	const open = "open fib\nnext\n"
+	d.typePlain(open+"next\n", `broken.*was not acknowledged, so there is nothing to predict.*to run: cluster kill`)
+	w := openWindow(t, "ramaworkshop", "--dir", d.dir)
+	w.expect("", "exercises passed")
+	w.expect("/exercise:fib\r\r", "1 Exercise")
+	w.expect("n", "1 record is failing", "ramaworkshop skip-record", "n to run: append")
+	command := regexp.MustCompile(`ramaworkshop skip-record.*\d`).FindString(w.text())
+	w.expect("8"+command+"\r", "add the item", "!is failing in")
 }
 
 // TestSummaryCountsOnlyPassedWork also checks that the summary claims no cluster that the learner has not had.

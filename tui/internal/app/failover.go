@@ -2,13 +2,17 @@ package app
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -21,6 +25,7 @@ const maxName = 24
 type List struct {
 	Name string // quoted, and safe to print
 	Task int
+	id   any
 }
 
 // Selected returns the list at or above the selected row, or else the first one that either user sees.
@@ -35,9 +40,45 @@ func (v *View) Selected() List {
 	}
 	p, r := v.snapshot.program, rows[i].list
 	if slices.ContainsFunc(p.PStates, func(s task.PState) bool { return s.Name == lists && s.Routed }) {
-		return List{Name: "task 0"} // only the module's key partitioner knows the task of a list
+		return List{Name: "task 0", id: r.key} // only the module's key partitioner knows the task of a list
 	}
-	return List{Name: r.name(), Task: value.TaskOf(r.key, p.Tasks)}
+	return List{Name: r.name(), Task: value.TaskOf(r.key, p.Tasks), id: r.key}
+}
+
+// Has reports whether the snapshot has read a list.
+func (s *Snapshot) Has(list List) bool { return s.reads[entry{lists, list.id}] != nil }
+
+// An Item is an item that can be added to a list.
+type Item struct {
+	List List
+	Name string // names the item in a sentence
+	// Input is the input of the prompt that appends the item, and Echo is its short form.
+	Input, Echo string
+
+	id uuid.UUID
+}
+
+// NewItem returns an item with a new ID, for a list that the snapshot has.
+func (s *Snapshot) NewItem(list List, content string) Item {
+	id := s.newID()
+	r := addTodo.action("", list.id, id, content).request(form{}, s, nil)
+	record := strings.TrimPrefix(r.Text, "append "+addTodo.depot+" ")
+	return Item{
+		List: list, Name: strconv.Quote(content), Echo: r.Echo, id: id,
+		Input: fmt.Sprintf("ramaworkshop append %s '%s' %s", Module, addTodo.depot, cliargs.Quote(record)),
+	}
+}
+
+// Reveal makes later snapshots read the last page of an item's list.
+func (s *Snapshot) Reveal(item Item) { s.pages.Store(entry{lists, item.List.id}, math.MaxInt) }
+
+// Shows reports whether an item is on the page of its list that the snapshot has read.
+func (s *Snapshot) Shows(item Item) bool {
+	return s.Has(item.List) && slices.ContainsFunc(elements(s.reads[entry{lists, item.List.id}].field(itemsField)),
+		func(stored any) bool {
+			id, _ := brief.At(stored, "todoID")
+			return id == item.id
+		})
 }
 
 func (r *read) name() string { return brief.Value(r.field(nameField), maxName) }
@@ -95,6 +136,6 @@ func (s *Snapshot) CompareAfterKill(later *Snapshot) string {
 			equalLists, equalItems = equalLists+1, equalItems+shown
 		}
 	}
-	return fmt.Sprintf("Writes are replicated before they are acknowledged, and the app read the same data before and "+
-		"after the kill: %s and %s.%s", plural.Count(equalLists, "list"), plural.Count(equalItems, "item"), rest)
+	return fmt.Sprintf("The app read the same data before and after the kill: %s and %s.%s",
+		plural.Count(equalLists, "list"), plural.Count(equalItems, "item"), rest)
 }

@@ -4,9 +4,11 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -20,6 +22,21 @@ func (v *View) Module(name string) (*meta.Module, []status.Group) {
 		return nil, nil
 	}
 	return m, v.evidence(m).Groups(m, m.Now())
+}
+
+// Problems returns the known problems of a module.
+func (v *View) Problems(module string) []status.Problem { return v.problems[module] }
+
+// HasMajority reports whether a quorum of a group's replicas is on nodes that are not known to be down, paused or
+// partitioned. It looks at the processes of a local cluster, because a group's condition is unknown while the
+// conductors have no quorum.
+func (s *Snapshot) HasMajority(g status.Group) bool {
+	voters := lists.Filter(g.Replicas, func(r status.Replica) bool {
+		return r.Condition != status.Joining && !slices.ContainsFunc(s.Processes, func(n *local.Node) bool {
+			return n.Name == r.Node && (n.PID == 0 || n.Paused || n.Cut)
+		})
+	})
+	return len(voters) >= g.Quorum
 }
 
 // Holders shows which nodes have the data of one task. Each box has exactly one process, whose note is its role.
@@ -50,6 +67,8 @@ func (v *View) Holders(module string, task int, what string) (h Holders) {
 			p.sign, p.note = isolatedSign, "isolated"
 		case b.State != api.NodeAlive:
 			p.note = "offline"
+		case i >= 0 && groups != nil && !v.Snapshot.HasMajority(groups[worker]):
+			p.sign, p.note = signs[status.NoQuorum], "no majority"
 		case i >= 0:
 			p.sign, p.note = role(replicas[i].Condition, what)
 		}

@@ -1,7 +1,8 @@
-// Package ending chooses the steps that end the route core: replicate the to-do app, kill the leader of a list, and
-// restart it. Each step follows from the state of the local cluster and from its history of faults, so it does not
-// matter who ran the previous one. A kill counts only if a Guide has read the app before it. The package reads nothing
-// from the nodes itself: it uses what the views of the cluster and the app have read.
+// Package ending chooses the steps that end the route core: replicate the to-do app, add an item to a list, predict
+// its fate, kill the list's leader, and restart it. Except for the item and the prediction, each step follows from the
+// state of the local cluster and from its history of faults, so it does not matter who ran the previous one. A kill
+// counts only if a Guide has read the app before it. The package reads nothing from the nodes itself: it uses what the
+// views of the cluster and the app have read.
 package ending
 
 import (
@@ -10,12 +11,13 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
@@ -34,20 +36,30 @@ const (
 // A Step is what the learner can do next.
 type Step struct {
 	Text    string // describes the cluster; it is "" if the app says all there is to say
-	Command string // an input of the prompt, or "" if there is none to offer
+	Command string // the command to offer, or ""; Guide.Accept returns its input for the prompt
+	Asks    bool   // Text is a question, which Guide.Predict answers
 	Waiting bool   // the cluster is expected to change by itself
 	Done    bool   // there is nothing more to offer
+	// Completed is set if there is nothing more to offer, and the learner has seen the failover.
+	Completed bool
+	// Explanation is a paragraph that follows Text, or "".
+	Explanation string
+	// Failing says that the app cannot process some records, and introduces the command Remedy. Otherwise both are "".
+	Failing, Remedy string
 	// Unsaved is a fault with a new outcome, which the caller passes to Save.
 	Unsaved *local.Fault
+
+	write *write // the append that Command stands for, or nil
 }
 
 // state is an observation of a local cluster and its app.
 type state struct {
 	*clusterview.Snapshot
-	module *meta.Module   // nil if the app is not deployed
-	groups []status.Group // nil unless the app is replicated
-	data   *app.Snapshot
-	list   app.List
+	module   *meta.Module   // nil if the app is not deployed
+	groups   []status.Group // nil unless the app is replicated
+	data     *app.Snapshot
+	list     app.List
+	problems []status.Problem // of the app
 }
 
 // Next returns the next step. It offers a command only if the prompt's target is the workshop folder's cluster.
@@ -58,14 +70,25 @@ func (g *Guide) Next(prompt *clustercmd.Runner, cluster *clusterview.View, a *ap
 	case cluster.Snapshot == nil || a.Snapshot() == nil:
 		return Step{Text: Checking, Waiting: true}
 	}
-	s := &state{Snapshot: cluster.Snapshot, data: a.Snapshot(), list: a.Selected()}
+	if cluster.Reachable() && cluster.Snapshot.State.Cluster != g.cluster {
+		*g = Guide{cluster: cluster.Snapshot.State.Cluster}
+	}
+	s := &state{Snapshot: cluster.Snapshot, data: a.Snapshot(), list: g.list(a), problems: cluster.Problems(app.Module)}
 	s.module, s.groups = cluster.Module(app.Module)
 	return g.next(s)
 }
 
-// Holders returns the nodes' roles for the selected list, or for task 0 if there is no list.
-func Holders(cluster *clusterview.View, a *app.View) clusterview.Holders {
-	list := a.Selected()
+// list returns the list that has received the write, as long as the app has it, or else the selected one.
+func (g *Guide) list(a *app.View) app.List {
+	if data := a.Snapshot(); g.write != nil && data != nil && (data.Err() != nil || data.Has(g.write.List)) {
+		return g.write.List
+	}
+	return a.Selected()
+}
+
+// Holders returns the nodes' roles for the list that the steps refer to, or for task 0 if there is no list.
+func (g *Guide) Holders(cluster *clusterview.View, a *app.View) clusterview.Holders {
+	list := g.list(a)
 	return cluster.Holders(app.Module, list.Task, cmp.Or(list.Name, "task 0"))
 }
 
@@ -87,6 +110,31 @@ func Outdated(dir string, s *clusterview.Snapshot) bool {
 }
 
 func (g *Guide) next(s *state) Step {
+	step := g.choose(s)
+	g.asking = step.Asks
+	step.Completed = step.Done && lastOutcome(s.Faults) != ""
+	step.Failing, step.Remedy = s.failing()
+	return step
+}
+
+// failing describes the app's first problem with processing records, and returns the command that deals with it.
+func (s *state) failing() (text, command string) {
+	for _, p := range s.problems {
+		if !slices.Contains([]status.Kind{status.ThreadBlocked, status.RecordsFailing, status.MicrobatchFailing}, p.Kind) {
+			continue
+		}
+		for _, r := range p.Remedies {
+			if p.Kind == status.RecordsFailing && r.Discards != "" {
+				return value.Escape(p.Text + " To skip an invalid record, and discard " + r.Discards + ", run:"),
+					value.Escape(lists.Join(r.Command, " ", cliargs.Quote))
+			}
+		}
+		return value.Escape(p.Text + " For the cause and the remedies, run:"), "ramaworkshop status " + app.Module
+	}
+	return "", ""
+}
+
+func (g *Guide) choose(s *state) Step {
 	var dead []string
 	for _, n := range s.Processes {
 		switch {
@@ -116,7 +164,7 @@ func (g *Guide) next(s *state) Step {
 	case len(s.Processes) < factor:
 		return Step{Text: "The failover needs three or more nodes.", Command: up}
 	case len(dead) > 1:
-		return Step{Text: "These nodes are down: " + strings.Join(dead, ", ") + ". To continue, start them.", Command: up}
+		return Step{Text: s.describeOutage(dead), Command: up}
 	case s.Err != nil:
 		return Step{Text: "Waiting for the cluster: " + s.Err.Error(), Waiting: true}
 	case s.module == nil:
@@ -127,10 +175,10 @@ func (g *Guide) next(s *state) Step {
 	case seen && s.groups != nil:
 		return s.afterRestart(s.Faults[len(s.Faults)-1].Node)
 	}
-	return s.beforeKill()
+	return g.beforeKill(s)
 }
 
-func (s *state) beforeKill() Step {
+func (g *Guide) beforeKill(s *state) Step {
 	switch {
 	case s.module.State != meta.Running:
 		return Step{Text: fmt.Sprintf("Waiting for the app, whose state is %q.", s.module.State), Waiting: true}
@@ -144,12 +192,15 @@ func (s *state) beforeKill() Step {
 	case s.data.Err() != nil:
 		return Step{Text: "Waiting until the app can read its data.", Waiting: true}
 	case s.list == app.List{}:
-		return Step{Text: `Before you kill a node, create a list in the app, and add some items to it.`}
+		return Step{Text: `Before you kill a node, create a list in the app.`}
 	}
-	leader := s.groups[s.workerOf(s.list)].Leader
+	return g.towardKill(s)
+}
+
+func killStep(leader string, list app.List) Step {
 	return Step{
-		Text: fmt.Sprintf("%s leads %s: it serves the reads and writes, and replicates each write before "+
-			"acknowledging it. Kill %[1]s to see what happens.", leader, s.list.Name),
+		Text: fmt.Sprintf("%s leads %s: it serves the reads and writes. Kill %[1]s to see what happens.",
+			leader, list.Name),
 		Command: "cluster kill " + cliargs.Quote(leader),
 	}
 }
@@ -169,8 +220,12 @@ func isBehind(g status.Group) bool {
 }
 
 func (s *state) afterRestart(node string) Step {
-	if slices.ContainsFunc(s.groups, isBehind) {
-		return Step{Text: node + " is running again. Waiting for its replicas to catch up.", Waiting: true, Done: true}
+	step := Step{
+		Text:        node + " is running again, and its copies have caught up, so it can be elected again.",
+		Explanation: whyMajority(s.groups[0]), Done: true,
 	}
-	return Step{Text: node + " is running again, and its copies have caught up, so it can be elected again.", Done: true}
+	if slices.ContainsFunc(s.groups, isBehind) {
+		step.Text, step.Waiting = node+" is running again. Waiting for its replicas to catch up.", true
+	}
+	return step
 }

@@ -31,8 +31,8 @@ func TestMain(m *testing.M) {
 // killTime is the second at which the tests kill a node.
 const killTime = 100
 
-// tripReads returns reads of an app whose list "trip" has one item, and then two.
-func tripReads(t *testing.T) (one, two *app.Snapshot) {
+// openApp returns a function that enters inputs at the prompt of a simulated app, and then reads the app.
+func openApp(t *testing.T) func(inputs ...string) *app.Snapshot {
 	files := []exercises.File{{Name: "main.go", Text: exercises.All().Find("remove-list").Solution}}
 	run, err := live.Open(t.Context(), live.Options{
 		Simulated: true, Interactive: true, Files: files, Emit: func(live.Output) {},
@@ -41,18 +41,29 @@ func tripReads(t *testing.T) (one, two *app.Snapshot) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer run.Close()
-	readAfter := func(inputs ...string) *app.Snapshot {
+	t.Cleanup(func() { run.Close() })
+	var last *app.Snapshot
+	return func(inputs ...string) *app.Snapshot {
 		for _, input := range inputs {
 			if _, err := run.Enter(t.Context(), input); err != nil {
 				t.Fatal(err)
 			}
 		}
-		return app.Read(t.Context(), app.Simulation(run.Peek), nil)
+		last = app.Read(t.Context(), app.Simulation(run.Peek), last)
+		return last
 	}
+}
+
+var createTrip = []string{
+	`append CreateUser{NewUUID(), "alice", "Alice"}`, `trip := NewUUID()`, `append CreateList{trip, "alice", "trip"}`,
+}
+
+// tripReads returns reads of an app whose list "trip" has one item, and then two.
+func tripReads(t *testing.T) (one, two *app.Snapshot) {
+	readAfter := openApp(t)
+	readAfter(createTrip...)
 	const add = `append AddTodo{trip, NewUUID(), "passport"}`
-	one = readAfter(`append CreateUser{NewUUID(), "alice", "Alice"}`, `trip := NewUUID()`,
-		`append CreateList{trip, "alice", "trip"}`, add)
+	one = readAfter(add)
 	return one, readAfter(add)
 }
 
@@ -114,8 +125,7 @@ func TestNext(t *testing.T) {
 		name, want, text string
 		change           func(*state)
 	}{
-		{"in sync", "cluster kill node2", `node2 leads "trip"`, func(*state) {}},
-		{"another list", "cluster kill node3", `node3 leads "trip"`, func(s *state) { s.list.Task = 1 }},
+		{"in sync", "write", "add the item", func(*state) {}},
 		{"no list", "", "create a list", func(s *state) { s.list = app.List{} }},
 		{"unreadable", "wait", "can read", func(s *state) { s.data = failedRead(t) }},
 		{"one copy", scale, "", unreplicate},
@@ -134,9 +144,9 @@ func TestNext(t *testing.T) {
 		{"killed by an earlier release", start, "start it", func(s *state) { failOver(s); s.Faults[0].Workers = nil }},
 		{"killed too early", start, "start it", func(s *state) { kill(s); unreplicate(s) }},
 		{"crashed after a restart", start, "start it", func(s *state) { see(s); restart(s); s.Processes[1].PID = 0 }},
-		{"restarted unseen", "cluster kill node2", "", func(s *state) { kill(s); restart(s) }},
-		{"catching up", "waitdone", "node2 is running again. Waiting", func(s *state) { see(s); restart(s); lag(s) }},
-		{"caught up", "done", "have caught up", func(s *state) { see(s); restart(s) }},
+		{"restarted unseen", "write", "", func(s *state) { kill(s); restart(s) }},
+		{"catching up", "waitdone completed", "node2 is running again. Waiting", func(s *state) { see(s); restart(s); lag(s) }},
+		{"caught up", "done completed", "have caught up", func(s *state) { see(s); restart(s) }},
 		{"two dead", up, "node1, node2", func(s *state) { kill(s); s.Processes[0].PID = 0 }},
 		{"one node", up, "three", func(s *state) { s.Processes = s.Processes[:1] }},
 		{"paused", "cluster resume node3", "", func(s *state) { s.Processes[2].Paused = true }},
@@ -145,7 +155,7 @@ func TestNext(t *testing.T) {
 		{"no cluster", "done", "No node", func(s *state) { s.Processes, s.Err = nil, clustercmd.ErrNoCluster }},
 		{"damaged", "", "bad file", func(s *state) { s.Processes, s.Err = nil, errors.New("bad file") }},
 		{"stopped too early", up, "", stop},
-		{"stopped", "done", "", func(s *state) { see(s); stop(s) }},
+		{"stopped", "done completed", "", func(s *state) { see(s); stop(s) }},
 		{"machine rebooted", up, "", func(s *state) { see(s); crash(s) }},
 	} {
 		s := healthy(during(*one, killTime+3, killTime+3))
@@ -154,11 +164,17 @@ func TestNext(t *testing.T) {
 		g.next(healthy(during(*one, killTime-1, killTime-1)))
 		step := g.next(s)
 		got := step.Command
+		if step.write != nil {
+			got = "write"
+		}
 		if step.Waiting {
 			got += "wait"
 		}
 		if step.Done {
 			got += "done"
+		}
+		if step.Completed {
+			got += " completed"
 		}
 		if got != c.want || !strings.Contains(step.Text, c.text) {
 			t.Errorf("%s: got %+v, want %s and %q", c.name, step, c.want, c.text)
@@ -234,19 +250,6 @@ func TestUnwatchedKill(t *testing.T) {
 		if step := g.next(s); step != (Step{Text: "node2 is down. To continue, start it.", Command: "cluster start node2"}) {
 			t.Errorf("%s: got %+v", name, step)
 		}
-	}
-}
-
-func TestListSelectedAfterTheLastRead(t *testing.T) {
-	one, _ := tripReads(t)
-	var g Guide
-	s := healthy(during(*one, killTime-1, killTime-1))
-	s.list = app.List{Name: `"other"`, Task: 1}
-	g.next(s)
-	g.Accept(app.List{Name: `"trip"`})
-	failOver(s)
-	if step := g.next(s); !strings.HasPrefix(step.Text, `node2 led "trip"`) {
-		t.Errorf("got %+v", step)
 	}
 }
 

@@ -19,7 +19,11 @@ import (
 
 // A Guide chooses the steps. The zero value is ready to use.
 type Guide struct {
-	reads []*read // the latest ones, oldest first
+	cluster string  // the ID of the cluster that the other fields refer to
+	reads   []*read // the latest ones, oldest first
+
+	draft, write *write // the last one that was offered, and the last one that was accepted
+	asking       bool   // see IsAsking
 
 	kill     local.Fault // the last kill that this guide has described
 	takeover string      // says who took over after that kill
@@ -47,13 +51,6 @@ func (g *Guide) remember(s *state) {
 		}
 	}
 	g.reads = append(g.reads[max(0, len(g.reads)-maxReads):], &read{s.data, s.list})
-}
-
-// Accept records the list that is selected when the learner accepts a step, which can be later than the last read.
-func (g *Guide) Accept(list app.List) {
-	if len(g.reads) > 0 {
-		g.reads[len(g.reads)-1].list = list
-	}
 }
 
 // readsAround returns the last read before a time, and the first one after it. Either can be nil.
@@ -114,9 +111,9 @@ func (g *Guide) afterKill(s *state, node string) Step {
 	outcome := g.takeover
 	switch {
 	case after != nil:
-		outcome += before.CompareAfterKill(after.Snapshot)
+		outcome += g.write.outcome(before, after) + before.CompareAfterKill(after.Snapshot)
 	case s.data.Began.After(g.tookOver): // a read during the election may just have timed out
-		outcome += fmt.Sprintf("The app's data could not be read afterward: %v.", s.data.Err())
+		outcome += g.write.outcome(before, nil) + fmt.Sprintf("The app's data could not be read afterward: %v.", s.data.Err())
 	default:
 		return Step{Text: outcome + "Reading the app's data.", Waiting: true}
 	}

@@ -2,11 +2,13 @@ package plain
 
 import (
 	"context"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/app"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 )
 
 // continueEnding runs the command that was last offered, if it is still the next step, and offers the following one.
@@ -16,7 +18,7 @@ func (p *workshopMode) continueEnding() error {
 	step, holders := p.awaitStep()
 	accepted := step.Command != "" && step.Command == offered
 	if accepted {
-		p.runStep(step.Command)
+		p.runStep(p.guide.Accept(step))
 		step, holders = p.awaitStep()
 	}
 	if holders != nil {
@@ -24,10 +26,15 @@ func (p *workshopMode) continueEnding() error {
 			p.terminal.say("%s", line) // p.say would name a UUID in the text of an item
 		}
 	}
-	if step.Text != "" {
-		p.terminal.say("%s", step.Text)
+	for _, text := range append([]string{step.Failing, step.Remedy, step.Text, step.Explanation}, step.Choices()...) {
+		if text != "" {
+			p.terminal.say("%s", text)
+		}
 	}
 	switch {
+	case step.Asks:
+		p.reading = nil // a letter no longer answers a question of the exercise's lesson
+		p.say("Type a, b or c to predict. The kill will show the answer.")
 	case step.Done:
 		p.summary()
 	case step.Command == "":
@@ -37,6 +44,21 @@ func (p *workshopMode) continueEnding() error {
 		p.say(`Type "skip" for the course summary, or "next" to run: %s`, step.Command)
 	}
 	return nil
+}
+
+// answerEnding takes the arguments of "answer" as the prediction. It reports whether they were meant for the finale.
+func (p *workshopMode) answerEnding(args []string) bool {
+	switch {
+	case !p.inEnding || p.reading != nil:
+		return false
+	case !p.guide.IsAsking():
+		p.say(`The finale has no open question. Type "next" to continue.`)
+	case len(args) == 1 && p.guide.Predict(strings.ToLower(strings.TrimSuffix(args[0], "."))):
+		_ = p.continueEnding() // it runs nothing, because no command is offered with the question
+	default:
+		p.say("Type a, b or c to predict.")
+	}
+	return true
 }
 
 // awaitStep returns the next step, and the nodes at that time. It waits for a changing cluster for at most
@@ -57,9 +79,9 @@ func (p *workshopMode) awaitStep() (step ending.Step, holders clusterview.Holder
 			return
 		}
 		cluster.Update(s)
-		view.Update(app.Read(p.ctx, client, nil), live.State{})
+		view.Update(app.Read(p.ctx, client, view.Snapshot()), live.State{})
 		said := step.Text
-		step, holders = p.guide.Next(commands, &cluster, view), ending.Holders(&cluster, view)
+		step, holders = p.guide.Next(commands, &cluster, view), p.guide.Holders(&cluster, view)
 		if step.Unsaved != nil {
 			ending.Save(p.ctx, p.Folder.Dir, *step.Unsaved)
 		}
@@ -73,14 +95,27 @@ func (p *workshopMode) awaitStep() (step ending.Step, holders clusterview.Holder
 }
 
 // runStep enters a command at the exercise's prompt, and waits until it has ended.
-func (p *workshopMode) runStep(command string) {
+func (p *workshopMode) runStep(r prompt.Request) {
 	from := p.opened.Prompt()
 	if (p.live == nil || p.live.File != from.File) && !p.startLive(from.Source, from.Commands) {
 		return
 	}
-	p.say("Input: %s", command)
-	if _, err := p.live.Enter(p.ctx, command); p.followLive(err) {
-		p.runClusterCommand(nil)
-		p.stopClusterCommands()
+	p.say("Input: %s", r.Text)
+	if _, err := p.live.Enter(p.ctx, r.Text); !p.followLive(err) || p.live.job == nil {
+		return
 	}
+	job := p.live.job
+	p.live.job = nil
+	ctx := p.ctx
+	if r.Observe != nil { // an append waits for the learner's handler, which may never return
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, plainInputLimit)
+		defer cancel()
+	}
+	job.Run(ctx, func(o live.Output) {
+		if r.Observe != nil {
+			r.Observe(o)
+		}
+		p.sayOutput(o)
+	})
 }

@@ -51,6 +51,7 @@ const (
 	PredictText // a prediction has some text
 	Question    // an unanswered question of a lesson is on the screen
 	Summary     // the course summary
+	Choice      // the finale asks for its prediction
 )
 
 // Anywhere has every scope.
