@@ -21,7 +21,7 @@ func (s *exerciseScreen) keys() keymap {
 		long: "in the Verdict pane: jump to the journal entry or source line of a check",
 		why:  s.exercise.CheckReason, do: s.showCheck,
 	}
-	return slices.Concat(under("Exercise", append(edit, s.benchKeys()...)...), s.workbench.keys(),
+	return slices.Concat(under("Exercise", s.withChoiceKeys(append(edit, s.benchKeys()...))...), s.workbench.keys(),
 		under("Panes", check, s.costAction()),
 		under("Popups", append(s.hintKeys(), s.nextDesignAction())...), s.workshop.summaryKeys(),
 		under("App", s.app.keys()...))
