@@ -217,6 +217,9 @@ func (p *workshopMode) questionFor(n int) *subject.Asked {
 
 // answer takes a letter, which may follow the number of a question.
 func (p *workshopMode) answer(args []string) error {
+	if p.answerEnding(args) {
+		return nil
+	}
 	q, choice := p.questionFor(number(args, 0)), -1
 	if len(args) > 0 {
 		choice = choiceIndex(args[len(args)-1])
