@@ -15,15 +15,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// endingDock offers the steps of package ending below the panes of the route's last exercise.
+// endingDock offers the steps of package ending below the panes, while the screen shows the finale.
 type endingDock struct {
 	step    ending.Step // the zero value while none is offered
 	running string      // the accepted command, until it has ended
 	ended   time.Time   // when the last command ended
-	// answered is the turn in which the prediction was made. Until the focus moves, a repeated letter does nothing.
-	answered int
 }
 
 // continueEnding takes the step that is shown.
@@ -59,19 +58,16 @@ func (s *exerciseScreen) withChoiceKeys(actions []*action) []*action {
 	return append(actions, &action{
 		id: "finale.predict", keys: ending.Letters(), in: scope.Choice, short: "predict",
 		long:   "in the finale: make your prediction",
-		offer:  func() bool { return s.ending.step.Asks },
 		footer: func() (key, word string) { return "a-c", "predict" },
 		do:     func() tea.Cmd { s.ui.notice = "Press the letter of your choice."; return nil },
 		press: func(key string) tea.Cmd {
-			s.ui.notice = "You have already made your prediction."
-			if s.workshop.guide.Predict(key) {
-				s.ui.notice, s.ending.answered = "", s.turns
-			}
+			s.workshop.guide.Predict(key)
+			s.ui.notice, s.ui.ignored = "", key
 			return nil
 		},
 	}, &action{
 		id: "finale.leave", keys: []string{"esc"}, in: scope.Choice, short: "back", rank: 12,
-		long: "in the finale: go back, and keep the question or your prediction",
+		long: "in the finale: go back without a prediction",
 		do:   func() tea.Cmd { s.leave(); return nil },
 	})
 }
@@ -95,12 +91,15 @@ func (s *exerciseScreen) followEnding() tea.Cmd {
 		cluster, data = &clusterview.View{}, &app.View{}
 	}
 	d.step = w.guide.Next(s.conn.commands, cluster, data)
+	if d.step.Completed {
+		s.ui.notice = cmp.Or(draw.ErrorNotice(w.SetFinale(workshop.Done)), s.ui.notice)
+	}
 	unsaved := d.step.Unsaved
 	isEarly := d.step.Command != "" && cluster.Snapshot.At.Before(d.ended)
 	if d.running != "" || isEarly {
 		d.step = ending.Step{Text: ending.Checking, Failing: d.step.Failing, Remedy: d.step.Remedy}
 	}
-	s.choosing = d.step.Asks || d.answered > 0 && d.answered == s.turns
+	s.choosing = d.step.Asks
 	s.stage = append([]string{}, w.guide.Holders(cluster, data).Draw(s.ui.w)...) // not nil, even without nodes
 	s.offer = s.endingLines()
 	if unsaved == nil {
@@ -118,7 +117,7 @@ func (s *exerciseScreen) endingLines() []string {
 	if s.ui.filter != nil || s.quiz.prediction != nil {
 		return nil
 	}
-	text, keys := d.step.Text, "Press esc to leave."
+	text, keys := d.step.Text, "Press esc to leave for now, or S to skip the finale."
 	if d.running != "" {
 		text, keys = "Running: "+d.running, "Press esc to leave, or 8 and then ctrl+c to interrupt the command."
 	}
@@ -127,10 +126,12 @@ func (s *exerciseScreen) endingLines() []string {
 		keys = ""
 	case d.step.Asks:
 		keys = "Press a, b or c to predict. The kill will show the answer."
+	case d.step.Completed:
+		keys = "You have finished the finale. Press n to continue."
 	case d.step.Done:
-		keys = "Press n for the course summary."
+		keys = "Press n to continue without the finale."
 	case d.step.Command != "":
-		keys = "Press n to run: " + d.step.Command + " · esc back"
+		keys = "Press n to run: " + d.step.Command + " · S skip"
 	}
 	// The other rows are the head, the tabs, two rules, one row of the pane, and the footer.
 	const otherRows = 6

@@ -45,38 +45,43 @@ func (d *deployer) typePlain(lines, want string) {
 	}
 }
 
-// TestEndingWithoutCluster starts the ending from another exercise than the last.
+// toSummary are the words of plain mode that lead to the summary, if every exercise is passed or skipped.
+const toSummary = "open finale\nskip\nnext\n"
+
+// TestEndingWithoutCluster reaches the finale from another exercise than the last.
 func TestEndingWithoutCluster(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
 	d := skipCore(t)
-	d.typePlain("open fib\nnext\n", "No node is running.*Course complete.*cluster stop.*>$")
+	d.typePlain("open conclusion\nnext\nnext\n", `for the finale.*Finale: survive.*No node is running.*No node is running`)
+	d.expect("Finale: started", "progress")
 	w := openWindow(t, "ramaworkshop", "--dir", d.dir)
-	w.expect("", "exercises passed")
-	w.expect("/exercise:fib\r\r", "1 Exercise")
-	w.expect("n", "A new version", "No node is running")
-	w.expect("n", "Course summary")
+	w.expect("", "exercises passed", "started ← next")
+	w.expect("n", "Finale: survive a failover", "No node is running", "continue without the finale")
+	w.expect("n", "Conclusion", "Skipped the finale")
+	w.expect("n", "Course summary", "not finished the finale")
+	d.expect("Finale: skipped", "progress")
 }
 
-// TestEndingFollowsTheReview also checks that the ending does not lead back to the review, although it is shown in the
+// TestEndingFollowsTheReview also checks that the finale does not lead back to the review, although it is shown in the
 // exercise before that.
 func TestEndingFollowsTheReview(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	d := skipCore(t)
-	d.typePlain("open first-update\nnext\nnext\nnext\n",
-		"Review: deploy.*Conclusion.*for the finale.*No node is running.*Course complete")
-	w := openWindow(t, "ramaworkshop", "--dir", d.dir)
+	skipCore(t).typePlain("open first-update\nnext\nnext\nskip\nnext\n",
+		"Review: deploy.*for the finale.*No node is running.*Skipped the finale.*Conclusion.*Course summary")
+	w := openWindow(t, "ramaworkshop", "--dir", skipCore(t).dir)
 	w.expect("", "exercises passed")
 	w.expect("/exercise:first-update\r\r", "1 Exercise")
 	w.expect("n", "Review: deploy")
-	w.expect("n", "Next steps · Conclusion")
-	w.expect("n", "A new version", "No node is running")
-	w.expect("n", "Course summary")
+	w.expect("n", "Finale: survive a failover", "No node is running")
+	w.expect("\x1b", "exercises passed")
+	w.expect("n", "No node is running")
+	w.expect("S", "Next steps · Conclusion")
 }
 
-// openEnding opens the workshop at the conclusion, which precedes the ending.
-func (d *deployer) openEnding() *window {
+// openWorkshop opens the chapter list.
+func (d *deployer) openWorkshop() *window {
 	// A restarted node runs the executable's file, so that must have the command's name. The window's link does not do.
 	command, err := exec.LookPath("ramaworkshop")
 	if err != nil {
@@ -84,9 +89,14 @@ func (d *deployer) openEnding() *window {
 	}
 	w := openWindow(d.T, command, "--dir", d.dir)
 	w.expect("", "exercises passed")
+	return w
+}
+
+// openEnding opens the workshop at the review that precedes the finale.
+func (d *deployer) openEnding() *window {
+	w := d.openWorkshop()
 	w.expect("/exercise:first-update\r\r", "A new version", "Press n to continue")
 	w.expect("n", "Review: deploy")
-	w.expect("n", "Next steps · Conclusion")
 	return w
 }
 
@@ -111,16 +121,15 @@ func TestEndingOnCluster(t *testing.T) {
 	d.expect("", "append", "TodoAppModule", "*listDepot", "CreateList{"+list+`, "alice", `+name+"}")
 	w.expect("", "★ leads "+name, "n to run: append AddTodo")
 	w.expect("nn", "[ ] buy stamps", "c to predict", "!n to run")
-	w.expect("b", "You predicted", "n to run: cluster kill")
-	w.expect("b", "already made your prediction", "n to run: cluster kill")
+	w.expect("bb", "You predicted", "n to run: cluster kill")
 	w.expect("\x1b", "exercises passed")
 	w.expect("q", "keeps running (3 nodes)", "cluster stop --dir")
 
-	w = d.openEnding()
+	w = d.openWorkshop()
 	w.expect("n", "n to run: append AddTodo") // the prediction has ended with the program
 	w.expect("n", "c to predict")
 	w.expect("n", "Make your prediction first", "c to predict")
-	w.expect("cc", "You predicted", "already made your prediction", "n to run: cluster kill", "!wrong")
+	w.expect("cc", "You predicted", "n to run: cluster kill", "!wrong")
 	_, others := offeredKill(t, w.text())
 	d.expect("Killed", "cluster", "kill", others[0])
 	w.expect("", others[0]+" is down. To continue", "n to run: cluster start "+others[0])
@@ -130,7 +139,7 @@ func TestEndingOnCluster(t *testing.T) {
 	leader, _ := offeredKill(t, w.text())
 	w.expect("nn", leader+" failed", leader+" led "+name, "★ leads "+name, "You predicted", "n to run: cluster start "+leader)
 	d.expect("", "append", "TodoAppModule", "*listDepot", "AddTodo{"+list+`, NewUUID(), "tickets"}`)
-	w.expect("", "[ ] tickets", "✓ passed")
+	w.expect("", "[ ] tickets", "Finale: survive a failover", "started")
 	const outcome = `had a copy, and took over. You predicted that "buy stamps" cannot be read until the leader is ` +
 		`restarted. That is wrong: a new leader does not wait for the old one. At least 2 of the 3 copies had ` +
 		`"buy stamps" on disk when it was acknowledged, and the app read it after the kill. ` +
@@ -148,29 +157,32 @@ func TestEndingOnCluster(t *testing.T) {
 	w.expect("/replacing\r", "elected node", "replacing")
 	w.expect("qq", "!Cluster at")
 	w.expect("b", "exercises passed")
-	w.expect("n", "Course summary", "or resume the finale")
-	w.expect("q", "!Course summary")
+	w.expect("n", "n to run: cluster start "+leader)
 	w.expect("q", "keeps running (2 nodes)")
 
-	w = d.openEnding()
+	w = d.openWorkshop()
 	w.expect("n", "n to run: cluster start "+leader)
 	says(outcome)
 	_, others = offeredKill(t, "to run: cluster kill "+leader)
 	d.expect("Killed", "cluster", "kill", others[0])
 	w.expect("", "✗ no majority", "tasks have no majority", "n to run: cluster up --nodes 3")
-	w.expect("n", "its copies have caught up", "!offline", "n for the course summary")
+	w.expect("n", "its copies have caught up", "!offline", "You have finished the finale")
 	says("only one of those can take over.")
+	d.expect("Finale: done", "progress")
+	w.expect("n", "Next steps · Conclusion", "!Skipped")
 	w.expect("nn", "─ Course summary ─", "You have passed 1 of", leader+" led "+name, "Press Z")
 	says(outcome)
 	if pids := d.pids(); slices.Min(pids) == 0 {
 		t.Errorf("the summary has stopped nodes: %v", pids)
 	}
-	w.expect("ZZ", "The cluster is stopped", "n for the course summary", "!cannot read", "✓ passed")
+	w.expect("ZZ", "Stopped the nodes")
 	if pids := d.pids(); slices.Max(pids) != 0 {
 		t.Errorf("nodes are still running: %v", pids)
 	}
 	w.expect("n", "Course summary", "!running nodes")
 	w.expect("q", "!Course summary")
+	w.expect("b", "exercises passed")
+	w.expect("/lesson:finale\r\r", "The cluster is stopped", "!cannot read")
 	w.expect("8cluster up\r", "[ ] buy stamps", "!The cluster is stopped")
 }
 
@@ -195,9 +207,9 @@ func TestPlainEndingOnCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	d := skipCore(t)
 	d.deployCore()
-	const open = "open first-update\nnext\nnext\n" // the review and the conclusion come first
-	d.typePlain("open first-update\ncheck\nnext\nnext\nnext\nskip\nquit\n",
-		`Review: deploy.*for the finale.*to run: scale.*Course complete.*survive the loss.*running \(3 nodes\)`)
+	const open = "open deploy-review\n"
+	d.typePlain("open first-update\ncheck\nnext\nnext\nquit\n",
+		`Review: deploy.*for the finale.*to run: scale.*running \(3 nodes\)`)
 	d.expect("Killed", "cluster", "kill", "node2")
 	d.typePlain(open+strings.Repeat("next\n", 4), `Input: cluster start node2.*Input: scale.*create a list.*create a list`)
 	d.expect("", "append", "TodoAppModule", "*listDepot", `CreateList{NewUUID(), "alice", "Trip"}`)
@@ -206,10 +218,9 @@ func TestPlainEndingOnCluster(t *testing.T) {
 			`.*no open question.*Killed node.*node\d: offline.*Trip alice.*took over.*may be lost.*That is wrong`+
 			`.*read it after the kill.*1 list and 1 item`+
 			`.*to run: cluster start.*running \(2 nodes\)`)
-	// The summary no longer suggests the failover between its last two paragraphs.
-	d.typePlain(open+"next\nnext\nnext\napp\n",
-		`took over.*have caught up.*Rama differs.*You have passed 1 of.*took over.*"next" to stop them.*all of it\. .?ramaworkshop cluster stop`+
-			`.*Stopped the cluster.*The cluster is stopped.*>$`)
+	d.typePlain(strings.Repeat("next\n", 4)+"stop nodes\n",
+		`open lesson finale.*took over.*have caught up.*Rama differs.*finished the finale.*Conclusion`+
+			`.*You have passed 1 of.*took over.*"stop nodes" to stop them.*Stopped the nodes.*>$`)
 }
 
 // TestEndingWithBrokenHandler runs the finale on an app that cannot add an item.
@@ -226,11 +237,9 @@ func TestEndingWithBrokenHandler(t *testing.T) {
 	d.expect("", "deploy", "--action", "launch", "--source", source, "--replication-factor", "3")
 	d.expect("", "append", "TodoAppModule", "*userDepot", `CreateUser{NewUUID(), "alice", "Alice"}`)
 	d.expect("", "append", "TodoAppModule", "*listDepot", `CreateList{NewUUID(), "alice", "Trip"}`)
-	const open = "open fib\nnext\n"
-	d.typePlain(open+"next\n", `broken.*was not acknowledged, so there is nothing to predict.*to run: cluster kill`)
+	d.typePlain("open finale\nnext\n", `broken.*was not acknowledged, so there is nothing to predict.*to run: cluster kill`)
 	w := openWindow(t, "ramaworkshop", "--dir", d.dir)
 	w.expect("", "exercises passed")
-	w.expect("/exercise:fib\r\r", "1 Exercise")
 	w.expect("n", "1 record is failing", "ramaworkshop skip-record", "n to run: append")
 	command := regexp.MustCompile(`ramaworkshop skip-record.*\d`).FindString(w.text())
 	w.expect("8"+command+"\r", "add the item", "!is failing in")
@@ -241,12 +250,13 @@ func TestSummaryCountsOnlyPassedWork(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
 	d := skipCore(t)
-	d.typePlain("open fib\nnext\n", `passed 0 of \d+ exercises\. Next steps`)
+	const rest = `\. You have unanswered questions in 9 reviews\. You have not finished the finale\.[^.]*\. Next steps`
+	d.typePlain(toSummary, `passed 0 of \d+ exercises`+rest)
 	for _, id := range []string{"create-user", "add-todo"} {
 		e := d.folder.Catalog.Find(id)
 		d.runCommands(e, e.Solution, "ramaworkshop check "+id)
 	}
-	d.typePlain("open fib\nnext\n", `passed 2 of \d+ exercises\. You built 2 handlers of a to-do backend\. Next steps`)
+	d.typePlain(toSummary, `passed 2 of \d+ exercises\. You built 2 handlers of a to-do backend`+rest)
 }
 
 // TestSummaryLeadsOn runs the commands of the course summary's numbered steps.
@@ -263,7 +273,7 @@ func TestSummaryLeadsOn(t *testing.T) {
 		}
 		return oneLine(string(out))
 	}
-	summary := run(`printf 'open fib\nnext\n' | ramaworkshop --plain`)
+	summary := run("printf '" + toSummary + "' | ramaworkshop --plain")
 	commands := regexp.MustCompile(`ramaworkshop (route design|(new|review|lesson) [\w-]+)`).FindAllString(summary, -1)
 	if len(commands) != 4 {
 		t.Fatalf("want route, new, review and lesson in:\n%s", summary)

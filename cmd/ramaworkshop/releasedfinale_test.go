@@ -27,10 +27,12 @@ func TestReleasedFinale(t *testing.T) {
 	}
 	d.adoptCluster()
 	const (
-		open    = "open first-update\nnext\nnext\nnext\n" // the review and the conclusion come first
+		open    = "open conclusion\nnext\n"
 		outcome = `node\d led "Trip" until you killed it.*took over.*1 list and 1 item`
 	)
-	d.typePlain("next\nnext\nnext\nnext\nskip\n", `open lesson from-an-empty-file.*Fishing contest.*Skipped`)
+	d.expect("Finale: done", "progress")
+	d.typePlain("next\nnext\nnext\nnext\nnext\nnext\nskip\n",
+		`open lesson deploy-review.*Conclusion.*open lesson from-an-empty-file.*Fishing contest.*Skipped`)
 	d.typePlain(open, `You have passed 3 of.*`+outcome)
 
 	d.expect("node3 ", "cluster", "up")
@@ -39,7 +41,7 @@ func TestReleasedFinale(t *testing.T) {
 	d.expect(`["passport" "tickets"]`, "select", "TodoAppModule", "$$lists",
 		"Key("+list+`, "items"), Subselect(All, Key("content"))`)
 	// The finale offers no second kill.
-	d.typePlain(open+"next\n", `have caught up.*You have passed 3 of.*`+outcome)
+	d.typePlain("open finale\nnext\nnext\n", `have caught up.*You have passed 3 of.*`+outcome)
 }
 
 // adoptCluster changes the directory and the ports in an unpacked folder's cluster.json, because a local cluster works

@@ -25,8 +25,6 @@ import (
 )
 
 const (
-	// Stop is the command that the summary offers.
-	Stop = "cluster stop"
 	// Checking is the text until the cluster has been observed.
 	Checking = "Checking the cluster."
 

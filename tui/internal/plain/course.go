@@ -25,7 +25,7 @@ type workshopMode struct {
 	reading   *subject.Reading    // the lesson that was written since the item was opened, or nil
 	hinted    bool                // the solution was asked for while hints were left
 	announced *exercises.Exercise // the exercise that was named last
-	inEnding  bool                // "next" continues the ending, instead of opening the next item
+	inEnding  bool                // "next" continues the finale, instead of opening the next item
 	guide     ending.Guide
 	offered   string // the command of the ending that "next" runs, or ""
 }

@@ -9,12 +9,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/ending"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
+
+// finaleOver is offered instead of a command once the finale is complete.
+const finaleOver = "leave"
 
 // continueEnding runs the command that was last offered, if it is still the next step, and offers the following one.
 func (p *workshopMode) continueEnding() error {
 	offered := p.offered
 	p.offered = ""
+	if offered == finaleOver {
+		p.leaveFinale()
+		return nil
+	}
 	step, holders := p.awaitStep()
 	accepted := step.Command != "" && step.Command == offered
 	if accepted {
@@ -35,13 +43,15 @@ func (p *workshopMode) continueEnding() error {
 	case step.Asks:
 		p.reading = nil // a letter no longer answers a question of the exercise's lesson
 		p.say("Type a, b or c to predict. The kill will show the answer.")
-	case step.Done:
-		p.summary()
+	case step.Completed:
+		p.setFinale(workshop.Done)
+		p.offered = finaleOver
+		p.say(`You have finished the finale. Type "next" to continue.`)
 	case step.Command == "":
-		p.say(`Type "app" to see how to use the app, "next" to check again, or "skip" for the course summary.`)
+		p.say(`Type "app" to see how to use the app, "next" to check again, or "skip" to skip the finale.`)
 	default:
 		p.offered = step.Command
-		p.say(`Type "skip" for the course summary, or "next" to run: %s`, step.Command)
+		p.say(`Type "skip" to skip the finale, or "next" to run: %s`, step.Command)
 	}
 	return nil
 }
