@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -118,25 +119,34 @@ func TestLostAcksFailOnlyADepotAppendThatBindsThem(t *testing.T) {
 				topologies.Stream("s").Source("*in", "*v", HashPartitionOf("*out", "*v"), test.append)
 			}))
 			acks, err := l.during(l.Depot("Sender", "*in").Append)
-			if (err != nil) != test.fails || !test.fails && l.copies() != 1 {
+			isLost := err != nil && strings.Contains(err.Error(), "AckReturn values were lost")
+			if test.fails && !isLost || !test.fails && (err != nil || l.copies() != 1) {
 				t.Errorf("got %v and %d copies: %v", acks, l.copies(), err)
 			}
 		})
 	}
 }
 
-// TestGracefulRestartKeepsAcks replaces a worker after two of three topologies have processed a record.
+// TestGracefulRestartKeepsAcks replaces a worker after some of the sources have processed a record.
 func TestGracefulRestartKeepsAcks(t *testing.T) {
 	suite.OnlyMedium(t) // the worker waits three seconds for the record
 	t.Parallel()
 	c := Joined(t.TempDir(), 2)
 	defer c.Close()
 	arrived := make(chan struct{})
-	var hasArrived atomic.Bool
+	var hasArrived, secondHasArrived atomic.Bool
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random, Global)
 		topologies.Stream("quick").Source("*in", "*v", AckReturn("quick"))
 		topologies.Stream("silent").Source("*in", "*v", Filter(false), AckReturn("silent"))
+		two := topologies.Stream("two")
+		two.Source("*in", "*v", AckReturn("first"))
+		two.SourceWith(SourceOptions{Depot: "*in", ID: "second"}, "*v", Async(func(ctx context.Context) (any, error) {
+			if secondHasArrived.CompareAndSwap(false, true) {
+				<-ctx.Done()
+			}
+			return nil, nil
+		}))
 		topologies.Stream("slow").Source("*in", "*v", Async(func(ctx context.Context) (any, error) {
 			if hasArrived.CompareAndSwap(false, true) {
 				close(arrived)
@@ -154,7 +164,36 @@ func TestGracefulRestartKeepsAcks(t *testing.T) {
 		t.Fatal(err)
 	}
 	acks, err := pending.Wait(t.Context())
-	if want := (Acks{"quick": "quick", "slow": "slow"}); err != nil || !reflect.DeepEqual(acks, want) {
+	if want := (Acks{"quick": "quick", "two": "first", "slow": "slow"}); err != nil || !reflect.DeepEqual(acks, want) {
 		t.Errorf("got %v, want %v: %v", acks, want, err)
+	}
+}
+
+func TestAppendReturnsIfAnUpdateDropsItsRecord(t *testing.T) {
+	suite.OnlyMedium(t) // the update waits for the record
+	t.Parallel()
+	c := NewCluster()
+	defer c.Close()
+	arrived := make(chan struct{})
+	module := func(options ...Option) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random, options...)
+			topologies.Stream("s").Source("*in", "*v", Async(func(ctx context.Context) (any, error) {
+				close(arrived)
+				<-ctx.Done()
+				return nil, nil
+			}), AckReturn("processed"))
+		})
+	}
+	if err := c.Launch(t.Context(), module(), Launch{Tasks: 1}); err != nil {
+		t.Fatal(err)
+	}
+	pending := c.Depot("M", "*in").AppendAsync(t.Context(), 1)
+	<-arrived
+	if err := c.Update(t.Context(), module(DepotMigration("drop", func(any) any { return Tombstone }))); err != nil {
+		t.Fatal(err)
+	}
+	if acks, err := pending.Wait(t.Context()); err != nil || len(acks) > 0 {
+		t.Errorf("got %v: %v", acks, err)
 	}
 }

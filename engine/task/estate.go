@@ -59,11 +59,11 @@ func (e *Estate) owe(w *waiting) {
 	e.owed = append(e.owed, &owed{e.env.Program.Depots[w.depot].Name, w, w.missing()})
 }
 
-// missing returns the topologies whose return values w may lack.
+// missing returns the sources whose return values w may lack.
 func (w *waiting) missing() (names []string) {
 	for _, r := range w.task.th.env.Program.find().readers[w.depot] {
 		if s := w.task.streams[r.topology]; w.acksLost || !s.books.Done(r.source, w.offset) {
-			names = append(names, s.prog.Name)
+			names = append(names, s.sourceName(&s.sources[r.source]))
 		}
 	}
 	return names

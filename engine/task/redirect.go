@@ -28,9 +28,12 @@ type Stored struct {
 // Partial is the part of an append's answer that a worker had collected when it shut down.
 type Partial struct {
 	Acks Acks
-	// Missing has the names of the topologies that had not reported their return values.
+	// Missing has the sourceName of each source that had not reported its return values.
 	Missing []string
 }
+
+// sourceName identifies a source among those of its depot, also after an update.
+func (s *stream) sourceName(src *source) string { return s.prog.Name + " " + src.ID }
 
 func (w *wire) partial(p *Partial) {
 	w.acks(&p.Acks)
@@ -106,10 +109,11 @@ func (m *Await) run(t *Task) {
 	for _, r := range t.th.env.Program.find().readers[m.Depot] {
 		s := t.streams[r.topology]
 		src := &s.sources[r.source]
+		isCollected := m.Earlier != nil && !slices.Contains(m.Earlier.Missing, s.sourceName(src))
 		if !s.hasFinished(src, m.Offset) {
 			w.left++
 			s.await(src, m.Offset, w)
-		} else if !s.claim(src, m.Offset, w) && (m.Earlier == nil || slices.Contains(m.Earlier.Missing, s.prog.Name)) {
+		} else if !s.claim(src, m.Offset, w) && !isCollected {
 			w.acksLost = true
 		}
 	}

@@ -240,6 +240,9 @@ func (s *stream) dropped(i int, from, to int64) {
 			s.books.Complete(i, from)
 			s.keepUnclaimed(&s.sources[i], from, nil)
 		}
+		if w := s.sources[i].disown(from); w != nil {
+			w.done(s.prog.Name, nil, nil)
+		}
 	}
 }
 
