@@ -33,9 +33,12 @@ func (s *exerciseScreen) continueEnding() tea.Cmd {
 	}
 	s.turnTo(pane.App) // which starts the prompt
 	if d.step.Command != "" && !ending.Outdated(w.Folder.Dir, s.conn.view.Snapshot) {
+		s.ui.notice = draw.ErrorNotice(w.SetFinale(workshop.Started))
 		s.runStep(w.guide.Accept(d.step))
 	} else if d.step.Asks {
 		s.ui.notice = "Make your prediction first."
+	} else if d.step.Command == "" && d.running == "" && !d.step.Waiting && d.step.Text != ending.Checking {
+		s.ui.notice = "This step has no command to run."
 	}
 	return nil
 }

@@ -195,7 +195,10 @@ func (v *homeView) Render(w, h int, c *course.Course, p *grading.Progress) []str
 	return out
 }
 
-const statusWidth = 13 // "○ not started"
+const (
+	statusWidth    = 13 // "○ not started"
+	minResultWidth = 13 // "3 of 4 right…"
+)
 
 func (v *homeView) row(r homeRow, c *course.Course, p *grading.Progress, w int, here, next bool) string {
 	mark := "  "
@@ -227,7 +230,9 @@ func (v *homeView) row(r homeRow, c *course.Course, p *grading.Progress, w int, 
 		end = " " + h.Excerpt(max(0, w-draw.Width(mark+lead+text)-4)) + " "
 	}
 	if result := c.Result(r.item, p); result != "" && (next || end == "") {
-		end = " " + draw.Muted.Render(result) + cmp.Or(end, " ")
+		end = cmp.Or(end, " ")
+		room := max(minResultWidth, w-draw.Width(mark+lead+text+end)-2)
+		end = "  " + draw.Muted.Render(draw.Truncate(result, room)) + end
 	}
 	return draw.Justify(mark+lead+text, end, w)
 }
@@ -251,6 +256,8 @@ func chapterNote(c *course.Course, p *grading.Progress, chapter int) string {
 	switch finale := c.Finale(); {
 	case sum.Answered == 0 && passed+c.Skipped(p, chapter) < all:
 		return ""
+	case incomplete > 1:
+		return fmt.Sprint(incomplete, " reviews unfinished")
 	case sum.Answered == 0 && incomplete > 0:
 		return "review not answered"
 	case incomplete > 0:

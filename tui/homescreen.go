@@ -174,11 +174,12 @@ func (s *homeScreen) strip() string {
 	if it.Exercise != nil {
 		return s.ui.set.env.Tilde(s.workshop.Folder.File(it.Exercise))
 	}
+	result := s.workshop.Course.Result(r.item, s.workshop.Progress)
 	switch n := len(it.Lesson.On(s.workshop.Course.Route).Exercises); {
 	case it.IsFinale():
 		return "A guided failover of your app on the local cluster."
-	case n == 0 && s.workshop.Course.Result(r.item, s.workshop.Progress) != "":
-		return "A review. Its result counts your first choices, and it blocks nothing."
+	case result != "":
+		return "A review: " + result + "."
 	case n == 0:
 		return "A lesson without exercises."
 	default:

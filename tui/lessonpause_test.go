@@ -18,14 +18,19 @@ func (h *harness) openLesson(id string) *harness {
 	return h
 }
 
-// continueToEnd presses enter, and skips questions, until the open lesson has no pause left.
+// readOn presses enter, or skips the question on the screen.
+func (h *harness) readOn() {
+	if h.lesson().question.IsAwaited() {
+		h.press("S")
+	} else {
+		h.press("enter")
+	}
+}
+
+// continueToEnd reads on until the open lesson has no pause left.
 func (h *harness) continueToEnd() {
 	for h.send(nil); h.lesson().reading.Pause() != nil || h.lesson().reading.Awaited() != nil; {
-		if h.lesson().question.IsAwaited() {
-			h.press("S")
-		} else {
-			h.press("enter")
-		}
+		h.readOn()
 	}
 }
 
@@ -71,7 +76,7 @@ func TestPauseIsOnThePageOfItsExperiment(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24)
 	for _, l := range (*lessons.Route)(nil).Order(lessons.All()) {
-		for h.openLesson(l.ID); h.lesson().reading.Pause() != nil; h.press("enter") {
+		for h.openLesson(l.ID); h.lesson().reading.Pause() != nil; h.readOn() {
 			if pause := h.lesson().reading.Pause(); h.lesson().atPause() && pause.Kind == lessons.ExperimentPart {
 				h.has("Try it.", pauseNote)
 			}

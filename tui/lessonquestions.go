@@ -113,7 +113,7 @@ func (v *lessonView) withheld(c composition) int {
 	return -1
 }
 
-// showResumed scrolls to the question to which the learner returns. It does so once, when the size is known.
+// showResumed scrolls to the question to which the learner returns, or which they saw before a resize.
 func (s *lessonScreen) showResumed(r rect) {
 	if q := s.reading.Resumed; q != nil {
 		if at := s.questionLines(s.compose(r.w, !s.notesOpen), q); at.to > r.h {
@@ -129,25 +129,28 @@ func (v *lessonView) resultLines(w int) []string {
 	if text == "" || v.reading.Awaited() != nil {
 		return nil
 	}
-	if v.reading.RetakeReason() == "" {
-		text += " Press r to take it again."
-	}
 	return append([]string{""}, draw.WrapStyled(draw.Notice.Render(text), w)...)
 }
 
-// showsChoices reports whether the choices of the question on the screen have come into view.
-func (v *lessonView) showsChoices() bool { return v.question != nil && v.choiceLines.from < v.Top+v.h }
+// showsChoices reports whether the question on the screen has choices in view, and its last choice has been seen.
+func (s *lessonScreen) showsChoices() bool {
+	return s.question != nil && s.question == s.seenWhole && s.choiceLines.from < s.Top+s.h
+}
 
 // choose answers the question on the screen, and scrolls to its reasons.
 func (s *lessonScreen) choose(choice int) {
 	q := s.question
 	if !s.showsChoices() {
-		s.ui.notice = "The choices are below. Press enter to see them."
+		s.ui.notice = "There are choices below. Press enter to see them."
 		return
 	}
 	s.ui.notice, s.question = draw.ErrorNotice(s.reading.Choose(q, choice)), nil
+	s.ui.ignored = lessons.Letter(choice)
 	c, at := s.compose(s.body().w, !s.notesOpen), slices.Index(s.reading.Parts, q.List())
 	s.Top = max(s.Top, min(c.end(at)-s.h, c.starts[at]))
+	if c.end(at)-c.starts[at] > s.h && s.ui.notice == "" { // the marks may be out of sight
+		s.ui.notice = q.Outcome()
+	}
 	for i, sample := range s.samples.All {
 		if sample.Question == q.Original {
 			s.samples.Selected, s.samples.chosen = i, true
@@ -172,7 +175,6 @@ func (s *lessonScreen) chooseAction() *action {
 		},
 		press: func(key string) tea.Cmd {
 			if choice := strings.Index(lessons.ChoiceLetters, key); choice < len(s.question.Choices) {
-				s.ui.ignored = key
 				s.choose(choice)
 			} else if usual := s.ui.keys.find(key, scope.Lesson); usual != nil {
 				return s.ui.do(usual)
@@ -195,21 +197,14 @@ func (s *lessonScreen) awaitedReason() string {
 	return ""
 }
 
-// skipQuestionAction returns the action that continues without an answer.
+// skipQuestionAction returns the action that lets enter continue without an answer. It does not move to the next
+// question, which a doubled key would then skip unseen.
 func (s *lessonScreen) skipQuestionAction() *action {
 	return &action{
 		id: "question.skip", keys: []string{"S"}, in: scope.Question, short: "skip question", rank: 2,
-		long: "skip the question on the screen",
-		do: func() tea.Cmd {
-			q := s.question
-			q.Skipped = true
-			if s.reading.Pause() == q.List() {
-				s.resume()
-			} else {
-				s.Top, s.paged = s.choiceLines.to+1, true
-			}
-			return nil
-		},
+		long:  "skip the question on the screen",
+		offer: func() bool { return s.question.IsAwaited() },
+		do:    func() tea.Cmd { s.question.Skipped = true; return nil },
 	}
 }
 
@@ -232,13 +227,13 @@ func (s *lessonScreen) retakeAction() *action {
 
 // questionStrip says how to answer the question on the screen.
 func (s *lessonScreen) questionStrip() string {
-	if s.choiceLines.to > s.Top+s.h {
-		return "The question continues. Press " + draw.Key.Render("enter") + " to see its choices."
-	}
-	alternative := draw.Key.Render("S") + " to skip it"
-	if s.question.Skipped {
-		alternative = draw.Key.Render("enter") + " to continue"
+	enter := draw.Key.Render("enter")
+	if s.choiceLines.to > s.Top+s.h && !s.question.Skipped {
+		return "The question continues. Press " + enter + " to see its choices."
 	}
 	letters, number := draw.Key.Render(s.question.Letters()), strconv.Itoa(s.question.Position)
-	return "Press " + letters + " to answer question " + number + ", or " + alternative + "."
+	if s.question.Skipped {
+		return "Skipped question " + number + ". Press " + enter + " to continue, or " + letters + " to answer."
+	}
+	return "Press " + letters + " to answer question " + number + ", or " + draw.Key.Render("S") + " to skip it."
 }

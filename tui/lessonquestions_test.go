@@ -50,7 +50,7 @@ func TestQuestionShowsReasonsAfterTheChoice(t *testing.T) {
 	}
 	h.press("f", "a").has("✗ a. 1", "why-p-a", "✓ b. 2", "why-p-b", "x watch it happen").lacks("why-p-c", "Asking q")
 	h.press("c").lacks("why-p-c").press("enter").has("question 2 of 2").lacks("why-", "The end")
-	h.press("S").has("The end").press("up", "up", "up", "up", "b").has("why-q-b").lacks("✗")
+	h.press("S", "enter").has("The end").press("up", "up", "up", "up", "b").has("why-q-b").lacks("✗")
 	h.press("end", "enter").has("Next.")
 }
 
@@ -67,7 +67,22 @@ func TestLongQuestionTakesNoChoiceThatIsOutOfSight(t *testing.T) {
 	t.Parallel()
 	text := strings.Replace(questionText("p"), "Asking", strings.Repeat("More.\n\n", 10), 1)
 	h := newHarness(t, 80, 24).useCourse(text).openLesson("one").has("The question continues.").lacks("a-c choose")
-	h.press("b").has("The choices are below.").press("enter", "b").has("your choice is right")
+	h.press("b").has("There are choices below.").press("enter", "b").has("your choice is right")
+}
+
+func TestQuestionTakesNoChoiceBeforeTheLastIsInView(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 24).useCourse(strings.Repeat("\nRecap.\n", 10) + questionText("p")).openLesson("one")
+	for !strings.Contains(h.text(), "b. 2") {
+		h.press("down")
+	}
+	h.lacks("three").press("b").has("There are choices below.").press("down", "up", "b").has("your choice is right")
+}
+
+func TestTallChoicesSayWhetherTheAnswerIsRight(t *testing.T) {
+	t.Parallel()
+	text := strings.Replace(questionText("p"), "why-p-b", strings.Repeat("Why.\n\n  ", 20), 1)
+	newHarness(t, 80, 24).useCourse(text).openLesson("one").press("c").has("You chose c, which is wrong.")
 }
 
 // The key is about the course's code, so an edit from the first time must not pass for it.
@@ -100,8 +115,9 @@ func TestEnterDoesNotPassAQuestion(t *testing.T) {
 		h := newHarness(t, 80, 24).useCourse(questionText("p")+questionText("q")+end, "Next.").openLesson("one")
 		h.has("question 1, or S to skip it").press("enter", "enter", "space", "end", "enter")
 		h.has("Asking p", "Answer this question first").lacks("Asking q", "enter continue")
-		h.press("S", "enter", "enter").has("Asking q").lacks("Result")
-		h.press("S").has("Result of this review: not answered.").press("enter").has("Next.")
+		h.press("S", "S").has("Skipped question 1").press("enter", "enter").has("Asking q").lacks("Result")
+		h.press("S").continueToEnd()
+		h.has("Result of this review: not answered.").press("enter").has("Next.")
 		h.openLesson("one").press("enter", "enter").has("Asking p").lacks("Asking q")
 	}
 }
@@ -157,8 +173,10 @@ func TestReviewReopensAtItsQuestion(t *testing.T) {
 	h := newHarness(t, 80, 24).useCourse(text).openLesson("one").has("Recap").lacks("Asking")
 	h.openLesson("one").has("Recap").press("enter", "enter").has("Asking p", "a-c choose")
 	h.openLesson("one").has("Asking p", "a-c choose").press("a")
-	h.openLesson("one").has("why-p-a", "why-p-b").press("enter", "S").has("Asking r")
+	h.openLesson("one").has("why-p-a", "why-p-b").press("enter", "S", "enter").has("Asking r")
 	h.openLesson("one").has("Asking r", "a-c choose")
+	h.send(tea.WindowSizeMsg{Width: minWidth, Height: minHeight + 1})
+	h.has("Asking r", "a-c choose")
 	if got := h.typePlain("open one"); !strings.Contains(got, "Asking r") || strings.Contains(got, "Recap") {
 		t.Errorf("plain mode does not continue at the question:\n%s", got)
 	}

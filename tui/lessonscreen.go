@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/pane"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/scope"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/subject"
 )
 
 // lessonScreen shows a lesson. While a sample runs, it has a workbench whose first pane is the lesson. The lesson's
@@ -23,6 +24,8 @@ type lessonScreen struct {
 	from     *int       // the exercise that it was opened from, nil for none
 	list     string     // what was looked for in the chapters, where it was opened
 	bench    *workbench // nil unless a sample runs
+	// seenWhole is the latest question whose last choice has been on the screen.
+	seenWhole *subject.Asked
 }
 
 func newLessonScreen(w *workshopUI, item int) *lessonScreen {
@@ -116,11 +119,17 @@ func (s *lessonScreen) arrange(msg tea.Msg) (cmd tea.Cmd) {
 	if s.ui.filter == nil {
 		s.continueToMatch(r)
 	}
+	if _, resized := msg.(tea.WindowSizeMsg); resized && s.question != nil && !s.alone {
+		s.reading.Resumed = s.question
+	}
 	s.showResumed(r)
 	s.fit(r.w, r.h, s.runningLine())
 	if edit := s.ui.keys.find("e", s.scope()); s.samples.hasKeys != (edit != nil && edit.id == "sample.edit") {
 		s.samples.hasKeys = !s.samples.hasKeys
 		s.fit(r.w, r.h, s.runningLine()) // a folded note names its key, which can change its height
+	}
+	if s.question != nil && s.choiceLines.to <= s.Top+s.h {
+		s.seenWhole = s.question
 	}
 	if s.question != nil && s.question == s.reading.Awaited() {
 		s.reading.Reach(s.question)
@@ -204,7 +213,7 @@ func (s *lessonScreen) strip() string {
 }
 
 func (s *lessonScreen) likely() string {
-	if s.scope()&scope.Question != 0 && s.showsChoices() {
+	if s.scope()&scope.Question != 0 && s.showsChoices() && !s.question.Skipped {
 		return "question.choose"
 	}
 	if s.hasFocus() {

@@ -90,6 +90,7 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 			return take(msg)
 		}
 	case tea.MouseWheelMsg:
+		m.ignored = ""
 		return m.wheel(tea.Mouse(msg))
 	case tea.MouseClickMsg:
 		return m.click(tea.Mouse(msg))

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	tea "charm.land/bubbletea/v2"
+
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -36,10 +38,12 @@ func TestReviewHasAResult(t *testing.T) {
 	h.openLesson("one").press("esc").has("not answered ← next")
 	h.press("left").has("review not answered")
 	h.press("n").answer(true).answer(false).press("esc").has("1 of 3 right, 1 will return, 1 not answered")
+	h.send(tea.WindowSizeMsg{Width: previewWidth, Height: 24})
+	h.has("▸   Title one  1 of 3 right", "A review: 1 of 3 right, 1 will return, 1 not answered.")
 	h.press("left").has("review unfinished")
 	h.press("n").answer(true).has("Result of this review: 2 of 3 right, 1 will return.")
 	h.press("enter").has("Course summary", "You have 1 missed question left").lacks("0 of 0")
-	h.press("r").has("which you missed in “Title one”", "Asking q").lacks("why-").answer(false)
+	h.press("r", "r").has("which you missed in “Title one”", "Asking q").lacks("why-", "not a review").answer(false)
 	h.has("Course summary", "1 missed question").press("r").answer(true).has("2 of 3 right at first")
 	h.lacks("missed question").press("esc", "esc", "left").has("review 2 of 3 right")
 	if got := h.typePlain("list"); !strings.Contains(got, "Title one (2 of 3 right at first).") {
@@ -61,7 +65,7 @@ func TestMissedQuestionReturnsUntilItIsRight(t *testing.T) {
 	h.openLesson("two").has("question 3 of 4", "Asking q").answer(false).answer(false).has("End.")
 	h.openLesson("two").has("question 1 of 4").lacks("choose")
 
-	h.openLesson("three").answer(true).has("Asking s").press("S").has("Asking q").answer(true).answer(true)
+	h.openLesson("three").answer(true).has("Asking s").press("S", "enter").has("Asking q").answer(true).answer(true)
 	h.press("enter").has("You have 1 missed question left").press("r").has("Asking s").answer(true)
 	h.has("0 of 4 right at first")
 }
@@ -69,7 +73,7 @@ func TestMissedQuestionReturnsUntilItIsRight(t *testing.T) {
 func TestRetakeKeepsTheFirstChoices(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).useCourse(questions("pq")).openLesson("one")
-	h.press("r").has("once you have reached its end").answer(true).answer(false).has("Press r to take it again")
+	h.press("r").has("once you have reached its end").answer(true).answer(false).has("r take again")
 	h.press("r").has("Asking p").lacks("why-", "Asking q").answer(false)
 	h.openLesson("one").has("Asking q").lacks("why-q").answer(true).has("1 of 2 right, 1 will return")
 	h.press("r").answer(true).answer(true).has("1 of 2 right at first")
@@ -108,4 +112,25 @@ func TestFinaleIsAStepOfTheCourse(t *testing.T) {
 		}
 	}
 	h.has("Conclusion", "Skipped the finale").press("n").has("Course summary", "You have not finished the finale")
+	h.press("esc").Update(keyPress("p"))
+	if got := h.has("Finale: survive").workshop.Progress.Lessons.Finale(); got != workshop.Skipped {
+		t.Errorf("after another look, the finale is %s", got)
+	}
+}
+
+func TestFinaleFollowsAPassInAnotherProcess(t *testing.T) {
+	t.Parallel()
+	skipElsewhere := func() *harness {
+		h := newHarness(t, 80, 24).press("r", "r", "r")
+		if err := h.workshop.Folder.Skip(h.workshop.Folder.Catalog.Find("first-update")); err != nil {
+			t.Fatal(err)
+		}
+		return h
+	}
+	h := skipElsewhere().openLesson("deploy-review")
+	h.continueToEnd()
+	h.press("end").has("Press enter for the finale")
+	if got := skipElsewhere().typePlain("open finale"); !strings.Contains(got, "No node is running") {
+		t.Errorf("plain mode does not start the finale:\n%s", got)
+	}
 }

@@ -41,6 +41,7 @@ func (w *workshopUI) summaryKeys() keymap {
 		do: func() tea.Cmd {
 			w.ui.over = nil
 			w.ui.open(readLesson(w, w.Course.Last(), lessons.MissedQuestions()))
+			w.ui.ignored = "r"
 			return nil
 		},
 	}, &action{

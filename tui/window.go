@@ -28,7 +28,7 @@ type window struct {
 	palette palette
 	filter  *filter // nil unless one is being typed
 	notice  string
-	// ignored is a key that does nothing until another one is pressed, because it has just answered a question.
+	// ignored is a key that does nothing until another one is pressed, because it would mean something else now.
 	ignored string
 
 	// live is the run of the prompt of a file. It is kept until another file's prompt is opened.

@@ -201,8 +201,8 @@ func (w *workshopUI) openItem(i int) tea.Cmd {
 	switch {
 	case i < 0 || i >= len(w.Course.Items):
 		return nil
-	case w.Course.Items[i].IsFinale() && w.Course.Ending(w.Progress) >= 0:
-		return w.openFinale()
+	case w.Course.Items[i].IsFinale():
+		return w.tryFinale()
 	case w.Course.Items[i].Exercise == nil:
 		return w.openLesson(newLessonScreen(w, i))
 	}
@@ -219,7 +219,12 @@ func (w *workshopUI) openAfter(item int) tea.Cmd {
 
 func (w *workshopUI) openLesson(s *lessonScreen) tea.Cmd {
 	w.ui.open(s)
-	return w.keepPlace(s.item)
+	// What follows the lesson depends on passes that another process may have recorded.
+	reread := w.ui.background(func(context.Context) applyMsg {
+		p, _ := w.Session.Progress() // grading reports the error
+		return func() tea.Cmd { w.update(p); return nil }
+	})
+	return tea.Batch(w.keepPlace(s.item), reread)
 }
 
 // goHome shows the chapters with an item selected. If search is not "", it shows what that finds.

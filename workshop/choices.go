@@ -58,7 +58,6 @@ func (f *Folder) LessonRecords() (LessonRecords, error) {
 			return err
 		})
 	}
-	f.recallFinale(records)
 	return records, err
 }
 
@@ -79,8 +78,8 @@ func (f *Folder) readLessonRecords() (LessonRecords, error) {
 	return records, nil
 }
 
-// lessonRecords reads the records for a caller that has locked the folder. If the error is of type damaged, the file has
-// been moved aside.
+// lessonRecords reads the records for a caller that has locked the folder. If the error is of type damaged, the file
+// has been moved aside.
 func (f *Folder) lessonRecords() (LessonRecords, error) {
 	records, why := f.readLessonRecords()
 	if !isDamaged(why) {
@@ -90,14 +89,22 @@ func (f *Folder) lessonRecords() (LessonRecords, error) {
 	if err != nil {
 		return records, fmt.Errorf("cannot read your earlier choices (%v), or move their file aside: %w", why, err)
 	}
-	return records, damaged{fmt.Errorf("the file with your choices could not be read (%v), so all questions are asked "+
-		"again. It was moved to %s", why, aside)}
+	effect := "all questions are asked again"
+	if f.Route().HasFinale() {
+		effect = "all questions and the finale may be offered again"
+	}
+	return records, damaged{fmt.Errorf("the file with your choices could not be read (%v), so %s. It was moved to %s",
+		why, effect, aside)}
 }
 
-// checkLessonRecords moves a damaged file aside, with a note.
+// checkLessonRecords moves a damaged file aside, with a note, and completes the records of an earlier release.
 func (f *Folder) checkLessonRecords() {
-	if _, err := f.LessonRecords(); isDamaged(err) {
+	records, err := f.LessonRecords()
+	if isDamaged(err) {
 		f.note("Your progress in the exercises is unchanged, but " + err.Error() + ".")
+	}
+	if records.Finale() == NotStarted {
+		f.recallFinale()
 	}
 }
 

@@ -2,6 +2,7 @@ package workshop
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -19,15 +20,15 @@ func (rs LessonRecords) Finale() grade.Status {
 	return cmp.Or(rs[lessons.Finale().ID].Status, NotStarted)
 }
 
-// recallFinale takes the status of the finale from the local cluster's history of faults, if the records have none.
-// Folders of v0.12.0 have only that history.
-func (f *Folder) recallFinale(records LessonRecords) {
+// recallFinale stores the status of a finale that v0.12.0 has recorded only in the local cluster's history of faults.
+// If that fails, the finale is offered again.
+func (f *Folder) recallFinale() {
 	c, err := local.At(f.Dir)
-	if err != nil || records.Finale() != NotStarted {
+	if err != nil {
 		return
 	}
-	faults, _ := c.Faults() // without them, the finale is offered again
-	for _, fault := range faults {
+	faults, _ := c.Faults()
+	for _, fault := range slices.Backward(faults) {
 		if fault.Outcome == "" {
 			continue
 		}
@@ -35,6 +36,7 @@ func (f *Folder) recallFinale(records LessonRecords) {
 		if fault.Restarted.IsZero() {
 			status = Started
 		}
-		records.Update(lessons.Finale().ID, func(r *LessonRecord) { r.Status = status })
+		_ = f.UpdateLessonRecord(lessons.Finale().ID, func(r *LessonRecord) { r.Status = status })
+		return
 	}
 }

@@ -85,7 +85,8 @@ func (f *Folder) SetPlace(item string) error {
 }
 
 // NextLesson returns the lesson to read next. Normally, that is the lesson of the next exercise. But if unread lessons
-// without exercises directly precede it, they come first. If no exercise is left, it is the first unread review, or nil.
+// without exercises directly precede it, they come first. If no exercise is left, it is the first unread review, or
+// nil.
 func (f *Folder) NextLesson(p *Progress, records LessonRecords) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

@@ -60,7 +60,7 @@ are listed.`,
 			if all {
 				route = nil
 			}
-			l, err := list(folder, route)
+			l, err := list(folder, route, lessonRecords(cmd, folder))
 			if err != nil {
 				return err
 			}
@@ -84,16 +84,21 @@ func printJSON(w io.Writer, v any) error {
 	return err
 }
 
-func list(folder *workshop.Folder, route *lessons.Route) (listing, error) {
+// lessonRecords returns the learner's choices. If they cannot be read, it prints a warning, and returns none.
+func lessonRecords(cmd *cobra.Command, folder *workshop.Folder) workshop.LessonRecords {
+	records, err := folder.LessonRecords()
+	if err != nil {
+		fmt.Fprintln(cmd.ErrOrStderr(), "Warning:", err)
+	}
+	return records
+}
+
+func list(folder *workshop.Folder, route *lessons.Route, records workshop.LessonRecords) (listing, error) {
 	l := listing{Version: 1, Dir: folder.Dir}
 	if route != nil {
 		l.Route = route.ID
 	}
 	p, err := folder.Progress()
-	if err != nil {
-		return l, err
-	}
-	records, err := folder.LessonRecords()
 	if err != nil {
 		return l, err
 	}

@@ -36,11 +36,7 @@ review the lesson.`,
 			if err != nil {
 				return err
 			}
-			records, err := folder.LessonRecords()
-			if err != nil {
-				return err
-			}
-			l := newProgressReport(folder, p, records)
+			l := newProgressReport(folder, p, lessonRecords(cmd, folder))
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), l)
 			}
@@ -125,6 +121,8 @@ type progressReport struct {
 	Again []string `json:"again"`
 
 	Sharing workshop.Sharing `json:"sharing,omitzero"`
+
+	finaleResult string // Finale in words
 }
 
 type chapterProgress struct {
@@ -160,7 +158,7 @@ func newProgressReport(folder *workshop.Folder, p *workshop.Progress, records wo
 		l.Route = route.ID
 	}
 	if route.HasFinale() {
-		l.Finale = records.Finale()
+		l.Finale, l.finaleResult = records.Finale(), records.Result(lessons.Finale(), route)
 	}
 	for i, c := range folder.Chapters {
 		if !route.HasChapter(c.ID) {
@@ -235,12 +233,12 @@ func (l *progressReport) print(w io.Writer) error {
 	}
 	l.printReviews(w)
 	if l.Finale != "" {
-		fmt.Fprintf(w, "Finale: %s.\n", strings.ReplaceAll(string(l.Finale), "-", " "))
+		fmt.Fprintf(w, "Finale: %s.\n", l.finaleResult)
 	}
 	if l.Sharing.On() {
 		fmt.Fprintln(w, l.Sharing)
 	}
-	if slices.ContainsFunc(l.Reviews, func(r reviewProgress) bool { return r.ID == l.Next }) {
+	if slices.ContainsFunc(l.Reviews, func(r reviewProgress) bool { return r.ID == l.Next && !r.Complete }) {
 		fmt.Fprintf(w, "Next is the review %s. To answer it, run ramaworkshop.\n", l.Next)
 	} else if l.Next != "" {
 		fmt.Fprintf(w, "Read next: ramaworkshop lesson %s\n", l.Next)

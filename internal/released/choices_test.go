@@ -1,6 +1,8 @@
 package released
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -24,6 +26,10 @@ func TestChoices(t *testing.T) {
 		}
 	}
 
+	// The finale stays done without the cluster that has recorded it.
+	if err := os.RemoveAll(filepath.Join(f.Dir, ".cluster")); err != nil {
+		t.Fatal(err)
+	}
 	// A change to another lesson rewrites the file.
 	if err := f.UpdateLessonRecord("depots-review", func(r *workshop.LessonRecord) { r.Read = true }); err != nil {
 		t.Fatal(err)

@@ -211,7 +211,7 @@ func IsNewcomer(f *workshop.Folder, p *grading.Progress) bool {
 			return false
 		}
 	}
-	return p.Place == "" && len(f.Routes()) > 0
+	return p.Place == "" && len(p.Lessons) == 0 && len(f.Routes()) > 0
 }
 
 // SetRoute selects a route, and reports whether it differs from the current one.

@@ -51,7 +51,7 @@ func (c *Course) Summary(p *grading.Progress, recap Recap, offers Offers) string
 		fmt.Fprintf(&b, "Your cluster has running nodes. Stopping them keeps their data. %s\n\n", offers.Stop)
 	}
 	b.WriteString(c.nextSteps(p))
-	b.WriteString(c.reviewTable(p, offers.Again))
+	b.WriteString(c.reviewList(p, offers.Again))
 	b.WriteString(c.chapterTable(p))
 	return b.String()
 }
@@ -62,11 +62,11 @@ func literal(text string) string { return punctuation.ReplaceAllString(text, `\$
 // questionsLeft returns a paragraph about the unanswered reviews and the missed questions, or "" if there are none.
 func (c *Course) questionsLeft(p *grading.Progress, offer string) string {
 	var sentences []string
-	if _, incomplete := c.Reviews(p, -1); incomplete > 0 {
-		sentences = append(sentences, "You have unanswered questions in "+plural.Count(incomplete, "review")+".")
-	}
 	if missed := len(p.Lessons.Missed(c.Chapters, c.Route)); missed > 0 {
 		sentences = append(sentences, "You have "+plural.Count(missed, "missed question")+" left. "+offer)
+	}
+	if _, incomplete := c.Reviews(p, -1); incomplete > 0 {
+		sentences = append(sentences, "You have unanswered questions in "+plural.Count(incomplete, "review")+".")
 	}
 	if sentences == nil {
 		return ""
@@ -91,17 +91,17 @@ func (c *Course) Reviews(p *grading.Progress, chapter int) (sum workshop.ReviewR
 	return sum, incomplete
 }
 
-func (c *Course) reviewTable(p *grading.Progress, again string) string {
+func (c *Course) reviewList(p *grading.Progress, again string) string {
 	rows := ""
 	for _, n := range c.Order {
 		if result := c.Result(n, p); result != "" && c.OnRoute(n) && !c.Items[n].IsFinale() {
-			rows += fmt.Sprintf("| %s | %s |\n", literal(c.Items[n].Title()), result)
+			rows += fmt.Sprintf("- %s (%s)\n", literal(c.Items[n].Title()), result)
 		}
 	}
 	if rows == "" {
 		return ""
 	}
-	return "\n## Reviews\n\n| review | first choices |\n|---|---|\n" + rows + "\n" + again + "\n"
+	return "\n## Reviews\n\n" + rows + "\n" + again + "\n"
 }
 
 func (c *Course) chapterTable(p *grading.Progress) string {

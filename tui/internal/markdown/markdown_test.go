@@ -44,7 +44,7 @@ end`
 
 // TestProse checks that escapes and HTML-like text are shown literally, and a block quote keeps its left border.
 func TestProse(t *testing.T) {
-	text := "# A `*k1` of *some* **size**\n\n\\*no star\\* &lt;b&gt; and <b>tag</b>, 3 < 4, [the page](https://x.org/a)\n\n" +
+	text := "## A `*k1` of *some* **size**\n\n\\*no star\\* &lt;b&gt; and <b>tag</b>, 3 < 4, [the page](https://x.org/a)\n\n" +
 		"> a quote that is long enough to be wrapped\n>\n> 3. third\n> 4. fourth\n\n" +
 		"| here | there |\n|---|---|\n| `a \\| b` | long enough to be wrapped |\n\n    <i> code\n"
 	m := Renderer{Backticks: true}

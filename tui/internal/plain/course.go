@@ -49,8 +49,8 @@ func Workshop(ctx context.Context, o Options, w *subject.Workshop) error {
 			p.say(`Type "tour" for a five-minute tour.`)
 		}
 		next := "the course summary"
-		if !p.Course.Finished(p.Progress) {
-			next = p.named(p.Course.Next(p.Progress))
+		if i := p.following(); i >= 0 {
+			next = p.named(i)
 		}
 		p.say(`Type "next" to open %s. Other commands: list, help, quit.`, next)
 	})
@@ -113,6 +113,7 @@ func (p *workshopMode) named(i int) string {
 }
 
 func (p *workshopMode) list([]string) error {
+	p.reread()
 	for n, ch := range p.Course.Chapters {
 		if !p.Course.Route.HasChapter(ch.ID) {
 			continue
@@ -139,22 +140,29 @@ func (p *workshopMode) next([]string) error {
 	switch {
 	case p.inEnding:
 		return p.continueEnding()
-	case p.item < 0 && p.Course.Finished(p.Progress):
-		p.summary()
-	case p.item < 0:
-		p.show(p.Course.Next(p.Progress))
 	case p.opened != nil && !course.Settled(p.Progress.Status[p.opened.Exercise.ID]):
 		p.say(`You have not passed "%s" yet. Type "check" to grade it, or type "skip" to leave it for later.`,
 			p.opened.Exercise.Title)
 	default:
-		p.showAfter(p.item)
+		p.showNext(p.following())
 	}
 	return nil
 }
 
-// showAfter opens what follows an item.
-func (p *workshopMode) showAfter(item int) {
-	if i := p.Course.After(item, p.Progress); i >= 0 {
+// following returns the item to which "next" leads, or -1 for the summary.
+func (p *workshopMode) following() int {
+	switch {
+	case p.item >= 0:
+		return p.Course.After(p.item, p.Progress)
+	case p.Course.Finished(p.Progress):
+		return -1
+	}
+	return p.Course.Next(p.Progress)
+}
+
+// showNext opens an item, or the summary for -1.
+func (p *workshopMode) showNext(i int) {
+	if i >= 0 {
 		p.show(i)
 	} else {
 		p.summary()
@@ -212,8 +220,12 @@ func (p *workshopMode) turnTo(i int) {
 	}
 }
 
+// reread takes the passes that another process has recorded.
+func (p *workshopMode) reread() { p.change(func(*workshop.Folder) error { return nil }, "") }
+
 // show opens an item.
 func (p *workshopMode) show(i int) {
+	p.reread()
 	it := p.Course.Items[i]
 	if it.IsFinale() && p.Course.Ending(p.Progress) >= 0 {
 		p.openFinale()

@@ -26,6 +26,7 @@ func (p *workshopMode) continueEnding() error {
 	step, holders := p.awaitStep()
 	accepted := step.Command != "" && step.Command == offered
 	if accepted {
+		p.sayError(p.SetFinale(workshop.Started))
 		p.runStep(p.guide.Accept(step))
 		step, holders = p.awaitStep()
 	}
@@ -44,7 +45,7 @@ func (p *workshopMode) continueEnding() error {
 		p.reading = nil // a letter no longer answers a question of the exercise's lesson
 		p.say("Type a, b or c to predict. The kill will show the answer.")
 	case step.Completed:
-		p.setFinale(workshop.Done)
+		p.sayError(p.SetFinale(workshop.Done))
 		p.offered = finaleOver
 		p.say(`You have finished the finale. Type "next" to continue.`)
 	case step.Command == "":

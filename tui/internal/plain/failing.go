@@ -8,6 +8,10 @@ import (
 // failing says which records fail here, and why.
 func (p *plain) failing([]string) error {
 	m := p.run.Travel.Module("")
+	if m == nil && p.subject.Describe(p.run).OnCluster {
+		p.say(`This word applies to a recorded run. For the cluster, type "prompt", and then "status" or "skip-record".`)
+		return nil
+	}
 	if m == nil || len(m.Failing) == 0 {
 		p.say("No record is failing at this entry.")
 		return nil

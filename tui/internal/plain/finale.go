@@ -3,7 +3,6 @@ package plain
 import (
 	"slices"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/course"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -15,7 +14,7 @@ import (
 func (p *workshopMode) openFinale() {
 	p.turnTo(p.Course.Ending(p.Progress))
 	p.inEnding = true
-	p.setFinale(workshop.Started)
+	p.sayError(p.OpenFinale())
 	p.moveTo(p.Course.Finale())
 	p.fragments(lessons.Finale().Page().Title)
 	_ = p.continueEnding()
@@ -24,14 +23,15 @@ func (p *workshopMode) openFinale() {
 // leaveFinale continues the course. The finale counts as skipped unless it is done.
 func (p *workshopMode) leaveFinale() {
 	p.offered, p.inEnding = "", false
-	if p.setFinale(workshop.Skipped); p.Progress.Lessons.Finale() == workshop.Skipped {
+	if p.sayError(p.SetFinale(workshop.Skipped)); p.Progress.Lessons.Finale() == workshop.Skipped {
 		p.say("Skipped the finale. To take it later, type \"open %s\".\n", lessons.Finale().ID)
 	}
-	p.showAfter(p.Course.Finale())
+	p.showNext(p.Course.After(p.Course.Finale(), p.Progress))
 }
 
-func (p *workshopMode) setFinale(status grade.Status) {
-	if err := p.SetFinale(status); err != nil {
+// sayError reports an error, which may be nil.
+func (p *workshopMode) sayError(err error) {
+	if err != nil {
 		p.say("%s", draw.ErrorNotice(err))
 	}
 }

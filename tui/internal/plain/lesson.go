@@ -97,10 +97,8 @@ func (p *workshopMode) sayChoices(q *subject.Asked) {
 
 // sayVerdict writes the reasons for the learner's choice and for the right one.
 func (p *workshopMode) sayVerdict(q *subject.Asked) {
-	if q.Chosen == q.Right {
-		p.say("You chose %s, which is right.\n", lessons.Letter(q.Chosen))
-	} else {
-		p.say("You chose %s, which is wrong.\n", lessons.Letter(q.Chosen))
+	p.say("%s\n", q.Outcome())
+	if q.Chosen != q.Right {
 		p.fragments(q.Verdict(q.Chosen)...)
 	}
 	p.fragments(q.Verdict(q.Right)...)
@@ -187,7 +185,7 @@ func (p *workshopMode) sayLessonEnd() {
 	} else if r.Result() != "" {
 		p.say("%s", r.Result())
 	}
-	switch n := p.Course.After(p.item, p.Progress); {
+	switch n := p.following(); {
 	case p.opened != nil:
 	case n < 0:
 		p.say(`End of the lesson. Type "next" for the course summary.`)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 	"github.com/yuin/goldmark/ast"
+	extast "github.com/yuin/goldmark/extension/ast"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -56,6 +57,9 @@ func (p *terminal) blocks(f lessons.Fragment) {
 			p.block(text, language)
 		} else if list, ok := n.(*ast.List); ok {
 			p.list(f, list)
+		} else if n.Kind() == extast.KindTable { // its indentation aligns the columns
+			p.sayLines(ansi.Strip(strings.Join(p.md.Fragment(f.Of(n), draw.ProseWidth), "\n")))
+			p.say("")
 		} else {
 			p.prose(f.Of(n), "")
 			p.say("")

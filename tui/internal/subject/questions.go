@@ -1,6 +1,7 @@
 package subject
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -44,6 +45,14 @@ func (q *Asked) Letters() string {
 		return "a or b"
 	}
 	return "a to " + lessons.Letter(len(q.Choices)-1)
+}
+
+// Outcome says whether the learner's choice is right.
+func (q *Asked) Outcome() string {
+	if q.Chosen == q.Right {
+		return "You chose " + lessons.Letter(q.Chosen) + ", which is right."
+	}
+	return "You chose " + lessons.Letter(q.Chosen) + ", which is wrong."
 }
 
 // ask adds a question to the reading. It has the learner's latest choice, unless it is to be answered again.
@@ -129,14 +138,14 @@ func (r *Reading) Choose(q *Asked, choice int) error {
 		}
 		record.Choices[q.ID] = c
 	})
-	if err != nil || r.isOwn(q) || r.Lesson == lessons.MissedQuestions() {
+	if r.isOwn(q) || r.Lesson == lessons.MissedQuestions() {
 		return err
 	}
-	return r.workshop.record(r.Lesson.ID, func(record *workshop.LessonRecord) {
+	return cmp.Or(err, r.workshop.record(r.Lesson.ID, func(record *workshop.LessonRecord) {
 		if !slices.Contains(record.Repeated, q.ref()) {
 			record.Repeated = append(record.Repeated, q.ref())
 		}
-	})
+	}))
 }
 
 // RetakeReason says why the lesson's questions cannot be taken again, or returns "".

@@ -74,6 +74,14 @@ func (w *Workshop) SetFinale(status grade.Status) error {
 	return w.record(lessons.Finale().ID, func(r *workshop.LessonRecord) { r.Status = status })
 }
 
+// OpenFinale records that the learner has opened the finale. One that they have skipped stays skipped.
+func (w *Workshop) OpenFinale() error {
+	if w.Progress.Lessons.Finale() != workshop.NotStarted {
+		return nil
+	}
+	return w.SetFinale(workshop.Started)
+}
+
 // LacksRoute reports whether the learner is on the whole course, although it has shorter routes.
 func (w *Workshop) LacksRoute() bool { return w.Course.Route == nil && len(w.Folder.Routes()) > 0 }
 
