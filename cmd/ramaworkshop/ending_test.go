@@ -273,7 +273,7 @@ func TestSummaryLeadsOn(t *testing.T) {
 		}
 		return oneLine(string(out))
 	}
-	summary := run("printf '" + toSummary + "' | ramaworkshop --plain")
+	_, summary, _ := strings.Cut(run("printf '"+toSummary+"' | ramaworkshop --plain"), "Course summary.")
 	commands := regexp.MustCompile(`ramaworkshop (route design|(new|review|lesson) [\w-]+)`).FindAllString(summary, -1)
 	if len(commands) != 4 {
 		t.Fatalf("want route, new, review and lesson in:\n%s", summary)

@@ -131,8 +131,10 @@ func (c *Course) following(at int, p *grading.Progress) int {
 		return rest
 	}
 	for _, n := range c.Order[:max(0, c.Rank(at))] {
-		if c.open(n, p) || c.Items[n].IsFinale() && c.due(n, p) {
+		if c.open(n, p) {
 			return c.lead(n, false, p)
+		} else if c.Items[n].IsFinale() && c.due(n, p) {
+			return n
 		}
 	}
 	if closing := c.lead(c.Last(), false, p); c.Items[closing].Lesson != nil && c.Rank(closing) > c.Rank(at) &&
