@@ -1,6 +1,8 @@
 package lessons
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"regexp"
 	"strings"
 )
@@ -12,4 +14,13 @@ var questionStart = regexp.MustCompile(`<!--\s*question:`)
 func (l *Lesson) MayAsk() bool {
 	hasKey := strings.Contains(l.source, "[x]") || strings.Contains(l.source, "[X]")
 	return hasKey && questionStart.MatchString(l.source)
+}
+
+// Version identifies the text of the lesson on a route, without the cost of parsing it.
+func (l *Lesson) Version(r *Route) string {
+	route := FullRoute
+	if r != nil {
+		route = r.ID
+	}
+	return fmt.Sprintf("%.8x %s", sha256.Sum256([]byte(l.source)), route)
 }

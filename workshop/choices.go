@@ -27,8 +27,16 @@ type LessonRecord struct {
 	Repeated []QuestionRef `json:"repeated,omitempty"`
 	// Reached is the question that was shown last, until the learner sees the end of the lesson.
 	Reached QuestionRef `json:"reached,omitzero"`
+	// Cached spares a list the parsing of every answered review. Any change of the record clears it.
+	Cached CachedResult `json:"cached,omitzero"`
 	// Status is set only for the finale. See [LessonRecords.Finale].
 	Status grade.Status `json:"status,omitempty"`
+}
+
+// CachedResult is the result of a review for one [lessons.Lesson.Version].
+type CachedResult struct {
+	Version string        `json:"version"`
+	Result  *ReviewResult `json:"result"`
 }
 
 // QuestionRef identifies a question of a course.
@@ -97,7 +105,7 @@ func (f *Folder) lessonRecords() (LessonRecords, error) {
 		why, effect, aside)}
 }
 
-// checkLessonRecords moves a damaged file aside, with a note, and completes the records of an earlier release.
+// checkLessonRecords moves a damaged file aside, with a note, and completes the records.
 func (f *Folder) checkLessonRecords() {
 	records, err := f.LessonRecords()
 	if isDamaged(err) {
@@ -106,17 +114,25 @@ func (f *Folder) checkLessonRecords() {
 	if records.Finale() == NotStarted {
 		f.recallFinale()
 	}
+	if route := f.Route(); records.cacheResults(f.Chapters, route) {
+		// Ignore the error, because the results can be computed again.
+		_ = f.updateLessonRecords(func(stored LessonRecords) { stored.cacheResults(f.Chapters, route) })
+	}
 }
 
 // UpdateLessonRecord changes the stored record of one lesson, and keeps the others as another process may have left
 // them. If it reports a damaged file, it has stored the change in a new one.
 func (f *Folder) UpdateLessonRecord(lesson string, change func(r *LessonRecord)) error {
+	return f.updateLessonRecords(func(records LessonRecords) { records.Update(lesson, change) })
+}
+
+func (f *Folder) updateLessonRecords(change func(LessonRecords)) error {
 	return f.locked(func() error {
 		records, readErr := f.lessonRecords()
 		if readErr != nil && !isDamaged(readErr) {
 			return readErr
 		}
-		records.Update(lesson, change)
+		change(records)
 		b, _ := json.MarshalIndent(records, "", "\t") // these types cannot fail to encode
 		if err := f.Keep(choicesFile, append(b, '\n')); err != nil {
 			return errors.Join(readErr, fmt.Errorf("cannot save your choice: %w", err))
@@ -131,6 +147,7 @@ func (rs LessonRecords) Update(lesson string, change func(r *LessonRecord)) {
 	if r.Choices == nil {
 		r.Choices = map[string]Choice{}
 	}
+	r.Cached = CachedResult{}
 	change(&r)
 	rs[lesson] = r
 }

@@ -16,7 +16,7 @@ type ReviewResult struct {
 	// Missed counts the questions whose latest choice is wrong, which are asked again.
 	Missed int `json:"missed"`
 	// Unanswered is counted only once the lesson has a record, so that a list need not parse every review.
-	Unanswered int `json:"-"`
+	Unanswered int `json:"unanswered,omitempty"`
 	// Complete is set if every question has an answer.
 	Complete bool `json:"complete"`
 }
@@ -50,8 +50,10 @@ func (rs LessonRecords) Review(l *lessons.Lesson, route *lessons.Route) *ReviewR
 		return nil
 	}
 	r := &ReviewResult{}
-	if _, begun := rs[l.ID]; !begun {
+	if record, begun := rs[l.ID]; !begun {
 		return r
+	} else if record.Cached.Version == l.Version(route) {
+		return record.Cached.Result
 	}
 	questions := l.On(route).Page().Questions
 	if len(questions) == 0 {
@@ -73,6 +75,19 @@ func (rs LessonRecords) Review(l *lessons.Lesson, route *lessons.Route) *ReviewR
 	}
 	r.Complete = r.Unanswered == 0
 	return r
+}
+
+// cacheResults brings the cached results up to date, and reports whether any was not.
+func (rs LessonRecords) cacheResults(chapters []*lessons.Chapter, route *lessons.Route) (changed bool) {
+	for _, c := range chapters {
+		for _, l := range c.Lessons {
+			if record, begun := rs[l.ID]; begun && l.MayAsk() && record.Cached.Version != l.Version(route) {
+				record.Cached = CachedResult{l.Version(route), rs.Review(l, route)}
+				rs[l.ID], changed = record, true
+			}
+		}
+	}
+	return changed
 }
 
 // Result describes how far the learner is with a review or the finale. It returns "" for any other lesson.
