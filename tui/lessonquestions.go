@@ -73,8 +73,9 @@ func (v *lessonView) questionBelowSample(q *subject.Asked, w int) (lines []strin
 }
 
 // visibleQuestion returns the unanswered question that the keys apply to, or nil, and the place of its choices. It is
-// the first whose choices start on the screen, or else one that is partly visible.
+// the first whose choices start on the screen, preferably not a skipped one, or else one that is partly visible.
 func (v *lessonView) visibleQuestion(c composition) (found *subject.Asked, choices span) {
+	best := 0
 	for i, part := range v.reading.Parts[:v.reading.Shown] {
 		q := v.reading.Asked(part.Question)
 		if part.Kind != lessons.ChoicesPart || q.Chosen != subject.Unanswered {
@@ -84,11 +85,15 @@ func (v *lessonView) visibleQuestion(c composition) (found *subject.Asked, choic
 		if start := c.starts[i-len(q.Parts)+1]; start >= v.Top+v.h || at.to <= v.Top || start == v.withheld(c) {
 			continue
 		}
+		rank := 1
 		if at.from >= v.Top && at.from < v.Top+v.h {
-			return q, at
+			if !q.Skipped {
+				return q, at
+			}
+			rank = 2
 		}
-		if found == nil {
-			found, choices = q, at
+		if rank > best {
+			found, choices, best = q, at, rank
 		}
 	}
 	return found, choices

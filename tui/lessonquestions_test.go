@@ -85,6 +85,13 @@ func TestTallChoicesSayWhetherTheAnswerIsRight(t *testing.T) {
 	newHarness(t, 80, 24).useCourse(text).openLesson("one").press("c").has("You chose c, which is wrong.")
 }
 
+func TestSkippedQuestionDoesNotTakeTheKeysOfTheNext(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 60).useCourse(questionText("p") + questionText("q")).openLesson("one")
+	h.press("S", "enter", "home").has("Asking p", "answer question 2").press("a").has("why-q-a").lacks("why-p")
+	h.press("b").has("why-p-b")
+}
+
 // The key is about the course's code, so an edit from the first time must not pass for it.
 func TestRepeatedQuestionReportsAnEditedSample(t *testing.T) {
 	t.Parallel()

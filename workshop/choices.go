@@ -33,7 +33,7 @@ type LessonRecord struct {
 	Status grade.Status `json:"status,omitempty"`
 }
 
-// CachedResult is the result of a review for one [lessons.Lesson.Version].
+// CachedResult is the result of a review for one version of its text.
 type CachedResult struct {
 	Version string        `json:"version"`
 	Result  *ReviewResult `json:"result"`

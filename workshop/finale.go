@@ -36,7 +36,7 @@ func (f *Folder) recallFinale() {
 		if fault.Restarted.IsZero() {
 			status = Started
 		}
-		_ = f.UpdateLessonRecord(lessons.Finale().ID, func(r *LessonRecord) { r.Status = status })
+		_ = f.UpdateLessonRecord(lessons.Finale().ID, func(r *LessonRecord) { r.Status = cmp.Or(r.Status, status) })
 		return
 	}
 }

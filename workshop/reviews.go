@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -52,7 +53,7 @@ func (rs LessonRecords) Review(l *lessons.Lesson, route *lessons.Route) *ReviewR
 	r := &ReviewResult{}
 	if record, begun := rs[l.ID]; !begun {
 		return r
-	} else if record.Cached.Version == l.Version(route) {
+	} else if record.Cached.Version == cacheVersion(l, route) {
 		return record.Cached.Result
 	}
 	questions := l.On(route).Page().Questions
@@ -77,12 +78,17 @@ func (rs LessonRecords) Review(l *lessons.Lesson, route *lessons.Route) *ReviewR
 	return r
 }
 
+// cacheVersion includes the release, because that decides which questions a route omits.
+func cacheVersion(l *lessons.Lesson, route *lessons.Route) string {
+	return l.Version(route) + " " + protocol.Release
+}
+
 // cacheResults brings the cached results up to date, and reports whether any was not.
 func (rs LessonRecords) cacheResults(chapters []*lessons.Chapter, route *lessons.Route) (changed bool) {
 	for _, c := range chapters {
 		for _, l := range c.Lessons {
-			if record, begun := rs[l.ID]; begun && l.MayAsk() && record.Cached.Version != l.Version(route) {
-				record.Cached = CachedResult{l.Version(route), rs.Review(l, route)}
+			if record, begun := rs[l.ID]; begun && l.MayAsk() && record.Cached.Version != cacheVersion(l, route) {
+				record.Cached = CachedResult{cacheVersion(l, route), rs.Review(l, route)}
 				rs[l.ID], changed = record, true
 			}
 		}

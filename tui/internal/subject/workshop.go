@@ -1,6 +1,7 @@
 package subject
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"strings"
@@ -71,15 +72,16 @@ func (w *Workshop) SetFinale(status grade.Status) error {
 	if old := w.Progress.Lessons.Finale(); old == workshop.Done || old == status {
 		return nil
 	}
-	return w.record(lessons.Finale().ID, func(r *workshop.LessonRecord) { r.Status = status })
+	return w.record(lessons.Finale().ID, func(r *workshop.LessonRecord) {
+		if r.Status != workshop.Done { // another process may have finished it
+			r.Status = status
+		}
+	})
 }
 
 // OpenFinale records that the learner has opened the finale. One that they have skipped stays skipped.
 func (w *Workshop) OpenFinale() error {
-	if w.Progress.Lessons.Finale() != workshop.NotStarted {
-		return nil
-	}
-	return w.SetFinale(workshop.Started)
+	return w.record(lessons.Finale().ID, func(r *workshop.LessonRecord) { r.Status = cmp.Or(r.Status, workshop.Started) })
 }
 
 // LacksRoute reports whether the learner is on the whole course, although it has shorter routes.
