@@ -17,6 +17,7 @@ require (
 	github.com/cockroachdb/pebble/v2 v2.1.7 // the ordered key-value store, in memory or on disk
 	github.com/creack/pty v1.1.24 // tests: pseudo-terminals
 	github.com/fsnotify/fsnotify v1.10.1 // detects saved files
+	github.com/go-json-experiment/json v1.27.2 // splits JSON into tokens; since Go 1.27, an alias of encoding/json/jsontext
 	github.com/gomodule/redigo v1.9.3 // benchmarks: the Redis client; it compiles much faster than go-redis
 	github.com/google/uuid v1.6.0 // UUIDs, versions 4 and 7
 	github.com/hashicorp/go-hclog v1.6.3 // the logger interface of hashicorp/raft
@@ -95,7 +96,6 @@ require (
 	github.com/bits-and-blooms/bitset v1.24.6 // indirect
 	github.com/cenkalti/backoff/v5 v5.0.3 // indirect
 	github.com/fatih/color v1.16.0 // indirect
-	github.com/go-json-experiment/json v0.0.0-20260213210345-44df1a37e875 // indirect
 	github.com/go-logr/logr v1.4.4 // indirect
 	github.com/go-logr/stdr v1.2.2 // indirect
 	github.com/google/btree v1.1.3 // indirect

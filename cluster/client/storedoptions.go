@@ -5,7 +5,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
 // StoredOptions decodes the dynamic options that the conductors have stored for a module. The result is never nil, so
@@ -13,7 +13,7 @@ import (
 func StoredOptions(m *meta.Module) ([]engine.Option, error) {
 	out := []engine.Option{}
 	for _, o := range m.Options {
-		v, err := value.FromJSON(o.Value)
+		v, err := valuejson.Parse(o.Value, valuejson.Plain)
 		if err != nil {
 			return nil, fmt.Errorf("option %s: %w", o.Name, err)
 		}

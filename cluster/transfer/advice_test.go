@@ -6,6 +6,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
 func TestTablesAreRecognized(t *testing.T) {
@@ -32,7 +34,7 @@ func TestNoTags(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.NoTags = true
+	r.Form = valuejson.Plain
 	for _, want := range []string{"#__next", "#__L5", "#__Key"} {
 		if record, _ := r.Next(); record.Value != want {
 			t.Errorf("got %+v, want %s", record, want)
@@ -46,7 +48,7 @@ func TestLargeDocumentIsRefused(t *testing.T) {
 	for _, c := range []struct{ head, repeated, advice string }{
 		{`{"meta": {"n": 1}, "data": [`, `{"a": 1},`, "'.data[]'"},
 		{"{\n\"rows\":\n[", "[],\n", "'.rows[]'"},
-		{`{`, `"a": null,`, "'.[]'"},
+		{`{"1": [`, `null,`, "'.[]'"},
 		{`[[`, `1,`, "'.[]'"},
 	} {
 		rest := &endlessReader{text: c.repeated}

@@ -1,7 +1,7 @@
 // Package transfer moves data between a module and JSON: bulk appends, exports, and the lossless JSON form of values.
 //
-// Values. [Decode] and [Encode] convert between values and tagged JSON, in which strings and keys that start with #__
-// express the types that JSON lacks. The REST API reads the same form.
+// Values. [Encode] writes tagged JSON, in which strings and keys that start with #__ express the types that JSON lacks.
+// Package valuejson reads it.
 //
 // Import. A [Reader] splits an input into records and numbers them by line, or by element for a top-level array.
 // [Depot.Send] appends records, and limits how many records and bytes are in flight. It sends from one goroutine, so

@@ -12,17 +12,18 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
-// Encode appends v as one line of tagged JSON, which Decode converts back to the same value. The line has no control
-// characters, so it is safe to print.
+// Encode appends v as one line of tagged JSON, which valuejson.Tagged converts back to the same value. The line has no
+// control characters, so it is safe to print.
 func Encode(b []byte, v any) []byte { return encode(b, v, 0) }
 
 // encodeRecord appends the JSON for one exported record to b. A Reader could mistake a record such as [1, 2] for two
-// separate records, so a List is wrapped in an object: {listKey: [1, 2]}.
+// separate records, so a List is wrapped in an object: {"#__list": [1, 2]}.
 func encodeRecord(b []byte, v any) []byte {
 	if _, ok := v.(*value.List); ok {
-		return append(encode(append(b, `{"`+listKey+`":`...), v, 1), '}')
+		return append(encode(append(b, `{"`+valuejson.ListKey+`":`...), v, 1), '}')
 	}
 	return Encode(b, v)
 }
@@ -47,7 +48,7 @@ func encode(b []byte, v any, depth int) []byte {
 	case *value.List:
 		return appendArray(b, v.All(), depth+1)
 	case *value.Set:
-		return append(appendArray(append(b, `{"`+setKey+`":`...), v.All(), depth+2), '}')
+		return append(appendArray(append(b, `{"`+valuejson.SetKey+`":`...), v.All(), depth+2), '}')
 	case *value.Map:
 		b = append(b, '{')
 		for k, e := range v.All() {
@@ -56,7 +57,7 @@ func encode(b []byte, v any, depth int) []byte {
 		return closeWith(b, '}')
 	case *value.Record:
 		if t := value.TypeOf(v); hasPlainNames(t) {
-			b = appendString(append(b, `{"`+recordKey+`":[`...), "", t.Name)
+			b = appendString(append(b, `{"`+valuejson.RecordKey+`":[`...), "", t.Name)
 			for _, name := range t.Fields {
 				b = appendString(append(b, ','), "", name)
 			}
@@ -89,7 +90,7 @@ func closeWith(b []byte, bracket byte) []byte {
 // hasPlainNames reports whether a record type's field names can be used unchanged as the keys of a JSON object.
 func hasPlainNames(t *value.RecordType) bool {
 	for i, name := range t.Fields {
-		if !utf8.ValidString(name) || strings.HasPrefix(name, tagPrefix) || slices.Contains(t.Fields[:i], name) {
+		if !utf8.ValidString(name) || strings.HasPrefix(name, valuejson.TagPrefix) || slices.Contains(t.Fields[:i], name) {
 			return false
 		}
 	}
@@ -102,25 +103,25 @@ func appendAsString(b []byte, v any) []byte {
 	case string:
 		switch {
 		case !utf8.ValidString(v):
-		case strings.HasPrefix(v, tagPrefix):
-			return appendString(b, literalTag, v)
+		case strings.HasPrefix(v, valuejson.TagPrefix):
+			return appendString(b, valuejson.LiteralTag, v)
 		default:
 			return appendString(b, "", v)
 		}
 	case int64:
-		return appendString(b, tagPrefix+"L", strconv.FormatInt(v, 10))
+		return appendString(b, valuejson.TagPrefix+"L", strconv.FormatInt(v, 10))
 	case float64:
-		return appendString(b, tagPrefix+"F", value.String(v))
+		return appendString(b, valuejson.TagPrefix+"F", value.String(v))
 	case uuid.UUID:
-		return appendString(b, tagPrefix+"U", v.String())
+		return appendString(b, valuejson.TagPrefix+"U", v.String())
 	case []byte:
-		return append(base64.StdEncoding.AppendEncode(append(b, `"`+tagPrefix+"Y"...), v), '"')
+		return append(base64.StdEncoding.AppendEncode(append(b, `"`+valuejson.TagPrefix+"Y"...), v), '"')
 	}
 	return appendExact(b, v)
 }
 
 func appendExact(b []byte, v any) []byte {
-	return appendString(b, tagPrefix+"X", strings.TrimPrefix(value.Exact(v), value.ExactPrefix))
+	return appendString(b, valuejson.TagPrefix+"X", strings.TrimPrefix(value.Exact(v), value.ExactPrefix))
 }
 
 // appendString appends tag+s to b as a JSON string. s must be valid UTF-8.

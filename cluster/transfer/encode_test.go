@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -67,7 +68,7 @@ func checkRoundTrip(t *testing.T, v any) {
 	if !json.Valid(line) || value.Escape(string(line)) != string(line) {
 		t.Fatalf("%q is not one printable line of JSON", line)
 	}
-	got, err := Decode(line)
+	got, err := valuejson.Parse(line, valuejson.Tagged)
 	if err != nil || !bytes.Equal(value.Encode(nil, got), value.Encode(nil, v)) {
 		t.Fatalf("%.300s became %.300s, and then %.300s, %v", value.Exact(v), line, value.Exact(got), err)
 	}
@@ -109,7 +110,7 @@ func TestDecodeErrors(t *testing.T) {
 		`{"#__record": ["T"], "a": 1}`: `has the key "a"`, `{"#__record": ["T", "a", "a"], "a": 1}`: "twice",
 		`"#__U1"`: "a UUID", `"#__Y!"`: "base64", `"#__X{"`: "exact notation", `"\u0023__?"`: "#__ must be followed",
 	} {
-		if _, err := Decode([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := valuejson.Parse([]byte(text), valuejson.Tagged); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
 		}
 	}

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
 // Format says how the records are laid out in an input file.
@@ -43,13 +45,12 @@ type Record struct {
 	afterSkip bool
 }
 
-// Reader reads records from JSON input, and holds one record in memory at a time. A string in the input may start with
-// a type tag, which specifies the value's type. All tags begin with #__. For example, "#__L5" is the integer 5.
+// Reader reads records from JSON input, and holds one record in memory at a time.
 type Reader struct {
 	// Format is Lines or Array.
 	Format Format
-	// NoTags disables the decoding of type tags. A string or key that starts with #__ is then read literally.
-	NoTags bool
+	// Form converts the JSON of a record to a value. The default is valuejson.Tagged.
+	Form valuejson.Form
 	// MaxValues limits the number of keys and values in a record, to bound memory use. 0 means no limit.
 	MaxValues int
 	// If TrustLines is set and the format is Lines, only the first record is checked against MaxValues. That is enough
@@ -58,7 +59,8 @@ type Reader struct {
 	// MaxMemory limits the estimated memory, in bytes, for decoding and sending one record. 0 means no limit.
 	MaxMemory int64
 
-	s *scanner
+	in      *input
+	decoder valuejson.Decoder
 	// filters lists the shell commands that would convert the input to plain UTF-8, such as "gzip -dc". They are only
 	// suggested in error messages, never run.
 	filters []string
@@ -87,7 +89,7 @@ func NewReader(in io.Reader, format Format, skip Ranges) (*Reader, error) {
 	}
 	if format == Auto {
 		var head bytes.Buffer
-		probe := newScanner(io.TeeReader(io.LimitReader(in, lookAhead), &head))
+		probe := newInput(io.TeeReader(io.LimitReader(in, lookAhead), &head))
 		if format, err = detectFormat(probe); err != nil {
 			return nil, err
 		}
@@ -96,7 +98,11 @@ func NewReader(in io.Reader, format Format, skip Ranges) (*Reader, error) {
 		}
 		in = io.MultiReader(&head, in)
 	}
-	return &Reader{Format: format, MaxValues: DefaultMaxValues, s: newScanner(in), filters: filters, skip: skip}, nil
+	r := &Reader{
+		Format: format, Form: valuejson.Tagged, MaxValues: DefaultMaxValues, in: newInput(in), filters: filters, skip: skip,
+	}
+	r.in.checkSize = r.checkSize
+	return r, nil
 }
 
 type failingReader struct{ err error }
@@ -108,28 +114,33 @@ const lookAhead = 1 << 20
 
 // detectFormat determines whether the input is one JSON array of records or has one record per line. A leading "[" does
 // not settle this, because a record can itself be a list.
-func detectFormat(s *scanner) (Format, error) {
-	if c, ok := s.skipSpace(); !ok || c != '[' {
+func detectFormat(in *input) (Format, error) {
+	if c, ok := in.skipSpace(); !ok || c != '[' {
 		return Lines, nil
 	}
-	first := s.line
-	complete, _ := s.scanValue() // ignore the error, which the Reader reports when it reads this value
-	next, more := s.skipSpace()
-	switch {
-	case s.unclosed:
-		return Lines, nil
-	case !complete || !more:
-		return Array, nil
-	case s.endLine == first && (next == '[' || next == '{'):
-		return Lines, nil
-	}
-	line, column := s.line, s.column
 	// Check for a CSV header such as "[id],name", whose first column only looks like an array.
-	if s.finishLine(value.Quoted); firstField.Match(s.text) {
+	if firstField.Match(in.throughLine(0)) {
+		return Lines, nil
+	}
+	length, err := new(valuejson.Decoder).Skip(in)
+	if errors.Is(err, valuejson.ErrSyntax) { // the Reader reports the mistake, in the unit that is chosen here
+		if in.has(lookAhead); separateLine(in.text()) != nil {
+			return Lines, nil
+		}
+	}
+	if err != nil {
+		return Array, nil
+	}
+	isOneLine := !bytes.ContainsAny(in.text()[:length], newlines)
+	in.consume(length)
+	switch next, more := in.skipSpace(); {
+	case !more:
+		return Array, nil
+	case isOneLine && (next == '[' || next == '{'):
 		return Lines, nil
 	}
 	return "", fmt.Errorf("the input starts with an array, but continues at line %d, column %d: remove what follows "+
-		"the array, or use --format lines to append the array as one record", line, column)
+		"the array, or use --format lines to append the array as one record", in.line, in.column)
 }
 
 // Next returns the next record. ok is false at the end of the input. Once Next has returned a record whose Err is set,
@@ -137,10 +148,6 @@ func detectFormat(s *scanner) (Format, error) {
 func (r *Reader) Next() (record Record, ok bool) {
 	if r.done {
 		return Record{}, false
-	}
-	r.s.maxValues, r.s.maxMemory = r.MaxValues, r.MaxMemory
-	if r.TrustLines && r.started && r.Format == Lines {
-		r.s.maxValues = 0
 	}
 	if r.Format == Array {
 		record, ok = r.nextElement()
@@ -152,120 +159,134 @@ func (r *Reader) Next() (record Record, ok bool) {
 }
 
 func (r *Reader) nextLine() (record Record, ok bool) {
-	s := r.s
-	for _, ok = s.skipSpace(); ok && r.skip.Has(s.line); _, ok = s.skipSpace() {
-		s.finishLine(0)
+	in := r.in
+	for _, ok = in.skipSpace(); ok && r.skip.Has(in.line); _, ok = in.skipSpace() {
+		in.skipLine()
 		record.afterSkip = true
 	}
-	line, column := s.line, s.column
+	record.At = Range{in.line, in.line}
 	if !ok {
-		return Record{At: Range{line, line}, Err: s.readErr()}, s.readErr() != nil
+		return Record{At: record.At, Err: in.readErr()}, in.readErr() != nil
 	}
-	complete, err := s.scanValue()
-	if complete {
-		// Include the rest of the line in the record, so that decoding rejects any trailing text.
-		for c, ok := s.peek(); ok && (c == ' ' || c == '\t'); c, ok = s.peek() {
-			s.take(c)
+	v, length, err := r.decode()
+	if err == nil {
+		line := in.throughLine(length)
+		err, record.Size = r.explain(valuejson.CheckEnd(line, length)), len(line)
+		if len(line) == len(in.text()) { // the line has no end, so it may have been cut off
+			err = cmp.Or(in.readErr(), err)
 		}
-		s.finishLine(4 * value.Quoted)
 	}
-	record.At, record.Size = Range{line, s.endLine}, len(s.text)
-	if record.Err = cmp.Or(err, s.readErr()); record.Err == nil {
-		record.Value, record.Err = r.decodeAt(s.text, line, column)
+	isTooLarge := errors.Is(err, ErrTooLarge) || errors.Is(err, ErrTooManyValues)
+	if err != nil && !isTooLarge && !r.started && !record.afterSkip {
+		err = cmp.Or(r.tableError(in.throughLine(0)), err)
 	}
-	if record.Err != nil && err == nil && !r.started && !record.afterSkip {
-		record.Err = cmp.Or(r.tableError(s.text), record.Err)
+	if record.Err = err; err == nil {
+		in.consume(record.Size)
+		record.Value, record.At.To = v, in.line
 	}
 	return record, true
 }
 
 func (r *Reader) nextElement() (record Record, ok bool) {
-	s := r.s
 	for {
 		record.At = Range{r.element + 1, r.element + 1}
 		if more, err := r.readSeparator(); !more || err != nil {
 			record.Err = err
 			return record, err != nil
 		}
-		r.element++
-		line, column := s.line, s.column
-		complete, err := s.scanValue()
-		if complete && err == nil && r.skip.Has(r.element) {
-			record.afterSkip = true
-			continue
+		if r.element++; !r.skip.Has(r.element) {
+			break
 		}
-		if record.Size, record.Err = len(s.text), err; err == nil {
-			record.Value, record.Err = r.decodeAt(s.text, line, column)
+		length, err := r.decoder.Skip(r.in)
+		if errors.Is(err, valuejson.ErrSyntax) {
+			err = fmt.Errorf("%w\nTo skip an element that is not JSON, replace it with null", r.explain(err))
 		}
-		if record.Err != nil {
+		if record.afterSkip, record.Err = true, err; err != nil {
 			return record, true
 		}
-		// Require a comma or a closing bracket after the element. Otherwise, if the input "[1, 234]" were cut off to
-		// "[1, 23", the number 23 would be accepted.
-		if c, ok := s.skipSpace(); !ok || c != ',' && c != ']' {
-			record.Value, record.Err = nil, r.syntaxError("a comma or ] after the element")
-		}
+		r.in.consume(length)
+	}
+	if record.Value, record.Size, record.Err = r.decode(); record.Err != nil {
 		return record, true
 	}
+	// Require a comma or a closing bracket after the element. Otherwise, if the input "[1, 234]" were cut off to
+	// "[1, 23", the number 23 would be accepted.
+	r.in.consume(record.Size)
+	if c, ok := r.in.skipSpace(); !ok || c != ',' && c != ']' {
+		record.Value, record.Err = nil, r.syntaxError("a comma or ] after the element")
+	}
+	return record, true
 }
 
 // readSeparator consumes the "[" or "," before the next element, or the closing "]". It reports whether an element
 // follows.
 func (r *Reader) readSeparator() (more bool, err error) {
-	s := r.s
-	c, ok := s.skipSpace()
+	in := r.in
+	c, ok := in.skipSpace()
 	switch first := r.element == 0; {
 	case first && (!ok || c != '['):
 		return false, r.syntaxError("an array")
 	case !first && (!ok || c != ',' && c != ']'):
 		return false, r.syntaxError("a comma or ]")
 	case c != ']':
-		s.advance()
-		if c, ok = s.skipSpace(); !ok || c == ']' && !first {
+		in.consume(1)
+		if c, ok = in.skipSpace(); !ok || c == ']' && !first {
 			return false, r.syntaxError("an element")
 		}
 	}
 	if c != ']' {
 		return true, nil
 	}
-	s.advance()
-	if _, ok := s.skipSpace(); ok {
+	in.consume(1)
+	if _, ok := in.skipSpace(); ok {
 		return false, r.syntaxError("the end of the input after the array")
 	}
-	return false, s.readErr()
+	return false, in.readErr()
 }
 
 func (r *Reader) syntaxError(expected string) error {
-	s := r.s
-	if err := s.readErr(); err != nil {
+	in, found := r.in, "the input ends"
+	if in.has(1) {
+		c, _ := utf8.DecodeRune(in.text())
+		found = fmt.Sprintf("found %q", c)
+	} else if err := in.readErr(); err != nil {
 		return err
 	}
-	found := "the input ends"
-	if _, ok := s.peek(); ok {
-		b, _ := s.r.Peek(min(s.r.Buffered(), value.Quoted))
-		found = fmt.Sprintf("found %q", bytes.Runes(b)[0])
-	}
-	return fmt.Errorf("expected %s at line %d, column %d, but %s", expected, s.line, s.column, found)
+	return fmt.Errorf("expected %s at line %d, column %d, but %s", expected, in.line, in.column, found)
 }
 
-// decodeAt decodes the JSON value in text. line and column are where text starts in the input, so that errors can
-// report positions relative to the whole input.
-func (r *Reader) decodeAt(text []byte, line, column int64) (any, error) {
-	v, err := value.FromJSON(text)
-	switch {
-	case err == nil && (r.NoTags || !mayHaveTags(text)):
-		return v, nil
-	case err == nil:
-		if v, err = Untag(v); err != nil {
-			return nil, fmt.Errorf("%w\nIf the input is plain JSON, in which #__ has no special meaning, add --no-tags", err)
+// decode reads the value at the start of the input without consuming it, and returns the length of its JSON.
+func (r *Reader) decode() (v any, length int, err error) {
+	if v, length, err = r.decoder.Decode(r.in, r.Form); err == nil {
+		err = r.checkSize(length)
+	}
+	if err != nil {
+		return nil, 0, r.explain(err)
+	}
+	return v, length, nil
+}
+
+// explain completes an error about the value at the start of the input, with advice or with its position in the whole
+// input. It returns nil for nil.
+func (r *Reader) explain(err error) error {
+	in := r.in
+	switch _, isTag := errors.AsType[valuejson.TagError](err); {
+	case isTag:
+		return fmt.Errorf("%w\nIf the input is plain JSON, in which #__ has no special meaning, add --no-tags", err)
+	case errors.Is(err, valuejson.ErrSyntax):
+		in.throughLine(max(in.given-1, 0)) // advice can depend on the characters after the mistake
+		text := in.text()
+		// If a line lacks its closing bracket, the mistake is there, and not at the start of the next record.
+		if line := separateLine(text); line != nil {
+			text = line
 		}
-		return v, nil
+		err = cmp.Or(valuejson.Check(text), err)
 	}
 	if e, ok := errors.AsType[*value.SyntaxError](err); ok {
 		if e.Line == 1 {
-			e.Column += column - 1
+			e.Column += in.column - 1
 		}
-		e.Line += line - 1
+		e.Line += in.line - 1
 	}
-	return nil, err
+	return err
 }

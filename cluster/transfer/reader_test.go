@@ -78,25 +78,35 @@ func TestReader(t *testing.T) {
 		{in: "{}", format: Array, want: "element 1!expected an array at line 1, column 1, but found '{'"},
 		{in: "[1, 23", want: "element 1=1 2!expected a comma or ] after the element at line 1, column 7, but the input ends"},
 		{in: "[1,]", want: "element 1=1 2!expected an element at line 1, column 4, but found ']'"},
-		{in: "[\"é\", {\"a\" 1}]", want: `element 1="é" 2!invalid character '1' after object key at line 1, column 12`},
+		{in: "[\"é\", {\"a\" 1}]", want: `element 1="é" 2!invalid character '1' after object name (expecting ':') at line 1, column 12`},
 
 		{in: "1\n{\"a\": 1\n{\"a\": 2}\n", want: "line 1=1 2!unexpected end of JSON input at line 2, column 8"},
-		{in: "1\n\"a\n\"b\"\n", want: `line 1=1 2!invalid character '\n' in string literal at line 2, column 3…`},
+		{in: "1\n\"a\n\"b\"\n", want: `line 1=1 2!invalid character '\n' in string at line 2, column 3…`},
 		{in: "1\n\n1 2\n3", want: `line 1=1 3!unexpected data after the JSON value: "2" at line 3, column 3…`},
 		{in: "1 2\n", want: "line 1!unexpected data after the JSON value…"},
-		{in: "1\n{\n\"a\": 1\n\"b\": 2}", want: `line 1=1 2!invalid character '"' after object key:value pair at line 4, column 1`},
+		{in: "1\n{\n\"a\": 1\n\"b\": 2}", want: `line 1=1 2!invalid character '"' after object value (expecting ',' or '}') at line 4, column 1`},
 		{in: "1\n\"\xe9\"", want: "line 1=1 2!invalid UTF-8 at byte 1 (0xe9), line 2, column 2"},
 		{in: "}", want: "line 1!invalid character '}'…"},
 
 		{in: "1\n{bad\n3\n4\n", skip: Ranges{{1, 2}, {4, 9}}, want: "line 3=3"},
+		{in: "[{\"a\": 1, \"a\": 1e999}, \"\xe9\", 3]", skip: Ranges{{1, 2}}, want: "element 3=3"},
+		{in: "[NaN, 2]", skip: Ranges{{1, 1}}, want: "element 1!invalid number NaN at line 1, column 2: JSON numbers " +
+			"must be finite\nTo skip an element that is not JSON, replace it with null"},
+		{in: "[1, NaN]\n[2]\n", want: "line 1!invalid number NaN at line 1, column 5…"},
 		{in: `[1, "#__?", 3, 4]`, skip: Ranges{{1, 2}, {4, 4}}, want: "element 3=3"},
 	} {
 		if c.format == "" {
 			c.format = Auto
 		}
-		got := transcript(iotest.DataErrReader(strings.NewReader(c.in)), c.format, c.skip)
-		if want, more := strings.CutSuffix(c.want, "…"); got != want && !(more && strings.HasPrefix(got, want)) {
-			t.Errorf("%q:\n got %s\nwant %s", c.in, got, c.want)
+		head := c.in[:min(len(c.in), 4)] // an archive is recognized by its first read
+		for _, in := range []io.Reader{
+			iotest.DataErrReader(strings.NewReader(c.in)),
+			io.MultiReader(strings.NewReader(head), iotest.OneByteReader(strings.NewReader(c.in[len(head):]))),
+		} {
+			got := transcript(in, c.format, c.skip)
+			if want, more := strings.CutSuffix(c.want, "…"); got != want && !(more && strings.HasPrefix(got, want)) {
+				t.Errorf("%q:\n got %s\nwant %s", c.in, got, c.want)
+			}
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -124,7 +125,10 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 		_ = job.c.Close() // ignore this error in favor of the earlier one
 		return err
 	}
-	job.reader.NoTags, job.reader.MaxValues = f.noTags, f.maxValues
+	if f.noTags {
+		job.reader.Form = valuejson.Plain
+	}
+	job.reader.MaxValues = f.maxValues
 	// Relax the default --max-values limit for JSON Lines input. The limit guards against importing a whole file as one
 	// record by mistake, but JSON Lines has one record per line.
 	if !cmd.Flags().Changed("max-values") {

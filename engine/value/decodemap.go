@@ -24,7 +24,7 @@ func readMap(b []byte, n, depth int) (any, []byte, error) {
 		var err error
 		if n <= rowMax && len(b) > 0 && b[0]&^lengthMask == fixstr && int(b[0]&lengthMask) < len(b) {
 			end := 1 + b[0]&lengthMask
-			es[i].K, b = internFieldName(b[1:end]), b[end:]
+			es[i].K, b = InternKey(b[1:end]), b[end:]
 		} else if es[i].K, b, err = readBody(b, depth+1); err != nil {
 			return nil, nil, err
 		}
@@ -39,7 +39,11 @@ func readMap(b []byte, n, depth int) (any, []byte, error) {
 // allocations per key.
 var fieldNames [4096]atomic.Value
 
-func internFieldName(name []byte) any {
+// InternKey returns a map's key as a string value. It does not allocate for a short key that it has seen recently.
+func InternKey(name []byte) any {
+	if len(name) > maxComparedKey {
+		return string(name)
+	}
 	slot := &fieldNames[xxhash.Sum64(name)%uint64(len(fieldNames))]
 	v := slot.Load()
 	if s, ok := v.(string); !ok || s != string(name) {

@@ -29,7 +29,7 @@ func ParseExact(s string) (any, error) {
 			return v, nil
 		}
 	}
-	return nil, fmt.Errorf("%w %v", ErrParse, positioned([]byte(s), len(s)-len(p.rest), "at or before ", ""))
+	return nil, fmt.Errorf("%w %v", ErrParse, ErrorAt([]byte(s), len(s)-len(p.rest), "at or before ", ""))
 }
 
 // appendName appends the name of a record type or field. If exact is true, it quotes a name that is empty or has

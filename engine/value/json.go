@@ -3,9 +3,6 @@ package value
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
-	"strconv"
-	"strings"
 )
 
 // JSON returns v as encoding/json can write it: lists and sets as arrays, maps and records as
@@ -48,64 +45,4 @@ func JSON(v any) any {
 		}
 	}
 	return String(v)
-}
-
-// FromJSON reads a value from JSON: objects are Maps, arrays Lists, and whole numbers Longs. A whole number that
-// neither a Long nor a Double can hold is an error, and so is what is no text between double quotes.
-func FromJSON(b []byte) (any, error) {
-	if err := CheckJSON(b); err != nil {
-		return nil, err
-	}
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.UseNumber()
-	var v any
-	if err := d.Decode(&v); err != nil {
-		return nil, err
-	}
-	v, err := numbers(v)
-	if err != nil {
-		return nil, err
-	}
-	if v, err = From(v); err != nil {
-		return nil, ErrTooDeep // all else in JSON is a value
-	}
-	return v, nil
-}
-
-// numbers puts numbers in the place of the texts that they were in JSON.
-func numbers(v any) (any, error) {
-	var err error
-	switch v := v.(type) {
-	case json.Number:
-		return number(v.String())
-	case []any:
-		for i := range v {
-			if v[i], err = numbers(v[i]); err != nil {
-				return nil, err
-			}
-		}
-	case map[string]any:
-		for k := range v {
-			if v[k], err = numbers(v[k]); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return v, nil
-}
-
-func number(s string) (any, error) {
-	if n, err := strconv.ParseInt(s, 10, 64); err == nil {
-		return n, nil
-	}
-	f, err := strconv.ParseFloat(s, 64)
-	if err != nil {
-		return nil, fmt.Errorf("the number %s is out of range", Cut(s, Quoted))
-	}
-	// Other programs write a large Double without a point.
-	if !strings.ContainsAny(s, ".eE") && strconv.FormatFloat(f, 'f', -1, 64) != s {
-		return nil, fmt.Errorf("%s is too large for a Long; to keep all its digits, put it in double quotes as a string",
-			Cut(s, Quoted))
-	}
-	return f, nil
 }

@@ -61,7 +61,7 @@ func TestRecord(t *testing.T) {
 func TestValue(t *testing.T) {
 	for text, want := range map[string]string{
 		"": `from a shell, write '""'`, "hello": `'"hello"'`, "it's": `'"it'\''s"'`, "{a: 1}": `'{"name": "Alice"}'`,
-		"007": `'"007"'`, `{"a" 1}`: "after object key", `"a" "b"`: "unexpected data after",
+		"007": `'"007"'`, `{"a" 1}`: "after object name", `"a" "b"`: "unexpected data after",
 		"99999999999999999999": "too large for a Long", "[1, 2]": "", "null": "", id: "",
 		"\ufeff[1]": "", `exact:p.T{a: #{NaN}}`: "", "exact:[1, 2]": "at or before line 1, column 9",
 	} {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
 // goExprStart matches the start of a Go expression that is not JSON, such as CreateUser{, Set{,
@@ -42,7 +43,7 @@ func Value(text string, loadSource func() (*bundle.Source, error)) (any, error) 
 		}
 		return parseExpression(text, source)
 	}
-	v, err := value.FromJSON([]byte(text))
+	v, err := valuejson.Parse([]byte(text), valuejson.Plain)
 	if err != nil {
 		return nil, jsonError(plain, err)
 	}

@@ -24,6 +24,7 @@ var floors = map[string]int{
 	"internal/lists":               1,
 	"internal/suite":               1,
 	"engine/value":                 1,
+	"engine/valuejson":             1,
 	"storage":                      1,
 	"cluster/link":                 1,
 	"cluster/certs":                1,

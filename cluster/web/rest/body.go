@@ -13,7 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
 const (
@@ -47,7 +47,7 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 	if b = bytes.TrimRightFunc(b, unicode.IsSpace); len(b) == 0 {
 		return nil, badf("the request body is empty: send a JSON value")
 	}
-	if err := value.CheckJSON(b); err != nil {
+	if err := valuejson.Check(b); err != nil {
 		// Ignore any error from ParseMediaType, because the Content-Type header is optional.
 		_, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 		if charset := params["charset"]; charset != "" && !strings.EqualFold(charset, "utf-8") && !utf8.Valid(b) {

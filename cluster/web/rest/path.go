@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
 // readPath parses a path that is written as a JSON list of keys and navigators, such as ["alice", ["must", "age"]]. A
@@ -15,7 +15,7 @@ import (
 //
 // The list may start with ["pkey", KEY] to select a partition. In that case, KEY is the second result.
 func readPath(b []byte) (*path.Compiled, *any, error) {
-	v, err := value.FromJSON(b)
+	v, err := valuejson.Parse(b, valuejson.Plain)
 	if err != nil {
 		return nil, nil, badf("invalid path %s: %w", excerpt(b), err)
 	}
@@ -27,7 +27,7 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 	var key *any
 	if len(steps) > 0 {
 		if first, ok := steps[0].(*value.List); ok && first.Len() == 2 && first.At(0) == "pkey" {
-			k, err := transfer.Untag(first.At(1))
+			k, err := valuejson.Untag(first.At(1))
 			if err != nil {
 				return nil, nil, &badRequest{err}
 			}
@@ -93,7 +93,7 @@ func parseStep(v any) ([]path.Nav, error) {
 		n := path.Nav{Name: "Pred"}
 		return single(n, parseFunction(&n, "a path", []any{v}))
 	}
-	k, err := transfer.Untag(v)
+	k, err := valuejson.Untag(v)
 	return single(path.Nav{Name: "Key", Args: []any{k}}, err)
 }
 
@@ -169,15 +169,15 @@ func parseArgs(n *path.Nav, navName string, args []any) (err error) {
 			args = value.ElemsOf(l)
 		}
 	}
-	n.Args, err = transfer.UntagAll(args)
+	n.Args, err = valuejson.UntagAll(args)
 	return err
 }
 
-// isFunction reports whether v is a string that names a function. Such a string starts with transfer.FunctionTag. For
+// isFunction reports whether v is a string that names a function. Such a string starts with valuejson.FunctionTag. For
 // example, "#__fcount" names the function count.
 func isFunction(v any) bool {
 	s, ok := v.(string)
-	return ok && strings.HasPrefix(s, transfer.FunctionTag)
+	return ok && strings.HasPrefix(s, valuejson.FunctionTag)
 }
 
 // parseFunction sets the function that navigator n calls. args[0] names the function. When the path runs, the function
@@ -196,7 +196,7 @@ func parseFunction(n *path.Nav, navName string, args []any) (err error) {
 	if len(args) == 0 {
 		return fmt.Errorf(`%s takes a function, as in [%[1]q, "#__fcount"]`, navName)
 	}
-	if n.Args, err = transfer.UntagAll(args[1:]); err != nil {
+	if n.Args, err = valuejson.UntagAll(args[1:]); err != nil {
 		return err
 	}
 	arity := 1 + len(n.Args)
@@ -214,7 +214,7 @@ func resolveFunction(navName string, v any, arity int) (*path.Func, error) {
 	if !isFunction(v) {
 		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, navName, value.Brief(v))
 	}
-	name := strings.TrimPrefix(v.(string), transfer.FunctionTag)
+	name := strings.TrimPrefix(v.(string), valuejson.FunctionTag)
 	o := lookupOp(name)
 	if o == nil {
 		return nil, fmt.Errorf("unknown function %q: expected the Go, Clojure or Java name of a function in package "+
@@ -235,7 +235,7 @@ func resolveFunction(navName string, v any, arity int) (*path.Func, error) {
 func parseRangeOptions(goName, navName string, v any) (o path.RangeOptions, err error) {
 	m, ok := v.(*value.Map)
 	if !ok {
-		o.Max, err = transfer.Untag(v)
+		o.Max, err = valuejson.Untag(v)
 		return o, err
 	}
 	for k, v := range m.All() {
@@ -249,7 +249,7 @@ func parseRangeOptions(goName, navName string, v any) (o path.RangeOptions, err 
 		}
 		switch {
 		case option == "maxamt" || option == "max":
-			if o.Max, err = transfer.Untag(v); err != nil {
+			if o.Max, err = valuejson.Untag(v); err != nil {
 				return o, err
 			}
 		case isBool && option == "inclusivestart?":

@@ -6,13 +6,13 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
 // decodeValue decodes a value from JSON. A string may start with a type tag: for example, "#__L10" is the integer 10.
 func decodeValue(b []byte) (any, error) {
-	v, err := transfer.Decode(b)
+	v, err := valuejson.Parse(b, valuejson.Tagged)
 	if err != nil {
 		return nil, badf("invalid value %s: %w", excerpt(b), err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
@@ -269,7 +270,7 @@ func (a *pageRequest) setOption() error {
 	if err != nil {
 		return err
 	}
-	v, err := value.FromJSON([]byte(strings.TrimSpace(a.r.PostFormValue("value"))))
+	v, err := valuejson.Parse([]byte(strings.TrimSpace(a.r.PostFormValue("value"))), valuejson.Plain)
 	if err != nil {
 		return fmt.Errorf("%w: the value must be a number, true or false: %w", errBadRequest, err)
 	}

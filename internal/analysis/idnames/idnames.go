@@ -15,6 +15,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 	"github.com/ramaworkshop/ramaworkshop/internal/brief"
 )
 
@@ -190,7 +191,7 @@ func (t *Table) ParseKey(text string, examples ...any) (any, error) {
 	if key, err := brief.Parse(t.Expand(text), examples); err == nil {
 		return key, nil
 	}
-	return value.FromJSON([]byte(text))
+	return valuejson.Parse([]byte(text), valuejson.Plain)
 }
 
 // Apply replaces the UUIDs in printed values with their names. It leaves quoted strings as they are.
