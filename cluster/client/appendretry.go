@@ -1,6 +1,7 @@
 package client
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -151,9 +152,9 @@ func (c *appendCall) Answer(v any, err error) {
 // outcome returns the error of the whole append, given that of its last attempt. c may be nil.
 //
 // Suppose that the first attempt got no reply, and the retry fails with "not stored". The first attempt may still have
-// stored the record, so the outcome is unknown.
+// stored the record, so the outcome is unknown. A group, however, is refused only after its receipt has been looked up.
 func (c *appendCall) outcome(err error) error {
-	if err == nil || !c.mayBeStored() {
+	if err == nil || !c.mayBeStored() || errors.Is(err, task.ErrUngrouped) {
 		return err
 	}
 	if stored, _ := task.AppendOutcome(err); stored || isOutcomeUnknown(err) {

@@ -29,7 +29,7 @@ func (v *routeTable) needsSearch(w queuedMessage) bool {
 		return false
 	}
 	a, direct := w.m.(*task.Append)
-	if !direct {
+	if !direct || a.Group != nil {
 		return true
 	}
 	was := w.table.prog.Depots[a.Depot]

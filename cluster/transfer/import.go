@@ -41,7 +41,7 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	var report Report
 	var failure error
 	var wasStored, wasUnknown, wasUnprocessed, anyUnstored bool
-	d.KeepGoing, d.ignoresAcks = false, true
+	d.KeepGoing, d.Grouped, d.ignoresAcks = false, program.TakesGroups(d.Name), true
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
 		// addIf adds the current record's position to ranges if cond is true. If the previous record was also added,

@@ -3,7 +3,6 @@ package transfer
 import (
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
@@ -14,18 +13,12 @@ import (
 type Client interface {
 	ProgramContext(ctx context.Context, module string) (*task.Program, error)
 	AppendContext(ctx context.Context, module, depot string, v any, level task.AckLevel) (engine.Pending, error)
+	AppendGroups(ctx context.Context, module, depot string, records []any, level task.AckLevel) ([]engine.Pending, error)
 	DepotInfo(ctx context.Context, module, depot string) (partitions int, err error)
 	PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error)
 	DepotPage(ctx context.Context, module, depot string, partition int, from, to int64) (task.Followed, error)
 	PStatePage(ctx context.Context, module, pstate string, partition int, after []any) (task.EntryPage, error)
 }
-
-// These constants limit the number and total size of in-flight records. A record is in flight until its outcome is
-// reported. A record larger than windowBytes is sent alone.
-const (
-	windowRecords = 1024
-	windowBytes   = 2 << 20 // bytes of JSON; the decoded values can be twenty times as large
-)
 
 // Depot is the destination of a series of appends.
 type Depot struct {
@@ -37,6 +30,8 @@ type Depot struct {
 	// KeepGoing makes Send continue if a record is invalid or if a topology fails to process it. If the cluster fails
 	// to store a record, Send always stops.
 	KeepGoing bool
+	// Grouped makes Send combine records into groups. Set it to the result of task.Program.TakesGroups.
+	Grouped bool
 	// ignoresAcks is set if the caller does not use Outcome.Acks, so that their loss is no failure.
 	ignoresAcks bool
 }
@@ -62,139 +57,137 @@ func (o *Outcome) Stored() (stored, known bool) {
 // each record to onOutcome, in order. After a failure or a cancellation, Send stops sending, but still reports the
 // records in flight. It returns true if it reached the end of the records.
 //
-// The next function runs in a separate goroutine. It may block, and may still be running when Send returns.
+// The next function runs in a separate goroutine. It may block, and may still be running when Send returns. onOutcome
+// must not keep its argument.
 func (d Depot) Send(ctx context.Context, next func() (Record, bool), onOutcome func(*Outcome)) (complete bool) {
-	w := &window{queue: make(chan *pendingAppend, windowRecords)}
-	w.changed.L = &w.mu
+	w := newWindow(d.Grouped)
 	if ctx.Err() != nil {
 		return false
 	}
 	waitCtx, abandon := context.WithCancel(context.WithoutCancel(ctx))
 	defer abandon()
 	defer context.AfterFunc(ctx, func() {
-		w.close(false)
+		w.close()
 		time.AfterFunc(d.Grace, abandon)
 	})()
-	go d.feed(ctx, w, next)
-	for f := range w.queue {
-		o := f.wait(waitCtx)
-		if d.ignoresAcks && errors.Is(o.Err, task.ErrAcksLost) {
-			o.Err = nil
+	go w.fill(next)
+	go d.submitAll(ctx, w)
+	var o Outcome
+	for b := range w.queue {
+		submitted := b.awaitSubmission(waitCtx)
+		for i, r := range b.records {
+			switch o = (Outcome{Record: r}); {
+			case r.Err != nil:
+			case submitted:
+				b.attempts[i].wait(waitCtx, &o)
+			default: // the client has not returned, so it might yet send the record
+				o.Sent, o.Err = true, waitCtx.Err()
+			}
+			if d.ignoresAcks && errors.Is(o.Err, task.ErrAcksLost) {
+				o.Err = nil
+			}
+			if errors.Is(o.Err, context.Canceled) && ctx.Err() != nil {
+				o.Sent = o.Sent && !errors.Is(o.Err, task.ErrNotStored)
+				o.Err = context.Cause(ctx)
+			}
+			if stored, _ := o.Stored(); ctx.Err() != nil || o.Err != nil && (!d.KeepGoing || o.Sent && !stored) {
+				w.close()
+			}
+			onOutcome(&o)
 		}
-		if errors.Is(o.Err, context.Canceled) && ctx.Err() != nil {
-			o.Sent = o.Sent && !errors.Is(o.Err, task.ErrNotStored)
-			o.Err = context.Cause(ctx)
-		}
-		if stored, _ := o.Stored(); ctx.Err() != nil || o.Err != nil && (!d.KeepGoing || o.Sent && !stored) {
-			w.close(false)
-		}
-		onOutcome(&o)
-		w.release(f)
+		w.release(b)
 	}
 	return w.complete
 }
 
-// feed sends each record that next() returns. It stops when there are no more records or w is closed.
-func (d Depot) feed(ctx context.Context, w *window, next func() (Record, bool)) {
-	for {
-		r, ok := next()
-		if !ok {
-			w.close(true)
-			return
-		}
-		f := &pendingAppend{record: r, err: r.Err, submitted: make(chan struct{})}
-		if r.Err != nil {
-			close(f.submitted)
-		}
-		if !w.admit(f) {
-			return
-		}
-		if r.Err == nil {
-			f.pending, f.err = d.Client.AppendContext(ctx, d.Module, d.Name, r.Value, d.Level)
-			close(f.submitted)
-		}
-		if f.err != nil && (!d.KeepGoing || errors.Is(f.err, task.ErrNotStored) || errors.Is(f.err, task.ErrClosed)) {
-			w.close(false)
-			return
-		}
-	}
-}
-
-// A pendingAppend is an append whose outcome has not been reported yet.
-type pendingAppend struct {
-	record Record
-	// submitted is closed once AppendContext has returned, and its results are in pending and err. It can block for
-	// a long time if the module has no workers.
+// A batch holds the records that were read while the previous batch was being submitted.
+type batch struct {
+	records []Record
+	bytes   int
+	// submitted is closed once attempts has an element for each record. That can take a long time if the module has no
+	// workers.
 	submitted chan struct{}
-	pending   engine.Pending
-	err       error
+	attempts  []attempt
 }
 
-func (f *pendingAppend) wait(ctx context.Context) Outcome {
-	o := Outcome{Record: f.record, Sent: true}
+// awaitSubmission returns false if ctx ends before b has been submitted.
+func (b *batch) awaitSubmission(ctx context.Context) bool {
 	select {
-	case <-f.submitted:
+	case <-b.submitted:
 	case <-ctx.Done():
 	}
 	select {
-	case <-f.submitted:
-	default: // Append has not returned, so it might yet send the record
-		o.Err = ctx.Err()
-		return o
-	}
-	if f.err != nil {
-		o.Sent, o.Err = false, f.err
-		return o
-	}
-	answer, err := f.pending.Wait(ctx)
-	if o.Err = err; err != nil {
-		f.pending.GiveUp()
-	}
-	o.Acks, _ = answer.(task.Acks)
-	return o
-}
-
-// window is the queue of the appends in flight.
-type window struct {
-	queue chan *pendingAppend
-
-	mu               sync.Mutex
-	changed          sync.Cond
-	records, bytes   int
-	closed, complete bool
-}
-
-// admit queues an append. If too many records or bytes are already in flight, it waits first. It returns false if the
-// window is closed.
-func (w *window) admit(f *pendingAppend) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for !w.closed && w.records > 0 && (w.records >= windowRecords || w.bytes+f.record.Size > windowBytes) {
-		w.changed.Wait()
-	}
-	if w.closed {
+	case <-b.submitted:
+		return true
+	default:
 		return false
 	}
-	w.records, w.bytes = w.records+1, w.bytes+f.record.Size
-	w.queue <- f
-	return true
 }
 
-func (w *window) release(f *pendingAppend) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.records, w.bytes = w.records-1, w.bytes-f.record.Size
-	w.changed.Signal()
+// An attempt is an append that has been sent, or the reason why it has not.
+type attempt struct {
+	pending engine.Pending
+	err     error
 }
 
-// close stops the queue from accepting appends. Set atEOF if the whole input was read. Only the first call has an
-// effect.
-func (w *window) close(atEOF bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if !w.closed {
-		w.closed, w.complete = true, atEOF
-		close(w.queue)
-		w.changed.Signal()
+// wait stores the result of the append in o.
+func (a attempt) wait(ctx context.Context, o *Outcome) {
+	if o.Err = a.err; a.err != nil {
+		return
 	}
+	answer, err := a.pending.Wait(ctx)
+	if o.Sent, o.Err = true, err; err != nil {
+		a.pending.GiveUp()
+	}
+	o.Acks, _ = answer.(task.Acks)
+}
+
+// submitAll sends batches until w is closed.
+func (d Depot) submitAll(ctx context.Context, w *window) {
+	for b := w.take(); b != nil; b = w.take() {
+		if !d.submit(ctx, b) {
+			w.close()
+		}
+		close(b.submitted)
+	}
+}
+
+// ErrNotSent is the error of a record that Send has held back.
+var ErrNotSent = errors.New("the record was not sent, because the cluster failed to store an earlier one")
+
+// submit starts the appends of a batch, and reports whether further records may be sent.
+func (d Depot) submit(ctx context.Context, b *batch) bool {
+	b.attempts = make([]attempt, len(b.records))
+	var stop error // the reason to send no further record
+	if d.Grouped {
+		values := make([]any, 0, len(b.records))
+		for _, r := range b.records {
+			if r.Err != nil {
+				break
+			}
+			values = append(values, r.Value)
+		}
+		var groups []engine.Pending
+		groups, stop = d.Client.AppendGroups(ctx, d.Module, d.Name, values, d.Level)
+		for i, g := range groups {
+			b.attempts[i].pending = g
+		}
+	}
+	for i, r := range b.records {
+		a := &b.attempts[i]
+		switch {
+		case a.pending != nil:
+		case stop != nil:
+			a.err = stop
+		case r.Err != nil:
+			a.err = r.Err
+		default:
+			a.pending, a.err = d.Client.AppendContext(ctx, d.Module, d.Name, r.Value, d.Level)
+		}
+		isFatal := !d.KeepGoing || errors.Is(a.err, task.ErrNotStored) || errors.Is(a.err, task.ErrClosed)
+		if a.err != nil && isFatal {
+			stop = ErrNotSent
+		}
+	}
+	return stop == nil
 }

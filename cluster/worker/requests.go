@@ -40,13 +40,17 @@ func (r *requestHandler) deliver(m task.Message) {
 		route.Redirects = true
 	}
 	in := w.inboxes[inboxID{w.part.Program.ThreadOf(to), w.part.Program.QueueOf(m)}]
+	requests := 1
+	if a, ok := m.(*task.Append); ok {
+		requests = max(1, len(a.Group))
+	}
 	if w.serves(r.l) {
 		w.part.Deliver(m)
 	} else {
 		w.fromClient(m)
 	}
 	if in != nil && size > 0 {
-		in.add(int(size)+requestBytes, to, w.part.Deliver)
+		in.add(int(size)+requests*requestBytes, to, w.part.Deliver)
 	}
 }
 

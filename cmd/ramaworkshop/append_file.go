@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -30,6 +31,10 @@ status then describes the record that failed, or is 3 if any outcome is unknown.
 
 // importGrace is how long an interrupted import waits for the outcomes of the records in flight.
 const importGrace = 5 * time.Second
+
+// importBallast is the size of an allocation that makes garbage collections rarer while the heap is small. It is never
+// touched, so it takes no physical memory. A higher GOGC would also multiply the memory for a large record.
+const importBallast = 32 << 20
 
 // importFlags are the flags of "append" that apply to a file or to standard input.
 type importFlags struct {
@@ -168,6 +173,9 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 		return failedAppend(err, false)
 	}
 	defer job.c.Close()
+	if job.reader.MaxMemory == 0 {
+		defer runtime.KeepAlive(make([]byte, importBallast))
+	}
 	hide := func() {}
 	if f.file != "-" || !term.IsTerminal(os.Stdin.Fd()) {
 		hide = job.meter.show("records")

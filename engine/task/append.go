@@ -17,19 +17,14 @@ func (t *Task) append(m *Append) {
 		th.answer(m.Reply, nil, errNoPartition)
 		return
 	}
-	if m.ID.Client != 0 && t.handleRetry(d, m) || !t.admits(d, m) {
+	if m.ID.Client != 0 && t.handleRetry(d, m) || m.Group != nil && !t.unpackGroup(d, m) || !t.admits(d, m) {
 		return
 	}
-	d.Types.Note(0, recordtype.Partition, m.Key)
-	off := d.Append(th.batch, th.day(), m.Value)
+	off, entry := t.store(d, m)
 	th.depots = append(th.depots, d)
 	if m.ID.Client != 0 {
 		d.AddReceipt(m.ID, off)
 	}
-	entry := t.journal(journal.Entry{
-		Kind: journal.Append, Object: th.env.Program.Depots[m.Depot].Name, Partition: t.ID, Offset: off,
-		New: m.Value, Key: m.Key, To: t.ID, Why: cmp.Or(m.By, th.env.Program.Depots[m.Depot].By), Cause: m.Cause,
-	})
 	if t.trims != nil {
 		t.trimLater(m.Depot)
 	}
@@ -63,6 +58,17 @@ func (t *Task) append(m *Append) {
 	if wait.left--; wait.left == 0 && !wait.closed {
 		wait.answer(Acks{}, nil)
 	}
+}
+
+// store writes the record of m. It returns the record's offset and the number of its entry in the journal.
+func (t *Task) store(d *depot.Partition, m *Append) (offset, entry int64) {
+	d.Types.Note(0, recordtype.Partition, m.Key)
+	offset = d.Append(t.th.batch, t.th.day(), m.Value)
+	declared := &t.th.env.Program.Depots[m.Depot]
+	return offset, t.journal(journal.Entry{
+		Kind: journal.Append, Object: declared.Name, Partition: t.ID, Offset: offset,
+		New: m.Value, Key: m.Key, To: t.ID, Why: cmp.Or(m.By, declared.By), Cause: m.Cause,
+	})
 }
 
 // handleRetry reports whether m repeats an earlier append. If so, it takes care of the reply, and the caller must not

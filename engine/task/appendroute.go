@@ -88,7 +88,8 @@ func ClientAppend(m Message) *Append {
 }
 
 // Reroute addresses a client's append that was made for an earlier version of the module with the partitioner of p.
-// Other messages are unchanged. Call Readdress first.
+// Other messages are unchanged. A group is refused, because its records may now belong to different partitions. Call
+// Readdress first.
 //
 // The caller must know that no earlier attempt has stored the record. Thread.Handoff finds that out for an Estate.
 func (p *Program) Reroute(m Message) (Message, error) {
@@ -97,6 +98,8 @@ func (p *Program) Reroute(m Message) (Message, error) {
 		return m, nil
 	} else if a.stored {
 		return a, nil
+	} else if a.Group != nil {
+		return nil, ErrUngrouped
 	}
 	out, err := p.Address(a)
 	if err != nil {

@@ -182,6 +182,7 @@ func TestTraceContextTravels(t *testing.T) {
 	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}
 	for _, want := range []Message{
 		&Append{Task: 1, By: "DepotAppend"},
+		&Append{Task: 1, Group: []any{"a", nil}},
 		&Append{Task: 1, By: "DepotAppend", after: &trace.Link{Module: "Theirs", Of: 7, Record: of, Span: 1 << 63}},
 		&Done{Root: Root{Task: 1, Start: 1<<63 | 5}},
 		&Done{Root: Root{Task: 1, Start: 5, Traced: true}},
@@ -194,7 +195,7 @@ func TestTraceContextTravels(t *testing.T) {
 
 // TestWireFormat notices a change to the encoding, which releases with the same protocol number must share.
 func TestWireFormat(t *testing.T) {
-	const want uint64 = 0x113c6adc055642f7
+	const want uint64 = 0x95b44cf61100dff
 	p := hashingProgram(t)
 	b := EncodeCatalog(nil, p)
 	add := func(encoded []byte, err error) {

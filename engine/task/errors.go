@@ -49,7 +49,7 @@ func AppendOutcome(err error) (stored, known bool) {
 var wireErrors = []error{
 	ErrUnroutable, ErrModuleNotFound, ErrObjectNotFound, ErrPrivate, ErrClosed, ErrLost, ErrMoved, ErrCrashed,
 	ErrThrottled, ErrTimeout, ErrOption, ErrNotFailing, depot.ErrOffset, storage.ErrBroken, storage.ErrUnsure,
-	ErrNotStored, ErrStored, ErrMigration, ErrInvalidRead, errPartitioner, ErrAcksLost,
+	ErrNotStored, ErrStored, ErrMigration, ErrInvalidRead, errPartitioner, ErrAcksLost, ErrUngrouped,
 }
 
 // markedError makes an error also match mark, and keeps its message.

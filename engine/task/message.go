@@ -93,6 +93,8 @@ type Append struct {
 	Cause int64
 	// ID is set by a client that may send the append again.
 	ID depot.AppendID
+	// Group, if not nil, replaces Value with several records. See Program.TakesGroups.
+	Group []any
 
 	// stored is set in an Estate if an earlier attempt has stored the record in the partition Task.
 	stored bool
@@ -205,6 +207,7 @@ func (m *Append) fields(w *wire) {
 	integer(w, &m.ID.Seq)
 	integer(w, &m.ID.Floor)
 	optional(w, &m.after, (*wire).traceLink)
+	w.list(&m.Group)
 }
 
 // Dest implements Message.

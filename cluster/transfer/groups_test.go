@@ -1,0 +1,162 @@
+package transfer_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+const groupTasks = 4
+
+// versions are the declarations of a module whose depot takes groups at first.
+var versions = map[string]func(*Setup, *Topologies){
+	"same":      func(s *Setup, _ *Topologies) { s.DeclareDepot("*in", HashBy("k")) },
+	"other key": func(s *Setup, _ *Topologies) { s.DeclareDepot("*in", HashBy("n")) },
+	"stream": func(s *Setup, topologies *Topologies) {
+		s.DeclareDepot("*in", HashBy("k"))
+		topologies.Stream("s").Source("*in", "*record")
+	},
+	// A client cannot see the migration of a depot without a partitioner.
+	"migration": func(s *Setup, _ *Topologies) {
+		s.DeclareDepot("*in", Random, DepotMigration("m", func(r map[string]any) any { r["migrated"] = true; return r }))
+	},
+}
+
+func version(t *testing.T, name string) *engine.Module {
+	t.Helper()
+	m, err := ramabridge.Module(Module("M", versions[name]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+func launchGrouped(t *testing.T, name string) *clustertest.Cluster {
+	t.Helper()
+	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close() })
+	if err := c.Launch(t.Context(), version(t, name), engine.Launch{Tasks: groupTasks, Threads: 2}); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// disturbedClient runs an operation during the first large call of AppendGroups. The operation calls send to start the
+// append.
+type disturbedClient struct {
+	*clustertest.Cluster
+	once      sync.Once
+	operation func(send func())
+}
+
+func (c *disturbedClient) AppendGroups(
+	ctx context.Context, module, depot string, records []any, level task.AckLevel,
+) (pending []engine.Pending, err error) {
+	var call sync.WaitGroup
+	send := sync.OnceFunc(func() {
+		call.Go(func() { pending, err = c.Cluster.AppendGroups(ctx, module, depot, records, level) })
+	})
+	if len(records) > 100 {
+		c.once.Do(func() { c.operation(send) })
+	}
+	send()
+	call.Wait()
+	return pending, err
+}
+
+// TestGroupsSurviveOperations checks that each record is stored once, in a partition that a version has chosen, and in
+// order.
+func TestGroupsSurviveOperations(t *testing.T) {
+	n := suite.Size(6_000, 30_000)
+	for next := range versions {
+		for _, operation := range []string{"crash", "update", "crash and update"} {
+			t.Run(next+"/"+operation, func(t *testing.T) {
+				first, ctx, disturbed := "same", t.Context(), false
+				if operation == "crash" {
+					first = next
+				}
+				c := &disturbedClient{Cluster: launchGrouped(t, first)}
+				c.operation = func(send func()) {
+					var err error
+					switch disturbed = true; operation {
+					case "crash":
+						send()
+						err = errors.Join(c.Kill("M", 1), c.Revive(ctx, "M", 1))
+					case "update":
+						send()
+						err = c.Update(ctx, version(t, next), nil)
+					default:
+						err = c.CrashAndUpdate(ctx, version(t, next), send)
+					}
+					if err != nil {
+						t.Error(err)
+					}
+				}
+				r, err := load(ctx, c, "*in", strings.NewReader(keyedRecords(n)), nil, nil)
+				if err != nil || r.Stored.String() != fmt.Sprint("1-", n) || disturbed == (first == "stream") {
+					t.Fatalf("disturbed: %v, %+v, %v", disturbed, r, err)
+				}
+				checkGrouped(t, c.Cluster, n, next)
+			})
+		}
+	}
+}
+
+func checkGrouped(t *testing.T, c *clustertest.Cluster, n int, next string) {
+	t.Helper()
+	seen := map[int64]bool{}
+	for p := range groupTasks {
+		offsets, err := c.PartitionInfo(t.Context(), "M", "*in", p)
+		records, readErr := c.Read(t.Context(), "M", "*in", p, 0, offsets.End)
+		if err := errors.Join(err, readErr); err != nil {
+			t.Fatal(err)
+		}
+		last := map[bool]int64{} // by version, because an update can store records in the gaps of another partition
+		for _, r := range records {
+			m := r.(*value.Map)
+			v, _ := m.Get("n")
+			i := v.(int64)
+			byOld, byNew := value.TaskOf(i%7, groupTasks) == p, next == "other key" && value.TaskOf(i, groupTasks) == p
+			isMigrated := m.Has("migrated")
+			if seen[i] || isMigrated != (next == "migration") || !byOld && !byNew && !isMigrated {
+				t.Fatalf("partition %d has %s; seen before: %v", p, m, seen[i])
+			}
+			if byOld && (byNew || isMigrated) {
+				seen[i] = true // either version may have stored it
+				continue
+			}
+			if i < last[byOld] {
+				t.Fatalf("partition %d has record %d after %d", p, i, last[byOld])
+			}
+			seen[i], last[byOld] = true, i
+		}
+	}
+	if len(seen) != n {
+		t.Errorf("the depot has %d records, want %d", len(seen), n)
+	}
+}
+
+func TestNothingIsStoredAfterAnInvalidRecord(t *testing.T) {
+	for _, bad := range []string{"{\"k\": \n", "5\n"} { // invalid JSON, and a record that the partitioner refuses
+		c := launchGrouped(t, "same")
+		r, err := load(t.Context(), c, "*in", strings.NewReader(keyedRecords(5000)+bad+keyedRecords(5000)), nil, nil)
+		if err == nil || r.FailedAt != 5001 || r.Stored.String() != "1-5000" || r.Unknown != nil || r.Complete {
+			t.Fatalf("%+v, %v", r, err)
+		}
+		checkGrouped(t, c, 5000, "same")
+	}
+}
