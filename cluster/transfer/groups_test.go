@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
@@ -158,5 +160,44 @@ func TestNothingIsStoredAfterAnInvalidRecord(t *testing.T) {
 			t.Fatalf("%+v, %v", r, err)
 		}
 		checkGrouped(t, c, 5000, "same")
+	}
+}
+
+// TestGroupWithLostAnswer withholds a worker's answer to a stored group until the client has retried it.
+func TestGroupWithLostAnswer(t *testing.T) {
+	for _, next := range []string{"same", "other key"} {
+		t.Run(next, func(t *testing.T) {
+			t.Parallel()
+			c, ctx := launchGrouped(t, "same"), t.Context()
+			stored, withheld := make(chan struct{}), atomic.Bool{}
+			c.Delay = func(from int, _ string) {
+				if from != clustertest.FromClient {
+					return
+				}
+				offsets, _ := c.PartitionInfo(ctx, "M", "*in", value.TaskOf(int64(0), groupTasks))
+				if offsets.End > 0 && withheld.CompareAndSwap(false, true) {
+					close(stored)
+					<-ctx.Done()
+				}
+			}
+			client := c.NewClient()
+			t.Cleanup(func() { client.Close() })
+			var records []any
+			for i := range int64(10) {
+				records = append(records, value.MapOf("k", int64(0), "n", i))
+			}
+			crashed := make(chan error)
+			go func() {
+				<-stored
+				crashed <- c.CrashAndUpdate(ctx, version(t, next), func() {})
+			}()
+			pending, err := client.AppendGroups(ctx, "M", "*in", records, task.FullAck)
+			if err := errors.Join(err, <-crashed); err != nil || slices.Contains(pending, nil) {
+				t.Fatalf("got %v, %v", pending, err)
+			}
+			if got := strings.Count(export(t, c, "*in").String(), "\n"); got != len(records) {
+				t.Errorf("the depot has %d records, want %d", got, len(records))
+			}
+		})
 	}
 }
