@@ -257,13 +257,19 @@ func (r *Reader) syntaxError(expected string) error {
 
 // decode reads the value at the start of the input without consuming it, and returns the length of its JSON.
 func (r *Reader) decode() (v any, length int, err error) {
-	if v, length, err = r.decoder.Decode(r.in, r.Form); err == nil {
-		err = r.checkSize(length)
+	v, length, err = r.decoder.Decode(r.in, r.Form)
+	if tooLarge := r.checkSize(length); tooLarge != nil {
+		return nil, 0, tooLarge
 	}
-	if err != nil {
-		return nil, 0, r.explain(err)
+	if err == nil {
+		return v, length, nil
 	}
-	return v, length, nil
+	// A mistake in the syntax can be the cause of any other error, so look for one in the rest of the value.
+	r.in.given = 0
+	if _, skipErr := r.decoder.Skip(r.in); errors.Is(skipErr, valuejson.ErrSyntax) {
+		err = skipErr
+	}
+	return nil, 0, r.explain(err)
 }
 
 // explain completes an error about the value at the start of the input, with advice or with its position in the whole

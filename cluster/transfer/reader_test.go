@@ -86,6 +86,7 @@ func TestReader(t *testing.T) {
 		{in: "1 2\n", want: "line 1!unexpected data after the JSON value…"},
 		{in: "1\n{\n\"a\": 1\n\"b\": 2}", want: `line 1=1 2!invalid character '"' after object value (expecting ',' or '}') at line 4, column 1`},
 		{in: "1\n\"\xe9\"", want: "line 1=1 2!invalid UTF-8 at byte 1 (0xe9), line 2, column 2"},
+		{in: `{"a": "#__set": [1]}}`, want: "line 1!invalid character ':' after object value…"},
 		{in: "}", want: "line 1!invalid character '}'…"},
 
 		{in: "1\n{bad\n3\n4\n", skip: Ranges{{1, 2}, {4, 9}}, want: "line 3=3"},

@@ -38,11 +38,8 @@ func Parse(text []byte, form Form) (any, error) {
 	defer decoders.Put(d)
 	defer d.json.Reset(new(bytes.Buffer)) // the pool must not keep the text alive
 	v, length, err := d.Decode(bytes.NewBuffer(text), form)
-	switch {
-	case errors.Is(err, ErrSyntax):
-		return nil, cmp.Or(Check(text), err)
-	case err != nil:
-		return nil, err
+	if err != nil {
+		return nil, cmp.Or(Check(text), err) // a mistake in the syntax can be the cause of any other error
 	}
 	if err := CheckEnd(text, length); err != nil {
 		return nil, err
