@@ -214,20 +214,17 @@ func (c *compiler) source(out *compiled, owner int, src Source) {
 	})
 }
 
-// handledTypes returns task.Source.Types: the types of the branches, if the source starts with a SubSource on its
-// record that has no Default. A migration can change the type of a record as it is appended.
+// handledTypes returns task.Source.Types: the types of the SubSource branches that a record must pass before any other
+// statement sees it. It returns nil if a record of another type may be seen. A migration can change the type of a
+// record as it is appended.
 func (c *compiler) handledTypes(src Source, depot int) []string {
-	if len(src.Body) == 0 || depot < 0 || c.prog.Depots[depot].Migration != nil {
+	if depot < 0 || c.prog.Depots[depot].Migration != nil {
 		return nil
 	}
-	sub, ok := src.Body[0].(*dataflow.SubSource)
-	if !ok || sub.HasDefault || sub.Val != any(dataflow.Var(src.In.Var)) {
-		return nil
+	if !dataflow.IsFragmentVar(src.In.Var) {
+		return selectedTypes(src.In.Var, flatten(src.Body))
 	}
-	var types []string
-	for _, k := range sub.Cases {
-		types = append(types, k.Type)
-	}
+	types, _ := microbatchTypes(src.In.Var, src.Body)
 	return types
 }
 

@@ -251,7 +251,7 @@ func (c *Router) compileOn(
 	}
 	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num, reverted: map[string]bool{}}
 	u.confirmed = &Confirmations{Given: m.Confirmed, Leftover: old.types.Confirmed}
-	prog.Structs = u.catalog.GoTypes()
+	prog.Structs, prog.RecordTypes.Structs = u.catalog.GoTypes(), u.catalog.AllGoTypes()
 	u.findFeeds(c.program)
 	num.progress = storedProgress{}
 	num.declared = declare(m, prog)

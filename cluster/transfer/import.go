@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // Report is the result of an import. Every record that the import may have stored is listed in Stored or Unknown.
@@ -42,7 +43,11 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	var failure error
 	var wasStored, wasUnknown, wasUnprocessed, anyUnstored bool
 	d.KeepGoing, d.Grouped, d.ignoresAcks = false, program.TakesGroups(d.Name), true
-	complete := d.Send(ctx, r.Next, func(o *Outcome) {
+	next := r.Next
+	if d.ChecksFirst {
+		next = refusingMap(r.Next, program, d.Name)
+	}
+	complete := d.Send(ctx, next, func(o *Outcome) {
 		stored, known := o.Stored()
 		// addIf adds the current record's position to ranges if cond is true. If the previous record was also added,
 		// the two share a range, even across blank lines.
@@ -68,8 +73,10 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 			anyUnstored = true
 			return
 		}
-		if types := program.Unhandled(d.Name, o.Value); types != nil {
-			report.Unhandled, report.HandledTypes = report.Unhandled+1, types
+		if program.Drops(d.Name, o.Value) {
+			if report.Unhandled++; report.HandledTypes == nil {
+				report.HandledTypes = program.Unhandled(d.Name, o.Value)
+			}
 		}
 		if report.Records++; progress != nil {
 			progress(report.Records)
@@ -79,6 +86,24 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 		failure = context.Cause(ctx)
 	}
 	return report, failure
+}
+
+// An UnhandledMap is the error of an import that stored nothing, because no topology would handle its first record.
+type UnhandledMap struct{ Record *value.Map }
+
+func (UnhandledMap) Error() string { return "the first record is a Map" }
+
+// refusingMap returns the records of next, but makes the first one invalid if it is a Map that no topology handles.
+func refusingMap(next func() (Record, bool), program *task.Program, depot string) func() (Record, bool) {
+	isFirst := true
+	return func() (Record, bool) {
+		r, ok := next()
+		if m, isMap := r.Value.(*value.Map); isFirst && isMap && program.Drops(depot, m) {
+			r.Value, r.Err = nil, UnhandledMap{m}
+		}
+		isFirst = false
+		return r, ok
+	}
 }
 
 // isThrown reports whether a statement failed on the record whose append returned err.

@@ -32,6 +32,8 @@ type Depot struct {
 	KeepGoing bool
 	// Grouped makes Send combine records into groups. Set it to the result of task.Program.TakesGroups.
 	Grouped bool
+	// ChecksFirst makes Import fail with an UnhandledMap if the first record is a Map that no topology handles.
+	ChecksFirst bool
 	// ignoresAcks is set if the caller does not use Outcome.Acks, so that their loss is no failure.
 	ignoresAcks bool
 }

@@ -15,7 +15,6 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
@@ -27,8 +26,8 @@ func unhandledWarning(p *task.Program, depot string, record any) string {
 		return ""
 	}
 	return fmt.Sprintf("The record was stored, but no topology handles it. The topologies that read %s handle only "+
-		"these types: %s.\nTo append a record of one of these types, write it as a Go literal: '%s{...}'",
-		depot, strings.Join(types, ", "), (&value.RecordType{Name: types[0]}).Short())
+		"these types: %s.\nTo append JSON as one of these types, name it, as in: --type %s",
+		depot, strings.Join(types, ", "), cliargs.Quote(types[0]))
 }
 
 // processingNote returns the message for a successful append. The message says whether the record has already been
@@ -61,8 +60,10 @@ func newAppend() *cobra.Command {
 	cmd = moduleCommand(&cobra.Command{
 		Use: "append MODULE '*DEPOT' JSON", Short: "Append records to a depot",
 		Long: "Append a record to a depot, wait until the stream topologies have processed it,\nand print the values that " +
-			"the topologies return.\n\nWrite the record as JSON. If the record has a type that the module declares,\nwrite " +
-			"it as a Go literal instead, as in the third example.\n\nExit status:\n\n  0  The record was stored, and the " +
+			"the topologies return.\n\nWrite the record as JSON. An object becomes a Map, unless --type names one of\n" +
+			"the module's struct types. An unknown key or a value of the wrong type is then\n" +
+			"an error, and a missing field is zero. A single record can also be a Go literal.\n\n" +
+			"Exit status:\n\n  0  The record was stored, and the " +
 			"stream topologies have processed it.\n  1  The record was stored, but has not been processed, or its return " +
 			"values\n     were lost. Do not resend it: that would create a duplicate.\n  2  The record was not stored.\n" +
 			"  3  The outcome is unknown. Resending the record may create a duplicate.\n\n" + importHelp,
@@ -70,20 +71,30 @@ func newAppend() *cobra.Command {
 			"  ramaworkshop append Users '*users' '{\"name\": \"Alice\", \"age\": 30}'\n" +
 			"  ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), \"alice\", \"Alice\"}'\n" +
 			"  ramaworkshop append Users '*users' --file users.jsonl\n" +
+			"  ramaworkshop append Seats '*bookings' --file bookings.jsonl --type Book\n" +
 			"  ramaworkshop export Old '*users' | ramaworkshop append New '*users' -",
 	}, 3, 3, func(ctx context.Context, c *client.Opened, args []string) (map[string]any, error) {
 		if err := checkDepotName(c, args[0], args[1]); err != nil {
 			return nil, err
 		}
-		v, err := cliargs.Value(args[2], sourceOf(ctx, c, args[0]))
+		program, err := c.Program(args[0])
+		if err != nil {
+			return nil, err
+		}
+		form, err := bulk.form(cmd, program)
+		if err != nil {
+			return nil, err
+		}
+		var v any
+		if bulk.recordType == "" {
+			v, err = cliargs.Value(args[2], sourceOf(ctx, c, args[0]))
+		} else {
+			v, err = cliargs.JSON(args[2], form)
+		}
 		if err != nil {
 			if info, statErr := os.Stat(args[2]); statErr == nil && info.Mode().IsRegular() {
 				err = fmt.Errorf("%s is a file, not a value; to import its records, use --file %[1]s", cliargs.Quote(args[2]))
 			}
-			return nil, err
-		}
-		program, err := c.Program(args[0])
-		if err != nil {
 			return nil, err
 		}
 		p, err := c.AppendContext(ctx, args[0], args[1], v, task.FullAck)

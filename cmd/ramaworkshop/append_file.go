@@ -18,6 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -41,6 +42,8 @@ type importFlags struct {
 	file, format, skip, ack string
 	noTags                  bool
 	maxValues               int
+	// recordType also applies to a single record.
+	recordType string
 }
 
 var ackLevels = map[string]task.AckLevel{"processed": task.FullAck, "stored": task.AppendAck}
@@ -48,6 +51,8 @@ var ackLevels = map[string]task.AckLevel{"processed": task.FullAck, "stored": ta
 func (f *importFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.file, "file", "", "import the records in this file")
+	flags.StringVar(&f.recordType, "type", "", "read the JSON as this struct type of the module, or as a Map")
+	_ = cmd.RegisterFlagCompletionFunc("type", completeRecordTypes) // cannot fail, because the flag exists
 	flags.StringVar(&f.format, "format", "auto", "layout of the imported input: auto, lines or array")
 	flags.StringVar(&f.skip, "skip", "",
 		"lines or array elements to omit from the import, such as 1-40,42; can be repeated")
@@ -123,17 +128,18 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 	if err == nil {
 		job.program, err = job.c.Program(module)
 	}
+	var form valuejson.Form
 	if stopExplaining(); err == nil {
+		form, err = f.form(cmd, job.program)
+	}
+	if err == nil {
 		job.reader, err = transfer.NewReader(meteredReader{in, &job.meter}, format, job.skip)
 	}
 	if err != nil {
 		_ = job.c.Close() // ignore this error in favor of the earlier one
 		return err
 	}
-	if f.noTags {
-		job.reader.Form = valuejson.Plain
-	}
-	job.reader.MaxValues = f.maxValues
+	job.reader.Form, job.reader.MaxValues = form, f.maxValues
 	// Relax the default --max-values limit for JSON Lines input. The limit guards against importing a whole file as one
 	// record by mistake, but JSON Lines has one record per line.
 	if !cmd.Flags().Changed("max-values") {
@@ -176,17 +182,24 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 	if job.reader.MaxMemory == 0 {
 		defer runtime.KeepAlive(make([]byte, importBallast))
 	}
+	isUnhandled := f.warnOfType(cmd, job.program, depot)
 	hide := func() {}
 	if f.file != "-" || !term.IsTerminal(os.Stdin.Fd()) {
 		hide = job.meter.show("records")
 	}
-	to := transfer.Depot{Client: job.c, Module: module, Name: depot, Level: ackLevels[f.ack], Grace: importGrace}
+	to := transfer.Depot{
+		Client: job.c, Module: module, Name: depot, Level: ackLevels[f.ack], Grace: importGrace,
+		ChecksFirst: f.recordType == "",
+	}
 	report, err := transfer.Import(ctx, to, job.program, job.reader, job.meter.records.Store)
 	hide()
+	if first, ok := errors.AsType[transfer.UnhandledMap](err); ok {
+		return failedAppend(f.unhandledError(cmd, job, depot, first), false)
+	}
 	out := importResult{Unit: job.reader.Format.Unit(), Report: report}
-	if report.Unhandled > 0 {
+	if report.Unhandled > 0 && !isUnhandled {
 		printLine(cmd.ErrOrStderr(), "No topology handles %s of this import. The topologies that read %s handle only "+
-			`these types: %s. Name a record's type with the key "#__record".`,
+			"these types: %s. To import records as one of them, use --type.",
 			plural.Count(int(report.Unhandled), "stored record"), depot, strings.Join(report.HandledTypes, ", "))
 	}
 	if err != nil {
@@ -197,6 +210,10 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 		skip := transfer.Union(job.skip, report.Stored, report.Unknown)
 		failsAgain := isTable || errors.Is(err, transfer.ErrTooLarge) && report.Records+report.UnknownRecords == 0
 		if !report.Complete && !failsAgain {
+			// The rest of an import that has begun must not be refused because it happens to start with a Map.
+			if f.recordType == "" && report.Records > 0 && job.program.Drops(depot, value.EmptyMap) {
+				f.recordType = valuejson.MapType
+			}
 			out.Resume = f.resumeCommand(cmd, module, depot, job.reader.Format, skip,
 				errors.Is(err, transfer.ErrTooManyValues))
 		}
@@ -228,6 +245,9 @@ func (f *importFlags) resumeCommand(
 	} else if flag := cmd.Flag("max-values"); flag.Changed {
 		words = append(words, "--max-values", flag.Value.String())
 	}
+	if f.recordType != "" {
+		words = append(words, "--type", f.recordType)
+	}
 	if f.noTags {
 		words = append(words, "--no-tags")
 	}
@@ -244,6 +264,14 @@ func (f *importFlags) resumeCommand(
 		line += " " + cliargs.Quote(w)
 	}
 	return line
+}
+
+// howToRun returns the words that introduce a result of resumeCommand.
+func (f *importFlags) howToRun() string {
+	if f.file == "-" {
+		return "send the same input to"
+	}
+	return "run"
 }
 
 // importError returns the error for an import that stopped early. The error has a text form and a JSON form.
@@ -318,12 +346,8 @@ func (f *importFlags) report(
 		code = exitBroken
 	}
 	if out.Resume != "" {
-		how := "run"
-		if f.file == "-" {
-			how = "send the same input to"
-		}
 		add("The other %s were not stored. To append them without duplicates, keep the %s numbers unchanged and %s:\n  %s",
-			units, out.Unit, how, out.Resume)
+			units, out.Unit, f.howToRun(), out.Resume)
 	}
 	if len(out.Unknown) > 0 {
 		add("That command omits the unknown %s. To send them again, which can create duplicates, use --skip %s instead.",

@@ -161,6 +161,8 @@ func TestNative(t *testing.T) {
 		t.Errorf("go.mod has changed: %s, %v", now, err)
 	}
 	checkOrder("eu")
+	l.expect("ANN 1 eu 200", "append", "Shop", "*orders", `{"item": "jam", "by": {"name": "ann", "role": 1}}`,
+		"--type", "Order")
 	l.expect("hello bob", "query", "Shop", "greet", `model.User{Name: "bob"}`)
 	l.expect("!/abort?key=[secret SHOP_TOKEN]", "append", "Shop", "*orders", `Order{Item: "abort"}`)
 	l.expect(`Setting regoin = "us"`, "status", "Shop")

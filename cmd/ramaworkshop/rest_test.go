@@ -119,7 +119,7 @@ func TestREST(t *testing.T) {
 		{"depot/*note/append", `{"data": 5}`, 400, `module Notes has no depot *note; did you mean *notes?`},
 		{"depot/*notes/append", `"hello"`, 400, `the request body must have the form {"data": "hello", "ackLevel": "ack"}, but got "hello"`},
 		{"depot/*notes/append", `hello`, 400, `the request body is not valid JSON: invalid character 'h'...line 1, column 1`},
-		{"depot/*notes/append", `{"data": 1, "ackLevel": 1}`, 400, `ackLevel must be ...but got a JSON number`},
+		{"depot/*notes/append", `{"data": 1, "ackLevel": 1}`, 400, `ackLevel must be ...but got 1`},
 		{"depot/*notes/append", `{"data": "#__hello"}`, 400, `invalid value "#__hello": #__hello: #__ must be followed by`},
 		{"depot/*notes/append", "{\"data\": \"a\xff\"}", 400, `the request body is not valid JSON: invalid UTF-8 at byte 11 (0xff), line 1, column 12`},
 		{"depot/*notes/append", `{"data": "` + strings.Repeat("x", 129<<20) + `"}`, 400, "the request body exceeds 128 MB"},

@@ -99,7 +99,7 @@ func TestImportAndExport(t *testing.T) {
 		}
 	}
 	write("6", "7", "eight", "9")
-	const resume = `ramaworkshop append Ledger '*in' --file 'my deposits' --format lines --skip 1-3`
+	const resume = `ramaworkshop append Ledger '*in' --file 'my deposits' --type Map --format lines --skip 1-3`
 	l.expectShell(`ramaworkshop append Ledger '*in' --file 'my deposits'`, 2, "line 5: ",
 		"Stored: lines 1-3 (2 records).", "\n  "+resume+"\n")
 	write("6", "7", "8", "9")
@@ -117,9 +117,9 @@ func TestImportAndExport(t *testing.T) {
 	l.expectShell(`gzip -dc in.jsonl.gz | cmp - copy && ! ls *.partial 2>/dev/null`, 0)
 	l.expectShell(`ramaworkshop export Ledger $$cents`, 2, "as in '$$cents'")
 	l.expectShell(`ramaworkshop export Ledger '*in' --partition 2`, 2, "has no partition 2")
-	l.expectShell(`echo '[{"to": "bo"}, 5]' | ramaworkshop append Ledger '*in' - --json`, 2,
+	l.expectShell(`echo '[{"to": "bo"}, 5]' | ramaworkshop append Ledger '*in' - --type Map --json`, 2,
 		"No topology handles 1 stored",
-		`"unit": "element"`, `"stored_ranges": "1"`, `"failed_at": 2`, `- --format array --skip 1"`)
+		`"unit": "element"`, `"stored_ranges": "1"`, `"failed_at": 2`, `- --type Map --format array --skip 1"`)
 	l.expectShell(`ramaworkshop append Ledger '*in' --file nothing`, 2, "no such file")
 	l.expectShell(`ramaworkshop append Ledger '*in' 5 --skip 1`, 2, "apply only to an import")
 

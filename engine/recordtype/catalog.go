@@ -190,6 +190,9 @@ func (c *Catalog) GoTypes() map[string][]reflect.Type {
 	return out
 }
 
+// AllGoTypes returns the structs that the catalog describes. The caller must not modify the result.
+func (c *Catalog) AllGoTypes() []reflect.Type { return c.types }
+
 // RepeatedKeys returns an error for each struct that has two fields with one key, unless the older catalog has the same
 // struct.
 func (c *Catalog) RepeatedKeys(old *Catalog) (errs []error) {

@@ -17,7 +17,8 @@ import (
 //   - Version 2 added schemas.
 //   - Version 3 added Source.Types.
 //   - Version 9 added Source.Handlers.
-const catalogVersion = 11
+//   - Version 12 added RecordTypes.
+const catalogVersion = 12
 
 // EncodeCatalog appends to b the catalog of p, a description of the module for other processes.
 func EncodeCatalog(b []byte, p *Program) []byte { return encodeCatalog(b, p, catalogVersion) }
@@ -129,6 +130,11 @@ func (w *wire) catalog(p *Program, version int) {
 			q.Inputs, q.Routed = inputs, routed
 		}
 	})
+	if version > 11 && w.reads {
+		w.bytes(&p.RecordTypes.Encoded)
+	} else if version > 11 {
+		w.bytes(new(p.RecordTypes.Encode()))
+	}
 }
 
 // mirror encodes or decodes a Mirror. *m is nil if the object is not a mirror.

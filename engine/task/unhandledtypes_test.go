@@ -43,5 +43,8 @@ func TestUnhandled(t *testing.T) {
 		if got := catalog.Unhandled(c.depot, c.record); !slices.Equal(got, c.want) {
 			t.Errorf("%s in %s: got %q, want %q", value.String(c.record), c.depot, got, c.want)
 		}
+		if n := testing.AllocsPerRun(10, func() { catalog.Drops(c.depot, c.record) }); n > 0 {
+			t.Errorf("%s in %s: Drops allocates %v times, but runs for every imported record", value.String(c.record), c.depot, n)
+		}
 	}
 }

@@ -1,25 +1,38 @@
 package value
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
 // This file matches the keys of a map or a record with the fields of a struct, for a Decoder.
 
-var keySeparators = strings.NewReplacer("-", "", "_", "", " ", "", "?", "")
+// LooseKey appends to b the form that all spellings of a key share. It has no separators and no lower-case letters.
+func LooseKey(b, key []byte) []byte {
+	for len(key) > 0 {
+		r, size := utf8.DecodeRune(key)
+		if key = key[size:]; r != '-' && r != '_' && r != ' ' && r != '?' {
+			b = utf8.AppendRune(b, unicode.ToUpper(r))
+		}
+	}
+	return b
+}
 
 // NamesField reports whether a key, such as "user-id", corresponds to a field, such as UserID.
 func NamesField(key string, f reflect.StructField) bool {
 	tag := f.Tag.Get("rama")
 	name, _, _ := strings.Cut(tag, ",") // as in "name,omitempty"
+	var a, b [32]byte
 	return tag != "" && key == tag ||
-		strings.EqualFold(keySeparators.Replace(key), keySeparators.Replace(cmp.Or(name, f.Name)))
+		bytes.EqualFold(LooseKey(a[:0], []byte(key)), LooseKey(b[:0], []byte(cmp.Or(name, f.Name))))
 }
 
 // mismatch is a value that has no key for any of the given fields of the struct type t.

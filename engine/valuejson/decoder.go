@@ -124,6 +124,16 @@ func (d *Decoder) Next() (Token, error) {
 	return Token{kind, d.unquoted}, err
 }
 
+// Peek returns the Kind of the next token, without reading it.
+func (d *Decoder) Peek() jsontext.Kind { return d.json.PeekKind() }
+
+// Raw reads a value, and returns its JSON. Under Parse, that is a part of the text. Otherwise the next token overwrites
+// it.
+func (d *Decoder) Raw() ([]byte, error) {
+	text, err := d.json.ReadValue()
+	return text, failure(err)
+}
+
 // Value reads the rest of the value that begins with a token, as Plain does.
 func (d *Decoder) Value(first Token) (any, error) { return d.value(first, false) }
 

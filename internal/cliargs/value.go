@@ -43,9 +43,15 @@ func Value(text string, loadSource func() (*bundle.Source, error)) (any, error) 
 		}
 		return parseExpression(text, source)
 	}
-	v, err := valuejson.Parse([]byte(text), valuejson.Plain)
+	return JSON(text, valuejson.Plain)
+}
+
+// JSON parses a command-line argument that must be JSON.
+func JSON(text string, form valuejson.Form) (any, error) {
+	text = strings.TrimPrefix(text, "\ufeff")
+	v, err := valuejson.Parse([]byte(text), form)
 	if err != nil {
-		return nil, jsonError(plain, err)
+		return nil, jsonError(strings.TrimSpace(text), err)
 	}
 	return v, nil
 }

@@ -4,13 +4,20 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
+
+type Book struct {
+	Seat  string
+	Price float64
+}
 
 // fakeCluster is a client whose appends succeed or fail depending on the record. For example, appending "lost" fails
 // with ErrLost.
@@ -18,7 +25,7 @@ type fakeCluster struct{ transfer.Client }
 
 func (fakeCluster) DepotInfo(context.Context, string, string) (int, error) { return 1, nil }
 func (fakeCluster) ProgramContext(context.Context, string) (*task.Program, error) {
-	return &task.Program{}, nil
+	return &task.Program{RecordTypes: valuejson.Types{Structs: []reflect.Type{reflect.TypeFor[Book]()}}}, nil
 }
 
 func (fakeCluster) AppendContext(_ context.Context, _, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
@@ -63,6 +70,34 @@ func TestBatch(t *testing.T) {
 		_, err := sendBatch(t.Context(), fakeCluster{}, "M", "*d", []byte(`{"data": `+data+`}`))
 		if !isClientError(err) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.20s: %v", data, err)
+		}
+	}
+}
+
+func TestBatchEnvelope(t *testing.T) {
+	for body, want := range map[string]string{
+		` {"data": [{"seat": "#__L1", "price": 2}, {"sead": ""}], "other": [{}], "Type": "Book"}`: `{"t":{"price":2.0,` +
+			`"seat":"#__L1"}}},{"stored":false,"error":"nothing was stored: invalid value {\"sead\": \"\"}: Book: unknown key`,
+		`{"type": null, "ackLevel": null, "data": ["#__L1"]}`: `{"t":1}`,
+		`{"type": "Bok", "data": [{}]}`:                       `invalid "type": the module has no struct type "Bok"; did you mean Book?`,
+		`{"type": 5, "data": [{}]}`:                           `"type" must be the name of a struct type`,
+		`{"ackLevel": [], "data": [1]}`:                       `ackLevel must be`,
+		`{"type": "Book"}`:                                    `must have the form`,
+		`[1]`:                                                 `must have the form`,
+		// A mistake in the syntax refuses the valid records that precede it.
+		"{\"data\": [1,\n2,]}":            `trailing comma at line 2, column 2`,
+		`{"data": [1, {"a": 1, "a": 2}]}`: `duplicate key "a" at line 1, column 23`,
+		`{"data": [1], "data": [2]}`:      `duplicate key "data"`,
+		`{"data": [1]} 2`:                 `unexpected data after the JSON value`,
+		`{"data": [1`:                     `unexpected end of JSON input`,
+	} {
+		batch, err := sendBatch(t.Context(), fakeCluster{}, "M", "*d", []byte(body))
+		got, _ := json.Marshal(batch)
+		if isClientError(err) {
+			got = []byte(err.Error())
+		}
+		if !strings.Contains(string(got), want) {
+			t.Errorf("%s: got %s, %v, want %s", body, got, err, want)
 		}
 	}
 }

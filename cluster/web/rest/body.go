@@ -23,8 +23,7 @@ const (
 	bodyTimeout = time.Minute
 )
 
-// readBody returns the body of a request as one valid JSON value in UTF-8. It returns an error if the body is larger
-// than limit bytes.
+// readBody returns the body of a request in UTF-8. It returns an error if the body is larger than limit bytes.
 func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, error) {
 	// The deadline is best effort: the ResponseWriter that tests use does not support deadlines.
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout))
@@ -47,15 +46,21 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 	if b = bytes.TrimRightFunc(b, unicode.IsSpace); len(b) == 0 {
 		return nil, badf("the request body is empty: send a JSON value")
 	}
-	if err := valuejson.Check(b); err != nil {
-		// Ignore any error from ParseMediaType, because the Content-Type header is optional.
-		_, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
-		if charset := params["charset"]; charset != "" && !strings.EqualFold(charset, "utf-8") && !utf8.Valid(b) {
-			return nil, badf("charset %q is not supported: %w; send the request body as UTF-8", charset, err)
-		}
-		return nil, badf("the request body is not valid JSON: %w", err)
-	}
 	return b, nil
+}
+
+// checkSyntax returns an error if the body of a request is not exactly one JSON value.
+func checkSyntax(r *http.Request, body []byte) error {
+	err := valuejson.Check(body)
+	if err == nil {
+		return nil
+	}
+	// Ignore any error from ParseMediaType, because the Content-Type header is optional.
+	_, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	if charset := params["charset"]; charset != "" && !strings.EqualFold(charset, "utf-8") && !utf8.Valid(body) {
+		return badf("charset %q is not supported: %w; send the request body as UTF-8", charset, err)
+	}
+	return badf("the request body is not valid JSON: %w", err)
 }
 
 func tooLargeError(limit int64, suffix string) error {

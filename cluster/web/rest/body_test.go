@@ -74,6 +74,9 @@ func TestReadBody(t *testing.T) {
 			r.Header.Set(name, v)
 		}
 		got, err := readBody(httptest.NewRecorder(), r, limit)
+		if err == nil {
+			err = checkSyntax(r, got)
+		}
 		if c.wantErr == "" && (err != nil || string(got) != text) ||
 			c.wantErr != "" && (!isClientError(err) || !strings.Contains(err.Error(), c.wantErr)) {
 			t.Errorf("%s: got %.40q, %v, want error %q", c.name, got, err, c.wantErr)

@@ -31,6 +31,8 @@ func appendBody(data object) object {
 	return object{"type": "object", "required": []string{"data"}, "properties": object{
 		"data":     data,
 		"ackLevel": object{"type": "string", "enum": []string{"ack", "appendAck", "none"}, "default": "ack"},
+		"type": object{"type": "string", "description": "The name of one of the module's struct types. Each record is " +
+			"then a plain JSON object with that struct's fields."},
 	}}
 }
 

@@ -6,6 +6,8 @@
 //	POST /rest/MODULE/pstate/$$PSTATE/selectOne    the same, for a path that visits exactly one value
 //	POST /rest/MODULE/query/QUERY/invoke           a list of arguments
 //
+// An append can also have "type", the name of the module's struct that its records are read as.
+//
 // If the cluster uses TLS, every request needs a token (package auth). Appends require the append role, and all other
 // routes require the read role.
 //
@@ -41,7 +43,6 @@ package rest
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -50,6 +51,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
@@ -94,54 +96,28 @@ func handleRequest(w http.ResponseWriter, r *http.Request, open func(context.Con
 	if err != nil {
 		return nil, err
 	}
+	var result any
 	c, err := open(r.Context())
+	if err == nil {
+		result, err = answer(&request{r.Context(), c, r.PathValue("module"), r.PathValue("name"), body})
+	}
 	if err != nil {
-		return nil, err
+		// Every route parses its whole body before it acts, so a mistake in the syntax is the first cause.
+		return nil, cmp.Or(checkSyntax(r, body), err)
 	}
-	return answer(&request{r.Context(), c, r.PathValue("module"), r.PathValue("name"), body})
-}
-
-var ackLevels = map[string]task.AckLevel{"": task.FullAck, "ack": task.FullAck, "appendAck": task.AppendAck,
-	"none": task.NoAck}
-
-// parseAppendRequest parses the body of an append request. Error messages show exampleData as a sample of valid data.
-func parseAppendRequest(body []byte, exampleData string) (json.RawMessage, task.AckLevel, error) {
-	var sent struct {
-		Data     json.RawMessage `json:"data"`
-		AckLevel string          `json:"ackLevel"`
-	}
-	err := json.Unmarshal(body, &sent)
-	if mistyped := (*json.UnmarshalTypeError)(nil); errors.As(err, &mistyped) && mistyped.Field != "" {
-		return nil, 0, badf(`ackLevel must be "ack", "appendAck" or "none", but got a JSON %s`, mistyped.Value)
-	}
-	if err != nil || sent.Data == nil {
-		return nil, 0, badf(`the request body must have the form {"data": %s, "ackLevel": "ack"}, but got %s`,
-			exampleData, excerpt(body))
-	}
-	level, ok := ackLevels[sent.AckLevel]
-	if !ok {
-		return nil, 0, badf(`ackLevel must be "ack", "appendAck" or "none", but got %q`, sent.AckLevel)
-	}
-	return sent.Data, level, nil
+	return result, nil
 }
 
 func appendTo(r *request) (any, error) {
-	data, level, err := parseAppendRequest(r.body, `"hello"`)
+	a, err := readAppendRequest(r.ctx, r.c, r.module, r.name, r.body, false)
 	if err != nil {
 		return nil, err
 	}
-	v, err := decodeValue(data)
+	v, err := decodeValue(a.records[0], a.form)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := r.c.DepotInfo(r.ctx, r.module, r.name); err != nil {
-		return nil, err
-	}
-	program, err := r.c.ProgramContext(r.ctx, r.module)
-	if err != nil {
-		return nil, err
-	}
-	p, err := r.c.AppendContext(r.ctx, r.module, r.name, v, level)
+	p, err := r.c.AppendContext(r.ctx, r.module, r.name, v, a.level)
 	switch {
 	case err == nil:
 	case errors.Is(err, task.ErrNotStored), errors.Is(err, task.ErrClosed): // the workers cannot be reached
@@ -149,7 +125,7 @@ func appendTo(r *request) (any, error) {
 	default: // the depot exists but rejects the record
 		return nil, &badRequest{err}
 	}
-	a, err := p.Wait(r.ctx)
+	answer, err := p.Wait(r.ctx)
 	if err != nil {
 		p.GiveUp()
 		// Replace "context canceled" with the actual cause, such as a shutdown of the node.
@@ -159,10 +135,10 @@ func appendTo(r *request) (any, error) {
 		return nil, &afterSendError{err}
 	}
 	returned := map[string]any{}
-	if warning := unhandledWarning(program, r.name, v); warning != "" {
+	if warning := unhandledWarning(a.program, r.name, v); warning != "" {
 		returned["warning"] = warning
 	}
-	acks, _ := a.(task.Acks)
+	acks, _ := answer.(task.Acks)
 	for _, ack := range acks {
 		returned[ack.Topology] = value.JSON(ack.V)
 	}
@@ -177,8 +153,7 @@ func unhandledWarning(p *task.Program, depot string, record any) string {
 		return ""
 	}
 	return fmt.Sprintf("no topology handles this record: the topologies that read %s handle only these types: %s. "+
-		`Name the type with the key "#__record", or use the append command or the Go client`, depot,
-		strings.Join(types, ", "))
+		`Name the type beside "data", as in "type": %q`, depot, strings.Join(types, ", "), types[0])
 }
 
 func selectAll(r *request) ([]any, error) {
@@ -210,7 +185,7 @@ func selectOne(r *request) (any, error) {
 }
 
 func invoke(r *request) (any, error) {
-	v, err := decodeValue(r.body)
+	v, err := decodeValue(r.body, valuejson.Tagged)
 	if err != nil {
 		return nil, err
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
-// decodeValue decodes a value from JSON. A string may start with a type tag: for example, "#__L10" is the integer 10.
-func decodeValue(b []byte) (any, error) {
-	v, err := valuejson.Parse(b, valuejson.Tagged)
+// decodeValue reads a value from a request's JSON.
+func decodeValue(b []byte, form valuejson.Form) (any, error) {
+	v, err := valuejson.Parse(b, form)
 	if err != nil {
 		return nil, badf("invalid value %s: %w", excerpt(b), err)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
 // TestValues decodes values from JSON and encodes them again. Each case is an input and the expected output or error.
@@ -30,7 +31,7 @@ func TestValues(t *testing.T) {
 		{`["ab", "\ud83d"]`, `unpaired surrogate \ud83d at byte 8`},
 		{`9223372036854775808`, `is too large for a Long`}, {`{"a": `, `invalid value {"a": : unexpected end of JSON input`},
 	} {
-		v, err := decodeValue([]byte(c[0]))
+		v, err := decodeValue([]byte(c[0]), valuejson.Tagged)
 		got := ""
 		if err == nil {
 			b, err := json.Marshal(value.JSON(v))
@@ -45,7 +46,7 @@ func TestValues(t *testing.T) {
 			t.Errorf("%s is %s, and not %s", c[0], got, c[1])
 		}
 	}
-	if v, err := decodeValue([]byte(`"#__F0.5"`)); err != nil || !value.Equal(v, 0.5) {
+	if v, err := decodeValue([]byte(`"#__F0.5"`), valuejson.Tagged); err != nil || !value.Equal(v, 0.5) {
 		t.Errorf("%v, %v", v, err)
 	}
 }
