@@ -44,7 +44,7 @@ func TestUnhandled(t *testing.T) {
 			t.Errorf("%s in %s: got %q, want %q", value.String(c.record), c.depot, got, c.want)
 		}
 		if n := testing.AllocsPerRun(10, func() { catalog.Drops(c.depot, c.record) }); n > 0 {
-			t.Errorf("%s in %s: Drops allocates %v times, but runs for every imported record", value.String(c.record), c.depot, n)
+			t.Errorf("%s in %s: Drops allocates %v times", value.String(c.record), c.depot, n)
 		}
 	}
 }

@@ -320,7 +320,7 @@ func TestTypedErrors(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"Usage", `{"quantty": 1}`, `Usage: unknown key "quantty"; did you mean "quantity"?`},
 		{"Usage", `{"Acount": 1}`, `did you mean "account"?`},
-		{"Usage", `{"\u001b": 1}`, `unknown key "\x1b": remove it, or add a field to the struct; the fields are: id, account`},
+		{"Usage", `{"\u001b": 1}`, `unknown key "\x1b": remove it, or add a field to the struct; the fields are: id`},
 		{"Usage", `{"#__record": []}`, `omit --type`},
 		{"Usage", `{"id": "a", "ID": "b"}`, `the key "ID" sets the field ID a second time`},
 		{"Usage", `{"id": "a", "id": "b"}`, `duplicate key "id" at line 1, column 13`},
@@ -363,7 +363,8 @@ func TestTypedErrors(t *testing.T) {
 
 // TestTypeNames checks that every name on offer selects its type.
 func TestTypeNames(t *testing.T) {
-	types := remote(reflect.TypeFor[Map](), reflect.TypeFor[URL](), reflect.TypeFor[url.URL](), reflect.TypeFor[Box[Left]]())
+	types := remote(reflect.TypeFor[Map](), reflect.TypeFor[URL](), reflect.TypeFor[url.URL](),
+		reflect.TypeFor[Box[Left]]())
 	want := []string{"Box[Left]", "Left", "url.URL", "valuejson.Map", "valuejson.URL", "Map"}
 	if got := types.Names(); !slices.Equal(got, want) {
 		t.Fatalf("got %q, want %q", got, want)

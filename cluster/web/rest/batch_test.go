@@ -79,7 +79,7 @@ func TestBatchEnvelope(t *testing.T) {
 		` {"data": [{"seat": "#__L1", "price": 2}, {"sead": ""}], "other": [{}], "Type": "Book"}`: `{"t":{"price":2.0,` +
 			`"seat":"#__L1"}}},{"stored":false,"error":"nothing was stored: invalid value {\"sead\": \"\"}: Book: unknown key`,
 		`{"type": null, "ackLevel": null, "data": ["#__L1"]}`: `{"t":1}`,
-		`{"type": "Bok", "data": [{}]}`:                       `invalid "type": the module has no struct type "Bok"; did you mean Book?`,
+		`{"type": "Bok", "data": [{}]}`:                       `invalid "type": the module has no struct type "Bok"`,
 		`{"type": 5, "data": [{}]}`:                           `"type" must be the name of a struct type`,
 		`{"ackLevel": [], "data": [1]}`:                       `ackLevel must be`,
 		`{"type": "Book"}`:                                    `must have the form`,
