@@ -235,5 +235,8 @@ func (r *reader) mismatch(t Token) error {
 		'{': "an object", '[': "an array", 'n': "null", 't': "true", 'f': "false",
 		'"': "the string " + value.Brief(string(t.Text)), '0': value.Cut(value.Printable(string(t.Text)), value.Quoted),
 	}[byte(t.Kind)]
-	return misfit("expected %s (%s), but found %s", cmp.Or(expected, "an object"), r.Name, found)
+	if expected = cmp.Or(expected, "an object"); r.Name != "string" {
+		expected += " (" + r.Name + ")"
+	}
+	return misfit("expected %s, but found %s", expected, found)
 }
