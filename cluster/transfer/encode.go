@@ -90,7 +90,8 @@ func closeWith(b []byte, bracket byte) []byte {
 // hasPlainNames reports whether a record type's field names can be used unchanged as the keys of a JSON object.
 func hasPlainNames(t *value.RecordType) bool {
 	for i, name := range t.Fields {
-		if !utf8.ValidString(name) || strings.HasPrefix(name, valuejson.TagPrefix) || slices.Contains(t.Fields[:i], name) {
+		isTagged := strings.HasPrefix(name, valuejson.TagPrefix)
+		if !utf8.ValidString(name) || isTagged || slices.Contains(t.Fields[:i], name) {
 			return false
 		}
 	}

@@ -17,7 +17,9 @@ var ErrUngrouped = fmt.Errorf("%w: the depot does not accept this group of recor
 // partitions. A stream topology or a migration can fail on each record separately.
 func (p *Program) TakesGroups(name string) bool {
 	i := slices.IndexFunc(p.Depots, func(d Depot) bool { return d.Name == name })
-	reads := func(s Stream) bool { return slices.ContainsFunc(s.Sources, func(s Source) bool { return s.Depot == i }) }
+	reads := func(s Stream) bool {
+		return slices.ContainsFunc(s.Sources, func(s Source) bool { return s.Depot == i })
+	}
 	return i >= 0 && !p.Depots[i].needsCode() && p.Depots[i].Migration == nil && !slices.ContainsFunc(p.Streams, reads)
 }
 

@@ -263,7 +263,7 @@ func (p *process) isValue(name string) bool {
 
 // goValues converts a list of values in Go or JSON, possibly with bare UUIDs, to Go.
 func goValues(text string) string {
-	if list, err := valuejson.Parse([]byte("[" + text + "]"), valuejson.Plain); err == nil {
+	if list, err := valuejson.Parse([]byte("["+text+"]"), valuejson.Plain); err == nil {
 		text = strings.TrimSuffix(strings.TrimPrefix(govalue.ForPrompt(list), "L{"), "}")
 	}
 	return cliargs.ReplaceUUIDs(text, cliargs.UUIDLiteral)

@@ -3,7 +3,6 @@ package rest
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
@@ -52,7 +51,9 @@ func sendBatch(ctx context.Context, c transfer.Client, module, depot string, bod
 		f := client.FailedAppend(err, sent)
 		out.Failed, out.Results = out.Failed+1, append(out.Results, Result{Stored: f.Stored, Error: f.Error})
 	}
-	to := transfer.Depot{Client: c, Module: module, Name: depot, Level: a.level, KeepGoing: true}
+	to := transfer.Depot{
+		Client: c, Module: module, Name: depot, Level: a.level, KeepGoing: true, Grouped: a.program.TakesGroups(depot),
+	}
 	to.Send(ctx, next, func(o *transfer.Outcome) {
 		if o.Err != nil {
 			fail(o.Err, o.Sent)
@@ -67,9 +68,7 @@ func sendBatch(ctx context.Context, c transfer.Client, module, depot string, bod
 		out.Results = append(out.Results, result)
 	})
 	for len(out.Results) < len(a.records) {
-		fail(cmp.Or(context.Cause(ctx), errNotSent), false)
+		fail(cmp.Or(context.Cause(ctx), transfer.ErrNotSent), false)
 	}
 	return out, nil
 }
-
-var errNotSent = errors.New("the record was not sent, because the cluster failed to store an earlier one")
