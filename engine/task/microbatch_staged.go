@@ -70,7 +70,7 @@ func (s *stagingArea) load(db *storage.DB) error {
 // stage packs an attempt's writes into staged rows, to be applied later. It adds the rows to the batch dst.
 func (s *stagingArea) stage(a attempt, writes, dst *storage.Batch) {
 	s.attempt, s.first, s.next = a, 0, 0
-	row := a.append(nil)
+	row := a.append(make([]byte, 0, min(writes.Size(), stagedRowBytes)+64))
 	headerLen := len(row)
 	flushRow := func() {
 		if len(row) > headerLen {
