@@ -12,6 +12,10 @@
 // A partition looks for a row in its decoded rows, then in the process's cache of encoded rows, and then in Pebble.
 // Scans read Pebble directly. An insert after the last element of a collection reads nothing (insert.go).
 //
+// Once many reads of one structure of the schema have found nothing, a Bloom filter of its keys answers most such reads
+// (keyfilter.go). A thread's filters may take as much memory as its shared decoded rows. A filter that has too many
+// keys for that is dropped.
+//
 // A thread keeps the rows of its current batch and the last row that it has read, however large they are. Other large
 // rows that were read recently can double its share of decoded rows. Rows of 1 MB also enlarge Pebble's buffers for
 // flushes and compactions, which the budget does not count.

@@ -23,7 +23,7 @@ func (r *rows) encodedKey(key string) []byte {
 // putEncoded caches val, the encoding of w. An empty entry means that the row is known not to exist.
 func (r *rows) putEncoded(w *row, val []byte) {
 	r.budget.encoded.put(r.encodedKey(w.key), val)
-	w.encoded = true
+	w.encoded, r.cachesAbsence = true, r.cachesAbsence || len(val) == 0
 }
 
 func (r *rows) removeEncoded(key string) {
@@ -46,8 +46,12 @@ func (r *rows) fetch(w *row) (n int, err error) {
 			return len(r.buf), err
 		}
 	}
-	if w.val, w.has, err = r.read(w.key); err != nil || !w.has {
+	if w.val, w.has, err = r.read(w.key); err != nil {
 		return 0, err
+	}
+	if !w.has {
+		r.noteMiss(w.key)
+		return 0, nil
 	}
 	val := r.buf[len(r.prefix[w.key[0]])+len(w.key)-1:]
 	if r.budget.overflowed {

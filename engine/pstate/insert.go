@@ -36,6 +36,9 @@ func (r *rows) dropTail(key string) {
 // the storage key of that element's row.
 func (c *coll) exists(k any, key []byte) (bool, error) {
 	r := rowsOf(c.p)
+	if r.meter == nil && r.isAbsent(key) {
+		return false, nil
+	}
 	// Recent scans and inserts often reveal the answer without a read. This shortcut is off in two cases:
 	//  - Reads are being counted (r.meter). The counts must not depend on what is cached.
 	//  - A migration is running (c.p.mig). It writes rows of its own.
