@@ -22,6 +22,7 @@ type sourceCursor struct {
 	id       int64
 	from, to int64
 	dirty    bool // modified since it was last stored
+	small    bool // the records are known to fit in maxEventBytes
 	// To find a failing record, a microbatch is retried with fewer and fewer records. During this search, bisecting is
 	// true, and the microbatch reads only the offsets [first, end).
 	bisecting  bool
@@ -119,11 +120,16 @@ func (s *sourceCursor) assign(id int64, maxRecords, maxBytes int) {
 		from := max(s.to, s.depot.Start())
 		to := min(s.depot.End(), from+int64(maxRecords))
 		// Ignore an error here. The microbatch reports the error later, when it reads the records.
-		if upto, err := s.depot.Upto(from, to, maxBytes); err == nil {
+		upto, err := s.depot.Upto(from, to, min(maxBytes, maxEventBytes))
+		small := err == nil && upto == to
+		if !small && maxBytes > maxEventBytes {
+			upto, err = s.depot.Upto(from, to, maxBytes)
+		}
+		if err == nil {
 			to = upto
 		}
 		if to > from {
-			s.id, s.from, s.to, s.dirty = id, from, to, true
+			s.id, s.from, s.to, s.dirty, s.small = id, from, to, true, small
 		}
 	case s.ticks > 0:
 		s.id, s.from, s.to, s.ticks = id, 0, 1, 0
@@ -161,8 +167,10 @@ func (s *sourceCursor) read(id, offset, most int64) (rs []depot.Record, next int
 		return []depot.Record{{}}, 0, nil
 	}
 	end := to
-	if to, err = s.depot.Upto(from, min(to, from+most), maxEventBytes); err != nil {
-		return nil, 0, err
+	if to = min(to, from+most); !s.small {
+		if to, err = s.depot.Upto(from, to, maxEventBytes); err != nil {
+			return nil, 0, err
+		}
 	}
 	if to < end {
 		next = to
