@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -215,7 +216,7 @@ func (p *Partition) Records(from, to int64) ([]Record, error) {
 		return nil, fmt.Errorf("read %s from %d to %d: %w: valid offsets are from %d (inclusive) to %d "+
 			"(exclusive)", p.name, from, to, ErrOffset, p.start, p.visible)
 	}
-	var out []Record
+	out := slices.Grow([]Record(nil), int(min(to-from, 1024)))
 	next, err := p.each(from, to, func(offset int64, row []byte) (bool, error) {
 		r, ok, err := p.read(offset, row)
 		if err == nil && ok {
