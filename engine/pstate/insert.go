@@ -74,6 +74,9 @@ func (c *coll) resize(key []byte, delta int64) error {
 		return nil
 	}
 	if t == nil {
+		if f := r.filterOf(key); f != nil && string(key) < f.end && !f.isCrowded() {
+			return nil // the filter spares the reads already, and a tail begins with a scan
+		}
 		t = &tail{}
 	}
 	if delta > 0 {

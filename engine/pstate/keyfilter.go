@@ -48,6 +48,8 @@ func (f *keyFilter) add(key []byte) (isNew bool) {
 	return isNew
 }
 
+func (f *keyFilter) isCrowded() bool { return f.keys >= crowdedKeys*len(f.words) }
+
 // filterIndex returns the index in rows.filters for a row's key.
 func filterIndex(space, node byte) int { return int(node)*(inMarks+1) + int(space) }
 
@@ -85,13 +87,17 @@ func (r *rows) noteMiss(key string) {
 		r.filters = append(r.filters, make([]keyFilter, i+1-len(r.filters))...)
 	}
 	f := &r.filters[i]
-	if f.credit += missEntries; f.credit < sliceEntries {
+	f.credit += missEntries
+	n := len(f.words)
+	if n == 0 && f.credit < sliceEntries {
 		return
 	}
-	n := len(f.words)
 	larger := min(max(firstWords, filterGrowth*n), n+r.budget.limit/8-r.budget.filterWords)
-	if f.keys >= crowdedKeys*n && larger > n+n/2 {
+	if f.isCrowded() && larger > n+n/2 {
 		r.resetFilter(f, node, larger)
+	}
+	if f.credit < sliceEntries {
+		return
 	}
 	if f.keys >= uselessKeys*len(f.words) || r.extendFilter(f, node) != nil {
 		// Try again much later: by then, rows may have been deleted, or other filters may have released their memory.

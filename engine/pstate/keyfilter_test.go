@@ -36,7 +36,8 @@ func TestKeyFiltersAgainstModel(t *testing.T) {
 			reached["absent"] = reached["absent"] || r.isAbsent([]byte(k))
 			got, ok, err := r.get([]byte(k), v)
 			if want, exists := model[v.index()][k]; err != nil || ok != exists || got != want {
-				t.Fatalf("limit %d, view %v, %q: got %.9v %v (%v), want %.9v %v", limit, v, k, got, ok, err, want, exists)
+				t.Fatalf("limit %d, view %v, %q: got %.9v %v (%v), want %.9v %v",
+					limit, v, k, got, ok, err, want, exists)
 			}
 		}
 		readMany := func(v View) {

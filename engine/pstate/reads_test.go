@@ -93,3 +93,35 @@ func TestWriteWithoutRead(t *testing.T) {
 		s.commit()
 	}
 }
+
+// Short ascending runs in many sets would each start to track a tail, which takes a scan.
+func TestRunsOfInsertsSeldomScan(t *testing.T) {
+	const sets, size = 500, 20
+	s := open(t, mapOf(long, sub(setOf(long))))
+	budget := pstate.NewBudget(1<<20, 0, nil)
+	s.p = pstate.Open(s.db, 1, 0, 0, s.p.Definition())
+	s.p.Share(&budget)
+	compile := func(ns ...nav) *path.Compiled {
+		c, err := path.Compile(ns)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return c
+	}
+	for k := range sets {
+		for i := range size + 2 { // the last two are duplicates
+			insert := compile(n("Key", k), n("NoneElem"), n("TermVal", i%size))
+			if err := s.p.Transform(insert, &path.Env{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s.commit()
+		got, err := s.p.SelectOne(pstate.Committed, compile(n("Key", k), n("View", count)), &path.Env{})
+		if err != nil || got != int64(size) {
+			t.Fatalf("set %d has the size %v (%v), want %d", k, got, err, size)
+		}
+	}
+	if scans := s.p.Reads().Scans; scans > sets/2 {
+		t.Errorf("%d scans for %d sets", scans, sets)
+	}
+}
