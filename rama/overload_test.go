@@ -192,7 +192,9 @@ func TestSuddenlySlowTargetRepeatsNothing(t *testing.T) {
 func TestUpdateDuringOverloadRepeatsNothing(t *testing.T) {
 	const records = 600
 	for _, route := range overloadRoutes {
-		for _, cost := range []time.Duration{20 * time.Millisecond, 400 * time.Millisecond} {
+		// An update waits 10 seconds for the records in progress. Each of the four windows can double before it learns of
+		// the overload, so 32 records must fit in that time.
+		for _, cost := range []time.Duration{20 * time.Millisecond, 250 * time.Millisecond} {
 			t.Run(fmt.Sprint(route, ", ", cost), func(t *testing.T) {
 				o := &overload{route: route, work: &slowWork{cost: cost}}
 				o.run(t, func(t *testing.T, c *Cluster) {
