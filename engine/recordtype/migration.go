@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -393,9 +394,14 @@ func Guard(pending Facts, fn func(any) (any, error)) func(any) (any, error) {
 		f.Node, f.Role = 0, Value
 		outdated.Add(f)
 	}
+	// A tracker reports each fact once, so it is reused only while it has seen no outdated one.
+	trackers := sync.Pool{New: func() any { return new(Tracker) }}
 	return func(v any) (any, error) {
 		out, err := fn(v)
-		var t Tracker
+		if err != nil {
+			return out, err
+		}
+		t := trackers.Get().(*Tracker)
 		t.Note(0, Value, out)
 		t.Drain(func(f Fact) {
 			if f.Role = Value; outdated[f] && err == nil {
@@ -403,6 +409,9 @@ func Guard(pending Facts, fn func(any) (any, error)) func(any) (any, error) {
 					"convert it, and update the module with the same migration ID", signature(f.Record.Name, f.Record.Fields))
 			}
 		})
+		if err == nil {
+			trackers.Put(t)
+		}
 		return out, err
 	}
 }

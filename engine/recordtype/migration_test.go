@@ -23,3 +23,16 @@ func TestNamesakeDoesNotHideRefusal(t *testing.T) {
 		}
 	}
 }
+
+// Guard remembers the forms of earlier results, which must not hide an unconverted record.
+func TestGuardRejectsEveryUnconvertedRecord(t *testing.T) {
+	paid := value.RecordTypeOf("shop.Paid", "cents")
+	old, converted := value.NewRecord(paid, "5"), value.NewRecord(paid, int64(5))
+	pending := Facts{{Record: paid, Field: "cents", Kind: value.KindString}: true}
+	guarded := Guard(pending, func(v any) (any, error) { return v, nil })
+	for i, r := range []*value.Record{converted, converted, old, old, converted, old} {
+		if _, err := guarded(r); (err != nil) != (r == old) {
+			t.Errorf("call %d, with %v: got the error %v", i, r, err)
+		}
+	}
+}
