@@ -32,21 +32,48 @@ func (th *Thread) sliceGap() int64 {
 	return sliceMillis
 }
 
-// slice runs one slice of a migration, through migrate. The slice is smaller than sliceRows, or empty, if the work that
-// began at the given time has taken long enough for one turn.
+// A migrated is a partition of a depot or PState that a slice rewrites.
+type migrated interface {
+	Migrating() bool
+	HasInheritedError() bool
+}
+
+// slice runs one slice of p's migration, through migrate. The slice is smaller than sliceRows, or empty, if the work
+// that began at the given time has taken long enough for one turn. It is larger if the thread has time to spare.
 //
 // If the migration has an inherited error, the slice is never empty. The task reports that error until it has retried
 // the row, so a repaired migration would otherwise look failed while other tasks use up the turns.
-func (th *Thread) slice(began int64, inheritedErr bool, migrate func(rows int) error) error {
+func (th *Thread) slice(began int64, p migrated, migrate func(rows int) error) error {
 	if th.env.EndsTurn == nil {
 		return migrate(sliceRows)
 	}
 	enough := func() bool { return th.env.EndsTurn(began) }
-	if !inheritedErr && enough() {
+	if !p.HasInheritedError() && enough() {
 		return nil
 	}
 	_, err := batch.InPortions(sliceRows, enough, func(rows int) (bool, error) { return true, migrate(rows) })
+	for err == nil && p.Migrating() && th.hasSpareTime() {
+		err = migrate(sliceRows)
+	}
 	return err
+}
+
+// hasSpareTime reports whether a slice may grow beyond sliceRows. The thread must have run nothing but migrations for
+// sliceMillis, so steady traffic keeps the slices small. The slice may then fill the time until the next one is due.
+// That is less than a turn may take, which leaves the thread's other migrations time for their slices.
+func (th *Thread) hasSpareTime() bool {
+	gap := sliceMillis * nanosPerMilli
+	return th.env.Nanos != nil && !pacedInSimulations &&
+		th.turnBegan-th.lastOtherWork >= gap && th.nanos()-th.turnBegan < gap
+}
+
+// isOtherWork reports whether m is anything but the timer of a migration.
+func isOtherWork(m Message) bool {
+	switch m.(type) {
+	case *migrateTimer, *rewriteTimer:
+		return false
+	}
+	return true
 }
 
 // migrateTimer begins a turn for the migrations of a topology's PStates.
@@ -102,7 +129,7 @@ func (s *stream) migrate() {
 		}
 		g.did, g.due = true, s.t.th.now+s.t.th.sliceGap()
 		s.t.writing("", 0)
-		if err := s.t.th.slice(s.t.th.counting.eventsEnd, p.HasInheritedError(), p.Migrate); err != nil {
+		if err := s.t.th.slice(s.t.th.counting.eventsEnd, p, p.Migrate); err != nil {
 			g.due = s.t.th.now + brokenMillis
 		}
 		return
@@ -152,7 +179,7 @@ func (m *microbatch) migrate(b *storage.Batch) {
 	p := m.migrating()
 	if m.moves.now && p != nil && !m.hasUnappliedWrites() && !m.t.th.retiring {
 		m.t.writing("", 0)
-		m.moves.stuck = m.t.th.slice(m.t.th.counting.eventsEnd, p.HasInheritedError(), p.Migrate) != nil
+		m.moves.stuck = m.t.th.slice(m.t.th.counting.eventsEnd, p, p.Migrate) != nil
 		p.Flush(b)
 		m.moves.did = p
 	}
@@ -201,7 +228,7 @@ func (t *Task) rewrite() {
 	if d := t.migratingDepot(); d != nil && !t.th.retiring {
 		t.th.depots = append(t.th.depots, d)
 		rewrite := func(rows int) error { return d.Rewrite(t.th.batch, rows) }
-		if t.th.slice(t.th.turnBegan, d.HasInheritedError(), rewrite) != nil {
+		if t.th.slice(t.th.turnBegan, d, rewrite) != nil {
 			next = t.th.now + brokenMillis
 		}
 	}

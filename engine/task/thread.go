@@ -2,6 +2,7 @@ package task
 
 import (
 	"math/rand/v2"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
@@ -137,6 +138,8 @@ type Thread struct {
 	backlogged, servedClients bool
 	// servedMigrations is set if the latest turn that was not for clients was one for migrations.
 	servedMigrations bool
+	// lastOtherWork is when the thread last had work other than migrations, by Env.Nanos.
+	lastOtherWork int64
 	// nextWorkQueue and nextClientQueue are the indexes in workQueues and clientQueues at which serve starts next.
 	nextWorkQueue, nextClientQueue int
 	doing                          doing
@@ -307,6 +310,9 @@ func (th *Thread) Run(now int64, msgs []Message) *storage.Batch {
 		th.turnBegan = th.env.Nanos()
 		th.counting.step.Store(th.turnBegan)
 	}
+	if len(msgs) > 0 {
+		th.lastOtherWork = th.turnBegan // the timers of migrations run before these messages
+	}
 	th.runEvents(msgs)
 	th.ranAll()
 	for _, s := range th.active {
@@ -332,6 +338,9 @@ func (th *Thread) NextTimer() (at int64, ok bool) {
 func (th *Thread) Finish(err error, out func(r Reply, v any, err error)) []Message {
 	if th.storedAll(); err != nil {
 		th.batch.Reset()
+	}
+	if slices.ContainsFunc(th.msgs, isOtherWork) {
+		th.lastOtherWork = th.turnStored
 	}
 	for _, d := range th.depots {
 		d.Settle(err == nil)
