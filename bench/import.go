@@ -1,170 +1,177 @@
 package bench
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
+	"math/rand/v2"
 	"os"
 	"os/exec"
-	"regexp"
+	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
-	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// importRate returns a benchmark that imports n records per round. The baseline appends to the same module with the Go
-// client.
-func importRate(n int) func(context.Context) (Figure, error) {
-	return func(ctx context.Context) (f Figure, err error) {
-		f = Figure{
-			Name: "import", Unit: "/s", AtLeast: 0.5,
-			What: "records/s imported from JSON Lines with full ack, two hops, on disk, into a 1-worker module",
-			Peer: "the Go client with 1,024 appends in flight",
-		}
-		c, host, cleanup, err := deployWordsWith(ctx, node.Config{}, 1)
-		defer func() { err = errors.Join(err, cleanup()) }()
-		if err != nil {
-			return f, err
-		}
-		opened, err := client.Open(ctx, host.Address(), nil)
-		if err != nil {
-			return f, err
-		}
-		defer opened.Close()
-		var lines []byte
-		for i := range n {
-			lines = fmt.Appendf(lines, "{\"text\": \"word-%d\"}\n", i%1000)
-		}
-		err = f.alternate(
-			func() (float64, error) { return importLines(ctx, opened, lines, n) },
-			func() (float64, error) { return flood(ctx, c, n) })
-		return f, err
-	}
+// billingSource is the source code of a module that has one depot and no topologies.
+const billingSource = `package billing
+
+import . "github.com/ramaworkshop/ramaworkshop/rama"
+
+type Usage struct {
+	ID, Account, Meter string
+	Quantity, At       int64
 }
 
-// importLines appends the n records in lines to a depot, as the append command does. It returns the throughput in
-// records per second.
-func importLines(ctx context.Context, c *client.Opened, lines []byte, n int) (float64, error) {
-	program, err := c.Program("Words")
+var Billing = Module("Billing", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareTypes(Usage{})
+	setup.DeclareDepot("*usage", HashBy("account"))
+})
+`
+
+// importBenchmark compares the command "append --file" with PostgreSQL's COPY.
+type importBenchmark struct{ records, rounds int }
+
+var fullImport = importBenchmark{records: 1_000_000, rounds: 5}
+
+const importPeer = "PostgreSQL's COPY of the same file into a jsonb column"
+
+func (b importBenchmark) untyped(ctx context.Context) (Figure, error) {
+	return b.measure(ctx, Figure{Name: "import", What: "Maps", Peer: importPeer}, false)
+}
+
+func (b importBenchmark) typed(ctx context.Context) (Figure, error) {
+	return b.measure(ctx, Figure{Name: "import-typed", What: "structs", Peer: importPeer}, true)
+}
+
+func (b importBenchmark) measure(ctx context.Context, f Figure, typed bool) (_ Figure, err error) {
+	f.Unit, f.AtLeast = "/s", 0.5
+	f.What = fmt.Sprintf("records/s of %d JSON lines, imported as %s into a depot on disk", b.records, f.What)
+	pg := findPostgres()
+	if pg == nil {
+		f.Skipped = "this benchmark needs PostgreSQL"
+		return f, nil
+	}
+	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
 	if err != nil {
+		return f, err
+	}
+	defer func() { err = errors.Join(err, pg.stop(), os.RemoveAll(dir)) }()
+	exe, err := executable(ctx, dir)
+	if err != nil {
+		return f, err
+	}
+	file := filepath.Join(dir, "usage.jsonl")
+	// PostgreSQL's client may run as another user, who must be able to read the file whatever the umask is.
+	if err := errors.Join(os.WriteFile(file, usageLines(b.records), 0o600), os.Chmod(file, 0o644)); err != nil {
+		return f, err
+	}
+	if err := pg.startWith(ctx, dir, "create table usage (record jsonb)"); err != nil {
+		return f, err
+	}
+	err = f.alternateRounds(1, b.rounds,
+		func() (float64, error) { return b.appendFile(ctx, exe, file, typed) },
+		func() (float64, error) { return b.copyFile(ctx, pg, file) })
+	return f, err
+}
+
+// usageLines returns n events of a billing system as JSON Lines, always the same ones. A few of the 20,000 accounts
+// have most of the events.
+func usageLines(n int) (lines []byte) {
+	rng := rand.New(rand.NewPCG(1, 1))
+	accounts := rand.NewZipf(rng, 1.01, 1, 19_999)
+	meters := []string{"api", "api", "api", "api", "api", "api", "gb", "gb", "email", "seats"}
+	const line = `{"id": "evt_%016x", "account": "acct-%05d", "meter": %q, "quantity": %d, "at": %d}` + "\n"
+	for i := range int64(n) {
+		lines = fmt.Appendf(lines, line,
+			rng.Uint64(), accounts.Uint64(), meters[rng.IntN(len(meters))], 1+rng.IntN(500), 1_793_491_200_000+5300*i)
+	}
+	return lines
+}
+
+// appendFile imports a file into a new cluster, checks the result, and returns the records per second. The cluster
+// stops afterwards, so that its compactions do not slow down the baseline.
+func (b importBenchmark) appendFile(ctx context.Context, exe, file string, typed bool) (rate float64, err error) {
+	dir, c := filepath.Join(filepath.Dir(file), "cluster"), &nodeCluster{}
+	defer func() { err = errors.Join(err, c.close(), os.RemoveAll(dir)) }()
+	if err := c.start(ctx, dir, node.Config{}, 1); err != nil {
 		return 0, err
+	}
+	if err := c.launch(ctx, billingSource, "Billing", deploy.Launched{Tasks: 4, Threads: 2, Workers: 1}); err != nil {
+		return 0, err
+	}
+	cmd := clientCommand(ctx, exe, "append", "--cluster", c.nodes[0].Address(), "Billing", "*usage", "--file", file)
+	if typed {
+		cmd.Args = append(cmd.Args, "--type", "Usage")
 	}
 	start := time.Now()
-	r, err := transfer.NewReader(bytes.NewReader(lines), transfer.Auto, nil)
-	if err != nil {
-		return 0, err
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return 0, fmt.Errorf("append: %w: %s", err, out)
 	}
-	report, err := transfer.Import(ctx, transfer.Depot{Client: c, Module: "Words", Name: "*words"}, program, r, nil)
-	if err == nil && report.Records != int64(n) {
-		err = fmt.Errorf("imported %d of %d records", report.Records, n)
-	}
-	return float64(n) / time.Since(start).Seconds(), err
+	rate = float64(b.records) / time.Since(start).Seconds()
+	return rate, b.checkDepot(ctx, c.admin, typed)
 }
 
-// transferMemory returns a benchmark that appends and exports about size bytes of data. It measures the peak memory of
-// the append and export commands. Both commands stream the data, so their memory use should not depend on size.
-func transferMemory(size int) func(context.Context) (Figure, error) {
-	return func(ctx context.Context) (Figure, error) {
-		f := Figure{
-			Name: "transfer-memory", Unit: "MB", RatioAtMost: 1.25, Peer: "the same with a tenth of the data",
-			What: fmt.Sprintf("peak resident memory of the append or export command for %d MB of JSON Lines", size>>20),
-		}
-		if _, err := peakMemory(os.Getpid()); err != nil {
-			f.Skipped = "the peak memory of a process is available only on Linux"
-			return f, nil
-		}
-		in, out, err := transferPeaks(ctx, size)
+// checkDepot checks the number of stored records, and the kind of each partition's first record.
+func (b importBenchmark) checkDepot(ctx context.Context, c *client.Opened, typed bool) error {
+	partitions, err := c.DepotInfo(ctx, "Billing", "*usage")
+	if err != nil {
+		return err
+	}
+	var stored int64
+	for p := range partitions {
+		offsets, err := c.PartitionInfo(ctx, "Billing", "*usage", p)
 		if err != nil {
-			return f, err
+			return err
 		}
-		f.Value, f.Note = max(in, out), fmt.Sprintf("import %.0f MB, export %.0f MB", in, out)
-		in, out, err = transferPeaks(ctx, size/10)
-		f.PeerValue = max(in, out)
-		return f, err
+		stored += offsets.End
+		first, err := c.DepotPage(ctx, "Billing", "*usage", p, 0, min(1, offsets.End))
+		if err != nil {
+			return err
+		}
+		for _, r := range first.Records {
+			if _, isStruct := r.Value.(*value.Record); isStruct != typed {
+				return fmt.Errorf("the import stored a record of the wrong type: %s", value.Describe(r.Value))
+			}
+		}
 	}
+	if stored != int64(b.records) {
+		return fmt.Errorf("the depot has %d records, but the file has %d", stored, b.records)
+	}
+	return nil
 }
 
-// transferPeaks returns the peak memory use, in MB, of importing and of exporting about size bytes. It uses a new
-// cluster.
-func transferPeaks(ctx context.Context, size int) (in, out float64, err error) {
-	_, host, cleanup, err := deployWordsWith(ctx, node.Config{}, 1)
-	defer func() { err = errors.Join(err, cleanup()) }()
-	if err != nil {
-		return 0, 0, err
-	}
-	var block []byte
-	for i := range 1000 {
-		block = fmt.Appendf(block, "{\"body\":%q,\"text\":\"word-%d\"}\n", strings.Repeat(fmt.Sprintf("%04d", i), 250), i)
-	}
-	blocks := make([]io.Reader, size/len(block)+1)
-	for i := range blocks {
-		blocks[i] = bytes.NewReader(block)
-	}
-	in, err = commandMemory(ctx, io.MultiReader(blocks...), io.Discard,
-		"append", "--cluster", host.Address(), "Words", "*words", "-")
-	if err != nil {
-		return 0, 0, err
-	}
-	var exported byteCounter
-	out, err = commandMemory(ctx, nil, &exported, "export", "--cluster", host.Address(), "Words", "*words")
-	if want := len(blocks) * len(block); err == nil && int(exported) != want {
-		err = fmt.Errorf("imported %d bytes, but exported %d", want, exported)
-	}
-	return in, out, err
-}
-
-type byteCounter int
-
-func (n *byteCounter) Write(b []byte) (int, error) {
-	*n += byteCounter(len(b))
-	return len(b), nil
-}
-
-// commandMemory runs this program as a child process, and returns the child's peak memory in MB. It reads the peak from
-// /proc, because the wait4 system call would also count the parent's memory.
-func commandMemory(ctx context.Context, stdin io.Reader, stdout io.Writer, args ...string) (peak float64, err error) {
-	exe, err := os.Executable()
+// copyFile loads a file with psql, checks the number of rows, and returns the records per second. It leaves the table
+// empty, and no writes pending.
+func (b importBenchmark) copyFile(ctx context.Context, pg *postgres, file string) (float64, error) {
+	start := time.Now()
+	err := pg.run(ctx, filepath.Dir(file), "psql", "--no-psqlrc", "--host=127.0.0.1", "--port="+strconv.Itoa(pg.port),
+		"--username=postgres", "--dbname=postgres", `--command=\copy usage from `+filepath.Base(file))
 	if err != nil {
 		return 0, err
 	}
-	var stderr bytes.Buffer
+	rate := float64(b.records) / time.Since(start).Seconds()
+	rows, err := pg.query(ctx, "select count(*) from usage")
+	if err != nil {
+		return 0, err
+	}
+	if rows[0] != strconv.Itoa(b.records) {
+		return 0, fmt.Errorf("the table has %s rows, but the file has %d", rows[0], b.records)
+	}
+	if _, err := pg.query(ctx, "truncate usage"); err != nil {
+		return 0, err
+	}
+	_, err = pg.query(ctx, "checkpoint")
+	return rate, err
+}
+
+// clientCommand prepares the ramaworkshop command exe to call a benchmark's cluster, which has no TLS.
+func clientCommand(ctx context.Context, exe string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, exe, args...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, &stderr
 	cmd.Env = append(os.Environ(), "RAMAWORKSHOP_TLS_DIR=")
-	c, err := startChild(cmd)
-	if err != nil {
-		return 0, err
-	}
-	for tick := time.Tick(5 * time.Millisecond); ; {
-		select {
-		case <-tick:
-			if now, err := peakMemory(cmd.Process.Pid); err == nil { // peakMemory fails once the process has exited
-				peak = max(peak, now)
-			}
-		case <-c.done:
-			if c.err != nil {
-				return 0, fmt.Errorf("%s: %w: %s", args[0], c.err, &stderr)
-			}
-			return peak, nil
-		}
-	}
-}
-
-var highWaterMark = regexp.MustCompile(`VmHWM:\s*(\d+) kB`)
-
-// peakMemory returns the highest resident memory of a running process so far, in MB.
-func peakMemory(pid int) (float64, error) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	m := highWaterMark.FindSubmatch(status)
-	if m == nil {
-		return 0, errors.Join(fmt.Errorf("the status of process %d has no VmHWM", pid), err)
-	}
-	kB, err := strconv.ParseFloat(string(m[1]), 64)
-	return kB / 1024, err
+	return cmd
 }
