@@ -94,6 +94,7 @@ type (
 	Worker struct{ Run func() }
 	URL    struct{ Link string }
 	Map    struct{ Scale int }
+	Addr   struct{ Street string }
 )
 
 // remote returns the types as a client has them.
@@ -350,6 +351,7 @@ func TestTypedErrors(t *testing.T) {
 		{"Awkward", `{"cycle": 1}`, `it points to a named pointer type`},
 		{"Event", `{}`, `Event.inner.at: cannot read JSON as the type time.Time: it is not a value; change the field`},
 		{"Worker", `{}`, `Worker.run: cannot read JSON as the type func()`},
+		{"Addr", `{}`, `cannot read JSON as the type netip.Addr: it has no exported fields`},
 		{"usage", `{}`, "no struct type \"usage\"; did you mean Usage?\nThe types are: Awkward, Box[Cents], Document, "},
 		{"", `{}`, `no struct type ""`},
 		{"URL", `{}`, `ambiguous: write url.URL or valuejson.URL`},
@@ -364,8 +366,8 @@ func TestTypedErrors(t *testing.T) {
 // TestTypeNames checks that every name on offer selects its type.
 func TestTypeNames(t *testing.T) {
 	types := remote(reflect.TypeFor[Map](), reflect.TypeFor[URL](), reflect.TypeFor[url.URL](),
-		reflect.TypeFor[Box[Left]]())
-	want := []string{"Box[Left]", "Left", "url.URL", "valuejson.Map", "valuejson.URL", "Map"}
+		reflect.TypeFor[Box[Left]](), reflect.TypeFor[Addr](), reflect.TypeFor[netip.Addr]())
+	want := []string{"Addr", "Box[Left]", "Left", "url.URL", "valuejson.Map", "valuejson.URL", "Map"}
 	if got := types.Names(); !slices.Equal(got, want) {
 		t.Fatalf("got %q, want %q", got, want)
 	}

@@ -50,15 +50,18 @@ func (ts *Types) Encode() []byte {
 	return b
 }
 
-// structs returns the indexes of the named structs that match a name, with or without packages. "" matches all.
+// structs returns the indexes of the named structs that match a name, with or without packages. "" matches all. It
+// omits structs that cannot be values, so that time.Location does not make a module's own Location ambiguous.
 func (ts *Types) structs(name string) (found []int) {
 	for i, t := range ts.all {
-		if t.Kind == reflect.Struct && t.Name != "struct" && (name == "" || name == t.Name || name == short(t.Name)) {
+		if !t.NoZero && t.Name != "struct" && t.Kind == reflect.Struct && (name == "" || t.hasName(name)) {
 			found = append(found, i)
 		}
 	}
 	return found
 }
+
+func (t *goType) hasName(name string) bool { return name == t.Name || name == short(t.Name) }
 
 func short(name string) string { return (&value.RecordType{Name: name}).Short() }
 
@@ -85,9 +88,7 @@ func (ts *Types) Names() []string {
 
 func (ts *Types) names(matching string) (names []string) {
 	for _, i := range ts.structs(matching) {
-		if !ts.all[i].NoZero {
-			names = append(names, ts.name(ts.all[i].Name))
-		}
+		names = append(names, ts.name(ts.all[i].Name))
 	}
 	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
@@ -101,7 +102,9 @@ func (ts *Types) Form(name string) (Form, error) {
 		return form, nil
 	}
 	found := ts.structs(name)
-	switch {
+	switch i := slices.IndexFunc(ts.all, func(t *goType) bool { return t.NoZero && t.hasName(name) }); {
+	case len(found) == 0 && i >= 0:
+		return nil, ts.all[i].refusal()
 	case name == "" || len(found) == 0:
 		names := append(ts.names(""), MapType)
 		return nil, fmt.Errorf("the module has no struct type %s%s\nThe types are: %s", value.Brief(name),
