@@ -225,6 +225,8 @@ func (r *reader) mismatch(t Token) error {
 		expected = "a UUID in a string"
 	case r.isBytes():
 		expected = "bytes in base64"
+	case r.isInteger() && t.Kind == '0' && slices.Contains(t.Text, '.'):
+		expected = "an integer without a decimal point"
 	case r.isInteger() && t.Kind == '0':
 		lowest, highest := r.limits()
 		expected = fmt.Sprintf("an integer from %d to %d", lowest, highest)

@@ -333,6 +333,7 @@ func TestTypedErrors(t *testing.T) {
 		{"Awkward", `{"size": 1}`, `the key "size" matches several fields`},
 		{"Awkward", `{"user_id": 1}`, `the key "user_id" matches several fields`},
 		{"Awkward", `{"small": 128}`, `expected an integer from -128 to 127 (int8), but found 128`},
+		{"Awkward", `{"small": 2.0}`, `expected an integer without a decimal point (int8), but found 2.0`},
 		{"Awkward", `{"large": -1}`, `expected an integer from 0 to 9223372036854775807 (uint64)`},
 		{"Awkward", `{"real": 1e39}`, `Awkward.real: the number 1e39 is out of range for a float32`},
 		{"Awkward", `{"pair": [1, 2, 3]}`, `Awkward.pair: expected at most 2 elements`},
