@@ -332,7 +332,10 @@ func TestImportDoesNotNeedReturnValues(t *testing.T) {
 // TestWindow runs Send against a cluster that never responds. Send must stop at the in-flight limit, and report the
 // outcome of each sent record as unknown.
 func TestWindow(t *testing.T) {
-	for size, want := range map[int]int64{1: 1024, 1 << 20: 2, 100 << 20: 1} {
+	for record, want := range map[*transfer.Record]int64{
+		{Size: 1}: 1024, {Size: 1 << 20}: 2, {Size: 100 << 20}: 1,
+		{Size: 2, Value: make([]byte, 2<<20)}: 1, // a struct's missing fields are not in its JSON
+	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		c := &scriptedClient{}
 		var read atomic.Int64
@@ -345,14 +348,14 @@ func TestWindow(t *testing.T) {
 		var unknown int64
 		complete := transfer.Depot{Client: c}.Send(ctx, func() (transfer.Record, bool) {
 			read.Add(1)
-			return transfer.Record{Size: size}, true
+			return *record, true
 		}, func(o *transfer.Outcome) {
 			if _, known := o.Stored(); !known {
 				unknown++
 			}
 		})
 		if cancel(); complete || unknown != want || c.sent.Load() != want {
-			t.Errorf("records of %d bytes: %d sent and %d unknown, want %d", size, c.sent.Load(), unknown, want)
+			t.Errorf("records of %d bytes: %d sent and %d unknown, want %d", record.Size, c.sent.Load(), unknown, want)
 		}
 	}
 }

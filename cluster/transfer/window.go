@@ -1,6 +1,10 @@
 package transfer
 
-import "sync"
+import (
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
 
 // These constants limit the number and total size of the records that have been read, and whose outcome has not been
 // reported. A record larger than windowBytes is sent alone.
@@ -39,6 +43,7 @@ func newWindow(grouped bool) *window {
 // fill adds each record that next returns, until there are no more or w is closed.
 func (w *window) fill(next func() (Record, bool)) {
 	for r, ok := next(); ok; r, ok = next() {
+		r.Size = max(r.Size, value.Size(r.Value)) // a struct's missing fields are not in its JSON
 		if !w.admit(r) {
 			return
 		}
