@@ -125,6 +125,7 @@ var doors = map[string]string{
 	"github.com/spf13/cobra":        "cmd/ramaworkshop",
 	"github.com/benbjohnson":        "engine/value",
 	"github.com/tinylib/msgp":       "engine/value",
+	"github.com/go-json-experiment": "engine/valuejson",
 	"github.com/hashicorp":          "cluster",
 	"github.com/jackc/pgx":          "bench",
 	"github.com/gomodule/redigo":    "bench",
