@@ -287,6 +287,8 @@ func (r *Reader) explain(err error) error {
 			text = line
 		}
 		err = cmp.Or(valuejson.Check(text), err)
+	case r.Format == Array && errors.As(err, new(*value.ConvertError)):
+		return fmt.Errorf("%w\nThe element starts at line %d, column %d", err, in.line, in.column)
 	}
 	if e, ok := errors.AsType[*value.SyntaxError](err); ok {
 		if e.Line == 1 {

@@ -6,12 +6,14 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"reflect"
 	"strings"
 	"testing"
 	"testing/iotest"
 	"unicode/utf16"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/engine/valuejson"
 )
 
 func gzipped(t *testing.T, text string) string {
@@ -153,5 +155,21 @@ func TestParseRanges(t *testing.T) {
 		if rs, err := ParseRanges(bad); err == nil {
 			t.Errorf("%q is read as %v", bad, rs)
 		}
+	}
+}
+
+func TestMisfitInAnArrayHasItsLine(t *testing.T) {
+	type Item struct{ N int }
+	r, err := NewReader(strings.NewReader("[\n  {},\n  {\"n\": true}\n]"), Auto, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	types := valuejson.Types{Structs: []reflect.Type{reflect.TypeFor[Item]()}}
+	if r.Form, err = types.Form("Item"); err != nil {
+		t.Fatal(err)
+	}
+	r.Next()
+	if record, _ := r.Next(); !strings.HasSuffix(fmt.Sprint(record.Err), "starts at line 3, column 3") {
+		t.Errorf("got %+v", record)
 	}
 }

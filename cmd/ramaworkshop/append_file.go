@@ -351,7 +351,7 @@ func (f *importFlags) report(
 	}
 	if len(out.Unknown) > 0 {
 		add("That command omits the unknown %s. To send them again, which can create duplicates, use --skip %s instead.",
-			units, cliargs.Quote(formatRanges(transfer.Union(skipped, out.Stored))))
+			units, cliargs.Quote(transfer.Union(skipped, out.Stored).String()))
 	}
 	return strings.Join(lines, "\n"), code
 }

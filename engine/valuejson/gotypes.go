@@ -33,9 +33,9 @@ type goType struct {
 type field struct {
 	Name, Key string // in Go and in a record
 	Type      int
-	// Tag is the name in the field's json tag, and Quoted is set if that has the option "string".
-	Tag              string `json:",omitempty"`
-	Quoted, Embedded bool   `json:",omitempty"`
+	// Tag is the name in the field's json tag. Quoted is set if the tag has the option "string", and Excluded if it is "-".
+	Tag                        string `json:",omitempty"`
+	Quoted, Excluded, Embedded bool   `json:",omitempty"`
 }
 
 // collections maps the engine's collections to the Go types that have the same values.
@@ -81,7 +81,7 @@ func (d *describer) add(t reflect.Type) int {
 	case k == reflect.Struct:
 		d.addFields(out, t)
 	case k != reflect.Bool && k != reflect.String && k != reflect.Interface:
-		out.Refusal, out.NoZero = "it is not a value; change the field's type", true
+		out.Refusal, out.NoZero = "it cannot be stored; change the field's type", true
 	}
 	return d.indexes[t]
 }
@@ -103,18 +103,19 @@ func (d *describer) addFields(out *goType, t reflect.Type) {
 	out.Name = record.Name
 	switch {
 	case t == reflect.TypeFor[time.Time]():
-		out.Refusal, out.NoZero = "it is not a value; change the field to a string, or to an int64 of milliseconds", true
+		out.Refusal, out.NoZero = "it cannot be stored; change the field to a string, or to an int64 of milliseconds", true
 	case len(fields) == 0 && t.NumField() > 0:
 		out.Refusal, out.NoZero = "it has no exported fields; use the Go client", true
 	}
 	for i, f := range fields {
-		tag := strings.Split(f.Tag.Get("json"), ",")
-		if f.Tag.Get("json") == "-" {
+		tag, excluded := strings.Split(f.Tag.Get("json"), ","), f.Tag.Get("json") == "-"
+		if excluded {
 			tag[0] = ""
 		}
 		out.Fields = append(out.Fields, field{
 			Name: f.Name, Key: record.Fields[i], Type: d.part(f.Type, t, f.Index[0]),
-			Tag: tag[0], Quoted: slices.Contains(tag[1:], "string"), Embedded: f.Anonymous && tag[0] == "",
+			Tag: tag[0], Quoted: slices.Contains(tag[1:], "string"), Excluded: excluded,
+			Embedded: f.Anonymous && tag[0] == "" && !excluded,
 		})
 	}
 }

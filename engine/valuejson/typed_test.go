@@ -311,11 +311,15 @@ func TestTypedRecords(t *testing.T) {
 
 func TestTypedErrors(t *testing.T) {
 	type Twin struct{ A int }
+	type Account struct {
+		Admin bool `json:"-"`
+	}
 	first := reflect.TypeFor[Twin]()
 	types := func() *Types {
 		type Twin struct{ B int }
 		return remote(first, reflect.TypeFor[Twin](), reflect.TypeFor[Awkward](), reflect.TypeFor[Document](),
-			reflect.TypeFor[Event](), reflect.TypeFor[Worker](), reflect.TypeFor[URL](), reflect.TypeFor[url.URL]())
+			reflect.TypeFor[Event](), reflect.TypeFor[Worker](), reflect.TypeFor[URL](), reflect.TypeFor[url.URL](),
+			reflect.TypeFor[Account]())
 	}()
 	const id = "0190a2b4-7c1e-7b3a-9c5d-1a2b3c4d5e6f"
 	for _, c := range []struct{ name, text, want string }{
@@ -328,6 +332,7 @@ func TestTypedErrors(t *testing.T) {
 		{"Usage", `{"at": "5"}`, `Usage.at: expected an integer (int64), but found the string "5"`},
 		{"Usage", `{"at": 5,}`, `trailing comma at line 1, column 9`},
 		{"Usage", `null`, `expected an object (valuejson.Usage), but found null`},
+		{"Account", `{"admin": true}`, `names the field Admin, which is tagged json:"-"`},
 		{"Document", `{"dropped": 1}`, `unknown key "dropped"`},
 		{"Document", `{"version": 1, "meta": {}}`, `has the key "meta", and also keys for the fields`},
 		{"Awkward", `{"size": 1}`, `the key "size" matches several fields`},
@@ -350,10 +355,10 @@ func TestTypedErrors(t *testing.T) {
 		{"Awkward", `{"addresses": [null]}`, `cannot read JSON as the type netip.Addr: it has no exported fields`},
 		{"Awkward", `{"ip": "AQIDBA=="}`, `UnmarshalText method would have to run`},
 		{"Awkward", `{"cycle": 1}`, `it points to a named pointer type`},
-		{"Event", `{}`, `Event.inner.at: cannot read JSON as the type time.Time: it is not a value; change the field`},
+		{"Event", `{}`, `Event.inner.at: cannot read JSON as the type time.Time: it cannot be stored; change the field`},
 		{"Worker", `{}`, `Worker.run: cannot read JSON as the type func()`},
 		{"Addr", `{}`, `cannot read JSON as the type netip.Addr: it has no exported fields`},
-		{"usage", `{}`, "no struct type \"usage\"; did you mean Usage?\nThe types are: Awkward, Box[Cents], Document, "},
+		{"usage", `{}`, "no struct type \"usage\"; did you mean Usage?\nThe types are: Account, Awkward, Box[Cents], "},
 		{"", `{}`, `no struct type ""`},
 		{"URL", `{}`, `ambiguous: write url.URL or valuejson.URL`},
 		{"Twin", `{}`, `several types named valuejson.Twin`},

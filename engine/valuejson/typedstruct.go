@@ -104,6 +104,10 @@ func (p *structPlan) read(d *Decoder) (any, error) {
 		if err != nil {
 			return nil, err
 		}
+		if p.slots[i].Excluded {
+			return nil, misfit(`the key %s names the field %s, which is tagged json:"-": remove the key or the tag`,
+				value.Brief(string(key.Text)), p.slots[i].field.Name)
+		}
 		if isSet[i] {
 			return nil, misfit("the key %s sets the field %s a second time: remove one of the two keys",
 				value.Brief(string(key.Text)), p.slots[i].field.Name)
