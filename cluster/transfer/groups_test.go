@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -197,6 +199,36 @@ func TestGroupWithLostAnswer(t *testing.T) {
 			}
 			if got := strings.Count(export(t, c, "*in").String(), "\n"); got != len(records) {
 				t.Errorf("the depot has %d records, want %d", got, len(records))
+			}
+		})
+	}
+}
+
+// unavailableClient is the client of a module that has no workers.
+type unavailableClient struct {
+	transfer.Client
+	waiting func()
+}
+
+func (c unavailableClient) AppendGroups(
+	ctx context.Context, _, _ string, records []any, _ task.AckLevel,
+) ([]engine.Pending, error) {
+	c.waiting()
+	<-ctx.Done()
+	for range 100 {
+		runtime.Gosched() // a real client takes a moment to return
+	}
+	return make([]engine.Pending, len(records)), ctx.Err()
+}
+
+// A node that shuts down cancels its REST requests without a grace period.
+func TestCanceledBatchIsKnownNotToBeStored(t *testing.T) {
+	for range 20 {
+		ctx, cancel := context.WithCancel(t.Context())
+		to := transfer.Depot{Client: unavailableClient{waiting: cancel}, Grouped: true, KeepGoing: true}
+		to.Send(ctx, func() (transfer.Record, bool) { return transfer.Record{}, true }, func(o *transfer.Outcome) {
+			if stored, known := o.Stored(); stored || !known {
+				t.Fatalf("a record that was never sent has stored = %v, known = %v", stored, known)
 			}
 		})
 	}

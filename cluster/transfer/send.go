@@ -76,14 +76,10 @@ func (d Depot) Send(ctx context.Context, next func() (Record, bool), onOutcome f
 	go d.submitAll(ctx, w)
 	var o Outcome
 	for b := range w.queue {
-		submitted := b.awaitSubmission(waitCtx)
+		<-b.submitted
 		for i, r := range b.records {
-			switch o = (Outcome{Record: r}); {
-			case r.Err != nil:
-			case submitted:
+			if o = (Outcome{Record: r}); r.Err == nil {
 				b.attempts[i].wait(waitCtx, &o)
-			default: // the client has not returned, so it might yet send the record
-				o.Sent, o.Err = true, waitCtx.Err()
 			}
 			if d.ignoresAcks && errors.Is(o.Err, task.ErrAcksLost) {
 				o.Err = nil
@@ -107,23 +103,9 @@ type batch struct {
 	records []Record
 	bytes   int
 	// submitted is closed once attempts has an element for each record. That can take a long time if the module has no
-	// workers.
+	// workers, but the client stops waiting when the context of Send ends.
 	submitted chan struct{}
 	attempts  []attempt
-}
-
-// awaitSubmission returns false if ctx ends before b has been submitted.
-func (b *batch) awaitSubmission(ctx context.Context) bool {
-	select {
-	case <-b.submitted:
-	case <-ctx.Done():
-	}
-	select {
-	case <-b.submitted:
-		return true
-	default:
-		return false
-	}
 }
 
 // An attempt is an append that has been sent, or the reason why it has not.
