@@ -13,7 +13,7 @@ const (
 	// groupedRecords replaces windowRecords for groups. Only one batch of them is in flight, so it must be large enough
 	// to be worth a round trip and a commit.
 	groupedRecords = 8192
-	windowBytes    = 2 << 20 // bytes of JSON; the decoded values can be twenty times as large
+	windowBytes    = 2 << 20 // encoded bytes; the decoded values can be twenty times as large
 )
 
 // window passes records from the goroutine that reads them to the one that sends them, and then to the one that reports
@@ -43,7 +43,7 @@ func newWindow(grouped bool) *window {
 // fill adds each record that next returns, until there are no more or w is closed.
 func (w *window) fill(next func() (Record, bool)) {
 	for r, ok := next(); ok; r, ok = next() {
-		r.Size = max(r.Size, value.Size(r.Value)) // a struct's missing fields are not in its JSON
+		r.Size = max(r.Size, value.Size(r.Value)) // a struct also has the fields that its JSON omits
 		if !w.admit(r) {
 			return
 		}
