@@ -375,3 +375,41 @@ func launch(t *testing.T, c *engine.Cluster, tasks int, m *ModuleDef, options ..
 		t.Fatal(err)
 	}
 }
+
+// TestTracesOfAGroup checks that the records of a group are traced like records that are appended one by one.
+func TestTracesOfAGroup(t *testing.T) {
+	c, err := engine.New(engine.Config{Scheduler: sched.NewSim(1), Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	m, err := ramabridge.Module(Module("M", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", HashBy("k")) }))
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.Options = append(m.Options, engine.Option{Name: "depot.trace.one.in", Value: int64(1)})
+	if err := c.Launch(t.Context(), m, engine.Launch{Tasks: 1, Threads: 1}); err != nil {
+		t.Fatal(err)
+	}
+	part, err := c.Part("M")
+	if err != nil {
+		t.Fatal(err)
+	}
+	keys, offset := []string{"a", "b", "c"}, int64(0)
+	for _, level := range []task.AckLevel{task.FullAck, task.AppendAck} {
+		var records []any
+		for _, k := range keys {
+			records = append(records, value.MapOf("k", k))
+		}
+		if _, err := c.AppendGroups(t.Context(), "M", "*in", records, level); err != nil {
+			t.Fatal(err)
+		}
+		for _, k := range keys {
+			tr := part.Traces.Of(trace.Record{Depot: "*in", Offset: offset})
+			if len(tr.Spans) != 2 || tr.Spans[0].Key != value.String(k) || tr.Spans[1].Kind != trace.Answer {
+				t.Errorf("record %d has the spans %+v, want an append of %q and its answer", offset, tr.Spans, k)
+			}
+			offset++
+		}
+	}
+}

@@ -33,11 +33,23 @@ func (t *Task) unpackGroup(d *depot.Partition, m *Append) bool {
 	}
 	for i, v := range m.Group {
 		if i > 0 {
-			t.store(d, m)
+			offset, _ := t.store(d, m)
+			t.traceGrouped(m, offset)
 		}
 		if m.Value = v; declared.partitioned() {
 			m.Key, _ = fieldOf(v, declared.Field)
 		}
 	}
 	return true
+}
+
+// traceGrouped traces a record that is not the last of its group, if it is sampled.
+func (t *Task) traceGrouped(m *Append, offset int64) {
+	if !t.tracing {
+		return
+	}
+	w := waiting{depot: m.Depot, offset: offset}
+	if t.traceAppend(m, &w); w.traced && m.Level == FullAck {
+		t.traceAnswer(&w, nil)
+	}
 }
