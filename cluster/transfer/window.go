@@ -27,7 +27,7 @@ type window struct {
 	changed        sync.Cond
 	unsent         *batch
 	records, bytes int
-	// atEOF is set when all records have been read, and complete if all of them have then been taken.
+	// atEOF is set when all records have been read, and complete if all had been taken when the window was closed.
 	atEOF, closed, complete bool
 }
 
@@ -85,7 +85,7 @@ func (w *window) take() *batch {
 	}
 	b := w.unsent
 	if w.closed || len(b.records) == 0 {
-		w.closeLocked(true)
+		w.closeLocked()
 		return nil
 	}
 	w.unsent = &batch{records: make([]Record, 0, len(b.records))}
@@ -106,13 +106,13 @@ func (w *window) release(b *batch) {
 func (w *window) close() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.closeLocked(false)
+	w.closeLocked()
 }
 
 // closeLocked has an effect only on its first call.
-func (w *window) closeLocked(complete bool) {
+func (w *window) closeLocked() {
 	if !w.closed {
-		w.closed, w.complete = true, complete
+		w.closed, w.complete = true, w.atEOF && len(w.unsent.records) == 0
 		close(w.queue)
 		w.changed.Broadcast()
 	}
