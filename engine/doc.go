@@ -13,7 +13,8 @@
 //
 // Whatever is in the Go heap counts twice, because by default the heap grows to twice its live size. Without cgo,
 // that includes the store. Each module also gets 1/16 each for decoded rows, batch rows and microbatch input. Without
-// a budget, these three have fixed sizes for each thread, such as 32 to 64 MB of decoded rows.
+// a budget, these three have fixed sizes for each thread, such as 32 to 64 MB of decoded rows. The
+// filters of absent PState rows may take as much again as the decoded rows.
 //
 // With glibc, the store returns the allocator's free pages to the system after each flush and on close.
 package engine

@@ -8,6 +8,7 @@
 //   - 1/5 for the store's write buffers and block cache. When they are full, blocks are evicted, and writes wait for
 //     a flush.
 //   - 1/20 for decoded PState rows. Further rows are encoded.
+//   - 1/20 for the filters that answer reads of absent PState rows. A filter that outgrows it is dropped.
 //   - What the Go heap leaves, from 1/16 to 1/2, for encoded rows. Below 640 MB the maximum is lower, down to 1/7 at
 //     200 MB. The oldest rows are overwritten.
 //   - 1/8 for the intermediate rows of batch blocks. Further rows spill to disk.
@@ -28,8 +29,8 @@
 // replica also has buffers of fixed size: 4 MB of recent log entries, and up to 16 MB of queued messages for each
 // connection to another replica.
 //
-// Memory is allocated only when it is needed. Even with the fewest encoded rows, the shares add up to slightly more
-// than the budget, so a worker that fills all of them at once exceeds it.
+// Memory is allocated only when it is needed. Even with the fewest encoded rows, the shares add up to more than the
+// budget, so a worker that fills all of them at once exceeds it.
 //
 // # Large results
 //
