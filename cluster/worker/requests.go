@@ -54,11 +54,12 @@ func (r *requestHandler) deliver(m task.Message) {
 	}
 }
 
-// TryReceive implements link.Immediate. To avoid blocking on a full inbox, it refuses a message that would make any
+// TryReceive implements link.Immediate. To avoid blocking on a full inbox, it refuses a message that could make any
 // inbox more than half full.
 func (c *caller) TryReceive(l *link.Link, message []byte) bool {
+	size := int64(len(message)) * (1 + requestBytes) // each byte can be a record of a group
 	for _, in := range c.w.inboxes {
-		if in.received.Load()-in.handled.Load()+int64(len(message)) > in.limit/2 {
+		if in.received.Load()-in.handled.Load()+size > in.limit/2 {
 			return false
 		}
 	}
