@@ -10,7 +10,7 @@ import (
 )
 
 // AppendGroups appends records with one message for each partition, and waits until all are answered or ctx ends. It
-// returns a Pending for each record, and the first error among their answers.
+// returns a Pending for each record, and the first error of a group that may not have been stored or processed.
 //
 // The Pending is nil for a record that the caller must still append with AppendContext. That applies to all records if
 // the depot takes no groups, to those from the first invalid one on, and to groups that an update has overtaken. The
@@ -49,7 +49,7 @@ func (c *Router) AppendGroups(
 	for _, g := range groups {
 		if _, err := g.Wait(ctx); errors.Is(err, task.ErrUngrouped) {
 			refused[g] = true
-		} else {
+		} else if !errors.Is(err, task.ErrAcksLost) { // the group is stored, and an update has added a topology since
 			failure = cmp.Or(failure, err)
 		}
 	}

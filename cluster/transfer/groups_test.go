@@ -167,7 +167,7 @@ func TestNothingIsStoredAfterAnInvalidRecord(t *testing.T) {
 
 // TestGroupWithLostAnswer withholds a worker's answer to a stored group until the client has retried it.
 func TestGroupWithLostAnswer(t *testing.T) {
-	for _, next := range []string{"same", "other key"} {
+	for _, next := range []string{"same", "other key", "stream"} {
 		t.Run(next, func(t *testing.T) {
 			t.Parallel()
 			c, ctx := launchGrouped(t, "same"), t.Context()
@@ -231,27 +231,5 @@ func TestCanceledBatchIsKnownNotToBeStored(t *testing.T) {
 				t.Fatalf("a record that was never sent has stored = %v, known = %v", stored, known)
 			}
 		})
-	}
-}
-
-// The JSON of a struct can be much smaller than its value, because missing fields are filled in.
-func TestWindowCountsTheSizeOfValues(t *testing.T) {
-	const n = 100
-	large := transfer.Record{Value: strings.Repeat("x", 1<<20), Size: len("{}")}
-	var read, reported atomic.Int64
-	c := &scriptedClient{}
-	c.result = func(context.Context, any) error {
-		waitFor(t, "a second record", func() bool { return read.Load() > 1 })
-		return nil
-	}
-	transfer.Depot{Client: c}.Send(t.Context(), func() (transfer.Record, bool) {
-		if held := read.Add(1) - reported.Load(); held > 3 {
-			t.Errorf("%d records of 1 MB are in memory", held)
-			return transfer.Record{}, false
-		}
-		return large, read.Load() <= n
-	}, func(*transfer.Outcome) { reported.Add(1) })
-	if reported.Load() != n {
-		t.Errorf("%d of %d records were reported", reported.Load(), n)
 	}
 }

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -170,7 +171,7 @@ func (d Depot) submit(ctx context.Context, b *batch) bool {
 		}
 		isFatal := !d.KeepGoing || errors.Is(a.err, task.ErrNotStored) || errors.Is(a.err, task.ErrClosed)
 		if a.err != nil && isFatal {
-			stop = ErrNotSent
+			stop = cmp.Or(context.Cause(ctx), ErrNotSent)
 		}
 	}
 	return stop == nil

@@ -340,7 +340,7 @@ func TestWindow(t *testing.T) {
 		c := &scriptedClient{}
 		var read atomic.Int64
 		c.result = func(waiting context.Context, _ any) error {
-			waitFor(t, "a full window", func() bool { return read.Load() > want })
+			waitFor(t, "a full window", func() bool { return read.Load() > want && c.sent.Load() >= want })
 			cancel()
 			<-waiting.Done()
 			return waiting.Err()

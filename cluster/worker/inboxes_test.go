@@ -28,3 +28,10 @@ func TestInboxAppliesBackpressure(t *testing.T) {
 		expect("when the worker stops", 50)
 	})
 }
+
+func TestPossibleGroupIsNotReceivedDirectly(t *testing.T) {
+	c := caller{w: &Worker{inboxes: map[inboxID]*inbox{{}: newInbox(task.AppendQueue, 512<<10)}}}
+	if c.TryReceive(nil, make([]byte, 4096)) {
+		t.Error("a message that can overfill the inbox was accepted on the path that must not block")
+	}
+}

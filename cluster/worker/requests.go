@@ -57,8 +57,11 @@ func (r *requestHandler) deliver(m task.Message) {
 // TryReceive implements link.Immediate. To avoid blocking on a full inbox, it refuses a message that could make any
 // inbox more than half full.
 func (c *caller) TryReceive(l *link.Link, message []byte) bool {
-	size := int64(len(message)) * (1 + requestBytes) // each byte can be a record of a group
 	for _, in := range c.w.inboxes {
+		size := int64(len(message))
+		if in.queue == task.AppendQueue {
+			size *= 1 + requestBytes // each byte can be a record of a group
+		}
 		if in.received.Load()-in.handled.Load()+size > in.limit/2 {
 			return false
 		}

@@ -33,7 +33,8 @@ type goType struct {
 type field struct {
 	Name, Key string // in Go and in a record
 	Type      int
-	// Tag is the name in the field's json tag. Quoted is set if the tag has the option "string", and Excluded if it is "-".
+	// Tag is the name in the field's json tag. Quoted is set if the tag has the option "string", and Excluded if the tag
+	// is "-".
 	Tag                        string `json:",omitempty"`
 	Quoted, Excluded, Embedded bool   `json:",omitempty"`
 }

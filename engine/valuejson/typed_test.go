@@ -333,6 +333,7 @@ func TestTypedErrors(t *testing.T) {
 		{"Usage", `{"at": 5,}`, `trailing comma at line 1, column 9`},
 		{"Usage", `null`, `expected an object (valuejson.Usage), but found null`},
 		{"Account", `{"admin": true}`, `names the field Admin, which is tagged json:"-"`},
+		{"Account", `{"admn": true}`, `unknown key "admn": remove it`},
 		{"Document", `{"dropped": 1}`, `unknown key "dropped"`},
 		{"Document", `{"version": 1, "meta": {}}`, `has the key "meta", and also keys for the fields`},
 		{"Awkward", `{"size": 1}`, `the key "size" matches several fields`},

@@ -179,7 +179,9 @@ func (p *structPlan) find(key []byte) (int, error) {
 	}
 	var labels []string
 	for _, s := range p.slots {
-		labels = append(labels, s.label())
+		if !s.Excluded {
+			labels = append(labels, s.label())
+		}
 	}
 	name, all := value.Cut(string(key), value.Quoted), strings.Join(labels, ", ")
 	if ok {
