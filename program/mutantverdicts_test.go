@@ -27,7 +27,7 @@ var (
 
 // TestVerdictsOnMutants reads the verdicts on answers that no grader was written for.
 func TestVerdictsOnMutants(t *testing.T) {
-	suite.OnlyMedium(t)
+	suite.OnlyLong(t)
 	t.Parallel()
 	g, counts := grader(t), map[string]int{}
 	for _, e := range exercises.All().Exercises {

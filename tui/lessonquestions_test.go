@@ -217,7 +217,7 @@ func TestNoKeyGivesAnAnswerAway(t *testing.T) {
 	t.Parallel()
 	keys := strings.Fields("enter enter enter S r space up down pgup end home ] [ n p c a / w h y - esc esc tab t R u right")
 	text := questionText("p") + "\n> **Difference from Rama.** One.\n>\n> Two.\n" + questionText("q") + "\nEnd."
-	for seed := range suite.Few(t, 2, 20) {
+	for seed := range suite.Few(t, 2, suite.Size(6, 20)) {
 		h, rng := newHarness(t, 80, 24).useCourse(text, questionText("r")), rand.New(rand.NewPCG(uint64(seed), 0))
 		answered := map[string]bool{}
 		h.openLesson("one")

@@ -402,7 +402,7 @@ func TestAnyKeys(t *testing.T) {
 		}
 	}
 	keys = append(keys, "backspace", "ä", "w", "enter", "enter", "esc", "3", "4", "5", "right", "right")
-	for seed := range suite.Few(t, 1, uint64(4)) {
+	for seed := range suite.Few(t, 1, suite.Size[uint64](2, 4)) {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
 			rng := rand.New(rand.NewPCG(seed, 1))

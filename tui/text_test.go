@@ -43,7 +43,7 @@ var Echo = Module("Echo", func(setup *Setup, topologies *Topologies) {
 func TestTextStaysAsItIs(t *testing.T) {
 	t.Parallel()
 	seed, _ := strconv.Atoi(os.Getenv("RAPID_SEED"))
-	texts := valuetest.Texts(suite.Few(t, 0, suite.Size(20, 300)), seed)
+	texts := valuetest.Texts(suite.Few(t, 0, suite.Size(8, 300)), seed)
 	for view, check := range map[string]func(*testing.T, []string){
 		"app": checkAppTexts, "panes": checkPaneTexts, "plain": checkPlainTexts, "searches": checkSearchTexts,
 	} {

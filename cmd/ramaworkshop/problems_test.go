@@ -278,7 +278,7 @@ var rejects = []string{"/*stream*/", `Call(reject, "*k"),`}
 // TestProblemsInEveryView runs the table of faults on real nodes. Faults that need another cluster are in
 // problemcauses_test.go.
 func TestProblemsInEveryView(t *testing.T) {
-	suite.OnlyMedium(t)
+	suite.OnlyLong(t)
 	t.Parallel()
 	m := startMeters(t)
 	migrates := []string{"String /*schema*/", `Migrated(String, "m", convert)`}

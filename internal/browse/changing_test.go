@@ -78,7 +78,7 @@ func (s *changingSource) Select(_ context.Context, name string, n int, p *path.C
 // TestSelectionAgainstModel checks that only the user changes the selected key, and that no key which has always
 // existed is called absent. Once the changes end, the selected row must have the stored value.
 func TestSelectionAgainstModel(t *testing.T) {
-	for seed := uint64(700); seed < 700+suite.Few[uint64](t, 10, 100); seed++ {
+	for seed := uint64(700); seed < 700+suite.Few(t, 10, suite.Size[uint64](30, 100)); seed++ {
 		source, random := newChangingSource(seed), rand.New(rand.NewPCG(seed, 9))
 		r, b := &Reader{Source: source}, &Browser{Height: 1 + random.IntN(6)}
 		for _, name := range []string{"$$p", "$$q"} {

@@ -142,7 +142,7 @@ func TestFailedCallsThatThePromptCannotTest(t *testing.T) {
 // TestFailedCallsOfWrongAnswers requires each claim to be true: where the prompt reproduces a failure, the same inputs
 // must have the correct result with the solution.
 func TestFailedCallsOfWrongAnswers(t *testing.T) {
-	suite.OnlyMedium(t)
+	suite.OnlyLong(t)
 	t.Parallel()
 	const untested = "They do not repeat that check, because "
 	wants := map[string][]string{

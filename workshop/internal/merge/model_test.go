@@ -222,7 +222,7 @@ func (m *orderModel) verifyRevision(i int, notice string) {
 func TestOrdersOfWorkAgainstModel(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	for seed := range suite.Size(4, 40) {
+	for seed := range suite.Size(2, 40) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			m := &orderModel{
