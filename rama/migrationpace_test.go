@@ -15,6 +15,8 @@ import (
 const (
 	pacedRows    = 4000
 	pacedRowCost = 10 * time.Microsecond
+	// countedRows omits the first row, whose conversion can begin before the update returns and the count starts.
+	countedRows = pacedRows - 1
 )
 
 // pacedModule stores a record pacedRows times in an object of the given kind, and pricedRows times in the PState
@@ -79,11 +81,11 @@ func eachPacedKind(t *testing.T, test func(*testing.T, *pacedRun)) {
 func TestMigrationUsesSpareTime(t *testing.T) {
 	eachPacedKind(t, func(t *testing.T, r *pacedRun) {
 		time.Sleep(40 * time.Millisecond)
-		if large, small := r.large.Load(), r.small.Load(); large >= pacedRows || small < pricedRows {
+		if large, small := r.large.Load(), r.small.Load(); large >= countedRows || small < pricedRows-1 {
 			t.Errorf("converted %d and %d rows, want the small migration to finish first", large, small)
 		}
 		time.Sleep(40 * time.Millisecond)
-		if got := r.large.Load(); got < pacedRows {
+		if got := r.large.Load(); got < countedRows {
 			t.Errorf("converted %d of %d rows in twice the time that the function needs", got, pacedRows)
 		}
 	})
@@ -92,7 +94,7 @@ func TestMigrationUsesSpareTime(t *testing.T) {
 func TestMigrationKeepsSlicesSmallUnderTraffic(t *testing.T) {
 	eachPacedKind(t, func(t *testing.T, r *pacedRun) {
 		var waits []time.Duration
-		for r.large.Load() < pacedRows {
+		for r.large.Load() < countedRows {
 			began := time.Now()
 			_, err := r.Depot("M", "*in").PartitionInfo(t.Context(), 0)
 			must(t, err)

@@ -61,7 +61,7 @@ func (f *importFlags) unhandledError(
 		return err == nil
 	}))]
 	return fmt.Errorf("nothing was stored: %w, but the topologies that read %s handle only these types: %s\n"+
-		"To import the records as %s, %s:\n  %s\nTo store them as Maps anyway, use --type Map.",
+		"To import the records as %s, %s:\n  %s\nTo store them as Maps anyway, use --type Map",
 		first, depot, strings.Join(types, ", "), f.recordType, f.howToRun(),
 		f.resumeCommand(cmd, job.program.Name, depot, job.reader.Format, job.skip, false))
 }

@@ -59,8 +59,9 @@ type (
 		Count    int64     `json:"n,string"`
 		Ratio    *float64  `json:",omitempty,string"`
 		Text     string    `json:"text,string"`
-		Numbers  []int     `json:"numbers,string"`
-		Dropped  int       `rama:"-"`
+		//lint:ignore SA5008 The option must be ignored for this type, as encoding/json ignores it.
+		Numbers []int `json:"numbers,string"`
+		Dropped int   `rama:"-"`
 	}
 	Left    struct{ Size int }
 	Right   struct{ Size int }
