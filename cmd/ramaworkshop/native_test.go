@@ -235,7 +235,7 @@ func TestNative(t *testing.T) {
 		"(String, Long)", `(String, Migrated(Long, "tens", func(n int) int { return 10 * n }))`).Replace(nativeShop)
 	writeFiles(t, app, map[string]string{"shop.go": replaying, "bad.go": "package shop\n"})
 	l.expect("!records of *orders again", update...)
-	l.expect("was tried on 1 stored value: 1 would change", append(update, "--dry-run", "--yes")...)
+	l.expect("was tried on 2 stored values: 2 would change", append(update, "--dry-run", "--yes")...)
 	checkOrder("us")
 
 	// Update the module from compiled to interpreted and back, using a file in the workshop folder.
