@@ -95,6 +95,8 @@ func TestFailedHistories(t *testing.T) {
 		// A field of a key became any, and the generated code changed the type of its values.
 		"simulated/939833 retype/134 update/573 retype/380 update/139",
 		"simulated/939519 add-index/899 retype/432 retype/144 update/394",
+		// An update with a repeated key is refused without waiting for a migration.
+		"simulated/10035414 rename-field/187 fold/871 update/756 add-field/236 update/908",
 		// A migration overwrote staged rows.
 		"simulated/3048 append/287 pass/84 old-client/139 crash/329 read/193 old-client/873 pass/96 migrate/156 append/777 " +
 			"update/28 append/707 pass/799 append/979 pass/32 append/39 read/950",

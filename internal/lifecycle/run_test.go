@@ -340,10 +340,17 @@ func (v *version) refusedBy(err error) bool {
 	switch {
 	case errors.Is(err, engine.ErrMigrationStopped): // the migrations of Shop do not fail
 		return false
+	case v.refusedForClash(err):
+		return true
 	case errors.As(err, &refusal):
 		return v.risky || refusal.At == "missed migration" || every(reasons(err), isRefusedWarning)
 	}
 	return err != nil && v.hasClash()
+}
+
+// refusedForClash reports whether err names two fields of v that have one key. The function reasons omits that reason.
+func (v *version) refusedForClash(err error) bool {
+	return err != nil && v.hasClash() && strings.Contains(err.Error(), "have the same key")
 }
 
 // failed returns an error that includes the code of a version.
@@ -361,7 +368,7 @@ func (r *run) deploy(v *version, m *engine.Module, plan *engine.Readings) (bool,
 	waits := every(objections, engine.Change.AbandonsMigration)
 	err := r.cluster.update(m, v.deleted(r.running), len(objections) > 0 && !waits)
 	switch {
-	case every(reasons(err), abandonsMigration):
+	case every(reasons(err), abandonsMigration) && !v.refusedForClash(err):
 		return false, r.failed(v, fmt.Errorf("the update did not wait: %w", err))
 	case v.refusedBy(err):
 		r.logf("  refused: %v", err)
