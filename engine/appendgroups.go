@@ -12,9 +12,11 @@ import (
 // AppendGroups appends records with one message for each partition, and waits until all are answered or ctx ends. It
 // returns a Pending for each record, and the first error of a group that may not have been stored or processed.
 //
+// The records of a refused group are sent again singly. The call waits so that this happens before any later record is
+// sent.
+//
 // The Pending is nil for a record that the caller must still append with AppendContext. That applies to all records if
-// the depot takes no groups, to those from the first invalid one on, and to groups that an update has overtaken. The
-// call waits so that the caller can send these before any later record.
+// the depot takes no groups, and otherwise to the unsent ones from the first that could not be sent.
 func (c *Router) AppendGroups(
 	ctx context.Context, module, name string, records []any, level task.AckLevel,
 ) (pending []Pending, failure error) {
@@ -53,9 +55,14 @@ func (c *Router) AppendGroups(
 			failure = cmp.Or(failure, err)
 		}
 	}
+	stop := failure
 	for i, g := range pending {
-		if refused[g] {
-			pending[i] = nil
+		if !refused[g] {
+			continue
+		}
+		// A random partition is kept, because any other may already have later records of this call.
+		if pending[i] = nil; stop == nil {
+			pending[i], stop = c.appendTo(ctx, module, name, records[i], level, g.(*pendingAppend).m.Task)
 		}
 	}
 	return pending, failure

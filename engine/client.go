@@ -159,6 +159,15 @@ func (c *Router) Append(module, name string, v any, level task.AckLevel) (Pendin
 
 // AppendContext implements Client: the partitioner runs here, unless it needs the module's process or a migration.
 func (c *Router) AppendContext(ctx context.Context, module, name string, v any, level task.AckLevel) (Pending, error) {
+	return c.appendTo(ctx, module, name, v, level, anyPartition)
+}
+
+const anyPartition = -1
+
+// appendTo is AppendContext, but lets the caller choose the partition of a depot that has no partitioner.
+func (c *Router) appendTo(
+	ctx context.Context, module, name string, v any, level task.AckLevel, partition int,
+) (Pending, error) {
 	r, err := c.await(ctx, module)
 	if err != nil && r != nil { // its workers cannot be reached
 		return nil, fmt.Errorf("%w: %w", task.ErrNotStored, err)
@@ -173,6 +182,9 @@ func (c *Router) AppendContext(ctx context.Context, module, name string, v any, 
 	m, _, err := c.address(r, module, name, &a.m)
 	if err != nil {
 		return nil, err
+	}
+	if partition != anyPartition && r.prog.Depots[a.m.Depot].IsRandom() {
+		a.m.Task = partition
 	}
 	r.sender.Send(m)
 	return a, nil

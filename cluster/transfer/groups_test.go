@@ -31,6 +31,7 @@ var versions = map[string]func(*Setup, *Topologies){
 		s.DeclareDepot("*in", HashBy("k"))
 		topologies.Stream("s").Source("*in", "*record")
 	},
+	"random": func(s *Setup, _ *Topologies) { s.DeclareDepot("*in", Random) },
 	// A client cannot see the migration of a depot without a partitioner.
 	"migration": func(s *Setup, _ *Topologies) {
 		s.DeclareDepot("*in", Random, DepotMigration("m", func(r map[string]any) any { r["migrated"] = true; return r }))
@@ -46,13 +47,16 @@ func version(t *testing.T, name string) *engine.Module {
 	return m
 }
 
-func launchGrouped(t *testing.T, name string) *clustertest.Cluster {
+func launchGrouped(t *testing.T, name string, before ...func(*clustertest.Cluster)) *clustertest.Cluster {
 	t.Helper()
 	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
+	for _, prepare := range before {
+		prepare(c)
+	}
 	if err := c.Launch(t.Context(), version(t, name), engine.Launch{Tasks: groupTasks, Threads: 2}); err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +90,7 @@ func (c *disturbedClient) AppendGroups(
 // order.
 func TestGroupsSurviveOperations(t *testing.T) {
 	n := suite.Size(6_000, 30_000)
-	for next := range versions {
+	for _, next := range []string{"same", "other key", "stream", "migration"} {
 		for _, operation := range []string{"crash", "update", "crash and update"} {
 			t.Run(next+"/"+operation, func(t *testing.T) {
 				first, ctx, disturbed := "same", t.Context(), false
@@ -170,9 +174,8 @@ func TestGroupWithLostAnswer(t *testing.T) {
 	for _, next := range []string{"same", "other key", "stream"} {
 		t.Run(next, func(t *testing.T) {
 			t.Parallel()
-			c, ctx := launchGrouped(t, "same"), t.Context()
-			stored, withheld := make(chan struct{}), atomic.Bool{}
-			c.Delay = func(from int, _ string) {
+			ctx, stored, withheld := t.Context(), make(chan struct{}), atomic.Bool{}
+			withhold := func(c *clustertest.Cluster, from int) {
 				if from != clustertest.FromClient {
 					return
 				}
@@ -182,6 +185,9 @@ func TestGroupWithLostAnswer(t *testing.T) {
 					<-ctx.Done()
 				}
 			}
+			c := launchGrouped(t, "same", func(c *clustertest.Cluster) {
+				c.Delay = func(from int, _ string) { withhold(c, from) }
+			})
 			client := c.NewClient()
 			t.Cleanup(func() { client.Close() })
 			var records []any
@@ -231,5 +237,44 @@ func TestCanceledBatchIsKnownNotToBeStored(t *testing.T) {
 				t.Fatalf("a record that was never sent has stored = %v, known = %v", stored, known)
 			}
 		})
+	}
+}
+
+// TestRandomDepotKeepsOrderThroughUpdate has an update overtake some groups of a batch after the others are stored.
+func TestRandomDepotKeepsOrderThroughUpdate(t *testing.T) {
+	c := &disturbedClient{Cluster: launchGrouped(t, "random")}
+	ctx, records := t.Context(), 3000
+	c.operation = func(send func()) {
+		before, err := c.PartitionInfo(ctx, "M", "*in", 0)
+		err = errors.Join(err, c.Kill("M", 1))
+		send()
+		waitFor(t, "the group of the other worker", func() bool {
+			now, _ := c.PartitionInfo(ctx, "M", "*in", 0)
+			return now.End > before.End
+		})
+		if err := errors.Join(err, c.CrashAndUpdate(ctx, version(t, "random"), func() {})); err != nil {
+			t.Error(err)
+		}
+	}
+	if r, err := load(ctx, c, "*in", strings.NewReader(keyedRecords(records)), nil, nil); err != nil {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	for p := range groupTasks {
+		offsets, err := c.PartitionInfo(ctx, "M", "*in", p)
+		stored, readErr := c.Read(ctx, "M", "*in", p, 0, offsets.End)
+		if err := errors.Join(err, readErr); err != nil {
+			t.Fatal(err)
+		}
+		if !slices.IsSortedFunc(stored, func(a, b any) int {
+			first, _ := a.(*value.Map).Get("n")
+			second, _ := b.(*value.Map).Get("n")
+			return value.Compare(first, second)
+		}) {
+			t.Errorf("partition %d is not in input order", p)
+		}
+		records -= len(stored)
+	}
+	if records != 0 {
+		t.Errorf("the number of stored records is off by %d", -records)
 	}
 }
