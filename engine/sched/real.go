@@ -390,7 +390,7 @@ func (w *threadLoop) loop() {
 	}
 	var spare []task.Message
 	for {
-		runtime.Gosched()
+		runtime.Gosched() // lets more messages accumulate for this turn
 		ms, ok := w.take(spare)
 		if !ok {
 			return

@@ -87,6 +87,7 @@ func (q Requirement) overtakeTick(before []Invocation, last Invocation) {
 
 // interleave runs first until it stops, second until it stops, the rest of first, and the rest of second. Each stops at
 // most once. If next is not nil, that call precedes the rest of second, which must be a repetition of first.
+// The calls run as coroutines, which keeps their order deterministic.
 func (r *briefRun) interleave(first, second Invocation, stopsFirst, stopsSecond func(point) bool, next *Invocation) {
 	a, b := r.prepare(first, r.pool[0]), r.prepare(second, &webServer{})
 	secondIsDone := false
