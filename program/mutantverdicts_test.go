@@ -25,7 +25,9 @@ var (
 	mutantSeed         = flag.Uint64("mutant-seed", 1, "selects the mutants")
 )
 
-// TestVerdictsOnMutants reads the verdicts on answers that no grader was written for.
+// TestVerdictsOnMutants reads the verdicts on answers that no grader was written for. No grader may panic, the parts of
+// a failed check must name the same key, and advice must not recommend code that the deciding statement has. With -v,
+// the test also prints how many verdicts show the changed line.
 func TestVerdictsOnMutants(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

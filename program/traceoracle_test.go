@@ -27,6 +27,8 @@ var oraclePrograms = flag.Int("programs", 0, "number of programs for TestTracesA
 
 // Every line of a trace must occur in the log that the program has written itself: for the same record, attempt, row
 // and call, with the same values, and in the same order.
+//
+// The generator has no joins, custom aggregators, aggregations into a PState, nested queries or recover.
 func TestTracesAgainstLogs(t *testing.T) {
 	t.Parallel()
 	grader := program.NewGrader()
