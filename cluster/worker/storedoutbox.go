@@ -19,6 +19,11 @@ import (
 )
 
 // This file passes the outbox of a worker that leaves to the next worker on its data.
+//
+// The leaving worker waits for the answers of the workers that it is connected to, and then saves the remaining
+// appends. The next worker deletes each when it is confirmed. A saved append keeps its ID, so the depot's receipt
+// prevents a duplicate. Receipts expire, so the append also records when it was first sent without an answer. If that
+// is too long ago, the next worker only asks whether the depot has the receipt, and otherwise counts it as dropped.
 
 // outboxPrefix starts the key of each stored append. The append's position and its ID's Client follow, 8 bytes each.
 // Client keeps the keys of several workers apart when a scaling merges them.

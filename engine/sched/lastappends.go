@@ -6,7 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// This file stores the NoAck appends of topologies that reach a pool whose threads have stopped.
+// This file stores the NoAck appends of topologies that reach a pool whose threads have stopped. It uses threads that
+// open only the depots, so an event that blocks the real thread does not matter.
 
 // lastAppends stores appends in the depots of stopped threads.
 type lastAppends struct {

@@ -112,7 +112,7 @@ func InputPath(path, configFile string) (string, error) {
 // The configured path may be ambiguous. For example, "data" could be relative to the working directory or to the
 // configuration file. dataDir then picks the directory that already holds a node's data, and returns a warning. It
 // fails if several of the directories hold data, or if none does. If no path is configured, the default is used even if
-// it holds no data yet.
+// it holds no data yet. These rules keep a node from starting an empty cluster by mistake.
 func (s Settings) dataDir(name string) (dir, warning string, err error) {
 	v := s.values["data"]
 	origin, base := cmp.Or(v.origin, "--data"), s.baseFile("data")
