@@ -2,6 +2,9 @@
 //
 // The interpreter places a [Probe] before and after each statement, and the probes report to a [Recorder]. Recording
 // never calls the program and never evaluates an expression with an effect, so it cannot change a result.
+//
+// Calling the function a second time for a trace would be unreliable, because that call could find a filled cache,
+// another time or a released lock.
 package golines
 
 // Kind says what a Probe reports.

@@ -3,6 +3,9 @@
 // A limit is charged for the CPU time of the process, and for the time in which all of its goroutines sleep or are
 // blocked. It is not charged while the process waits for a CPU or is suspended. A limit never expires before the same
 // amount of wall-clock time has passed, so on an idle machine it behaves like an ordinary timeout.
+//
+// Load still counts in two cases: while a goroutine waits for a CPU inside a system call or C code, and under gVisor,
+// which charges CPU time to threads that the host is not running.
 package timelimit
 
 import (
