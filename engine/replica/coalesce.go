@@ -6,6 +6,7 @@ import (
 
 // This file reduces Raft traffic when Config.Coalesce is set. A replica skips a heartbeat response or an empty append
 // (MsgApp) if a later message will carry the same information. This is safe because Raft tolerates lost messages.
+// On a machine with few cores, most of the cost of a message is waking the two processes.
 
 // heartbeatRespInterval is how often an idle follower answers heartbeats, in milliseconds. A leader periodically checks
 // that a majority has answered, so the answers must come much more often than those checks.
