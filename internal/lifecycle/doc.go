@@ -6,6 +6,8 @@
 // simulator, or on the workers of package clustertest if it needs operations that the simulator lacks. A failing
 // history is shrunk, and printed with the command that repeats it.
 //
+// An edit that only refactors the module must be accepted.
+//
 // The histories of a second module, Ledger, also detect needless refusals. They confirm the damage that a refusal
 // describes, and compare its counts with the data. The migrations of Ledger are not idempotent, so its data shows
 // whether one was abandoned or repeated. Both modules must accept their own code after confirmed damage.
