@@ -2,8 +2,11 @@ package engine
 
 import (
 	"context"
+	"iter"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
 // DepotPage returns the first page of records in the offset range [from, to) of a depot partition, and the offset of
@@ -20,17 +23,29 @@ func (c *Router) DepotPage(
 	return exportPage[task.Followed](ctx, c, r, m, f)
 }
 
-// PStatePage reads the entries of a PState partition one page at a time. For the first page, leave lastPath empty. For
-// the next page, pass the path of the last entry received. A page is limited both in entries and in bytes.
-func (c *Router) PStatePage(
-	ctx context.Context, module, name string, partition int, lastPath []any,
-) (task.EntryPage, error) {
-	r, i, err := c.pstatePartition(ctx, module, name, partition)
+// PStatePages returns the entries of a PState partition one page at a time, from one snapshot. A page is limited both
+// in entries and in bytes. The sequence ends after an error.
+func (c *Router) PStatePages(ctx context.Context, module, name string, partition int) iter.Seq2[[]pstate.Entry, error] {
+	return func(yield func([]pstate.Entry, error) bool) {
+		id := topology.Mix(c.random.Add(1))
+		var after []any
+		for {
+			page, err := c.pstatePage(ctx, module, name, &task.ExportPState{Task: partition, ID: id, After: after})
+			if !yield(page.Entries, err) || err != nil || !page.More {
+				return
+			}
+			after = page.Entries[len(page.Entries)-1].Path
+		}
+	}
+}
+
+func (c *Router) pstatePage(ctx context.Context, module, name string, m *task.ExportPState) (task.EntryPage, error) {
+	r, i, err := c.pstatePartition(ctx, module, name, m.Task)
 	if err != nil {
 		return task.EntryPage{}, err
 	}
 	f := task.NewFuture()
-	m := &task.ExportPState{Task: partition, PState: i, After: lastPath, Reply: f}
+	m.PState, m.Reply = i, f
 	return exportPage[task.EntryPage](ctx, c, r, m, f)
 }
 

@@ -143,19 +143,16 @@ func (x *exporter) exportPState(ctx context.Context) error {
 		return err
 	}
 	for _, p := range partitions {
-		var after []any
-		for more := true; more; {
-			page, err := x.Client.PStatePage(ctx, x.Module, x.Name, p, after)
+		for entries, err := range x.Client.PStatePages(ctx, x.Module, x.Name, p) {
 			if err != nil {
 				return x.readError(p, err)
 			}
-			for _, e := range page.Entries {
-				x.page, after = appendEntry(x.page, p, e), e.Path
+			for _, e := range entries {
+				x.page = appendEntry(x.page, p, e)
 			}
-			if err := x.flush(len(page.Entries)); err != nil {
+			if err := x.flush(len(entries)); err != nil {
 				return err
 			}
-			more = page.More
 		}
 	}
 	return nil

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"iter"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -18,7 +20,7 @@ type Client interface {
 	DepotInfo(ctx context.Context, module, depot string) (partitions int, err error)
 	PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error)
 	DepotPage(ctx context.Context, module, depot string, partition int, from, to int64) (task.Followed, error)
-	PStatePage(ctx context.Context, module, pstate string, partition int, after []any) (task.EntryPage, error)
+	PStatePages(ctx context.Context, module, name string, partition int) iter.Seq2[[]pstate.Entry, error]
 }
 
 // Depot is the destination of a series of appends.

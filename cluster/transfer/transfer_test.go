@@ -434,3 +434,46 @@ func TestExportPState(t *testing.T) {
 		t.Errorf("a private PState: %v", err)
 	}
 }
+
+// exportWhile exports $$deep, and calls change after each page.
+func exportWhile(t *testing.T, c transfer.Client, change func()) (string, error) {
+	var out bytes.Buffer
+	_, err := transfer.Export{
+		Client: c, Module: "M", Name: "$$deep", Partitions: []int{0}, Progress: func(transfer.Exported) { change() },
+	}.Run(t.Context(), &out)
+	return out.String(), err
+}
+
+func TestExportPStateIsASnapshot(t *testing.T) {
+	c := launch(t)
+	list := make([]any, 7000)
+	for i := range list {
+		list[i] = int64(i)
+	}
+	store := func(k string) {
+		appendAll(t, c, "*fill", value.MapOf("k", k, "field", "list", "v", value.NewList(list...)))
+	}
+	store("b")
+	want := export(t, c, "$$deep").String()
+	got, err := exportWhile(t, c, func() {
+		list = list[1:] // shifts every element
+		store("b")
+		store("c")
+	})
+	if err != nil || got != want {
+		t.Errorf("got %d lines and the error %v, want the %d lines from before the changes",
+			strings.Count(got, "\n"), err, strings.Count(want, "\n"))
+	}
+	if now := export(t, c, "$$deep").String(); strings.Count(now, "\n") != 2*len(list) {
+		t.Errorf("the next export has %d lines, want %d", strings.Count(now, "\n"), 2*len(list))
+	}
+
+	_, err = exportWhile(t, c, func() {
+		if err := c.Restart(t.Context(), "M", 0); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if err == nil || !strings.Contains(err.Error(), "export the PState again") {
+		t.Errorf("after a restart: %v", err)
+	}
+}

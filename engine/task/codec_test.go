@@ -113,7 +113,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&visitCheck{Root: Root{Task: 1, Topology: 2}}, "travels sent", ""},
 		{&Preview{Task: 1, Most: 10, Room: 100, Reply: f}, "travels asks names", "outside"},
 		{&ExportDepot{Task: 1, From: 2, To: 5, Reply: f}, "travels asks names", "outside"},
-		{&ExportPState{Task: 1, After: []any{"k"}, Reply: f}, "travels asks names", "outside"},
+		{&ExportPState{Task: 1, ID: 7, After: []any{"k"}, Reply: f}, "travels asks names", "outside"},
 		{&Processed{Topology: 1, N: 3, Reply: f}, "travels asks names", "outside"},
 		{&Pause{Topology: 1, On: true, Reply: f}, "travels asks stores names", "outside"},
 		{&Progress{Task: 1, Topology: 1, Reply: f}, "travels asks names", "outside"},
@@ -127,6 +127,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&rerunRecords{}, "", ""},
 		{&streamTimeoutTimer{}, "", ""},
 		{&trimNow{}, "", ""},
+		{&exportTimer{}, "", ""},
 		{&Resume{}, "", ""},
 		{&migrateTimer{}, "", ""},
 		{&rewriteTimer{}, "", ""},
@@ -195,7 +196,7 @@ func TestTraceContextTravels(t *testing.T) {
 
 // TestWireFormat notices a change to the encoding, which releases with the same protocol number must share.
 func TestWireFormat(t *testing.T) {
-	const want uint64 = 0x7af72cc8b3041ff2
+	const want uint64 = 0x30e95c77c95a97cd
 	p := hashingProgram(t)
 	b := EncodeCatalog(nil, p)
 	add := func(encoded []byte, err error) {

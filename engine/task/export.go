@@ -1,6 +1,8 @@
 package task
 
 import (
+	"errors"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
@@ -9,6 +11,12 @@ const (
 	exportItems = 2000
 	exportBytes = 512 << 10
 )
+
+// exportIdleMillis is how long a task keeps the snapshot of an export whose client has stopped reading.
+const exportIdleMillis = 10 * 60_000
+
+var errSnapshotGone = errors.New("the worker no longer has the export's snapshot, which ends with an update, a " +
+	"restart, a change of leader, or 10 minutes without a read: export the PState again")
 
 // ExportDepot requests a depot's records with From ≤ offset < To. The answer has type Followed, and holds only the
 // first page of that range.
@@ -53,9 +61,10 @@ func (m *ExportDepot) fields(w *wire) {
 }
 
 // ExportPState requests a page of a PState partition. To get the next page, set After to the path of the last entry
-// received. The answer is an EntryPage.
+// received. The answer is an EntryPage. All pages come from a snapshot that is taken for the first one.
 type ExportPState struct {
 	Task, PState int
+	ID           uint64 // the client's name for the snapshot
 	After        []any
 	Reply        Reply
 }
@@ -78,17 +87,64 @@ func (m *ExportPState) run(t *Task) {
 		t.th.answer(m.Reply, nil, errNoPartition)
 		return
 	}
+	reads := &t.th.reads
+	e := reads.exports[m.ID]
+	if e == nil && len(m.After) > 0 {
+		t.th.answer(m.Reply, nil, errSnapshotGone)
+		return
+	}
+	if e == nil {
+		e = &export{snapshot: p.Snapshot()}
+		reads.exports[m.ID] = e
+	}
 	var page EntryPage
 	err := t.th.guard(func() (err error) {
-		page.Entries, page.More, err = p.Entries(m.After, exportItems, exportBytes)
+		page.Entries, page.More, err = e.snapshot.Entries(m.After, exportItems, exportBytes)
 		return err
 	})
+	e.expiry = t.th.now + exportIdleMillis
+	if err != nil || !page.More {
+		reads.endExport(m.ID)
+	} else if len(m.After) == 0 {
+		t.th.timers.addIdle(e.expiry, &exportTimer{t.ID, m.ID})
+	}
 	t.th.answer(m.Reply, page, err)
+}
+
+// export is the export of a PState partition that has pages left.
+type export struct {
+	snapshot *pstate.Snapshot
+	expiry   int64
+}
+
+func (r *reads) endExport(id uint64) {
+	r.exports[id].snapshot.Close()
+	delete(r.exports, id)
+}
+
+// exportTimer ends an export that its client has abandoned.
+type exportTimer struct {
+	task int
+	id   uint64
+}
+
+// Dest implements Message.
+func (m *exportTimer) Dest() int { return m.task }
+
+func (m *exportTimer) run(t *Task) {
+	switch e := t.th.reads.exports[m.id]; {
+	case e == nil:
+	case e.expiry > t.th.now:
+		t.th.timers.addIdle(e.expiry, m)
+	default:
+		t.th.reads.endExport(m.id)
+	}
 }
 
 func (m *ExportPState) fields(w *wire) {
 	integer(w, &m.Task)
 	w.below(&m.PState, len(w.p.PStates))
+	integer(w, &m.ID)
 	w.list(&m.After)
 }
 

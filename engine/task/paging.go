@@ -79,10 +79,11 @@ type reads struct {
 	// clients are those whose client still waits, by number.
 	clients map[int]*morePages
 	last    int
+	exports map[uint64]*export // by ExportPState.ID
 }
 
 func newReads() reads {
-	return reads{events: map[uint64]*pstate.Paged{}, clients: map[int]*morePages{}}
+	return reads{events: map[uint64]*pstate.Paged{}, clients: map[int]*morePages{}, exports: map[uint64]*export{}}
 }
 
 // take returns what Page.Read names, and forgets it; nil when there is none.
@@ -110,6 +111,9 @@ func (r *reads) abandon(why error) {
 		Refuse(more.m, why)
 	}
 	clear(r.clients)
+	for id := range r.exports {
+		r.endExport(id)
+	}
 	r.pager.Close()
 }
 

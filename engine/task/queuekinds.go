@@ -44,7 +44,7 @@ func (p *Program) QueueOf(m Message) Queue {
 		return m.Queue
 	case *Ask, *queryTimer, *visitCheck:
 		return QueryQueue
-	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *requestTimer, *Resume, *Wake:
+	case *wakeUp, *Replay, *rerunRecords, *pull, *tick, *trimNow, *exportTimer, *requestTimer, *Resume, *Wake:
 		return timerQueue
 	case *migrateTimer, *rewriteTimer:
 		return migrationQueue
