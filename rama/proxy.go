@@ -94,6 +94,7 @@ type Proxy struct {
 	val    any
 	next   int64 // number of the update that comes next
 	stale  bool  // one was missed, and the whole value is asked for
+	failed bool  // the path has failed since the last update
 	ended  bool
 	events []proxyEvent
 	// calling is set while the callback is called with events.
@@ -159,6 +160,10 @@ func (f proxyFeed) Answer(v any, err error) {
 		return
 	}
 	u := v.(task.Update)
+	x.failed = u.Failed
+	if u.Failed {
+		return
+	}
 	whole := u.Diff.Kind == diff.KindResync
 	if x.stale && !whole {
 		return
@@ -243,14 +248,14 @@ func (x *Proxy) Active() bool {
 }
 
 // Stale reports whether Get may be missing changes: the proxy has lost contact with the PState's task and has not
-// resynced yet, or it has ended.
+// resynced yet, its path fails on the current data, or it has ended.
 func (x *Proxy) Stale() bool {
 	if x.w.Stale() {
 		return true
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.stale || x.ended
+	return x.stale || x.failed || x.ended
 }
 
 // Close ends the proxy; it may be called twice. Get keeps the last value.

@@ -347,3 +347,23 @@ func TestProxySlowCallback(t *testing.T) {
 		t.Errorf("%d calls, the value is %v", len(lines), p.Get())
 	}
 }
+
+func TestProxyIsStaleWhileItsPathFails(t *testing.T) {
+	c := NewCluster(Seed(1))
+	defer c.Close()
+	if err := c.Launch(t.Context(), edits(), Launch{Tasks: 2}); err != nil {
+		t.Fatal(err)
+	}
+	append1(t, c, M{"k": "a", "v": M{"n": 0}})
+	p := follow(t, c, &seen{}, Key("a", "n"))
+	for _, step := range []struct {
+		stored any
+		want   int64
+		stale  bool
+	}{{"text", 0, true}, {M{"n": 0}, 0, false}, {"text", 0, true}, {7, 0, true}, {M{"n": 1}, 1, false}} {
+		append1(t, c, M{"k": "a", "v": step.stored})
+		if p.Get() != step.want || p.Stale() != step.stale {
+			t.Errorf("after %v: got %v, and Stale returned %v", step.stored, p.Get(), p.Stale())
+		}
+	}
+}

@@ -27,6 +27,7 @@ type Watch struct {
 	err      error
 	touched  bool
 	ended    bool
+	failed   bool // the last push was an error
 }
 
 // following are the watches that a batch has touched.
@@ -239,11 +240,14 @@ func (p *Partition) settleWatches(keep bool) {
 		case !keep:
 			w.now = w.val
 		case err != nil:
-			w.now = w.val
+			w.now, w.failed = w.val, true
 			w.push(diff.Diff{}, err)
 		case len(steps) > 0:
-			w.val = w.now
+			w.val, w.failed = w.now, false
 			w.push(diff.Join(steps...), nil)
+		case w.failed: // the path leads to its earlier value again
+			w.failed = false
+			w.push(diff.Diff{Kind: diff.KindResync, Value: w.val}, nil)
 		}
 	}
 }

@@ -41,6 +41,9 @@ var answerKinds = [...]answerKind{
 	}),
 	answerOf(func(w *wire, v *Followed) { w.followed(v) }),
 	answerOf(func(w *wire, v *Update) {
+		if w.flag(&v.Failed); v.Failed {
+			return
+		}
 		w.long(&v.N)
 		var d any
 		if !w.reads {

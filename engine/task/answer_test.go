@@ -28,7 +28,7 @@ func everyAnswer() []any {
 		Answered{V: "v"},
 		Offsets{3, 9},
 		Followed{4, records, []int64{3}, 1},
-		Update{2, diff.Diff{Kind: diff.KindResync, Value: "v"}},
+		Update{N: 2, Diff: diff.Diff{Kind: diff.KindResync, Value: "v"}},
 		[]FailingRecord{{Topology: "t", Depot: "*d", Source: "s", Partition: 1, Offset: 2, Attempts: 3, GivenUp: true,
 			Why: why, BatchFailures: 2, OldestMillis: 7}},
 		[]Migrating{{Object: "$$p", Global: true, Moving: pstate.Moving{Rows: 3, Done: true}, InheritedErr: true}},
@@ -49,6 +49,9 @@ func TestAnswersTravel(t *testing.T) {
 		if got, err := CopyAnswer(v, nil); err != nil || !reflect.DeepEqual(got, v) {
 			t.Errorf("%#v came as %#v, %v", v, got, err)
 		}
+	}
+	if got, err := CopyAnswer(Update{Failed: true}, nil); err != nil || !got.(Update).Failed {
+		t.Errorf("a failed update came as %#v, %v", got, err)
 	}
 	if _, err := CopyAnswer(struct{}{}, nil); !errors.Is(err, ErrCodec) {
 		t.Errorf("what is no answer: %v", err)

@@ -26,6 +26,8 @@ type Unwatch struct {
 type Update struct {
 	N    int64
 	Diff diff.Diff
+	// Failed is set instead of N and Diff if the path has failed. The value is outdated until the next Update.
+	Failed bool
 }
 
 // Dest implements Message.
@@ -91,7 +93,7 @@ func (t *Task) watch(m *Watch) {
 // push sends a change to the client, or counts an error.
 func (t *Task) push(g *watching, d diff.Diff, err error) {
 	if err == nil {
-		t.th.answer(g.m.Feed, Update{g.n, d}, nil)
+		t.th.answer(g.m.Feed, Update{N: g.n, Diff: d}, nil)
 		g.n++
 		return
 	}
@@ -100,6 +102,7 @@ func (t *Task) push(g *watching, d diff.Diff, err error) {
 		g.errs = g.errs[1:]
 	}
 	if g.errs = append(g.errs, now); len(g.errs) < watchErrors {
+		t.th.answer(g.m.Feed, Update{Failed: true}, nil)
 		return
 	}
 	t.unwatch(g)
