@@ -106,7 +106,7 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	if l.After == nil {
 		_, err := compile(m, l, num, c.program, false)
 		if err == nil {
-			err = m.types().repeatedKeys(nil)
+			err = m.types().ambiguities(nil)
 		}
 		return &Readings{}, err
 	}

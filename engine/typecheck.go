@@ -57,7 +57,7 @@ func (c *typeCheck) run() typeReport {
 	}
 	// Data that v0.4.0 or earlier wrote has no catalog, so it is not known whether a repeated key is new.
 	if old := c.old.types.Catalog; old != nil || c.old.fresh {
-		r.refused = c.repeatedKeys(old)
+		r.refused = c.ambiguities(old)
 	}
 	for _, check := range c.checks() {
 		name := check.Object
@@ -82,6 +82,11 @@ func (c *typeCheck) run() typeReport {
 		}
 	}
 	return r
+}
+
+// ambiguities refuses the types whose records or fields could not be told apart.
+func (t moduleTypes) ambiguities(old *recordtype.Catalog) error {
+	return cmp.Or(value.CheckNamesakes(t.current), t.repeatedKeys(old))
 }
 
 // repeatedKeys refuses the structs that have two fields with one key, except those of the old catalog, which may be

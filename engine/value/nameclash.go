@@ -3,6 +3,7 @@ package value
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -44,6 +45,36 @@ func NameClash(t reflect.Type) error {
 	if !ok || owner.PkgPath() == t.PkgPath() {
 		return nil
 	}
+	return namesakeError(owner, t)
+}
+
+// CheckNamesakes returns an error if two of the given types are compiled structs that have the same record name. A
+// function stands for its parameters and results.
+func CheckNamesakes(types []reflect.Type) error {
+	var all []reflect.Type
+	for _, t := range types {
+		all = append(all, t)
+		if t != nil && t.Kind() == reflect.Func {
+			all = slices.AppendSeq(slices.AppendSeq(all, t.Ins()), t.Outs())
+		}
+	}
+	owners := map[string]reflect.Type{}
+	for _, t := range all {
+		if t = pointee(t); t == nil || t.Kind() != reflect.Struct || !isCompiled(t) {
+			continue
+		}
+		if owner := owners[RecordName(t)]; owner != nil && owner.PkgPath() != t.PkgPath() {
+			return namesakeError(owner, t)
+		}
+		owners[RecordName(t)] = t
+	}
+	return nil
+}
+
+// isCompiled reports whether a type's package path has a slash, which that of an interpreted type lacks.
+func isCompiled(t reflect.Type) bool { return strings.Contains(t.PkgPath(), "/") }
+
+func namesakeError(owner, t reflect.Type) error {
 	return fmt.Errorf("the types %s.%s and %s.%[2]s have the same record name, %[4]s, so their records cannot be told "+
 		"apart: rename the type or the package that has no stored records", owner.PkgPath(), t.Name(), t.PkgPath(),
 		RecordName(t))
@@ -61,9 +92,8 @@ func claimName(t reflect.Type) error {
 		return nil
 	}
 	firstClash.CompareAndSwap(nil, &err)
-	// An interpreted type may just be a copy of a compiled one, so warn only if both types are compiled. A slash in the
-	// package path is taken to mean "compiled".
-	compiled := strings.Contains(t.PkgPath(), "/") && strings.Contains(owner.(reflect.Type).PkgPath(), "/")
+	// An interpreted type may just be a copy of a compiled one, so warn only if both types are compiled.
+	compiled := isCompiled(t) && isCompiled(owner.(reflect.Type))
 	if compiled && !refuseClashes.Load() && shouldWarn(t) {
 		Warn(err.Error())
 	}

@@ -1,0 +1,36 @@
+package rama_test
+
+import (
+	goscanner "go/scanner"
+	"strings"
+	"testing"
+	textscanner "text/scanner"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// TestNamesakesInOneModule uses two types whose records are both named scanner.Scanner.
+func TestNamesakesInOneModule(t *testing.T) {
+	first := On(textscanner.Scanner{}, Keys())
+	takes := func(f any) Stmt { return Call(f, "*v").Out("*b") }
+	for name, test := range map[string]struct {
+		second  Stmt
+		refused bool
+	}{
+		"one type":   {takes(func(textscanner.Scanner) bool { return true }), false},
+		"a branch":   {SubSource("*v", On(goscanner.Scanner{}, Keys())), true},
+		"a function": {takes(func(*goscanner.Scanner) bool { return true }), true},
+	} {
+		m := Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*d", Random)
+			topologies.Stream("s").Source("*d", "*v", SubSource("*v", first), test.second)
+		})
+		c := NewCluster(Seed(1))
+		var err error
+		conversionWarnings(func() { err = c.Launch(t.Context(), m, Launch{Tasks: 1}) })
+		c.Close()
+		if (err != nil) != test.refused || err != nil && !strings.Contains(err.Error(), "the same record name") {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}
