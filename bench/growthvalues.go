@@ -45,20 +45,6 @@ var growthOfValues = benchmarks(
 			}, size, func() {}, err
 		},
 	},
-	growth{
-		name: "growth-collected", what: "results/s converted to Go values, where each of the N results includes the same " +
-			"N-element list",
-		small: 1000, large: 50_000, minRatio: 0.3,
-		setup: func(_ context.Context, size int) (func() error, int, func(), error) {
-			c, err := path.Compile([]path.Nav{nav("Val"), nav("All")})
-			l := longList(size)
-			return func() error {
-				vs, err := c.SelectAll(&path.Env{}, l)
-				value.ToGoAll(vs)
-				return err
-			}, size, func() {}, err
-		},
-	},
 )
 
 func longList(size int) *value.List {

@@ -206,3 +206,24 @@ func TestImportedTypeWithoutExportedFields(t *testing.T) {
 		}
 	}
 }
+
+func TestResultsOfOneSelectAreNotShared(t *testing.T) {
+	list := make(L, 100)
+	for i := range list {
+		list[i] = i
+	}
+	c := NewCluster(Seed(1))
+	defer c.Close()
+	if err := c.Launch(t.Context(), edits(), Launch{Tasks: 1}); err != nil {
+		t.Fatal(err)
+	}
+	append1(t, c, M{"k": "a", "v": list})
+	results, err := c.PState("M", "$$p").Select(t.Context(), Key("a"), MultiPath(Path(Stay), Path(Stay)))
+	if err != nil || len(results) != 2 {
+		t.Fatal(results, err)
+	}
+	results[0].([]any)[0] = "changed"
+	if !Equal(results[1], list) {
+		t.Errorf("changing the first result changed the second: %v", results[1])
+	}
+}

@@ -350,7 +350,11 @@ func goValues(vs []any) []any {
 	if vs == nil {
 		return nil
 	}
-	return value.ToGoAll(vs)
+	out := make([]any, len(vs))
+	for i, v := range vs {
+		out[i] = value.ToGo(v)
+	}
+	return out
 }
 
 // PState is a handle of a PState.

@@ -2,7 +2,6 @@ package rama_test
 
 import (
 	"errors"
-	"math"
 	"reflect"
 	"strings"
 	"testing"
@@ -151,12 +150,12 @@ func TestDecoding(t *testing.T) {
 		{sent: M{"user-id": 1, "ids": L{1}}, before: ids{}, want: ids{IDs: []int{1}}, doubt: "resembles the field UserID"},
 		{sent: M{"Ids": L{1, "a"}}, before: ids{}, want: ids{}, doubt: "resembles the field IDs"},
 		{sent: M{"name": 1}, before: derived{}, want: derived{}, doubt: "resembles the field Base"},
-		{sent: 5, before: now, want: now, doubt: "time.UnixMilli"},
-		{sent: nil, before: now, want: now, doubt: "time.UnixMilli"},
-		{sent: M{"name": "bob"}, before: private{"ann"}, want: private{"ann"}, doubt: "no exported fields"},
-		{sent: 1e300, before: float32(1), want: float32(math.Inf(1)), doubt: "float32: 1e+300 is out of range"},
-		{sent: MapOf(1, "a", 1.0, "b"), before: map[float64]string{}, want: map[float64]string{1: "b"}, doubt: "the same float64"},
 
+		{sent: 5, before: now, problem: "time.UnixMilli"},
+		{sent: nil, before: now, problem: "time.UnixMilli"},
+		{sent: M{"name": "bob"}, before: private{"ann"}, problem: "no exported fields"},
+		{sent: 1e300, before: float32(1), problem: "float32: 1e+300 is out of range"},
+		{sent: MapOf(1, "a", 1.0, "b"), before: map[float64]string{}, problem: "the same float64"},
 		{sent: M{"name": "bob", "email": 1}, before: ann, problem: "email"},
 		{sent: L{M{"name": "bob"}, 1}, before: [2]user{ann, ann}, problem: "[1]"},
 		{sent: L{1, 2}, before: [1]int{}, problem: "its length is 2"},

@@ -107,7 +107,7 @@ func TestConversionsShareNoBytes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, c := range []any{value.ToGo(v), value.ToGoAll([]any{v})[0], same.Interface(), mustConvert(t, v)} {
+		for _, c := range []any{value.ToGo(v), same.Interface(), mustConvert(t, v)} {
 			if !value.Equal(mustConvert(t, c), v) {
 				t.Errorf("%s: the copy differs: %v", name, c)
 			}

@@ -3,7 +3,6 @@ package value
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"reflect"
 )
 
@@ -183,11 +182,6 @@ func (d *decoding) decode(p place, v any, s Shape, declared *Interface) error {
 		} else if kind == KindList {
 			return &ConvertError{"", fmt.Sprintf("%v: its length is %d", misfit(v, t), len(elems))}
 		}
-	case reflect.Float32:
-		if f, ok := v.(float64); ok && !math.IsInf(f, 0) && dst.OverflowFloat(f) {
-			dst.SetFloat(f)
-			return d.doubt("stored infinity", &ConvertError{"", fmt.Sprintf("%v: %v is out of range", misfit(v, t), f)})
-		}
 	}
 	err := store(dst, v)
 	if err != nil && v == nil {
@@ -227,11 +221,8 @@ func (d *decoding) decodeMap(dst reflect.Value, m *Map, s Shape) error {
 		} else if !hashable(k) && !isKey(key) {
 			return &ConvertError{"", fmt.Sprintf("%s cannot be used as a Go map key", Describe(k))}
 		}
-		if !d.Lenient && dst.MapIndex(key).IsValid() {
-			same := &ConvertError{"", fmt.Sprintf("the key %s and another key become the same %s", Brief(k), t.Key())}
-			if err := d.doubt("dropped an entry", same); err != nil {
-				return err
-			}
+		if dst.MapIndex(key).IsValid() {
+			return sameKey(k, t.Key())
 		}
 		dst.SetMapIndex(key, elem)
 	}

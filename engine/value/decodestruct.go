@@ -87,8 +87,8 @@ func (d *decoding) decodeStruct(dst place, v any, s Shape) error {
 	case t.NumField() == 0, len(fields) == 0 && sameType: // as in map[string]struct{}, which reads only the keys
 		return nil
 	case len(fields) == 0:
-		return d.doubt("ignored a value", &ConvertError{"", fmt.Sprintf("cannot convert %s to Go type %s: %s", Describe(v),
-			t, cmp.Or(plan.refusalReason, "the type has no exported fields"))})
+		return &ConvertError{"", fmt.Sprintf("cannot convert %s to Go type %s: %s", Describe(v), t,
+			cmp.Or(plan.refusalReason, "the type has no exported fields"))}
 	case m == nil && !sameType:
 		return misfit(v, t)
 	}

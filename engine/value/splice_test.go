@@ -33,12 +33,3 @@ func TestSplice(t *testing.T) {
 		}
 	}
 }
-
-func TestToGoAll(t *testing.T) {
-	long := value.NewList(make([]any, 20)...)
-	got := value.ToGoAll([]any{value.NewList(long, int64(1)), value.NewList(long, int64(2)), value.NewList("a")})
-	a, b := got[0].([]any), got[1].([]any)
-	if len(a[0].([]any)) != 20 || &a[0].([]any)[0] != &b[0].([]any)[0] || a[1] != int64(1) || b[1] != int64(2) {
-		t.Errorf("got %v", got)
-	}
-}

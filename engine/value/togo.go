@@ -12,10 +12,7 @@ import (
 // map[any]any, a set to SetLit, with their contents converted too. A map with keys that Go
 // cannot hash stays a *Map, a record stays a *Record. Everything else is itself.
 // The result shares no []byte with v.
-func ToGo(v any) any { return toGo(v, ToGo) }
-
-// toGo is ToGo with another way for what is in v.
-func toGo(v any, inner func(v any) any) any {
+func ToGo(v any) any {
 	switch v := v.(type) {
 	case []byte, *Record:
 		return Detach(v)
@@ -24,13 +21,13 @@ func toGo(v any, inner func(v any) any) any {
 	case *List:
 		out := make([]any, 0, v.Len())
 		for e := range v.All() {
-			out = append(out, inner(e))
+			out = append(out, ToGo(e))
 		}
 		return out
 	case *Set:
 		out := make(SetLit, 0, v.Len())
 		for e := range v.All() {
-			out = append(out, inner(e))
+			out = append(out, ToGo(e))
 		}
 		return out
 	case *Map:
@@ -39,46 +36,11 @@ func toGo(v any, inner func(v any) any) any {
 			if !hashable(k) {
 				return Detach(v)
 			}
-			out[k] = inner(e)
+			out[k] = ToGo(e)
 		}
 		return out
 	}
 	return v
-}
-
-// sharedFrom is from how many elements on ToGoAll converts a collection once.
-const sharedFrom = 17
-
-// ToGoAll is ToGo for several values. What stands in many of them, as a list that a path has collected, is converted
-// once, and shared.
-func ToGoAll(vs []any) []any {
-	made := map[any]any{}
-	var of func(v any) any
-	of = func(v any) any {
-		size := 0
-		switch v := v.(type) {
-		case *List:
-			size = v.Len()
-		case *Set:
-			size = v.Len()
-		case *Map:
-			size = v.Len()
-		}
-		if size < sharedFrom {
-			return toGo(v, of)
-		}
-		g, ok := made[v]
-		if !ok {
-			g = toGo(v, of)
-			made[v] = g
-		}
-		return g
-	}
-	out := make([]any, len(vs))
-	for i, v := range vs {
-		out[i] = of(v)
-	}
-	return out
 }
 
 // hashable reports whether k can be the key of a Go map and still mean the same.
@@ -302,6 +264,9 @@ func storeMap(dst reflect.Value, v any) error {
 		if !hashable(k) && !isKey(rk) {
 			return &ConvertError{"", fmt.Sprintf("%s cannot be used as a Go map key", Describe(k))}
 		}
+		if err == nil && out.MapIndex(rk).IsValid() {
+			return sameKey(k, t.Key())
+		}
 		if err == nil {
 			var re reflect.Value
 			if re, err = toPart(e, t.Elem(), t, 1); err == nil {
@@ -314,6 +279,12 @@ func storeMap(dst reflect.Value, v any) error {
 	}
 	dst.Set(out)
 	return nil
+}
+
+// sameKey is the error for a key that would replace another one's entry in a Go map with keys of type t.
+func sameKey(k any, t reflect.Type) error {
+	return &ConvertError{"", fmt.Sprintf("the key %s and another key become the same %s, so an entry would be lost: "+
+		"use a key type that tells them apart", Brief(k), t)}
 }
 
 // isKey reports whether Bytes, a collection or a record became a Go value that a map compares by its contents.

@@ -4,6 +4,7 @@ package differential
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -34,7 +35,12 @@ var corrections = []correction{
 	{"damage", "If an update that used to print a warning is now refused", func(d difference) bool {
 		return strings.HasPrefix(d.key, "refusals of damage in version ") && d.was == "0" && d.now != missing
 	}},
+	{"lossy", "a Go type that cannot hold it is now an error", func(d difference) bool {
+		return d.key == failure && lossyConversion.MatchString(d.now)
+	}},
 }
+
+var lossyConversion = regexp.MustCompile(`float32: .* is out of range|become the same|has no exported fields`)
 
 func TestManualNamesCorrections(t *testing.T) {
 	page, err := os.ReadFile(root + "/CHANGELOG.md")
