@@ -181,6 +181,7 @@ func TestVerdictAdmitsFullJournal(t *testing.T) {
 		check:                                false,
 		`t.Writes("$$counts");` + check:      true,
 		`_, _ = got, t.Reads("$$counts")[0]`: true,
+		`_ = got; t.Check("no writes", func(k *grade.C) { k.Equal(len(t.Writes("$$counts")), 0, "It writes.") })`: true,
 	} {
 		v := verdictOn(t, withGrader(t, body), `HashPartition("*k2"),`, `ops.Range(0, 100_000).Out("*i"), Filter(false),`)
 		text := failedCheck(v).Finding + v.Reason

@@ -61,7 +61,7 @@ type T struct {
 	readFullJournal bool
 }
 
-const fullJournal = "The journal was full, so the grader did not see the whole run, and this report may be wrong. " +
+const fullJournal = "The journal was full, so the grader did not see the whole run, and cannot judge it reliably. " +
 	"Make your code run fewer statements."
 
 // finding is what Diagnose recognised first.
@@ -168,6 +168,9 @@ func (t *T) finish(c *C) {
 	}
 	if c.check.Status == NotYet && t.readFullJournal && !c.errorOnly {
 		c.check.Finding += "\n" + fullJournal
+	}
+	if c.check.Status == Passed && t.readFullJournal && !c.errorOnly && statusOf(t.checks) != NotYet {
+		t.stop(fullJournal) // the missing entries could have failed the check
 	}
 	if !c.errorOnly {
 		t.call = Call{}
