@@ -24,7 +24,7 @@ func copiedValue(description string, v any) (what, text string) {
 // copy puts text on the clipboard, and reports what it is. On macOS it also runs pbcopy, because Apple's Terminal
 // ignores the escape sequence. It does not do so over SSH, where pbcopy would reach the clipboard of the wrong machine.
 func (u *window) copy(what, text string) tea.Cmd {
-	u.notice = "Copied " + what + ": " + draw.OneLine(value.Cut(text, valueview.MaxFormatted))
+	u.notice = "Asked the terminal to copy " + what + ": " + draw.OneLine(value.Cut(text, valueview.MaxFormatted))
 	if runtime.GOOS != "darwin" || u.set.env.Get("SSH_CONNECTION") != "" {
 		return tea.SetClipboard(text)
 	}

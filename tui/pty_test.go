@@ -123,7 +123,7 @@ func TestEditorMissing(t *testing.T) {
 // y gives a path to the terminal's clipboard.
 func TestCopy(t *testing.T) {
 	t.Parallel()
-	d := startPTY(t, nil).open(countsID).press("y").sees("Copied the path:", "/main.go")
+	d := startPTY(t, nil).open(countsID).press("y").sees("copy the path:", "/main.go")
 	if !d.poll(func() bool { return strings.Contains(d.wrote(), "\x1b]52;c;") }) {
 		t.Error("nothing was copied")
 	}

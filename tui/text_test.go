@@ -122,7 +122,7 @@ func (h *harness) paste(text string) *harness {
 
 func (h *harness) copies(what, want string) *harness {
 	h.t.Helper()
-	if got := fmt.Sprint(h.model.press(keyPress("y"))()); got != want || !strings.HasPrefix(h.notice, "Copied "+what+":") {
+	if got := fmt.Sprint(h.model.press(keyPress("y"))()); got != want || !strings.Contains(h.notice, "copy "+what+":") {
 		h.t.Fatalf("copied %q with the notice %q, want %s %q", got, h.notice, what, want)
 	}
 	return h
