@@ -26,7 +26,8 @@ import (
 // Non-zero fields of l override the backup's numbers of threads, workers and replicas. The number of tasks cannot be
 // changed.
 //
-// If code has a Source or an Executable, it replaces the backup's code, and is checked like an update.
+// If code has a Source or an Executable, it replaces the backup's code. New code and new settings are checked like an
+// update.
 func (c *Cluster) Restore(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, code Code,
 ) (*meta.Module, error) {
@@ -46,11 +47,9 @@ func (c *Cluster) Restore(
 	}
 	if err == nil && code.given() {
 		action.Source, action.Needs = m.source, m.Needs
-		err = c.approveNewCode(m)
+		err = c.approveChanges(m.Readings, "the source removes", "code that lacks this change")
 	} else if err == nil && m.Readings != nil {
-		if err = (&Plan{Module: b.Module, Changes: m.Readings.Changes}).refusal(); err != nil {
-			err = fmt.Errorf("%w\nRestore the backup with its own settings, and then update the module", err)
-		}
+		err = c.approveChanges(m.Readings, "the new settings remove", "its own settings")
 	}
 	if err == nil {
 		err = c.checkOffsets(ctx, b, cyclic)
@@ -264,19 +263,21 @@ func withBackup(check inspect.Check, b *backup.Manifest) inspect.Check {
 	return check
 }
 
-// approveNewCode prints the warnings about the code that replaces a backup's. It refuses what an update would
-// refuse, ask about or wait for, and the removal of a subscription, whose backlog cannot be counted.
-func (c *Cluster) approveNewCode(m *checkedModule) error {
-	const advice = "restore the backup with code that lacks this change, and then update the module"
-	if gone := m.Readings.Gone; len(gone) > 0 {
-		return fmt.Errorf("the source removes topology %s or one of its subscriptions: %s", gone[0].Topology, advice)
+// approveChanges prints the warnings about the code or the settings that replace a backup's. It refuses what an update
+// would refuse, ask about or wait for, and the removal of a subscription, whose backlog cannot be counted.
+//
+// In the error, removes precedes a removed topology, and instead is what to restore the backup with.
+func (c *Cluster) approveChanges(r *engine.Readings, removes, instead string) error {
+	advice := "restore the backup with " + instead + ", and then update the module"
+	if len(r.Gone) > 0 {
+		return fmt.Errorf("%s topology %s or one of its subscriptions: %s", removes, r.Gone[0].Topology, advice)
 	}
-	for _, w := range m.Readings.Changes {
+	for _, w := range r.Changes {
 		if w.Action == engine.ActionRefuse || w.RisksData() {
 			return fmt.Errorf("%s %s\nOtherwise, %s", w.Object, w.Detail, advice)
 		}
 	}
-	c.printWarnings(slices.DeleteFunc(m.Readings.Changes, func(w engine.Change) bool {
+	c.printWarnings(slices.DeleteFunc(r.Changes, func(w engine.Change) bool {
 		return w.Action != engine.ActionWarn
 	}))
 	return nil

@@ -72,16 +72,38 @@ func TestNewSourceOnMirror(t *testing.T) {
 func TestRestoreWithDamagingSetting(t *testing.T) {
 	suite.OnlyMedium(t)
 	t.Parallel()
-	l, backups, source := newLearner(t), t.TempDir(), sourceFile(t, "app.go", mirrorsSource)
+	l, backups := newLearner(t), t.TempDir()
+	source := sourceFile(t, "app.go", strings.Replace(mirrorsSource, "HashBy(ops.Identity)",
+		`map[string]DepotPartitioner{"": HashBy(ops.Identity), "random": Random}[setup.Setting("words", "")]`, 1))
 	l.startCluster(1)
 	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--module", "Tail", "--set", "stream=a")
 	l.appendWords("Tail")
 	l.expect("", "backup", "Tail", "--to", backups)
 	l.expect("", "destroy", "Tail", "--yes")
 	restore := []string{"restore", "Tail", "--from", backups, "--set"}
-	l.expect("!$$own would receive", append(restore, "stream=b")...)
-	l.expect("!Restore the backup with its own settings, and then update the module", append(restore, "stream=b")...)
+	l.expect("!the new settings remove topology a", append(restore, "stream=b")...)
+	l.expect("!*words has a new partitioner", append(restore, "words=random")...)
+	l.expect("!restore the backup with its own settings, and then update the module", append(restore, "words=random")...)
 	l.expect("No modules are deployed", "modules")
 	l.expect("is running", append(restore, "start=works")...)
 	l.expectCounts("Tail", "$$own", 1)
+}
+
+// A topology without PStates can have a backlog too.
+func TestRestoreWithSettingThatRemovesATopology(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l, backups := newLearner(t), t.TempDir()
+	source := sourceFile(t, "app.go", strings.Replace(mirrorsSource, `notes := `, `if setup.Setting("mail", "") == "" {
+			topologies.Microbatch("mail").Source("*words", "%words", Invoke("%words").Out("*word"))
+		}
+		notes := `, 1))
+	l.startCluster(1)
+	l.expect("is running", "deploy", "--action", "launch", "--source", source, "--module", "Tail")
+	l.expect("", "pause-topology", "Tail", "mail")
+	l.appendWords("Tail")
+	l.expect("", "backup", "Tail", "--to", backups)
+	l.expect("", "destroy", "Tail", "--yes")
+	l.expect("!the new settings remove topology mail", "restore", "Tail", "--from", backups, "--set", "mail=off")
+	l.expect("No modules are deployed", "modules")
 }
