@@ -71,6 +71,8 @@ func (u *evolution) sampleRecords(d *task.Depot, part depotPart) (records []any,
 type placement struct {
 	tested, moved int
 	ok            bool
+	// unsampled is set if the records could not be read, as when the module is down.
+	unsampled bool
 	// selected holds the tasks that the partitioner has selected.
 	selected map[int]bool
 }
@@ -88,7 +90,7 @@ const repeatedCalls = 32
 func (u *evolution) testPartitioner(d *task.Depot, part depotPart) placement {
 	records, tasks, err := u.sampleRecords(d, part)
 	if err != nil || d.Partition == nil {
-		return placement{}
+		return placement{unsampled: err != nil}
 	}
 	p := placement{ok: len(records) == 0, selected: map[int]bool{}}
 	misplaced := map[int]int{} // the selected tasks, by index in records

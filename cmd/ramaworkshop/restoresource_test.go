@@ -107,3 +107,24 @@ func TestRestoreWithSettingThatRemovesATopology(t *testing.T) {
 	l.expect("!the new settings remove topology mail", "restore", "Tail", "--from", backups, "--set", "mail=off")
 	l.expect("No modules are deployed", "modules")
 }
+
+// The check of a restore cannot sample a depot, but it knows that Random has placed the records.
+func TestRestoreWithRebuildFromARandomDepot(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l, backups := newLearner(t), t.TempDir()
+	random := strings.Replace(counterSource, "HashBy(ops.Identity)", "Random", 1)
+	l.startCluster(1)
+	l.expect("is running", "deploy", "--action", "launch", "--source", sourceFile(t, "counter.go", random))
+	l.appendWords("Counter")
+	l.expect("", "backup", "Counter", "--to", backups)
+	l.expect("", "destroy", "Counter", "--yes")
+	rebuilding := sourceFile(t, "counter.go", strings.Replace(counterSource, `s := topologies`, `
+		rebuild := topologies.Stream("rebuild")
+		rebuild.DeclarePState("$$seen", MapSchema(String, Long))
+		rebuild.SourceWith(SourceOptions{Depot: "*words", StartFrom: Beginning}, "*word",
+			LocalTransform("$$seen", Key("*word"), TermVal(1)))
+		s := topologies`, 1))
+	l.expect("!*words has a new partitioner", "restore", "Counter", "--from", backups, "--source", rebuilding)
+	l.expect("is running", "restore", "Counter", "--from", backups, "--source", sourceFile(t, "counter.go", counterSource))
+}
