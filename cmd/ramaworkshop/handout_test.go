@@ -17,10 +17,13 @@ var (
 	printOnly  = regexp.MustCompile(`(?s)<div class="print" hidden>.*?</div>|<section class="print answers" hidden>.*?</section>`)
 )
 
-// handoutViews returns the words of a handout on a screen with everything folded, and on paper.
+// backLink leads from a chapter or lesson to the contents.
+const backLink = `<a class="back" href="#contents">Contents</a>`
+
+// handoutViews returns the words of a handout's text on a screen with everything folded, and on paper.
 func handoutViews(page string) (screen, paper string) {
 	_, body, _ := strings.Cut(page, "<main>")
-	body = foldedText.ReplaceAllString(body, " ")
+	body = foldedText.ReplaceAllString(strings.ReplaceAll(body, backLink, ""), " ")
 	return visibleText(printOnly.ReplaceAllString(body, " ")), visibleText(body)
 }
 
@@ -95,7 +98,7 @@ func TestTerminalAgreesWithHandout(t *testing.T) {
 			text += pieces[rng.IntN(len(pieces))]
 		}
 		c := courseWithLesson(t, text, "")
-		_, body, _ := strings.Cut(handoutPage(t, c, "first"), `id="lesson-first">`)
+		_, body, _ := strings.Cut(handoutPage(t, c, "first"), `id="lesson-first">`+"\n"+backLink)
 		want := letters(visibleText(body))
 		for _, plain := range []bool{false, true} {
 			var out strings.Builder

@@ -17,16 +17,24 @@ import (
 const handoutFaults = `(() => {
 	const all = selector => [...document.querySelectorAll(selector)]
 	const edges = all(".w1").filter(e => e.textContent == "┃").map(e => e.getBoundingClientRect().x)
-	const mustFit = matchMedia("print").matches ? "html, pre, table" : "html, .diagram pre"
+	const isPaper = matchMedia("print").matches
+	const start = e => e.outerHTML.slice(0, 200)
+	const isWide = e => e.scrollWidth > e.clientWidth
+	const isTiny = e => parseFloat(getComputedStyle(e).fontSize) < 12
+	all("details").forEach(e => e.open = true)
 	return [
-		...all(mustFit).filter(e => e.scrollWidth > e.clientWidth).map(e => "clipped: " + e.outerHTML.slice(0, 200)),
+		...all(isPaper ? "html, pre, table" : "html").filter(isWide).map(e => "clipped: " + start(e)),
+		...all("pre, table").filter(e => isWide(e) && getComputedStyle(e).overflowX != "auto")
+			.map(e => "cannot be scrolled: " + start(e)),
+		...all("body *").filter(e => !isPaper && isTiny(e)).map(e => "below 12 pixels: " + start(e)),
+		...all(".back").filter(e => e.checkVisibility() == isPaper).map(e => "wrong visibility: " + start(e)),
 		...all("a[href^='#']").filter(a => !document.getElementById(a.hash.slice(1))).map(a => "dead link: " + a.hash),
 		...all("script, [src], [href^=javascript]").map(e => "active: " + e.outerHTML),
 		...edges.filter(x => Math.abs(x - edges[0]) > 1).map(x => "misaligned by " + (x - edges[0])),
 	]
 })()`
 
-// TestHandoutInBrowser opens the built-in course and an awkward one at the widths of a phone, a projector and paper.
+// TestHandoutInBrowser opens the built-in course and an awkward one at the widths of phones, a projector and paper.
 func TestHandoutInBrowser(t *testing.T) {
 	b := newBrowser(t, 1280)
 	long := strings.Repeat("x", 200)
@@ -44,7 +52,10 @@ func TestHandoutInBrowser(t *testing.T) {
 		for _, view := range []struct {
 			media string
 			width int64
-		}{{"screen", 360}, {"screen", 1920}, {"print", 657}} { // 657 pixels are A4 without the margins
+		}{
+			{"screen", 360}, {"screen", 390}, {"screen", 1920},
+			{"print", 657}, // A4 without the margins
+		} {
 			b.do(chromedp.EmulateViewport(view.width, 800))
 			_, err := chromedp.Call(b.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: view.media})
 			if err != nil {

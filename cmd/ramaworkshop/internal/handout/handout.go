@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -100,6 +101,14 @@ func (h *Handout) Sections() (all []Section) {
 }
 
 func (h *Handout) has(kind, id string) bool { return h.added[sectionKey{kind, id}] }
+
+// address returns the address of a section in the web page, or "" if the handout lacks the section.
+func (h *Handout) address(kind, id string) string {
+	if !h.has(kind, id) {
+		return ""
+	}
+	return "#" + kind + "-" + url.PathEscape(id)
+}
 
 // add adds the lesson, or else the chapter, with an ID. It reports whether there is one.
 func (h *Handout) add(id string) bool {

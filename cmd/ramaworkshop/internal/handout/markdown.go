@@ -67,7 +67,7 @@ func (c *converter) html(fragments ...lessons.Fragment) string {
 // RegisterFuncs implements renderer.NodeRenderer.
 func (c *converter) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 	for _, kind := range []ast.NodeKind{
-		ast.KindHeading, ast.KindLink, ast.KindAutoLink, ast.KindImage,
+		ast.KindHeading, ast.KindEmphasis, ast.KindLink, ast.KindAutoLink, ast.KindImage,
 		ast.KindRawHTML, ast.KindHTMLBlock, ast.KindFencedCodeBlock, ast.KindCodeBlock,
 	} {
 		r.Register(kind, func(w util.BufWriter, source []byte, n ast.Node, entering bool) (ast.WalkStatus, error) {
@@ -87,6 +87,14 @@ func (c *converter) around(n ast.Node, source []byte) (before, after string) {
 	case *ast.Heading:
 		level := min(n.Level+c.shift, 6)
 		return fmt.Sprintf("<h%d>", level), fmt.Sprintf("</h%d>", level)
+	case *ast.Emphasis:
+		if n.Level == 2 {
+			return "<strong>", "</strong>"
+		}
+		if href := c.handout.mentioned(n, source); href != "" {
+			return `<a href="` + html.EscapeString(href) + `"><em>`, "</em></a>"
+		}
+		return "<em>", "</em>"
 	case *ast.Link:
 		if href := c.resolve(n.Destination); href != "" {
 			return `<a href="` + html.EscapeString(href) + `">`, "</a>" + parenthesized(n.Title)
@@ -136,8 +144,8 @@ func (c *converter) resolve(destination []byte) string {
 		kinds = []string{"lesson"}
 	}
 	for _, kind := range kinds {
-		if id := lessons.Name(name); c.handout.has(kind, id) {
-			return "#" + kind + "-" + url.PathEscape(id)
+		if href := c.handout.address(kind, lessons.Name(name)); href != "" {
+			return href
 		}
 	}
 	return ""
