@@ -87,6 +87,7 @@ func generate() (err error) {
 	r.recordTodo()
 	r.recordApp()
 	r.recordCost()
+	r.recordDesigns()
 	r.recordCluster()
 	if err := context.Cause(r.ctx); err != nil {
 		return err

@@ -112,6 +112,20 @@ func (r *recorder) recordCost() {
 	r.pictures["cost.svg"] = t.svg("The cost report of an answer")
 }
 
+// recordDesigns takes a screenshot of the comparison after a brief. The learner's answer is none of the named designs.
+func (r *recorder) recordDesigns() {
+	e := exercises.All().Find("fishing-contest")
+	t := r.open(e.ID, 99, 29)
+	defer t.close()
+	for _, answer := range e.Right() {
+		if answer.Name == "angler-first" {
+			r.save(e.ID, answer.Text)
+		}
+	}
+	t.await("compare designs").press("9").await("yours +stream and microbatch").capture(0, "")
+	r.pictures["designs.svg"] = t.svg("The costs of your design for a fishing contest, beside those of three others")
+}
+
 // loadGenerator is the source of a program that keeps appending to StreamModule. It runs until it is killed.
 const loadGenerator = `package main
 
@@ -146,7 +160,6 @@ func Main(ctx context.Context) error {
 func (r *recorder) recordCluster() {
 	defer r.run(r.command(context.WithoutCancel(r.ctx), "cluster", "down"))
 	r.run(r.command(r.ctx, "cluster", "up"))
-	r.recordInspector()
 	e := exercises.All().Find(quickStart)
 	r.run(r.command(r.ctx, "deploy", "--action", "launch", "--source", r.save(e.ID, e.Solution),
 		"--replication-factor", "3"))
@@ -163,29 +176,6 @@ func (r *recorder) recordCluster() {
 	r.run(r.command(r.ctx, "cluster", "kill", "node1"))
 	t.await("replacing node1").await("✗ node1").await("under-replicated").capture(0, "")
 	r.pictures["failover.svg"] = t.svg("A failover after a node was killed")
-}
-
-// recordInspector takes a screenshot of a profile of the to-do app after another client has changed it. It needs a
-// running cluster, and leaves no module on it.
-func (r *recorder) recordInspector() {
-	const module = "TodoAppModule"
-	e := exercises.All().Find("remove-list")
-	r.run(r.command(r.ctx, "deploy", "--action", "launch", "--source", r.save(e.ID, e.Solution), "--tasks", "8"))
-	defer r.run(r.command(r.ctx, "destroy", module))
-	send := func(format string, args ...any) {
-		r.run(r.command(r.ctx, "append", module, "*userDepot", fmt.Sprintf(format, args...)))
-	}
-	for _, name := range strings.Fields("Alice Bob Carol Dave Erin Frank Grace Heidi Ivan Judy") {
-		send("CreateUser{NewUUID(), %q, %q}", strings.ToLower(name), name)
-	}
-	r.run(r.command(r.ctx, "append", module, "*listDepot", `CreateList{NewUUID(), "bob", "At work"}`))
-	send(`EditProfileField{"bob", "location", "Oslo"}`)
-	t := r.start(100, 22, "inspect")
-	defer t.close()
-	t.await("sampled at").press("2", "/", "bob", "\r").await(`"location" +"Oslo"`)
-	send(`EditProfileField{"bob", "location", "Lima"}`)
-	t.await(`was "Oslo"`).capture(0, "")
-	r.pictures["inspector.svg"] = t.svg("The inspector marks a field that another client has just changed")
 }
 
 // httpAddress returns the address of the web UI of a node of the local cluster.
