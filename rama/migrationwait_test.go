@@ -170,3 +170,29 @@ func TestUpdateWaitsDuringASlowMicrobatch(t *testing.T) {
 		wantPrices(t, c)
 	})
 }
+
+// Only a sample of the migrated records shows that a new partitioner leads to the same keys.
+func TestUpdateWaitsBeforeItTestsAPartitioner(t *testing.T) {
+	module := func(field, id string, delay time.Duration) *ModuleDef {
+		migrate := func(r map[string]any) any {
+			time.Sleep(delay)
+			return M{"user": r["user"], field: r["user"]}
+		}
+		return version(
+			func(setup *Setup, _ *StreamTopology) {
+				setup.DeclareDepot("*in", HashBy(field), DepotMigration(id, migrate))
+			},
+			state("$$p", MapSchema(String, Long)),
+			sourceOn("*in", LocalTransform("$$p", Key(ops.Get("*r", "user")), TermVal(1))))
+	}
+	synctest.Test(t, func(t *testing.T) {
+		c := NewCluster()
+		defer c.Close()
+		must(t, c.Launch(t.Context(), module("user", "none", 0), Launch{Tasks: 2}))
+		for n := range pricedRows {
+			append1(t, c, M{"user": fmt.Sprint("u", n)})
+		}
+		update(t, c, module("user", "slow", 10*time.Millisecond))
+		update(t, c, module("name", "renamed", 0))
+	})
+}
