@@ -33,18 +33,22 @@ func (f *Folder) lost(e *exercises.Exercise, version, file *merge.Source) []merg
 }
 
 // lacked returns the learner's definitions in a version of exercise e that file lacks, or has in
-// the course's version.
+// the course's version. The solution of a handler that e asks for is exempt, because a learner's own
+// answer can equal it.
 func (f *Folder) lacked(e *exercises.Exercise, version, file *merge.Source) []merge.Definition {
 	if version == nil || file == nil {
 		return nil
 	}
 	course := f.parse("course", e, program{main: e.Start})
+	solution := f.parse("solution", e, program{main: e.Solution})
 	return lists.Filter(version.Definitions, func(d merge.Definition) bool {
 		switch now := file.Definition(d.Name); {
 		case now.Code == d.Code:
 			return false
 		case d.Handler == "":
 			return now.Name == "" && !course.Defines(d.Name)
+		case now.Name != "" && now.Code == solution.Definition(d.Name).Code && now.Code != course.Definition(d.Name).Code:
+			return false
 		default:
 			return (now.Name == "" || f.isInCourse(now)) && !f.isInCourse(d)
 		}

@@ -87,7 +87,7 @@ func (m *orderModel) pass(i int, app modelApp) {
 	e := &m.exercises[i]
 	for slot, value := range app {
 		wasOwn := e.file.base[slot] != 0 || e.answer.app[slot] != 0
-		e.removed[slot] = value == 0 && (e.removed[slot] || wasOwn)
+		e.removed[slot] = slot != i && value == 0 && (e.removed[slot] || wasOwn)
 	}
 	e.file.app = app
 	if !e.passed || e.answer != e.file {

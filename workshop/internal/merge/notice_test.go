@@ -74,7 +74,9 @@ Some of your lines:
 	inMediumSuite(t, "in the handler's own exercise", func(l *learner.Learner) {
 		l.Pass(0, l.Answer(0, "*since", "*myFirst"))
 		l.Pass(0, l.Solution(0))
-		checkDropped(l, 1, "*myFirst")
+		l.Has(1, false, "*myFirst")
+		l.Says("create-user", "^$")
+		l.Says("edit-profile-field", "^$")
 	})
 }
 
