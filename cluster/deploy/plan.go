@@ -71,7 +71,7 @@ func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 		name, detail := "backlog", ""
 		switch {
 		case !r.Gone:
-			name, detail = "existing records of "+r.Depot, "would skip the existing records in "+r.Depot
+			name, detail = "existing records of "+r.Depot, "would skip any existing records in "+r.Depot
 		case r.Depot != "":
 			name, detail = "backlog of "+r.Depot, "would lose a subscription to "+r.Depot+", and skip its backlog"
 		case r.Left == nil:

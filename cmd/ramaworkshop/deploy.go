@@ -246,7 +246,7 @@ func printDeployed(w io.Writer, m status.Row) error {
 func printSubscriptionChanges(w io.Writer, all []deploy.Reading) error {
 	added := false
 	for _, r := range all {
-		text := fmt.Sprintf("Topology %s will skip the existing records in depot %s and process only new ones.",
+		text := fmt.Sprintf("Topology %s will skip any existing records in depot %s and process only new ones.",
 			r.Topology, r.Depot)
 		switch {
 		case !r.Gone:
