@@ -92,17 +92,18 @@ func (f *Feed) carryForward(w telemetry.Worker, elapsed time.Duration) (key work
 // maxSeriesPerReport is the maximum number of series in one report record.
 const maxSeriesPerReport = 1_000
 
-// Report returns records for the monitoring module. They hold the change in the workers' metrics since the last call.
+// Report returns records for the monitoring module. They hold the change in the workers' metrics since the last call,
+// and a sample of their gauges.
 //
-// A worker seen for the first time is skipped if it has been up for more than two reporting intervals, because its
-// totals include old activity. A younger worker's totals are reported in full.
+// A worker seen for the first time has no change reported if it has been up for more than two reporting intervals,
+// because its totals include old activity. A younger worker's totals are reported in full.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	elapsed := f.Every
 	if f.Begun() {
 		elapsed = now.Sub(f.reportedAt)
 	}
 	longest := time.Duration(0)
-	sums := map[telemetry.Key]telemetry.Point{}
+	sums, samples := totals{}, totals{}
 	latest := map[workerKey]lastReport{}
 	for _, w := range workers {
 		key, now := workerKey{w.Instance, w.Worker, w.Incarnation}, lastReport{Worker: w}
@@ -115,42 +116,54 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Fo
 			w = now.Worker
 		}
 		latest[key] = now
+		samples.add(w.Sample(f.Node))
 		var before *telemetry.Worker
 		if b, ok := f.last[key]; ok {
 			before = &b.Worker
 		} else if w.Up > 2*elapsed {
 			continue
 		}
-		for key, p := range w.Since(before, f.Node) {
-			sums[key] = sums[key].Plus(p)
-			if key == telemetry.OfWorker(w.Module, w.Worker) {
-				longest = max(longest, p.Load().Time)
-			}
-		}
+		points := w.Since(before, f.Node)
+		sums.add(points)
+		longest = max(longest, points[telemetry.OfWorker(w.Module, w.Worker)].Load().Time)
 	}
 	for _, u := range followers {
-		for key, p := range u.During(elapsed, u.InModule, len(followers)) {
-			sums[key] = sums[key].Plus(p)
-		}
+		sums.add(u.During(elapsed, u.InModule, len(followers)))
+		samples.add(u.Sample())
 	}
 	// Set the node's measurement period, p[0]. The workers ran concurrently, so use the longest of their periods.
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
 		p[0] = cmp.Or(longest, elapsed).Milliseconds()
 	}
 	f.last, f.reportedAt = latest, now
-	var out []any
-	for keys := range slices.Chunk(slices.Sorted(maps.Keys(sums)), maxSeriesPerReport) {
-		var report []any
-		for _, k := range keys {
-			numbers := make([]any, len(sums[k]))
-			for i, n := range sums[k] {
-				numbers[i] = n
-			}
-			report = append(report, string(k), value.NewList(numbers...))
-		}
+	var entries, out []any
+	for _, k := range slices.Sorted(maps.Keys(sums)) {
+		entries = append(entries, string(k), listOf(sums[k]))
+	}
+	for _, k := range slices.Sorted(maps.Keys(samples)) {
+		entries = append(entries, string(k.Samples()), value.MapOf(f.Node, listOf(samples[k])))
+	}
+	for report := range slices.Chunk(entries, 2*maxSeriesPerReport) {
 		out = append(out, value.MapOf(report...))
 	}
 	return out
+}
+
+// totals adds up the points of a node's processes, by series.
+type totals map[telemetry.Key]telemetry.Point
+
+func (t totals) add(points map[telemetry.Key]telemetry.Point) {
+	for key, p := range points {
+		t[key] = t[key].Plus(p)
+	}
+}
+
+func listOf(p telemetry.Point) *value.List {
+	numbers := make([]any, len(p))
+	for i, n := range p {
+		numbers[i] = n
+	}
+	return value.NewList(numbers...)
 }
 
 // Send appends reports to the monitoring module's depot.

@@ -22,10 +22,10 @@ func TestReport(t *testing.T) {
 			Threads: []task.Stats{{Depots: []task.DepotStats{{Appended: n}}}},
 		}
 		rs := f.Report(now.Add(after), []telemetry.Worker{w, {Module: "Gone"}})
-		if len(rs) == 0 {
+		p, ok := rs[0].(*value.Map).Get(string(telemetry.OfDepot("Words", "*words")))
+		if !ok {
 			return nil
 		}
-		p, _ := rs[0].(*value.Map).Get(string(telemetry.OfDepot("Words", "*words")))
 		return p.(*value.List).At(1)
 	}
 	for i, c := range []struct {
@@ -87,7 +87,11 @@ func TestSilentWorker(t *testing.T) {
 		sums := map[telemetry.Key]telemetry.Point{}
 		for _, r := range f.Report(began.Add(up), ws) {
 			for k, v := range r.(*value.Map).All() {
-				for _, n := range v.(*value.List).Elems() {
+				numbers, ok := v.(*value.List)
+				if !ok { // a sample
+					continue
+				}
+				for _, n := range numbers.Elems() {
 					key := telemetry.Key(k.(string))
 					sums[key] = append(sums[key], n.(int64))
 				}
@@ -112,7 +116,7 @@ func TestManySeries(t *testing.T) {
 	for _, r := range rs {
 		n += r.(*value.Map).Len()
 	}
-	if len(rs) != 3 || n != 2505 {
+	if len(rs) != 6 || n != 2505+2504 {
 		t.Errorf("%d records with %d series", len(rs), n)
 	}
 }

@@ -10,11 +10,14 @@ import (
 )
 
 // Series is a time series over one Window, such as the last hour. Points is in chronological order. An interval for
-// which no data was reported has no point.
+// which no data was reported has no point. Gauges are means, unless the window comes from Window.WithPeaks.
 type Series[P any] struct {
 	Window  string  `json:"window"`
 	Seconds float64 `json:"seconds"` // the duration that each point covers
 	Points  []P     `json:"points"`
+	// LacksPeaks is set if peaks were requested, but some points have only means. The monitoring module of v0.12.0
+	// stored no peaks.
+	LacksPeaks bool `json:"-"`
 }
 
 // Load is the resource usage of a module, a worker or a node.
@@ -87,7 +90,10 @@ func SummaryAt(at time.Time, p telemetry.Point) Summary {
 // SummaryOf returns the time series of a whole module's metrics.
 func SummaryOf(ctx context.Context, c engine.Client, module string, w Window) (Series[Summary], error) {
 	return readSeries(ctx, c, telemetry.OfSummary(module), w, func(a timedPoint) (Summary, bool) {
-		return SummaryAt(a.start, a.Point), a.Summary().Time > 0
+		s := SummaryAt(a.start, a.Point)
+		s.Behind = a.gauge(telemetry.GaugeRecords, s.Behind)
+		s.Memory, s.Disk = a.gauge(telemetry.GaugeMemory, s.Memory), a.gauge(telemetry.GaugeDisk, s.Disk)
+		return s, a.Summary().Time > 0
 	})
 }
 
@@ -115,7 +121,8 @@ func Loads(ctx context.Context, c engine.Client, key telemetry.Key, w Window) (S
 		threads := max(l.Threads, 1) * seconds(l.Time)
 		return Load{
 			a.start, min(1, l.Ran.Seconds()/threads), min(1, l.Stored.Seconds()/threads), summarizeLatency(l.Storing),
-			l.Waiting, l.Memory, l.Disk,
+			a.gauge(telemetry.GaugeWaiting, l.Waiting),
+			a.gauge(telemetry.GaugeMemory, l.Memory), a.gauge(telemetry.GaugeDisk, l.Disk),
 		}, l.Time > 0 // l.Time is 0 if only followers have reported
 	})
 }
@@ -127,7 +134,8 @@ func WorkOf(ctx context.Context, c engine.Client, module, topology string, w Win
 		perSecond := func(n int64) float64 { return float64(n) / seconds(d.Time) }
 		return Work{
 			a.start, perSecond(d.Events), perSecond(d.Hops), perSecond(d.Writes), perSecond(d.Records),
-			perSecond(d.Failed), summarizeLatency(d.Took), d.Behind, d.Running, d.Failing,
+			perSecond(d.Failed), summarizeLatency(d.Took),
+			a.gauge(telemetry.GaugeRecords, d.Behind), d.Running, d.Failing,
 		}, true
 	})
 }
@@ -136,7 +144,7 @@ func WorkOf(ctx context.Context, c engine.Client, module, topology string, w Win
 func RecordsOf(ctx context.Context, c engine.Client, module, depot string, w Window) (Series[Records], error) {
 	return readSeries(ctx, c, telemetry.OfDepot(module, depot), w, func(a timedPoint) (Records, bool) {
 		r := a.Records()
-		return Records{a.start, float64(r.Appended) / seconds(r.Time), r.Stored}, true
+		return Records{a.start, float64(r.Appended) / seconds(r.Time), a.gauge(telemetry.GaugeRecords, r.Stored)}, true
 	})
 }
 
@@ -174,11 +182,21 @@ func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Sh
 func readSeries[P any](
 	ctx context.Context, c engine.Client, key telemetry.Key, w Window, convert func(a timedPoint) (P, bool),
 ) (Series[P], error) {
-	ps, err := queryPoints(ctx, c, key, w)
+	ps, err := queryPoints(ctx, c, key, w, telemetry.Point.Plus)
+	var samples []timedPoint
+	if err == nil && w.hasPeaks {
+		samples, err = queryPoints(ctx, c, key.Samples(), w, telemetry.Point.Max)
+	}
+	peaks := map[int64]telemetry.Point{}
+	for _, s := range samples {
+		peaks[s.start.Unix()] = s.Point
+	}
 	out := Series[P]{Window: w.Name, Seconds: w.Width().Seconds(), Points: []P{}}
 	for _, p := range ps {
+		p.peaks = peaks[p.start.Unix()]
 		if point, ok := convert(p); ok {
 			out.Points = append(out.Points, point)
+			out.LacksPeaks = out.LacksPeaks || w.hasPeaks && p.peaks == nil
 		}
 	}
 	return out, err

@@ -90,4 +90,19 @@ func TestSeries(t *testing.T) {
 	checkNear("the share of task 1", shares.Tasks[1], 0.25)
 	checkNear("the share of task 2", shares.Tasks[2], 0.75)
 	checkNear("the most to the mean", shares.Points[0].Most/shares.Points[0].Mean, 3)
+
+	// The peak remains after the backlog has been processed.
+	w.Up, w.Threads = 2*w.Up, []task.Stats{{Topologies: []task.TopologyStats{{Records: 70}}}}
+	if err := Send(ctx, c, f.Report(time.Now(), []telemetry.Worker{w})); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.WaitForMicrobatch(ctx, Module, "reports", 2); err != nil {
+		t.Fatal(err)
+	}
+	for _, window := range Windows {
+		s, err := SummaryOf(ctx, c, "Words", window.WithPeaks())
+		if err != nil || len(s.Points) == 0 || s.Points[0].Behind != 30 || s.LacksPeaks {
+			t.Errorf("the peaks of the %s are %+v, %v", window.Label, s, err)
+		}
+	}
 }

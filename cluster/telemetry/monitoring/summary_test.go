@@ -87,3 +87,13 @@ func TestReportsAreAligned(t *testing.T) {
 		t.Errorf("after an early report the wait is %v", f.Wait(early))
 	}
 }
+
+// TestSeriesWithoutPeaks checks that a series of v0.12.0, which has no samples, is shown with its means.
+func TestSeriesWithoutPeaks(t *testing.T) {
+	point := listOf(telemetry.Point{10_000, 50, 70 * 10_000})
+	c := fakeMonitoring{width: Recent.Width(), reports: []any{value.MapOf("depot/M/%2Ain", point)}}
+	s, err := RecordsOf(t.Context(), c, "M", "*in", Recent.WithPeaks())
+	if err != nil || len(s.Points) != 1 || s.Points[0].Records != 70 || !s.LacksPeaks {
+		t.Errorf("the series is %+v, %v", s, err)
+	}
+}

@@ -23,20 +23,31 @@ type Window struct {
 	// merges the points in groups of mergeCount.
 	resolution            time.Duration
 	numPoints, mergeCount int64
+	// hasPeaks is set by WithPeaks.
+	hasPeaks bool
 }
 
 // Windows lists all windows, the default first.
 var Windows = []Window{
-	{"hour", "hour", time.Minute, 60, 1},
-	{"day", "day", time.Minute, 24 * 60, 10},
-	{"week", "week", time.Hour, 7 * 24, 1},
-	{"month", "month", time.Hour, 30 * 24, 4},
-	{"year", "year", 24 * time.Hour, 365, 1},
+	{"hour", "hour", time.Minute, 60, 1, false},
+	{"day", "day", time.Minute, 24 * 60, 10, false},
+	{"week", "week", time.Hour, 7 * 24, 1, false},
+	{"month", "month", time.Hour, 30 * 24, 4, false},
+	{"year", "year", 24 * time.Hour, 365, 1, false},
 	Recent,
 }
 
 // Recent is the shortest window: the last five minutes, with one point for each 10-second reporting interval.
-var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1}
+var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1, false}
+
+// Latest is a window with only the last few samples.
+var Latest = Window{resolution: Recent.resolution, numPoints: 3, mergeCount: 1, hasPeaks: true}
+
+// WithPeaks returns a window in which each gauge, such as the lag, is the maximum of its interval instead of the mean.
+func (w Window) WithPeaks() Window {
+	w.hasPeaks = true
+	return w
+}
 
 // Width returns the time span of one data point in the window. For example, the "month" window merges four hourly
 // points into one, so its width is four hours.
@@ -60,10 +71,23 @@ type timedPoint struct {
 	start time.Time
 	width time.Duration
 	telemetry.Point
+	// peaks holds the maxima of the interval's samples, or is nil.
+	peaks telemetry.Point
 }
 
-// queryPoints returns the points of a series in chronological order. Intervals without reports are omitted.
-func queryPoints(ctx context.Context, c engine.Client, key telemetry.Key, w Window) ([]timedPoint, error) {
+// gauge returns the peak of g in the interval. If the point has no peaks, it returns mean.
+func (p timedPoint) gauge(g telemetry.Gauge, mean float64) float64 {
+	if int(g) < len(p.peaks) {
+		return float64(p.peaks[g])
+	}
+	return mean
+}
+
+// queryPoints returns the points of a series in chronological order. Intervals without reports are omitted. merge
+// combines the stored points of one interval.
+func queryPoints(
+	ctx context.Context, c engine.Client, key telemetry.Key, w Window, merge func(p, q telemetry.Point) telemetry.Point,
+) ([]timedPoint, error) {
 	v, err := c.Invoke(ctx, Module, "series", []any{string(key), w.resolution.Milliseconds(), w.numPoints})
 	if errors.Is(err, engine.ErrModuleNotFound) {
 		return nil, ErrNone
@@ -89,10 +113,10 @@ func queryPoints(ctx context.Context, c engine.Client, key telemetry.Key, w Wind
 		}
 		start := time.UnixMilli(point[0] / width * width)
 		if n := len(out); n == 0 || !out[n-1].start.Equal(start) {
-			out = append(out, timedPoint{start, w.Width(), nil})
+			out = append(out, timedPoint{start: start, width: w.Width()})
 		}
 		last := &out[len(out)-1]
-		last.Point = last.Plus(point[1:])
+		last.Point = merge(last.Point, point[1:])
 	}
 	return out, nil
 }

@@ -21,7 +21,10 @@ type charts struct {
 	Window  monitoring.Window
 	Missing bool // true if the monitoring module is not deployed
 	Wrong   string
-	now     time.Time // the current time in the viewer's time zone
+	// LacksPeaks is set if some gauges are means, and OmitsMirrors if the lag omits records in mirrored depots.
+	LacksPeaks, OmitsMirrors bool
+
+	now time.Time // the current time in the viewer's time zone
 }
 
 // Windows returns the time windows that the user can choose from, shortest first.
@@ -101,6 +104,20 @@ func single[P any](title string, u unit, value func(p P) float64) plotSpec[P] {
 	return plotSpec[P]{title, u, []seriesSpec[P]{{"", value}}}
 }
 
+// reportDelay is the time from the start of a sampling interval until all nodes have normally reported. They report in
+// the middle of the interval, and wait up to a second for a busy thread.
+const reportDelay = 7 * time.Second
+
+// currentValue returns the value of the latest complete sample, or NaN if the last two are missing.
+func currentValue[P any](now time.Time, samples []P, at func(P) time.Time, value func(P) float64) float64 {
+	width := monitoring.Latest.Width()
+	last := slotValues(spanOf(now.Add(-reportDelay), 2*width, width), samples, at, value)
+	if math.IsNaN(last[1]) {
+		return last[0]
+	}
+	return last[1]
+}
+
 // addPlots fetches a time series and adds a plot to c for each spec.
 func addPlots[P any](
 	a *pageRequest, c *charts, fetch func(w monitoring.Window) (monitoring.Series[P], error), at func(p P) time.Time,
@@ -110,13 +127,19 @@ func addPlots[P any](
 		return
 	}
 	w := c.Window
-	s, err := status.Within(a.ctx, func() (monitoring.Series[P], error) { return fetch(w) })
+	// Fetch the latest samples first, so that the peaks include them.
+	var s monitoring.Series[P]
+	latest, err := status.Within(a.ctx, func() (monitoring.Series[P], error) { return fetch(monitoring.Latest) })
+	if err == nil {
+		s, err = status.Within(a.ctx, func() (monitoring.Series[P], error) { return fetch(w.WithPeaks()) })
+	}
 	if c.Missing = errors.Is(err, monitoring.ErrNone); !c.Missing && err != nil {
 		c.Wrong = err.Error()
 	}
 	if len(s.Points) == 0 {
 		return
 	}
+	c.LacksPeaks = c.LacksPeaks || s.LacksPeaks
 	shown := spanOf(c.now, w.Lasts(), time.Duration(s.Seconds)*time.Second)
 	if len(c.Plots) == 0 {
 		c.Axis, c.Marks = shown.axis(), a.marks(a.r.PathValue("module"), shown)
@@ -130,16 +153,12 @@ func addPlots[P any](
 		top, ticks := m.unit.yAxis(peak)
 		p := plot{Title: m.title, Ticks: ticks}
 		if len(values) == 1 {
-			p.Peak = m.unit.format(peak)
+			p.Peak = m.unit.describePeak(peak, s.LacksPeaks)
 		}
 		for i, v := range values {
 			one := series{Name: m.series[i].name, Now: "no data", Values: m.unit.formatAll(v)}
-			// Show the value of the latest time slot as the current value. If that slot has no data yet, use the slot
-			// before it.
-			for _, recent := range v[len(v)-2:] {
-				if !math.IsNaN(recent) {
-					one.Now = m.unit.format(recent)
-				}
+			if now := currentValue(c.now, latest.Points, at, m.series[i].value); !math.IsNaN(now) {
+				one.Now = m.unit.format(now)
 			}
 			one.Path, one.Dots = linePaths(v, top)
 			p.Series = append(p.Series, one)

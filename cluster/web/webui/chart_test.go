@@ -58,7 +58,8 @@ func TestYAxis(t *testing.T) {
 	}{
 		{perSecond, 0, "0/s, 0.5/s, 1/s"}, {perSecond, 1234, "0/s, 500/s, 1000/s, 1500/s"},
 		{perSecond, 70_001, "0/s, 20 k/s, 40 k/s, 60 k/s, 80 k/s"}, {inItems, 0.2, "0, 1"}, {inItems, 3, "0, 1, 2, 3"},
-		{inItems, 1.2e6, "0, 500 k, 1 M, 1.5 M"}, {inPercent, 1, "0%, 50%, 100%"}, {inPercent, 0, "0%, 1%, 2%, 3%"},
+		{inItems, 1.2e6, "0, 500\u2009000, 1\u2009000\u2009000, 1\u2009500\u2009000"},
+		{inPercent, 1, "0%, 50%, 100%"}, {inPercent, 0, "0%, 1%, 2%, 3%"},
 		{inSeconds, 0.0071, "0s, 2ms, 4ms, 6ms, 8ms"}, {inBytes, 1.1e9, "0 B, 512 MB, 1 GB, 1.5 GB"},
 	} {
 		if top, ticks := c.unit.yAxis(c.peak); tickTexts(ticks) != c.want || top < c.peak {
@@ -124,7 +125,49 @@ func TestLagOfManyPartitions(t *testing.T) {
 			t.Errorf("%d partitions have %d rows, %d bars and %d bytes", n, len(l.Worst), l.Bars.Axis.Slots, w.Body.Len())
 		}
 	}
-	if b := barsOf(slices.Repeat([]float64{math.NaN()}, 4), "", "", inRecords); b.Plots != nil {
+	if b := barsOf(slices.Repeat([]float64{math.NaN()}, 4), "", "", inItems); b.Plots != nil {
 		t.Error("there are bars without values")
+	}
+}
+
+// TestCurrentValueAndPeak checks the figures above a chart. The current value is the latest complete sample in every
+// time range, a count is a whole number, and only a real maximum is called the peak.
+func TestCurrentValueAndPeak(t *testing.T) {
+	type point = monitoring.Work
+	a := &pageRequest{ctx: t.Context(), r: &http.Request{}, snapshot: &api.Seen{State: &meta.State{}}}
+	minute := time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC)
+	samples := []point{
+		{At: minute.Add(10 * time.Second), Behind: 500}, {At: minute.Add(20 * time.Second), Behind: 120, Records: 38},
+		{At: minute.Add(30 * time.Second), Behind: 60},
+	}
+	for _, c := range []struct {
+		second     time.Duration
+		highest    float64
+		lacksPeaks bool
+		want       string
+	}{
+		{35, 500, false, "120, peak 500; 38/s, highest mean 9.5/s; "}, // some nodes may not have reported yet
+		{38, 500, false, "60, peak 500; 0/s, highest mean 9.5/s; "},
+		{59, 500, false, "no data, peak 500; no data, highest mean 9.5/s; "},
+		{38, 184.6, true, "60, peak ≥ 185; 0/s, highest mean 9.5/s; "},
+	} {
+		out := charts{Window: monitoring.Windows[0], now: minute.Add(c.second * time.Second)}
+		fetch := func(w monitoring.Window) (monitoring.Series[point], error) {
+			if w == monitoring.Latest {
+				return monitoring.Series[point]{Seconds: 10, Points: samples}, nil
+			}
+			points := []point{{At: minute, Behind: c.highest, Records: 9.5}}
+			return monitoring.Series[point]{Seconds: 60, Points: points, LacksPeaks: c.lacksPeaks}, nil
+		}
+		addPlots(a, &out, fetch, func(p point) time.Time { return p.At },
+			single("Lag", inItems, func(p point) float64 { return p.Behind }),
+			single("Records", perSecond, func(p point) float64 { return p.Records }))
+		got := ""
+		for _, p := range out.Plots {
+			got += p.Series[0].Now + ", " + p.Peak + "; "
+		}
+		if got != c.want {
+			t.Errorf("at second %d: got %q, want %q", c.second, got, c.want)
+		}
 	}
 }

@@ -148,7 +148,7 @@ func (a *pageRequest) depot() (string, any, error) {
 		}
 		b.Total += q.Len()
 	}
-	b.Bars = barsOf(drawn, "Records per task", "Task", inRecords)
+	b.Bars = barsOf(drawn, "Records per task", "Task", inItems)
 	var recent []float64
 	// Growth is measured by comparing the partition sizes between page views. Skip this view if a partition did not
 	// respond. Its size could be saved as 0, and all of its records would then look new next time.

@@ -52,7 +52,7 @@ func lagsOf(module string, all []status.Lag) (out []lag) {
 		}
 		if unknown < len(values) {
 			// Draw the bars even if there is no lag. Otherwise the layout would shift whenever the topology catches up.
-			l.Bars = drawBars(values, "Lag (records)", "Partition", inRecords)
+			l.Bars = drawBars(values, "Lag (records)", "Partition", inItems)
 		}
 		if unknown > 0 && unknown < len(values) {
 			l.Unknown = fmt.Sprintf("The lag of %s is unknown.", countNoun(int64(unknown), "partition"))

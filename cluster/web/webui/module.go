@@ -107,10 +107,11 @@ func (a *pageRequest) module() (string, any, error) {
 	// Send the requests concurrently, so that a slow worker does not delay the other requests.
 	var wg sync.WaitGroup
 	var p *task.Program
+	r := &readings{}
 	if b.Condition != status.Condition(status.Down) && len(b.Instances) > 0 {
 		wg.Go(func() { p, _ = status.Within(a.ctx, func() (*task.Program, error) { return c.Program(name) }) })
 		wg.Go(func() {
-			r := a.readingsOf(name)
+			r = a.readingsOf(name)
 			b.Troubles, b.Vitals = r.troubles, r.vitals(a.snapshot.State.Modules[name], history{})
 		})
 	}
@@ -131,6 +132,7 @@ func (a *pageRequest) module() (string, any, error) {
 		}
 	}
 	wg.Wait()
+	b.Charts.OmitsMirrors = r.readsMirror()
 	b.Row = a.checked(a.snapshot.State.Modules[name])
 	if h := a.health(name); h != nil {
 		b.Health = *h
@@ -237,6 +239,7 @@ func (a *pageRequest) topology() (string, any, error) {
 	})
 	wg.Go(func() { b.Charts = a.topologyCharts(c, p.Name, all[i]) })
 	wg.Wait()
+	b.Charts.OmitsMirrors = slices.ContainsFunc(b.Lags, func(l lag) bool { return l.MirrorOf != "" })
 	b.topology = topologies(p, a.health(p.Name), nil)[i]
 	return name, b, nil
 }

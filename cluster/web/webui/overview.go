@@ -135,7 +135,7 @@ func (a *pageRequest) historiesOf(modules []*meta.Module) map[string]history {
 		names = append(names, m.Name)
 	}
 	return a.histories.get(a.ctx, names, func(ctx context.Context, module string) (history, error) {
-		return monitoring.SummaryOf(ctx, c, module, monitoring.Recent)
+		return monitoring.SummaryOf(ctx, c, module, monitoring.Recent.WithPeaks())
 	})
 }
 

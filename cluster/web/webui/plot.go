@@ -26,9 +26,10 @@ type plots struct {
 }
 
 type plot struct {
-	Title, Peak string
-	Ticks       []tick // the ticks of the y axis, from 0 upward
-	Series      []series
+	Title  string
+	Peak   string // the highest value with its label, such as "peak 500"
+	Ticks  []tick // the ticks of the y axis, from 0 upward
+	Series []series
 	// Absent is the SVG path that shades the parts of a bar chart that have no data.
 	Absent string
 }
@@ -62,16 +63,28 @@ type unit struct {
 	minTop, minStep float64
 	// step returns the distance between the ticks of an axis that runs from 0 to top.
 	step func(top float64) float64
+	// isGauge is set for a quantity that has a value at each moment. Others, such as rates, are means of an interval.
+	isGauge bool
 }
 
 var (
-	perSecond = unit{rate, 1, 0, roundStep}
-	inItems   = unit{formatCompact, 1, 1, roundStep}
-	inRecords = unit{func(v float64) string { return groupDigits(int64(v)) }, 1, 1, roundStep}
-	inPercent = unit{percent, 0.03, 0.01, roundStep}
-	inSeconds = unit{formatSeconds, 0.001, 0, roundStep}
-	inBytes   = unit{bytesize.Format[float64], 1024, 0, binaryStep}
+	perSecond = unit{rate, 1, 0, roundStep, false}
+	inItems   = unit{func(v float64) string { return groupDigits(int64(math.Round(v))) }, 1, 1, roundStep, true}
+	inPercent = unit{percent, 0.03, 0.01, roundStep, false}
+	inSeconds = unit{formatSeconds, 0.001, 0, roundStep, false}
+	inBytes   = unit{bytesize.Format[float64], 1024, 0, binaryStep, true}
 )
+
+// describePeak labels the highest value of a time series. If the series lacks peaks, the true peak may be higher.
+func (u unit) describePeak(highest float64, lacksPeaks bool) string {
+	switch {
+	case !u.isGauge:
+		return "highest mean " + u.format(highest)
+	case lacksPeaks:
+		return "peak ≥ " + u.format(highest)
+	}
+	return "peak " + u.format(highest)
+}
 
 // maxSteps is the largest number of intervals on an axis.
 const maxSteps = 4
@@ -202,8 +215,9 @@ func drawBars(values []float64, title, noun string, u unit) bars {
 			tick{round(100*(float64(n/perBar)+0.5)/float64(axis.Slots), 2), strconv.Itoa(n)})
 	}
 	drawn := series{Path: path.String(), Values: u.formatAll(heights)}
+	p := plot{title, "highest " + u.format(peak), ticks, []series{drawn}, absent.String()}
 	b := bars{
-		plots{Axis: axis, Plots: []plot{{title, u.format(peak), ticks, []series{drawn}, absent.String()}}, Bars: true},
+		plots{Axis: axis, Plots: []plot{p}, Bars: true},
 		fmt.Sprintf("%s %d has the highest value: %s.", noun, slices.Index(values, peak), u.format(peak)),
 	}
 	if peak == 0 {

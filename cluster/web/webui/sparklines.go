@@ -26,7 +26,7 @@ func sparkOf(h history, u unit, value func(monitoring.Summary) float64) *spark {
 	}
 	s := spanOf(time.Now(), monitoring.Recent.Lasts(), time.Duration(h.Seconds)*time.Second)
 	values := slotValues(s, h.Points, func(p monitoring.Summary) time.Time { return p.At }, value)
-	out := &spark{Slots: s.slots, Peak: u.format(peakOf(values))}
+	out := &spark{Slots: s.slots, Peak: u.describePeak(peakOf(values), h.LacksPeaks)}
 	if out.Path, out.Dots = linePaths(values, max(peakOf(values), u.minTop)); out.Path+out.Dots == "" {
 		return nil
 	}

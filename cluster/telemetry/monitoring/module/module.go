@@ -19,31 +19,49 @@ var rings = L{
 	L{time.Minute.Milliseconds(), 0, 1500},
 	L{time.Hour.Milliseconds(), 2000, 800},
 	L{24 * time.Hour.Milliseconds(), 3000, 400},
-	L{10 * time.Second.Milliseconds(), 4000, 60},
+	L{interval, 4000, 60},
 }
+
+// interval is the number of milliseconds between the reports of a node.
+var interval = 10 * time.Second.Milliseconds()
 
 // The forgotten variable is the number of hours without a report after which a series is deleted. Only the hours in
 // which the module runs are counted. Tests lower it.
 var forgotten = 400 * 24
 
-// add adds numbers to a point element-wise, or starts a new point if the start times differ.
-func add(point []int64, began int64, numbers []int64) []int64 {
+// merge adds numbers to a point element-wise, or keeps the larger ones if keepsPeaks is set. It starts a new point if
+// the start times differ.
+func merge(point []int64, began int64, numbers []int64, keepsPeaks bool) []int64 {
 	if len(point) == 0 || point[0] != began {
 		return append([]int64{began}, numbers...)
 	}
 	sum := append([]int64{}, point...)
 	for i, n := range numbers {
-		if i+1 < len(sum) {
-			sum[i+1] += n
-		} else {
+		switch {
+		case i+1 == len(sum):
 			sum = append(sum, n)
+		case keepsPeaks:
+			sum[i+1] = max(sum[i+1], n)
+		default:
+			sum[i+1] += n
 		}
 	}
 	return sum
 }
 
-// isPoint reports whether v is a List of Longs. Any other value would make the add function fail on every retry, and
-// block the topology.
+// total adds up the nodes' samples of the interval that began at the given time.
+func total(byNode map[string][]int64, began int64) []int64 {
+	sum := []int64{began}
+	for _, sample := range byNode {
+		if sample[0] == began {
+			sum = merge(sum, began, sample[1:], false)
+		}
+	}
+	return sum[1:]
+}
+
+// isPoint reports whether v is a List of Longs. Any other value would make the merge function fail on every retry,
+// and block the topology.
 func isPoint(v any) bool {
 	numbers, ok := v.([]any)
 	for _, n := range numbers {
@@ -54,7 +72,11 @@ func isPoint(v any) bool {
 	return ok
 }
 
-// Monitoring stores additive time series. A report is a Map from series keys to Lists of numbers.
+// Monitoring stores time series. A report is a Map from series keys to entries of two kinds:
+//
+//   - A List of numbers is added to the current point.
+//   - A Map from a node's name to such a List is a sample. The samples of all nodes in one interval are added up, and
+//     the current point keeps the peaks of these sums.
 var Monitoring = Module("Monitoring", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*reports", Random)
 	setup.SetOption("*reports", "depot.max.entries.per.partition", 1000)
@@ -63,19 +85,32 @@ var Monitoring = Module("Monitoring", func(setup *Setup, topologies *Topologies)
 	reports := topologies.Microbatch("reports")
 	reports.DeclarePState("$$series", MapSchema(String, MapSchema(Long, List).Subindexed()))
 	reports.DeclarePState("$$silent", MapSchema(String, Long)) // hours since the last report, by series
+	// Only the latest sample of each node is kept, so a backlog of reports does not count a node twice.
+	reports.DeclarePState("$$samples", MapSchema(String, MapSchema(String, List)))
 
 	reports.Source("*reports", "%reports",
 		Invoke("%reports").Out("*report"),
 		Filter(ops.IsMap("*report")),
 		ops.NowMillis().Out("*now"),
-		ops.ExplodeMap("*report").Out("*series", "*numbers"),
-		Filter(And(ops.IsString("*series"), Call(isPoint, "*numbers"))),
+		ops.ExplodeMap("*report").Out("*series", "*entry"),
+		Filter(ops.IsString("*series")),
 		HashPartition("*series"),
+		If(ops.IsMap("*entry"),
+			ops.ExplodeMap("*entry").Out("*node", "*gauges"),
+			Filter(And(ops.IsString("*node"), Call(isPoint, "*gauges"))),
+			ops.Times(ops.FloorDiv("*now", interval), interval).Out("*began"),
+			LocalTransform("$$samples", Key("*series", "*node"), TermVal(Call(merge, L{}, "*began", "*gauges", false))),
+			LocalSelect("$$samples", Key("*series")).Out("*byNode"),
+			Call(total, "*byNode", "*began").Out("*numbers"),
+		).Else(
+			Filter(Call(isPoint, "*entry")),
+			ops.Identity("*entry").Out("*numbers"),
+		),
 		LocalTransform("$$silent", Key("*series"), TermVal(0)),
 		ops.Explode(rings).Out(Elems("*width", "*first", "*places")),
 		ops.FloorDiv("*now", "*width").Out("*n"),
 		LocalTransform("$$series", Key("*series"), Key(ops.Plus("*first", ops.Mod("*n", "*places"))),
-			Term(add, ops.Times("*n", "*width"), "*numbers")),
+			Term(merge, ops.Times("*n", "*width"), "*numbers", ops.IsMap("*entry"))),
 	)
 	reports.Source("*hours", "%hours",
 		Invoke("%hours"),
@@ -86,6 +121,7 @@ var Monitoring = Module("Monitoring", func(setup *Setup, topologies *Topologies)
 		).Else(
 			LocalTransform("$$silent", Key("*series"), None),
 			LocalTransform("$$series", Key("*series"), None),
+			LocalTransform("$$samples", Key("*series"), None),
 		),
 	)
 

@@ -85,7 +85,10 @@ func TestSeries(t *testing.T) {
 func TestMalformedReports(t *testing.T) {
 	r := start(t)
 	at := 20_000 * day
-	for _, report := range []any{nil, 5, "a", L{1}, M{"a": 5}, M{"a": L{1, "x"}}, M{"a": L{1.5}}, M{7: L{1}}, M{"a": nil}} {
+	for _, report := range []any{
+		nil, 5, "a", L{1}, M{"a": 5}, M{"a": L{1, "x"}}, M{"a": L{1.5}}, M{7: L{1}}, M{"a": nil},
+		M{"a": M{"node": 5}}, M{"a": M{7: L{1}}}, M{"a": M{"node": L{"x"}}},
+	} {
 		r.report(at, report)
 	}
 	r.report(at, M{"a": L{1}, "b": "b"})
@@ -161,4 +164,25 @@ func TestForgotten(t *testing.T) {
 			t.Errorf("%s has %v, %v", series, got, err)
 		}
 	}
+}
+
+// TestPeaks checks that a point keeps the highest sum of the nodes' simultaneous samples.
+func TestPeaks(t *testing.T) {
+	r := start(t)
+	at := 20_000 * day
+	for _, s := range []struct {
+		second int64
+		node   string
+		gauges L
+	}{
+		{5, "x", L{100, 1}}, {5, "y", L{20, 2}},
+		{15, "y", L{400, 2}}, {15, "x", L{100, 1}}, {16, "x", L{100, 1}}, // a node counts once in an interval
+		{25, "x", L{300, 9}}, // the earlier sample of y is outdated
+		{65, "x", L{0, 1}}, {65, "y", L{0, 1}},
+	} {
+		r.report(at+1000*s.second, M{"a": M{s.node: s.gauges}})
+	}
+	r.want("a", 10_000, 30, L{at, 120, 3}, L{at + 10_000, 500, 3}, L{at + 20_000, 300, 9}, L{at + minute, 0, 2})
+	r.want("a", minute, 60, L{at, 500, 9}, L{at + minute, 0, 2})
+	r.want("a", day, 60, L{at, 500, 9})
 }
