@@ -9,7 +9,9 @@ import (
 
 // activity is what a topology is doing at the moment of the workers' reports.
 type activity struct {
-	isStream         bool
+	isStream, isPaused bool
+	// hadBacklog is set if records were already waiting at the time of the previous reports.
+	hadBacklog       bool
 	running, failing int // see task.TopologyStats
 	// inEvent is set if a thread was too busy with one of the topology's events to report its counters.
 	inEvent bool
@@ -25,6 +27,7 @@ func activityOf(topology string, changes []Change) (a activity) {
 				a.isStream = t.Kind == Stream
 				a.running += sum.Topologies[i].Running
 				a.failing += sum.Topologies[i].Failing
+				a.hadBacklog = a.hadBacklog || c.Before != nil && c.Before.Sum().Topologies[i].Behind > 0
 			}
 		}
 		for _, th := range c.Now.Threads {
@@ -49,6 +52,8 @@ func describeBacklog(w Work, a activity) string {
 		inProgress = a.running > a.failing
 	}
 	switch {
+	case a.isPaused && a.running == 0:
+		return backlog + " is not being processed"
 	case w.Records > 0:
 		return fmt.Sprintf("%s will take about %v to process", backlog,
 			time.Duration(w.Behind/w.rate()*float64(time.Second)).Round(time.Second))
@@ -59,6 +64,8 @@ func describeBacklog(w Work, a activity) string {
 		return backlog + " is being processed"
 	case inProgress: // the events may wait for Async, another module or a lost worker
 		return fmt.Sprintf("%s has %d in progress, but no event has finished recently", backlog, a.running)
+	case !a.isStream && !a.hadBacklog && a.failing == 0 && w.Failed == 0:
+		return backlog + " is waiting for the next microbatch"
 	}
 	return backlog + " is not being processed"
 }

@@ -21,7 +21,6 @@ func TestBacklogOfAWorkingTopology(t *testing.T) {
 		"a long microbatch":        {microbatch, counts{Events: 9, Running: 1000}, 0, working},
 		"a microbatch's retry":     {microbatch, counts{Events: 9, Running: 1000, Failing: 1}, 0, working},
 		"a failing microbatch":     {microbatch, counts{Events: 9, Running: 1000, Failed: 2, Failing: 1}, 0, stuck},
-		"a paused topology":        {microbatch, counts{}, 0, stuck},
 		"a queue of hops":          {stream, counts{Events: 9, Running: 3000}, 0, working},
 		"hops and a poison record": {stream, counts{Events: 9, Running: 3000, Failed: 2, Failing: 1}, 0, working},
 		"only poison records":      {stream, counts{Events: 9, Running: 5, Failed: 9, Failing: 3000}, 0, stuck},
@@ -42,7 +41,37 @@ func TestBacklogOfAWorkingTopology(t *testing.T) {
 			Module: "M", Workers: 1, NumTasks: 1, Up: 15 * time.Second, Topologies: []Topology{c.topology},
 			Threads: []task.Stats{thread},
 		}
-		got := Troubles([]Change{{&w, nil}})
+		got := Troubles([]Change{{&w, nil}}, nonePaused)
+		if want := "a backlog of 3000 records " + c.want; len(got) != 1 || got[0].What != want {
+			t.Errorf("%s: got %v, want %q", name, got, want)
+		}
+	}
+}
+
+// A microbatch topology has nothing in progress between two microbatches, just as when it is paused or stuck.
+func TestBacklogBetweenMicrobatches(t *testing.T) {
+	type counts = task.TopologyStats
+	for name, c := range map[string]struct {
+		before, now counts
+		isPaused    bool
+		want        string
+	}{
+		"new records":            {counts{}, counts{}, false, "is waiting for the next microbatch"},
+		"stuck":                  {counts{Behind: 5}, counts{}, false, "is not being processed"},
+		"waiting to retry":       {counts{}, counts{Failing: 1}, false, "is not being processed"},
+		"paused":                 {counts{}, counts{}, true, "is not being processed"},
+		"paused after some work": {counts{}, counts{Records: 5}, true, "is not being processed"},
+		"paused, and finishing":  {counts{}, counts{Events: 9, Running: 1000}, true, "is being processed"},
+	} {
+		report := func(up time.Duration, topology counts) *Worker {
+			return &Worker{
+				Module: "M", Workers: 1, NumTasks: 1, Up: up, Topologies: []Topology{{"t", Microbatch}},
+				Threads: []task.Stats{{Topologies: []counts{topology}}},
+			}
+		}
+		c.now.Behind = 3000
+		change := Change{report(time.Minute+10*time.Second, c.now), report(time.Minute, c.before)}
+		got := Troubles([]Change{change}, func(_, _ string) bool { return c.isPaused })
 		if want := "a backlog of 3000 records " + c.want; len(got) != 1 || got[0].What != want {
 			t.Errorf("%s: got %v, want %q", name, got, want)
 		}

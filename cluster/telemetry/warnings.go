@@ -72,8 +72,9 @@ func (c Change) withBaseline() (_ Change, ratesKnown bool) {
 	return Change{c.Now, &baseline}, false
 }
 
-// Troubles examines the workers' reports, and returns the warnings about each module.
-func Troubles(changes []Change) []Trouble {
+// Troubles examines the workers' reports, and returns the warnings about each module. The reports do not show
+// whether a topology is paused, so Troubles calls isPaused for a topology that lags.
+func Troubles(changes []Change, isPaused func(module, topology string) bool) []Trouble {
 	var out []Trouble
 	modules := map[string][]Change{}
 	for _, c := range changes {
@@ -82,12 +83,12 @@ func Troubles(changes []Change) []Trouble {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(modules)) {
-		out = append(out, moduleTroubles(name, modules[name])...)
+		out = append(out, moduleTroubles(name, modules[name], isPaused)...)
 	}
 	return out
 }
 
-func moduleTroubles(module string, changes []Change) (out []Trouble) {
+func moduleTroubles(module string, changes []Change, isPaused func(module, topology string) bool) (out []Trouble) {
 	sum := map[Key]Point{}
 	behind := map[string]int64{} // each topology's backlog, summed over the workers
 	ratesKnown := true
@@ -121,7 +122,9 @@ func moduleTroubles(module string, changes []Change) (out []Trouble) {
 		work := sum[OfTopology(module, name)].Work()
 		work.Behind = float64(behind[name])
 		if ratesKnown && work.lagging() { // whether a backlog matters depends on the processing rate
-			what := describeBacklog(work, activityOf(name, changes))
+			a := activityOf(name, changes)
+			a.isPaused = isPaused(module, name)
+			what := describeBacklog(work, a)
 			out = append(out, Trouble{Module: module, Topology: name, Worker: -1, What: what, Lagging: true})
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
+func nonePaused(_, _ string) bool { return false }
+
 // TestTroubles checks that each kind of problem is detected in worker reports, and that healthy reports produce no
 // warnings.
 func TestTroubles(t *testing.T) {
@@ -43,7 +45,7 @@ func TestTroubles(t *testing.T) {
 		}
 		changes = append(changes, Change{&Worker{Module: "Silent"}, nil})
 		var got []string
-		for _, p := range Troubles(changes) {
+		for _, p := range Troubles(changes, nonePaused) {
 			where := p.Topology
 			if p.Worker >= 0 {
 				where = fmt.Sprint("worker ", p.Worker)
@@ -64,7 +66,7 @@ func TestTroubles(t *testing.T) {
 func TestTroublesOfSome(t *testing.T) {
 	w := sampleReport(10)
 	w.Threads[0].Topologies[0].Behind = 993
-	got := Troubles([]Change{{&w, nil}, {&Worker{Module: w.Module, Worker: 1, Workers: 2}, nil}})
+	got := Troubles([]Change{{&w, nil}, {&Worker{Module: w.Module, Worker: 1, Workers: 2}, nil}}, nonePaused)
 	if len(got) == 0 || !strings.HasPrefix(got[0].What, "a backlog of 1000 records") {
 		t.Errorf("got %v", got)
 	}
@@ -89,7 +91,7 @@ func TestTroublesOfLongAgo(t *testing.T) {
 		for range 10_000 {
 			w.Threads[0].Stored.Add(time.Second)
 		}
-		if got := fmt.Sprint(Troubles([]Change{{&w, nil}})); got != c.want {
+		if got := fmt.Sprint(Troubles([]Change{{&w, nil}}, nonePaused)); got != c.want {
 			t.Errorf("after %v: %s, want %s", c.up, got, c.want)
 		}
 	}

@@ -168,13 +168,18 @@ func topologies(p *task.Program, h *status.Health, problems []status.Problem) []
 			continue
 		}
 		t.Partial, t.MayBeValid = len(h.Missing) > 0, h.OtherCause() != ""
-		t.Paused = slices.ContainsFunc(h.Microbatches, func(b status.Microbatch) bool {
-			return b.Topology == t.Name && b.Paused
-		})
+		t.Paused = isPaused(h, t.Name)
 		_, failing := status.Waiting(lists.Filter(h.Failing, func(f status.Failing) bool { return f.Topology == t.Name }))
 		t.Failing, t.Unlisted = failing[:min(len(failing), maxRows)], max(0, len(failing)-maxRows)
 	}
 	return out
+}
+
+// isPaused reports whether a topology is known to be paused. h may be nil.
+func isPaused(h *status.Health, topology string) bool {
+	return h != nil && slices.ContainsFunc(h.Microbatches, func(b status.Microbatch) bool {
+		return b.Topology == topology && b.Paused
+	})
 }
 
 // targets lists everything that a dynamic option can be set on: first the module, then its topologies and depots.

@@ -159,7 +159,8 @@ func (a *pageRequest) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	for i := range ws {
 		changes = append(changes, telemetry.Change{Now: &ws[i].Told, Before: ws[i].Before})
 	}
-	return telemetry.Troubles(changes), nil
+	paused := func(module, topology string) bool { return isPaused(a.health(module), topology) }
+	return telemetry.Troubles(changes, paused), nil
 }
 
 // readingsOf fetches the metrics of one module.
