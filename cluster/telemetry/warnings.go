@@ -31,6 +31,10 @@ const (
 	minHotShare      = 0.1                   // a hot spot must have at least this share of the total load
 )
 
+// A module is nearly idle, and has no hot partition, unless a task is busy for MinHotLoad of the time, or it has
+// recently received MinHotRecords records. Uneven records count even at a low load, because they show a poor key.
+const MinHotLoad, MinHotRecords = 0.1, 100
+
 // Uneven detects a hot spot. If one of the given values is much larger than the others, Uneven returns that value's
 // index and its fraction of the total. Otherwise the index is -1.
 func Uneven[N int64 | float64](values []N) (index int, share float64) {
@@ -128,11 +132,18 @@ func moduleTroubles(module string, changes []Change, isPaused func(module, topol
 			out = append(out, Trouble{Module: module, Topology: name, Worker: -1, What: what, Lagging: true})
 		}
 	}
-	if at, share := hotTask(changes, sum[OfTasks(module)]); at >= 0 {
+	runTimes, summary := sum[OfTasks(module)], sum[OfSummary(module)].Summary()
+	if at, share := hotTask(changes, runTimes); at >= 0 && !isNearlyIdle(summary, runTimes[at]) {
 		out = append(out, Trouble{Module: module, Worker: -1,
 			What: fmt.Sprintf("hot partition: task %d is doing %.0f%% of the work", at, 100*share)})
 	}
 	return out
+}
+
+// isNearlyIdle reports whether a module has too little work for a hot partition, given its busiest task's run time.
+func isNearlyIdle(s Summary, ranMicros int64) bool {
+	isBusy := float64(ranMicros) >= MinHotLoad*float64(s.Time.Microseconds())
+	return !isBusy && max(s.Appended, s.Processed) < MinHotRecords
 }
 
 // hotTask finds a task that does much more work than the module's other tasks. It returns the task's number and its

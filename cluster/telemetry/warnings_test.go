@@ -121,3 +121,25 @@ func TestUneven(t *testing.T) {
 		t.Errorf("of nothing, %d has most", at)
 	}
 }
+
+// TestHotPartitionNeedsWork checks that a nearly idle module gets no warning, although one task does all of its work.
+func TestHotPartitionNeedsWork(t *testing.T) {
+	for name, c := range map[string]struct {
+		ran      time.Duration
+		appended int64
+		want     int
+	}{
+		"a few queries":         {300 * time.Millisecond, 1, 0},
+		"many queries":          {3 * time.Second, 1, 1},
+		"a short burst of data": {30 * time.Millisecond, 400, 1},
+	} {
+		w := Worker{Module: "M", Workers: 1, NumTasks: 2, Up: 10 * time.Second, Depots: []string{"*in"},
+			Threads: []task.Stats{{
+				Tasks:  []task.TaskStats{{Task: 0}, {Task: 1, Events: 400, Ran: c.ran}},
+				Depots: []task.DepotStats{{Appended: c.appended}},
+			}}}
+		if got := Troubles([]Change{{&w, nil}}, nonePaused); len(got) != c.want {
+			t.Errorf("%s: got %v, want %d warnings", name, got, c.want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/internal/browse"
 )
 
@@ -22,15 +23,11 @@ type growth struct {
 	latest    []float64 // how many records each partition has gained recently (see recentGrowth)
 }
 
-// These constants control the detection of hot partitions. Partitions are compared by their growth over about
-// growthWindow, provided that the depot gained at least minRecordsForSkew records.
-const (
-	minRecordsForSkew = 20
-	growthWindow      = time.Minute
-)
+// To detect a hot partition, partitions are compared by their growth over about growthWindow.
+const growthWindow = time.Minute
 
 // recentGrowth returns how many records each partition has gained recently, given the current record counts. It returns
-// nil until the depot has gained minRecordsForSkew records.
+// nil until the depot has gained telemetry.MinHotRecords records.
 func (w *depotCache) recentGrowth(depot string, counts []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()
@@ -50,7 +47,7 @@ func (w *depotCache) recentGrowth(depot string, counts []float64) []float64 {
 		since[i] = max(0, counts[i]-g.baseline[i])
 		sum += since[i]
 	}
-	if sum >= minRecordsForSkew {
+	if sum >= telemetry.MinHotRecords {
 		g.latest = since
 		if at.Sub(g.began) > growthWindow {
 			g.began, g.baseline = at, counts

@@ -126,7 +126,7 @@ func (a *pageRequest) module() (string, any, error) {
 		s, err := status.Within(a.ctx, func() (monitoring.Shares, error) { return monitoring.SharesOf(a.ctx, c, name, w) })
 		if err == nil {
 			b.Bars = barsOf(s.Tasks, "Share of the load per task, last "+w.Label, "Task", inPercent)
-			if slices.ContainsFunc(s.Points, func(p monitoring.Share) bool { return p.Most > minBusyFraction }) {
+			if slices.ContainsFunc(s.Points, func(p monitoring.Share) bool { return p.Most > telemetry.MinHotLoad }) {
 				b.Uneven = skewWarning(s.Tasks, "the load in the last "+w.Label)
 			}
 		}
@@ -142,9 +142,6 @@ func (a *pageRequest) module() (string, any, error) {
 	}
 	return name, b, nil
 }
-
-// minBusyFraction is the fraction of time that a task must be busy before it can be reported as a hot partition.
-const minBusyFraction = 0.05
 
 // topologies returns a module's topologies, ordered by kind. h is nil if the workers have not answered yet.
 func topologies(p *task.Program, h *status.Health, problems []status.Problem) []topology {
