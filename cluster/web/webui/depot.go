@@ -117,11 +117,14 @@ func (a *pageRequest) depot() (string, any, error) {
 		return "", nil, err
 	}
 	name := a.r.PathValue("name")
-	i := slices.IndexFunc(p.Depots, func(d task.Depot) bool { return d.Name == name && d.Mirror == nil })
+	i := slices.IndexFunc(p.Depots, func(d task.Depot) bool { return d.Name == name })
 	if i < 0 {
 		return "", nil, status.NoObject(p, "depot", name)
 	}
 	d := p.Depots[i]
+	if d.Mirror != nil {
+		return "", nil, movedTo(objectLink(d.Mirror.Module, "depots", d.Mirror.Object))
+	}
 	b := depotBody{Module: p.Name, Name: name, Is: d.By, All: p.Partitions(d.Global)}
 	b.Task, b.From = int(number(a.r.URL.Query(), "task")), number(a.r.URL.Query(), "from")
 	if d.Every > 0 {

@@ -11,6 +11,11 @@ import (
 
 var errNoPage = errors.New("page not found")
 
+// movedTo is the route of the page that has the requested object. It is returned as an error, and causes a redirect.
+type movedTo string
+
+func (m movedTo) Error() string { return "the page is at " + string(m) }
+
 // problem is the template data of the error page.
 type problem struct {
 	What string

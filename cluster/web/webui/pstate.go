@@ -74,6 +74,11 @@ func (a *pageRequest) valuePage(noun string, isDepot bool) (string, any, error) 
 		return "", nil, err
 	}
 	name, wait := a.r.PathValue("name"), workerTimeout(a.r)
+	for _, s := range p.PStates {
+		if s.Name == name && s.Mirror != nil {
+			return "", nil, movedTo(objectLink(s.Mirror.Module, "pstates", s.Mirror.Object))
+		}
+	}
 	r := browse.OfModule(c.Router, p, &browse.Timeouts{Usual: wait})
 	o, err := r.Object(name)
 	if err != nil && !o.Private || o.IsDepot != isDepot {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"embed"
+	"errors"
 	"fmt"
 	"html/template"
 	"net/http"
@@ -210,6 +211,10 @@ func (c Cluster) show(
 		modules := a.modulesOfPage()
 		a.startChecks(modules)
 		v.Title, v.Body, err = body(a)
+		if to, ok := errors.AsType[movedTo](err); ok {
+			http.Redirect(w, r, withQuery(string(to), r), http.StatusFound)
+			return
+		}
 		v.Problems = a.listProblems(modules)
 		v.Problems.WithDetails, v.Problems.WithRemedies = v.Module != "", name == "module" || name == "topology"
 	}
@@ -219,6 +224,14 @@ func (c Cluster) show(
 		code, name, v.Title, v.Body = p.Code, "error", http.StatusText(p.Code), p
 	}
 	c.write(w, code, name, v)
+}
+
+// withQuery appends the query of a request, which holds its time range, to a route.
+func withQuery(route string, r *http.Request) string {
+	if r.URL.RawQuery == "" {
+		return route
+	}
+	return route + "?" + r.URL.RawQuery
 }
 
 func (c Cluster) write(w http.ResponseWriter, code int, name string, v view) {
