@@ -45,6 +45,8 @@ type depotBody struct {
 	Is           string // the partitioner
 	// From is the offset at which the records start, or negative for the latest records.
 	From int64
+	// IsMarked is set if the URL names the record at From. That record is then listed first, above the older ones.
+	IsMarked bool
 	// Task selects a single partition to show. If Task is -1, the non-empty partitions are shown.
 	Task       int
 	Partitions []partition
@@ -70,18 +72,20 @@ func (b depotBody) Link(task int, r browse.Record) string {
 	return recordRoute(b.Module, b.Name) + placeQuery(browse.Place{Task: task, Keys: []any{r.Offset}})
 }
 
-// records reads one page of a partition's records, starting at the given offset. If the offset is out of range, it
-// reads the latest records.
-func (a *pageRequest) records(r *browse.Reader, depot string, q partition, from int64) (partition, error) {
+// records reads one page of a partition's records, starting at b.From, or ending there if that record is marked. If
+// the offset is out of range, it reads the latest records.
+func (a *pageRequest) records(r *browse.Reader, b *depotBody, q partition) (partition, error) {
 	if q.Silent || q.Len() == 0 {
 		return q, nil
 	}
+	from, to := b.From, min(b.From+maxRecords, q.Offsets.End)
 	if from < q.Offsets.Start || from >= q.Offsets.End {
-		from = max(q.Offsets.Start, q.Offsets.End-maxRecords)
+		from, to = max(q.Offsets.Start, q.Offsets.End-maxRecords), q.Offsets.End
+	} else if b.IsMarked {
+		from, to = max(q.Offsets.Start, from+1-maxRecords), from+1
 	}
-	to := min(from+maxRecords, q.Offsets.End)
 	q.Older, q.Newer, q.HasOlder = max(q.Offsets.Start, from-maxRecords), to, from > q.Offsets.Start
-	records, err := r.Preview(a.ctx, depot, q.Task, from, to)
+	records, err := r.Preview(a.ctx, b.Name, q.Task, from, to)
 	slices.Reverse(records) // the latest first
 	q.Records = records
 	return q, err
@@ -95,7 +99,7 @@ func (a *pageRequest) readRecords(c *client.Opened, p *task.Program, b *depotBod
 	var wg sync.WaitGroup
 	for i, q := range b.Partitions {
 		wg.Go(func() {
-			read, err := status.Within(a.ctx, func() (partition, error) { return a.records(r, b.Name, q, b.From) })
+			read, err := status.Within(a.ctx, func() (partition, error) { return a.records(r, b, q) })
 			if err != nil && a.ctx.Err() != nil {
 				read, err = partition{Task: q.Task, Silent: true}, nil
 			}
@@ -127,6 +131,9 @@ func (a *pageRequest) depot() (string, any, error) {
 	}
 	b := depotBody{Module: p.Name, Name: name, Is: d.By, All: p.Partitions(d.Global)}
 	b.Task, b.From = int(number(a.r.URL.Query(), "task")), number(a.r.URL.Query(), "from")
+	if offset := number(a.r.URL.Query(), "offset"); offset >= 0 {
+		b.From, b.IsMarked = offset, true
+	}
 	if d.Every > 0 {
 		b.Is = "tick depot (stores no records)"
 		return name, b, nil
