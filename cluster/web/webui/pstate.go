@@ -250,6 +250,14 @@ func (b *pstateBody) links(ctx context.Context, v any) []browse.Place {
 // IsOpen reports whether the page shows a single value, and not the list of the PState's entries.
 func (b *pstateBody) IsOpen() bool { return len(b.Keys) > 0 || !b.PState.Keyed && b.Task >= 0 }
 
+// TypeName returns the type of the open value if it is a struct, and otherwise "".
+func (b *pstateBody) TypeName() string {
+	if r, ok := b.Value.(*value.Record); ok {
+		return r.TypeName()
+	}
+	return ""
+}
+
 // Ancestor returns the place to which the keys up to index i lead.
 func (b *pstateBody) Ancestor(i int) browse.Place {
 	return browse.Place{Object: b.Object, Task: b.Task, Keys: b.Keys[:i+1]}
