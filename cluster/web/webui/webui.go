@@ -81,6 +81,8 @@ type view struct {
 	Leader       string
 	Alive, Nodes int
 	Module       string // the page's module, or ""
+	// Window is the time range in the page's URL, or "". The page's forms pass it on.
+	Window string
 	// Who is the signed-in user's token, or nil if authentication is off.
 	Who *meta.Token
 	// The Still field turns off the page's automatic refresh. For example, the result of a form submission must not
@@ -196,7 +198,7 @@ func (c Cluster) show(
 	ctx, cancel := context.WithTimeout(r.Context(), workerTimeout(r))
 	defer cancel()
 	a := &pageRequest{Cluster: c, ctx: ctx, r: r}
-	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
+	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module"), Window: r.URL.Query().Get("window")}
 	if !a.authorize(w, &v, meta.Read) {
 		return
 	}
@@ -299,5 +301,5 @@ func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *pageReq
 	if to := r.PostFormValue("back"); to != "" {
 		back = localPath(to)
 	}
-	http.Redirect(w, r, back, http.StatusSeeOther)
+	http.Redirect(w, r, withQuery(back, r), http.StatusSeeOther)
 }

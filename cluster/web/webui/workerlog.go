@@ -24,10 +24,12 @@ type logBody struct {
 	Find   string
 	// Other is the name of the node that stores the log. It is set only on the standalone log page.
 	Other string
+	// Window is the time range of the page, which a search keeps.
+	Window string
 }
 
 func (a *pageRequest) logOf(w worker) logBody {
-	b := logBody{worker: w, Find: a.r.FormValue("find")}
+	b := logBody{worker: w, Find: a.r.FormValue("find"), Window: a.r.FormValue("window")}
 	var err error
 	if b.On, err = a.fetchLog(w, b.Find); err != nil {
 		b.Silent = err.Error()
