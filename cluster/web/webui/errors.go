@@ -16,6 +16,12 @@ type movedTo string
 
 func (m movedTo) Error() string { return "the page is at " + string(m) }
 
+// rejectedOption is the error of an option's form with a bad value. The form is shown again with these fields.
+type rejectedOption struct {
+	error
+	Of, Option, Value string
+}
+
 // problem is the template data of the error page.
 type problem struct {
 	What string

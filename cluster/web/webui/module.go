@@ -70,6 +70,14 @@ func (t target) Kind() string {
 	return "topologies"
 }
 
+// Rejected returns r if it was submitted with the target's form, and otherwise nil.
+func (t target) Rejected(r *rejectedOption) *rejectedOption {
+	if r == nil || !slices.Contains(t.Names, r.Of) {
+		return nil
+	}
+	return r
+}
+
 type choice struct{ Name, Help, Default string }
 
 // program returns the cluster client, and the description of the requested module's depots, PStates and topologies.
@@ -275,9 +283,16 @@ func (a *pageRequest) setOption() error {
 	if err != nil {
 		return err
 	}
-	v, err := valuejson.Parse([]byte(strings.TrimSpace(a.r.PostFormValue("value"))), valuejson.Plain)
+	of, option, text := a.r.PostFormValue("of"), a.r.PostFormValue("option"), a.r.PostFormValue("value")
+	v, err := valuejson.Parse([]byte(strings.TrimSpace(text)), valuejson.Plain)
 	if err != nil {
-		return fmt.Errorf("%w: the value must be a number, true or false: %w", errBadRequest, err)
+		err = fmt.Errorf("%w: %q is not a valid value; write a number such as 1000 or 0.5, or true or false",
+			task.ErrOption, value.Cut(text, value.Quoted))
+	} else {
+		err = c.SetOption(a.ctx, p.Name, of, option, v)
 	}
-	return c.SetOption(a.ctx, p.Name, a.r.PostFormValue("of"), a.r.PostFormValue("option"), v)
+	if errors.Is(err, task.ErrOption) {
+		return &rejectedOption{err, of, option, text}
+	}
+	return err
 }

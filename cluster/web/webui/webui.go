@@ -88,6 +88,8 @@ type view struct {
 	// The Still field turns off the page's automatic refresh. For example, the result of a form submission must not
 	// refresh, because fetching its URL again would return a different page.
 	Still bool
+	// Rejected is the form that the viewer has just submitted with a bad value, or nil.
+	Rejected *rejectedOption
 	// Problems is shown at the top of the page.
 	Problems problemList
 	Body     any
@@ -119,10 +121,11 @@ func New(c Cluster) http.Handler {
 	c.pages = sync.OnceValue(func() map[string]*template.Template { return parsePages(c.Prefix) })
 	mux := http.NewServeMux()
 	show := func(pattern, name string, body func(a *pageRequest) (title string, body any, err error)) {
-		mux.HandleFunc("GET "+pattern, func(w http.ResponseWriter, r *http.Request) { c.show(w, r, name, body) })
+		mux.HandleFunc("GET "+pattern, func(w http.ResponseWriter, r *http.Request) { c.show(w, r, name, body, nil) })
 	}
 	show("/{$}", "modules", (*pageRequest).modules)
 	show("/modules/{module}", "module", (*pageRequest).module)
+	show("/modules/{module}/options", "module", (*pageRequest).module) // the URL of a rejected form
 	show("/modules/{module}/topologies/{name}", "topology", (*pageRequest).topology)
 	show("/modules/{module}/depots/{name}", "depot", (*pageRequest).depot)
 	show("/modules/{module}/depots/{name}/record", "pstate", (*pageRequest).record)
@@ -186,7 +189,7 @@ func isRefresh(r *http.Request) bool { return r.Header.Get("X-Again") != "" }
 
 // workerTimeout returns how long a request for a page waits for a worker.
 func workerTimeout(r *http.Request) time.Duration {
-	if isRefresh(r) {
+	if isRefresh(r) || r.Method == http.MethodPost { // the result of a form does not refresh
 		return refreshTimeout
 	}
 	return firstRenderTimeout
@@ -194,6 +197,7 @@ func workerTimeout(r *http.Request) time.Duration {
 
 func (c Cluster) show(
 	w http.ResponseWriter, r *http.Request, name string, body func(a *pageRequest) (string, any, error),
+	rejected *rejectedOption,
 ) {
 	ctx, cancel := context.WithTimeout(r.Context(), workerTimeout(r))
 	defer cancel()
@@ -221,6 +225,9 @@ func (c Cluster) show(
 		v.Problems.WithDetails, v.Problems.WithRemedies = v.Module != "", name == "module" || name == "topology"
 	}
 	code := http.StatusOK
+	if rejected != nil {
+		code, v.Still, v.Rejected = http.StatusBadRequest, true, rejected
+	}
 	if err != nil {
 		p := a.problem(err)
 		code, name, v.Title, v.Body = p.Code, "error", http.StatusText(p.Code), p
@@ -287,6 +294,14 @@ func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *pageReq
 	} else if err = a.loadCluster(&v); err == nil {
 		err = act(a)
 		c.checks.forget(v.Module)
+	}
+	if rejected, ok := errors.AsType[*rejectedOption](err); ok {
+		if r.PostFormValue("back") == moduleLink(v.Module)+"/traces" {
+			c.show(w, r, "traces", (*pageRequest).tracesPage, rejected)
+		} else {
+			c.show(w, r, "module", (*pageRequest).module, rejected)
+		}
+		return
 	}
 	if err != nil {
 		p := a.problem(err)
