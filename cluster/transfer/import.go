@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -32,6 +33,8 @@ type Report struct {
 	// ThrownAt is the position of the first record on which a statement failed, or 0. It can follow FailedAt, because
 	// the other records of its batch fail with it.
 	ThrownAt int64 `json:"-"`
+	// FailedMap is the first record, if that is a Map on which a statement has failed.
+	FailedMap *value.Map `json:"-"`
 	// Complete is true if every record was stored, except those that the caller asked to skip.
 	Complete bool `json:"complete"`
 }
@@ -43,11 +46,14 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	var failure error
 	var wasStored, wasUnknown, wasUnprocessed, anyUnstored bool
 	d.KeepGoing, d.Grouped, d.ignoresAcks = false, program.TakesGroups(d.Name), true
-	next := r.Next
+	next, firstDone := r.Next, make(chan struct{})
+	endFirst := sync.OnceFunc(func() { close(firstDone) })
+	defer endFirst()
 	if d.ChecksFirst {
-		next = refusingMap(r.Next, program, d.Name)
+		next = checkingFirstMap(r.Next, program, d.Name, firstDone)
 	}
 	complete := d.Send(ctx, next, func(o *Outcome) {
+		defer endFirst()
 		stored, known := o.Stored()
 		// addIf adds the current record's position to ranges if cond is true. If the previous record was also added,
 		// the two share a range, even across blank lines.
@@ -62,6 +68,9 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 		addIf(&report.Unprocessed, stored && o.Err != nil, &wasUnprocessed)
 		if o.Err != nil && failure == nil {
 			report.FailedAt, failure = o.At.From, fmt.Errorf("%s %d: %w", r.Format.Unit(), o.At.From, o.Err)
+			if report.Records == 0 && isThrown(o.Err) {
+				report.FailedMap, _ = o.Value.(*value.Map)
+			}
 		}
 		if report.ThrownAt == 0 && isThrown(o.Err) {
 			report.ThrownAt = o.At.From
@@ -93,15 +102,23 @@ type UnhandledMap struct{ Record *value.Map }
 
 func (UnhandledMap) Error() string { return "the first record is a Map" }
 
-// refusingMap returns the records of next, but makes the first one invalid if it is a Map that no topology handles.
-func refusingMap(next func() (Record, bool), program *task.Program, depot string) func() (Record, bool) {
-	isFirst := true
+// checkingFirstMap returns the records of next, with precautions if the first is a Map that may be meant as a struct.
+// If no topology handles it, it becomes invalid. Otherwise, the second record waits until firstDone is closed, so that
+// a failure leaves only one such Map in the depot.
+func checkingFirstMap(
+	next func() (Record, bool), program *task.Program, depot string, firstDone <-chan struct{},
+) func() (Record, bool) {
+	isFirst, waits := true, false
 	return func() (Record, bool) {
 		r, ok := next()
-		if m, isMap := r.Value.(*value.Map); isFirst && isMap && program.Drops(depot, m) {
+		if waits && ok {
+			<-firstDone
+		}
+		m, isMap := r.Value.(*value.Map)
+		if isFirst && isMap && program.Drops(depot, m) {
 			r.Value, r.Err = nil, UnhandledMap{m}
 		}
-		isFirst = false
+		isFirst, waits = false, isFirst && isMap && len(program.RecordTypes.Names()) > 0
 		return r, ok
 	}
 }

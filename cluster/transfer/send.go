@@ -36,6 +36,7 @@ type Depot struct {
 	// Grouped makes Send combine records into groups. Set it to the result of task.Program.TakesGroups.
 	Grouped bool
 	// ChecksFirst makes Import fail with an UnhandledMap if the first record is a Map that no topology handles.
+	// If the module has struct types, it also sends no further record until any other first Map has succeeded.
 	ChecksFirst bool
 	// ignoresAcks is set if the caller does not use Outcome.Acks, so that their loss is no failure.
 	ignoresAcks bool

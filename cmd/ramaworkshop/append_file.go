@@ -207,6 +207,12 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 		if !isTable && report.FailedAt == 1 && report.Records+report.UnknownRecords == 0 && csvName.MatchString(f.file) {
 			err = fmt.Errorf("%w\nIf the file is CSV, as its name suggests, %s", err, job.reader.ConvertCSV())
 		}
+		if f.recordType == "" && report.FailedMap != nil {
+			if name := fittingType(job.program, job.program.RecordTypes.Names(), report.FailedMap); name != "" {
+				err = fmt.Errorf("%w\nThe record was read as a Map. If the module expects a struct, name it, as in: --type %s",
+					err, name)
+			}
+		}
 		skip := transfer.Union(job.skip, report.Stored, report.Unknown)
 		failsAgain := isTable || errors.Is(err, transfer.ErrTooLarge) && report.Records+report.UnknownRecords == 0
 		if !report.Complete && !failsAgain {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -52,18 +53,24 @@ func (f *importFlags) unhandledError(
 	cmd *cobra.Command, job *importJob, depot string, first transfer.UnhandledMap,
 ) error {
 	types := job.program.Unhandled(depot, first.Record)
-	text, _ := json.Marshal(value.JSON(first.Record)) // value.JSON returns only what can be encoded
-	f.recordType = types[max(0, slices.IndexFunc(types, func(name string) bool {
-		form, err := job.program.RecordTypes.Form(name)
-		if err == nil {
-			_, err = valuejson.Parse(text, form)
-		}
-		return err == nil
-	}))]
+	f.recordType = cmp.Or(fittingType(job.program, types, first.Record), types[0])
 	return fmt.Errorf("nothing was stored: %w, but the topologies that read %s handle only these types: %s\n"+
 		"To import the records as %s, %s:\n  %s\nTo store them as Maps anyway, use --type Map",
 		first, depot, strings.Join(types, ", "), f.recordType, f.howToRun(),
 		f.resumeCommand(cmd, job.program.Name, depot, job.reader.Format, job.skip, false))
+}
+
+// fittingType returns the first of the named struct types that can hold a record, or "".
+func fittingType(p *task.Program, names []string, record *value.Map) string {
+	text, _ := json.Marshal(value.JSON(record)) // value.JSON returns only what can be encoded
+	for _, name := range names {
+		if form, err := p.RecordTypes.Form(name); err == nil {
+			if _, err := valuejson.Parse(text, form); err == nil {
+				return name
+			}
+		}
+	}
+	return ""
 }
 
 // completeRecordTypes completes the value of --type. The types that the depot's topologies handle come first.
