@@ -31,13 +31,58 @@ import (
 func (c *Cluster) Restore(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, code Code,
 ) (*meta.Module, error) {
+	var action *meta.Restore
+	err := c.checkNameIsFree(ctx, b)
+	if err == nil {
+		action, err = c.prepareRestore(ctx, d, b, l, code)
+	}
+	var launched meta.Answer
+	if err == nil {
+		launched, err = c.Node().Do(ctx, action)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("restore %s: %w", b.Module, err)
+	}
+	restored, err := c.sendBackup(ctx, d, b, launched)
+	if err == nil && len(action.Pending) > 0 {
+		fmt.Fprintf(c.output(), "Note: restore %s next. Until then, %s cannot use what it mirrors from there.\n",
+			strings.Join(action.Pending, " and "), b.Module)
+	}
+	return restored, err
+}
+
+// CheckRestore returns the error for which Restore would refuse the code or the settings. The module may still exist.
+func (c *Cluster) CheckRestore(ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, code Code) error {
+	if _, err := c.prepareRestore(ctx, d, b, l, code); err != nil {
+		return fmt.Errorf("restore %s: %w", b.Module, err)
+	}
+	return nil
+}
+
+func (c *Cluster) checkNameIsFree(ctx context.Context, b *backup.Manifest) error {
+	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
+	if err != nil {
+		return err
+	}
+	if m := seen.State.Modules[b.Module]; m != nil && m.State != meta.Failed {
+		return fmt.Errorf(`the module already exists (state: %s). To replace its data with the backup, run `+
+			`"ramaworkshop destroy %s" first. Before that, repeat this command with --check, and make sure that a node is `+
+			`available for each replica (the backup has replication factor %d)`, m.State, b.Module, max(1, b.Replication))
+	}
+	return nil
+}
+
+// prepareRestore checks a restore, and returns the action that starts it.
+func (c *Cluster) prepareRestore(
+	ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, code Code,
+) (*meta.Restore, error) {
 	threads := cmp.Or(l.Threads, b.Threads)
 	action := &meta.Restore{Instance: b.Instance, Options: b.Options, From: b.Cluster, Launch: meta.Launch{
 		Module: b.Module, Source: b.Source, Needs: b.Needs, Tasks: b.Tasks, Threads: threads,
 		Workers: cmp.Or(l.Workers, min(b.Workers, threads)), Replication: cmp.Or(l.Replication, b.Replication),
 	}}
 	var m *checkedModule
-	cyclic, pending, err := c.checkRestore(ctx, d, b, code)
+	cyclic, pending, err := c.checkMirrored(ctx, d, b, code)
 	action.Pending = slices.Sorted(maps.Keys(pending))
 	if err == nil {
 		action.Settings, err = code.Settings.apply(b.Settings)
@@ -61,36 +106,19 @@ func (c *Cluster) Restore(
 		action.Binary = m.binary
 		action.Nodes, err = m.eligibleNodes(ctx, c)
 	}
-	var launched meta.Answer
-	if err == nil {
-		launched, err = c.Node().Do(ctx, action)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("restore %s: %w", b.Module, err)
-	}
-	restored, err := c.sendBackup(ctx, d, b, launched)
-	if err == nil && len(pending) > 0 {
-		fmt.Fprintf(c.output(), "Note: restore %s next. Until then, %s cannot use what it mirrors from there.\n",
-			strings.Join(action.Pending, " and "), b.Module)
-	}
-	return restored, err
+	return action, err
 }
 
-// checkRestore returns an error if the backup cannot be restored into this cluster.
+// checkMirrored returns an error if the cluster lacks a module that the backup mirrors.
 //
 // cyclic lists the mirrored modules that also depend on this one, so that none could be restored first. pending holds
 // the catalogs of those that are not running yet, which come from their backups.
-func (c *Cluster) checkRestore(
+func (c *Cluster) checkMirrored(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, code Code,
 ) (cyclic []string, pending map[string][]byte, err error) {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
 		return nil, nil, err
-	}
-	if m := seen.State.Modules[b.Module]; m != nil && m.State != meta.Failed {
-		return nil, nil, fmt.Errorf(`the module already exists (state: %s). To replace its data with the backup, run `+
-			`"ramaworkshop destroy %s" first. Before that, check that a node is available for each replica (the backup has `+
-			`replication factor %d)`, m.State, b.Module, max(1, b.Replication))
 	}
 	pending = map[string][]byte{}
 	for _, name := range b.Needs {
@@ -254,7 +282,7 @@ func CheckProtocol(b *backup.Manifest) error {
 		return nil
 	}
 	return fmt.Errorf("%w: it was compiled with ramaworkshop %v, and this is %v. Require this release in the module's "+
-		"go.mod, and restore it with --native --source PATH", errNeedsCode, b.Binary.Version(), protocol.Own)
+		`go.mod, as "ramaworkshop link" does, and restore it with --native --source PATH`, errNeedsCode, b.Binary.Version(), protocol.Own)
 }
 
 // withBackup returns check with the description of the backup's data.

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"time"
@@ -50,9 +51,6 @@ one is not the obvious choice, you must select a backup with --id.`,
 			if source == "" && (native || code.Variable != "") {
 				return errors.New("--native and --module require --source: specify the code that replaces the backup's")
 			}
-			if source != "" && check {
-				return errors.New("--check verifies only the backup: omit --source")
-			}
 			var err error
 			if code.Settings, err = settings.changes(); err != nil {
 				return err
@@ -70,18 +68,12 @@ one is not the obvious choice, you must select a backup with --id.`,
 			}
 			out := cmd.OutOrStdout()
 			label := fmt.Sprintf("%s (taken at %s)", b.ID, b.Time.Format(time.RFC3339))
-			switch {
-			case check && asJSON:
-				return printJSON(out, map[string]string{"name": b.Module, "backup": b.ID})
-			case check:
-				_, err = fmt.Fprintf(out, "Backup %s of module %s is intact.\n", label, b.Module)
-				if err == nil && b.Cluster != "" {
-					printLine(out, "It was taken from %s.", b.Describe())
+			if check && source == "" && len(settings.set)+len(settings.unset) == 0 {
+				note := ""
+				if outdated := deploy.CheckProtocol(b); outdated != nil {
+					note = fmt.Sprintf("Note: %v.", outdated)
 				}
-				if outdated := deploy.CheckProtocol(b); err == nil && outdated != nil {
-					printLine(out, "Note: %v.", outdated)
-				}
-				return err
+				return printIntact(out, b, label, asJSON, note)
 			}
 			if _, err := os.Stat(source); source != "" && err != nil {
 				return root.notThere(source, err)
@@ -110,6 +102,12 @@ one is not the obvious choice, you must select a backup with --id.`,
 			if err != nil {
 				return err
 			}
+			if check {
+				if err := c.CheckRestore(cmd.Context(), d, b, l, code); err != nil {
+					return err
+				}
+				return printIntact(out, b, label, asJSON, "The code and the settings fit its data.")
+			}
 			m, err := c.Restore(cmd.Context(), d, b, l, code)
 			if err != nil {
 				return err
@@ -131,7 +129,7 @@ one is not the obvious choice, you must select a backup with --id.`,
 	f := cmd.Flags()
 	f.StringVar(&dir, "from", "", "backup directory (required)")
 	f.StringVar(&id, "id", "", "ID of the backup (default: the latest)")
-	f.BoolVar(&check, "check", false, "only verify the backup; needs no cluster")
+	f.BoolVar(&check, "check", false, "only verify the backup, and any new source or settings; only those need a cluster")
 	f.StringVar(&source, "source", "", "Go file or package directory that replaces the backup's code")
 	f.StringVar(&code.Variable, "module", "", "Go variable that holds the module in --source (default: as in the backup)")
 	f.BoolVar(&native, "native", false, "compile --source with the Go toolchain")
@@ -141,4 +139,19 @@ one is not the obvious choice, you must select a backup with --id.`,
 	f.IntVar(&l.Replication, "replication-factor", 0, "number of replicas of each worker (default: as in the backup)")
 	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
+}
+
+// printIntact prints the result of a check that has succeeded. note may be empty.
+func printIntact(out io.Writer, b *backup.Manifest, label string, asJSON bool, note string) error {
+	if asJSON {
+		return printJSON(out, map[string]string{"name": b.Module, "backup": b.ID})
+	}
+	_, err := fmt.Fprintf(out, "Backup %s of module %s is intact.\n", label, b.Module)
+	if b.Cluster != "" {
+		printLine(out, "It was taken from %s.", b.Describe())
+	}
+	if note != "" {
+		printLine(out, "%s", note)
+	}
+	return err
 }

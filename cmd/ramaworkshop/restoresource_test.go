@@ -18,6 +18,11 @@ func TestRestoreWithSource(t *testing.T) {
 	l.expect("", "pause-topology", "Counter", "late")
 	l.appendWords("Counter")
 	l.expect("", "backup", "Counter", "--to", backups)
+	check := []string{"restore", "Counter", "--from", backups, "--check", "--source"}
+	l.expect("fit its data", append(check, sourceFile(t, "counter.go", counterSource))...)
+	renamed := sourceFile(t, "counter.go", strings.ReplaceAll(counterSource, `"late"`, `"later"`))
+	l.expect("!the source removes topology late", append(check, renamed)...)
+	l.expectCounts("Counter", "$$live", 1)
 	l.expect("", "destroy", "Counter", "--yes")
 	restore := func(want string, edit ...string) {
 		t.Helper()
@@ -103,6 +108,7 @@ func TestRestoreWithSettingThatRemovesATopology(t *testing.T) {
 	l.expect("", "pause-topology", "Tail", "mail")
 	l.appendWords("Tail")
 	l.expect("", "backup", "Tail", "--to", backups)
+	l.expect("!remove topology mail", "restore", "Tail", "--from", backups, "--set", "mail=off", "--check")
 	l.expect("", "destroy", "Tail", "--yes")
 	l.expect("!the new settings remove topology mail", "restore", "Tail", "--from", backups, "--set", "mail=off")
 	l.expect("No modules are deployed", "modules")
