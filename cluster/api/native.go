@@ -22,7 +22,7 @@ func (n Node) Unfit(d meta.Deployment) string {
 		return fmt.Sprintf("runs on %s, but the binary was built for %s", n.Platform, b.Platform)
 	case b.OtherProtocol():
 		return fmt.Sprintf("runs ramaworkshop %v, but the module was compiled with %v: require the node's release in "+
-			"go.mod, and deploy the module again", protocol.Parse(n.Protocol, n.Version), b.Version())
+			`go.mod, as "ramaworkshop link" does, and repeat the command`, protocol.Parse(n.Protocol, n.Version), b.Version())
 	}
 	return ""
 }
@@ -93,3 +93,7 @@ func (c *Client) Inspect(ctx context.Context, b meta.Binary, request json.RawMes
 	defer cancel()
 	return call[*Inspected](ctx, c, "Inspect", &Inspection{BinaryQuery{b, proof}, request})
 }
+
+// NotJoined is why a compiled module cannot be deployed to a node that the other nodes do not know.
+const NotJoined = "has a worker of the module, but has not joined the running nodes: start it with their release, or " +
+	`replace it with "ramaworkshop node remove"`

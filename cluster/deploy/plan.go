@@ -187,7 +187,7 @@ func (c *Cluster) checkNodes(ctx context.Context, p *Plan, names []string, d met
 			n = nodes[at]
 		}
 		if reason := n.Unfit(d); n.State == api.NodeMissing && d.Binary != nil {
-			p.note(engine.ActionRefuse, "node "+name, "is not a member of the cluster")
+			p.note(engine.ActionRefuse, "node "+name, api.NotJoined)
 		} else if reason != "" {
 			p.note(engine.ActionRefuse, "node "+name, reason)
 		}

@@ -136,7 +136,7 @@ func admit(a meta.Action, s *meta.State, nodes []member, authErr error) error {
 	check := func(node string) error {
 		at := slices.IndexFunc(nodes, func(m member) bool { return m.Name == node })
 		if at < 0 {
-			return unfitError(node, "is not a member of the cluster")
+			return unfitError(node, api.NotJoined)
 		} else if why := nodes[at].toAPI().Unfit(d); why != "" {
 			return unfitError(node, why)
 		}

@@ -28,7 +28,9 @@ func outdated(m *meta.Module) *Problem {
 			Text: fmt.Sprintf("The module was compiled with ramaworkshop %v, and cannot run on %v.", i.Binary.Version(),
 				protocol.Own),
 			Remedies: []Remedy{{
-				Text: "Require the nodes' release in its go.mod, and update it. The data is kept.", Command: update,
+				Text: `Require the nodes' release in its go.mod, as "ramaworkshop link" does, and update it. ` +
+					"The data is kept.",
+				Command: update,
 			}},
 		}
 	case i.Source == minutelyMonitoring:
