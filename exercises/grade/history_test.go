@@ -156,6 +156,48 @@ func TestRetryThatStopsIsSingledOut(t *testing.T) {
 	}
 }
 
+// lostMessage grades a run in which a machine crashes after the hop of one message, and a later message to the same
+// reader arrives. A retry stops before it has looked up the reader.
+func lostMessage(t *testing.T, retry Retry) grade.Check {
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", HashBy(ops.Identity))
+		s := topologies.Stream("t")
+		s.DeclarePState("$$seen", MapSchema(String, Bool))
+		s.DeclarePState("$$inbox", MapSchema(String, SetSchema(Long)))
+		s.SourceWith(SourceOptions{Depot: AtName("main.go:1:1", "*in"), Retry: retry}, "*text",
+			AtStmt("main.go:2:1", AckReturn("ok")),
+			AtStmt("main.go:3:1", LocalSelect("$$seen", Key("*text"), Pred(ops.IsNil))),
+			AtStmt("main.go:4:1", LocalTransform("$$seen", Key("*text"), TermVal(true))),
+			AtStmt("main.go:5:1", HashPartition("ann")),
+			AtStmt("main.go:6:1", Call(func(text string) int { return len(text) }, "*text").Out("*n")),
+			AtStmt("main.go:7:1", LocalTransform("$$inbox", Key("ann"), NoneElem, TermVal("*n"))))
+	})
+	r := grade.Run(t.Context(), func(g *grade.T) {
+		c := mustLaunch(g, m)
+		g.Interrupted(2, func() { _, _ = c.Depot("M", "*in").Append(g.Context(), "lost") })
+		_, err := c.Depot("M", "*in").Append(g.Context(), "delivered")
+		g.NoError("append", err)
+		g.Settle()
+		inbox, _ := c.PState("M", "$$inbox").SelectOne(g.Context(), Key("ann"))
+		g.Check("inbox", func(k *grade.C) { k.Equal(inbox, Set{len("lost"), len("delivered")}, "") })
+	}, grade.Options{Journal: func([]*journal.Entry) {}})
+	return r.Checks[len(r.Checks)-1]
+}
+
+func TestTraceFollowsTheInterruptedRecord(t *testing.T) {
+	retried, abandoned := lostMessage(t, Individual), lostMessage(t, NoRetry)
+	for _, c := range []struct{ text, want string }{
+		{fmt.Sprint(retried.Trace), "only in the retry"},
+		{fmt.Sprint(retried.Trace), "the first attempt ended after this hop: the machine crashed"},
+		{retried.History, "attempt 2"},
+		{fmt.Sprint(abandoned.Trace), "it failed, and was not retried: the machine crashed"},
+	} {
+		if !strings.Contains(c.text, c.want) {
+			t.Errorf("want %q in\n%s", c.want, c.text)
+		}
+	}
+}
+
 func TestCutChainNamesNoCause(t *testing.T) {
 	suite.OnlyMedium(t)
 	r := grade.Run(t.Context(), func(g *grade.T) {

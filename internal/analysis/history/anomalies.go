@@ -125,8 +125,14 @@ func (c *chain) markTiming() {
 		}
 	}
 	for _, r := range c.trails {
+		if r.record == nil || r.batch != nil {
+			continue
+		}
 		share := relevance[r]
-		if share == 0 || r.record == nil || r.batch != nil {
+		if c.endsInCrash(r) && (share > 0 || mentions(r, r.entries, c.subjectKey())) {
+			c.mark(r.start, 1, remark{"it failed, and was not retried: " + crashOf(r).Text, lessonOnRetries, anomaly})
+		}
+		if share == 0 {
 			continue
 		}
 		c.markRace(r, share)
@@ -143,6 +149,15 @@ func (c *chain) markTiming() {
 func (c *chain) isAbandoned(r *trail) bool {
 	hop := lostHop(r)
 	return hop != nil && c.faults[hop.ID] != nil && c.faults[hop.ID].Why == "lose" && len(c.attempts[r]) == 1
+}
+
+// endsInCrash reports whether the only attempt of a record has crashed, and its source has scheduled no retry.
+func (c *chain) endsInCrash(r *trail) bool {
+	crash := crashOf(r)
+	schedulesRetry := func(e *journal.Entry) bool {
+		return e.Kind == journal.Fail && e.Key != nil && locationOf(e) == r.source
+	}
+	return crash != nil && len(c.attempts[r]) == 1 && !slices.ContainsFunc(c.entries[crash.ID:], schedulesRetry)
 }
 
 // markIdleSources marks the sources that write the PState of a read, but have processed no record.
@@ -210,6 +225,11 @@ func (c *chain) otherWriter(p Place, from, to *journal.Entry) *trail {
 func (c *chain) markRetry(retry, first *trail, relevance float64) {
 	if hop := lostHop(first); hop != nil {
 		c.mark(hop, relevance, remark{"the first attempt ended here", lessonOnRetries, note})
+	} else if crash := crashOf(first); crash != nil {
+		if hop := c.Entry(c.Entry(crash.Event).Cause); hop != nil && hop.Kind == journal.Hop {
+			text := "the first attempt ended after this hop: " + crash.Text
+			c.mark(hop, relevance, remark{text, lessonOnRetries, note})
+		}
 	}
 	if slices.ContainsFunc(retry.until(c.Until), func(e *journal.Entry) bool {
 		if e.Kind != journal.Write || c.relevance[e] == 0 {
@@ -226,6 +246,14 @@ func (c *chain) markRetry(retry, first *trail, relevance float64) {
 // lostHop returns the hop after which nothing of an attempt ran, or nil.
 func lostHop(attempt *trail) *journal.Entry {
 	return last(attempt.entries[max(0, len(attempt.entries)-1):], journal.Hop)
+}
+
+// crashOf returns the error of an attempt that failed outside any statement, or nil.
+func crashOf(attempt *trail) *journal.Entry {
+	if e := last(attempt.entries, journal.Error); e != nil && e.At == "" {
+		return e
+	}
+	return nil
 }
 
 // stopsOnlyRetry reports whether a statement kept a retry from work that the first attempt was on its way to do. That

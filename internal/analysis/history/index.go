@@ -34,6 +34,7 @@ type trail struct {
 	source  location
 	record  any
 	attempt int
+	first   *trail // the first attempt, if this is a stream's retry
 	batch   *trail // the microbatch attempt of a record or of itself, or nil
 	failed  bool   // of a microbatch attempt
 	entries []*journal.Entry
@@ -56,7 +57,7 @@ type indexer struct {
 	*Index
 	queries     map[location]*trail
 	batches     map[topologyOn]*trail
-	attempts    map[string]map[attemptKey]int // by module
+	attempts    map[string]map[attemptKey][]*trail // by module
 	uncommitted map[topologyOn][]int64
 }
 
@@ -72,8 +73,8 @@ func New(entries []*journal.Entry) *Index {
 			recorded: entries, entries: mergeRefills(entries), trailOf: make([]*trail, len(entries)),
 			undone: map[int64]bool{}, faults: map[int64]*journal.Entry{},
 		},
-		queries: map[location]*trail{}, batches: map[topologyOn]*trail{}, attempts: map[string]map[attemptKey]int{},
-		uncommitted: map[topologyOn][]int64{},
+		queries: map[location]*trail{}, batches: map[topologyOn]*trail{},
+		attempts: map[string]map[attemptKey][]*trail{}, uncommitted: map[topologyOn][]int64{},
 	}
 	for i, e := range x.entries {
 		if e.ID == int64(i+1) {
@@ -199,11 +200,14 @@ func (x *indexer) extend(r *trail, e *journal.Entry) *trail {
 func (x *indexer) beginRecord(start, of *journal.Entry) *trail {
 	r := &trail{start: start, source: location{of.Module, of.Object, of.Partition, of.Offset}, record: of.New}
 	if x.attempts[start.Module] == nil {
-		x.attempts[start.Module] = map[attemptKey]int{}
+		x.attempts[start.Module] = map[attemptKey][]*trail{}
 	}
 	key := attemptKey{r.source, start.Topology, start.At}
-	r.attempt = x.attempts[start.Module][key] + 1
-	x.attempts[start.Module][key] = r.attempt
+	earlier := x.attempts[start.Module][key]
+	r.attempt, x.attempts[start.Module][key] = len(earlier)+1, append(earlier, r)
+	if len(earlier) > 0 && start.Kind == journal.Event {
+		r.first = earlier[0]
+	}
 	return x.begin(r)
 }
 

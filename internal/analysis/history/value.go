@@ -232,8 +232,12 @@ func dig(v any, keys []any) any {
 
 func isDeadEnd(e *journal.Entry) bool { return e.Kind == journal.Stop || e.Kind == journal.Unchanged }
 
-// mentions reports whether a record, or a statement that ran for it, has one of the keys.
+// mentions reports whether a record, or a statement that ran for it, has one of the keys. A retry can stop before it
+// has looked up a key, so its first attempt counts too.
 func mentions(r *trail, entries []*journal.Entry, keys []any) bool {
+	if r.first != nil && mentions(r.first, r.first.entries, keys) {
+		return true
+	}
 	return brief.Contains(r.record, keys...) || slices.ContainsFunc(entries, func(e *journal.Entry) bool {
 		return e.Kind != journal.Bind && involves(e, keys) || e.Kind == journal.Bind && hasAny(e.Vals, keys)
 	})
