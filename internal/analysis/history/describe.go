@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -122,11 +123,24 @@ func (x *Index) describe(e *journal.Entry) string {
 	case journal.Append:
 		return fmt.Sprintf("appended %s to %s on task %d", x.printer().Record(e.New, maxValue), e.Object, e.Task)
 	case journal.AckReturn:
-		return "returned " + x.format(e.New) + " to the client"
+		return x.ackReturn(e)
 	case journal.Error:
 		return "failed: " + x.cut(e.Text, maxCode)
 	}
 	return x.Decision(e)
+}
+
+// ackReturn describes an AckReturn. Its value reaches the client only as part of a successful ack. The journal has that
+// ack even if the client did not wait for it.
+func (x *Index) ackReturn(e *journal.Entry) string {
+	ack := cmp.Or(x.acks[x.trail(e.ID).stored], &journal.Entry{})
+	switch {
+	case ack.Text != "":
+		return "set the ack return to " + x.format(e.New) + ", but the append returned an error"
+	case ack.ID > e.ID && hasAny(ack.Vals, []any{e.New}):
+		return "returned " + x.format(e.New) + " to the client"
+	}
+	return "set the ack return to " + x.format(e.New)
 }
 
 // write describes a write with its place. remark follows the task.
