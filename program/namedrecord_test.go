@@ -17,7 +17,7 @@ var namedRecords = []struct{ id, stored, old, new, named, traced string }{
 	{id: "countries", stored: "own-pstate", named: `"NO"`, traced: `Order{"alice", 50}`},
 	{"countries", "", `Key("*customer")`, `Key("*customer"), NilToVal("unknown")`, "mallory", `Order{"mallory", 9}`},
 	{"countries", "", `Key("*customer")`, `Key("*customer"), NilToVal("SE")`, "mallory", `Order{"mallory", 9}`},
-	{id: "invoices", stored: "never-again", named: "bob ordered from the shop north"}, // it ran no statement
+	{id: "invoices", stored: "never-again", named: "bob ordered from the shop north", traced: "was not retried"},
 	{
 		"invoices", "", `AckReturn("*number")`, `AckReturn(ops.Min("*number", 15))`,
 		"the invoice number is incorrect", "returned 15 to the client",
