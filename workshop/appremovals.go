@@ -33,26 +33,37 @@ func (f *Folder) lost(e *exercises.Exercise, version, file *merge.Source) []merg
 }
 
 // lacked returns the learner's definitions in a version of exercise e that file lacks, or has in
-// the course's version. The solution of a handler that e asks for is exempt, because a learner's own
+// the course's version. The solution of a handler that e introduces is exempt, because a learner's own
 // answer can equal it.
 func (f *Folder) lacked(e *exercises.Exercise, version, file *merge.Source) []merge.Definition {
 	if version == nil || file == nil {
 		return nil
 	}
 	course := f.parse("course", e, program{main: e.Start})
-	solution := f.parse("solution", e, program{main: e.Solution})
 	return lists.Filter(version.Definitions, func(d merge.Definition) bool {
 		switch now := file.Definition(d.Name); {
 		case now.Code == d.Code:
 			return false
 		case d.Handler == "":
 			return now.Name == "" && !course.Defines(d.Name)
-		case now.Name != "" && now.Code == solution.Definition(d.Name).Code && now.Code != course.Definition(d.Name).Code:
+		case f.isFirstSolution(e, now):
 			return false
 		default:
 			return (now.Name == "" || f.isInCourse(now)) && !f.isInCourse(d)
 		}
 	})
+}
+
+// isFirstSolution reports whether d is the solution of e, and no earlier exercise asks for that definition.
+func (f *Folder) isFirstSolution(e *exercises.Exercise, d merge.Definition) bool {
+	for _, earlier := range f.appChain() {
+		start := f.parse("course", earlier, program{main: earlier.Start}).Definition(d.Name)
+		solution := f.parse("solution", earlier, program{main: earlier.Solution}).Definition(d.Name)
+		if start.Code != solution.Code {
+			return earlier.ID == e.ID && solution.Code == d.Code
+		}
+	}
+	return false
 }
 
 func (f *Folder) isInCourse(d merge.Definition) bool {
