@@ -20,7 +20,7 @@ var namedRecords = []struct{ id, stored, old, new, named, traced string }{
 	{id: "invoices", stored: "never-again", named: "bob ordered from the shop north", traced: "was not retried"},
 	{
 		"invoices", "", `AckReturn("*number")`, `AckReturn(ops.Min("*number", 15))`,
-		"the invoice number is incorrect", "returned 15 to the client",
+		"the invoice number is incorrect", "set the ack return to 15",
 	},
 	{
 		"invoices", "", `AckReturn("*number")`, `If(ops.Eq("*number", 8), AckReturn(-1)).Else(AckReturn("*number"))`,

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -130,17 +129,13 @@ func (x *Index) describe(e *journal.Entry) string {
 	return x.Decision(e)
 }
 
-// ackReturn describes an AckReturn. Its value reaches the client only as part of a successful ack. The journal has that
-// ack even if the client did not wait for it.
+// ackReturn describes an AckReturn. The journal does not show whether the client has waited for the value.
 func (x *Index) ackReturn(e *journal.Entry) string {
-	ack := cmp.Or(x.acks[x.trail(e.ID).stored], &journal.Entry{})
-	switch {
-	case ack.Text != "":
-		return "set the ack return to " + x.format(e.New) + ", but the append returned an error"
-	case ack.ID > e.ID && hasAny(ack.Vals, []any{e.New}):
-		return "returned " + x.format(e.New) + " to the client"
+	text := "set the ack return to " + x.format(e.New)
+	if ack := x.acks[x.trail(e.ID).stored]; ack != nil && ack.Text != "" {
+		text += ", but the append returned an error"
 	}
-	return "set the ack return to " + x.format(e.New)
+	return text
 }
 
 // write describes a write with its place. remark follows the task.

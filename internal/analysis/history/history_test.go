@@ -248,7 +248,7 @@ func TestAckReturnThatMissesTheClient(t *testing.T) {
 		topologies.Stream("s").Source("*d", "*k", at(1, AckReturn(1)), GlobalPartition(), at(3, AckReturn(2)))
 	})
 	for faults, want := range map[string]string{
-		"":           "set the ack return to 1\n…returned 2 to the client",
+		"":           "set the ack return to 1\n…set the ack return to 2\n",
 		"lose hop 1": "attempt 2…set the ack return to 2, but the append returned an error",
 	} {
 		entries := record(t, m, faults, func(c *Cluster) {
