@@ -2,6 +2,8 @@ package rama_test
 
 import (
 	goscanner "go/scanner"
+	oldrand "math/rand"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	textscanner "text/scanner"
@@ -19,7 +21,7 @@ func TestNamesakesInOneModule(t *testing.T) {
 	}{
 		"one type":   {takes(func(textscanner.Scanner) bool { return true }), false},
 		"a branch":   {SubSource("*v", On(goscanner.Scanner{}, Keys())), true},
-		"a function": {takes(func(*goscanner.Scanner) bool { return true }), true},
+		"a function": {takes(func(goscanner.Scanner) bool { return true }), true},
 	} {
 		m := Module("M", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*d", Random)
@@ -32,5 +34,22 @@ func TestNamesakesInOneModule(t *testing.T) {
 		if (err != nil) != test.refused || err != nil && !strings.Contains(err.Error(), "the same record name") {
 			t.Errorf("%s: got %v", name, err)
 		}
+	}
+}
+
+// TestNamesakesAsTaskGlobals uses two types named rand.Rand, which never become records.
+func TestNamesakesAsTaskGlobals(t *testing.T) {
+	c := NewCluster(Seed(1))
+	defer c.Close()
+	must(t, c.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", Random)
+		setup.DeclareTaskGlobal("*old", func(int) any { return oldrand.New(oldrand.NewSource(1)) })
+		setup.DeclareTaskGlobal("*new", func(int) any { return rand.New(rand.NewPCG(1, 2)) })
+		topologies.Stream("s").Source("*in", "*v",
+			Call(func(a *oldrand.Rand, b *rand.Rand) int { return a.Intn(1) + b.IntN(1) + 7 }, "*old", "*new").Out("*n"),
+			AckReturn("*n"))
+	}), Launch{Tasks: 1}))
+	if got := append1(t, c, "record")["s"]; got != int64(7) {
+		t.Errorf("got %v, want 7", got)
 	}
 }

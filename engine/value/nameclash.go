@@ -49,14 +49,21 @@ func NameClash(t reflect.Type) error {
 }
 
 // CheckNamesakes returns an error if two of the given types are compiled structs that have the same record name. A
-// function stands for its parameters and results.
+// function stands for its parameters and results. A parameter that is a pointer is exempt, because it may receive a
+// task global, which never becomes a record.
 func CheckNamesakes(types []reflect.Type) error {
 	var all []reflect.Type
 	for _, t := range types {
 		all = append(all, t)
-		if t != nil && t.Kind() == reflect.Func {
-			all = slices.AppendSeq(slices.AppendSeq(all, t.Ins()), t.Outs())
+		if t == nil || t.Kind() != reflect.Func {
+			continue
 		}
+		for parameter := range t.Ins() {
+			if parameter.Kind() != reflect.Pointer {
+				all = append(all, parameter)
+			}
+		}
+		all = slices.AppendSeq(all, t.Outs())
 	}
 	owners := map[string]reflect.Type{}
 	for _, t := range all {
