@@ -27,10 +27,13 @@ func Grade(t *grade.T) {
 	t.Advise(remedies...)
 	// Discard the module's output, because a module with a tick depot may print on every tick.
 	t.Quiet()
-	if !open(t).winners() || !t.Separately(func(t *grade.T) { open(t).later() }) || !open(t).deadline() ||
-		!open(t).unknown() {
+	if !open(t).winners() {
 		return
 	}
+	// Each scenario gets its own journal, because a module with frequent ticks would fill a shared one.
+	t.Separately(func(t *grade.T) { open(t).later() })
+	t.Separately(func(t *grade.T) { open(t).deadline() })
+	t.Separately(func(t *grade.T) { open(t).unknown() })
 	t.Separately(func(t *grade.T) { open(t).burst() })
 	t.Explore("stop; lose; double; delay; rerun", 1, func(t *grade.T) {
 		h := open(t)
