@@ -190,3 +190,13 @@ func TestVerdictAdmitsFullJournal(t *testing.T) {
 		}
 	}
 }
+
+func TestGraderAllowsFullJournal(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	const body = `_ = got; t.AllowFullJournal(); t.Check("it reads", func(*grade.C) { t.Writes("$$counts") })`
+	v := verdictOn(t, withGrader(t, body), `HashPartition("*k2"),`, `ops.Range(0, 100_000).Out("*i"), Filter(false),`)
+	if v.Status != grade.Passed {
+		t.Errorf("got %s: %s", v.Status, failedCheck(v).Finding+v.Reason)
+	}
+}

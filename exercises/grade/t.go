@@ -59,6 +59,8 @@ type T struct {
 	quiet    bool // set by Quiet
 	// readFullJournal is set if the grader has read a journal that had dropped entries.
 	readFullJournal bool
+	// allowsFullJournal is set by AllowFullJournal.
+	allowsFullJournal bool
 }
 
 const fullJournal = "The journal was full, so the grader did not see the whole run, and cannot judge it reliably. " +
@@ -144,6 +146,10 @@ func (t *T) DiagnoseAt(at string, event int64, code, format string, args ...any)
 // finding from now on starts with the text, including that of a panic. Run the checks that it applies to last.
 func (t *T) Premise(format string, args ...any) { t.premise = sprintf(format, args...) + "\n" }
 
+// AllowFullJournal lets checks pass although the grader has read a journal that had dropped entries. Call it if no
+// missing entry could fail a check.
+func (t *T) AllowFullJournal() { t.allowsFullJournal = true }
+
 // Check runs a named check. It holds when f reports no failure. Checks of one name are one check,
 // which holds when all of them do.
 func (t *T) Check(name string, f func(c *C)) {
@@ -169,7 +175,8 @@ func (t *T) finish(c *C) {
 	if c.check.Status == NotYet && t.readFullJournal && !c.errorOnly {
 		c.check.Finding += "\n" + fullJournal
 	}
-	if c.check.Status == Passed && t.readFullJournal && !c.errorOnly && statusOf(t.checks) != NotYet {
+	isUnreliable := t.readFullJournal && !t.allowsFullJournal
+	if c.check.Status == Passed && isUnreliable && !c.errorOnly && statusOf(t.checks) != NotYet {
 		t.stop(fullJournal) // the missing entries could have failed the check
 	}
 	if !c.errorOnly {

@@ -51,6 +51,7 @@ var numbers = regexp.MustCompile(`-?\d+`)
 
 func Grade(t *grade.T) {
 	t.Advise(remedies...)
+	t.AllowFullJournal() // it is read only to see whether Main is small, and has written anything
 	seed := uint64(t.Seed())
 	err := t.In(grade.History{Seed: seed}, Main)
 	ok, small := false, len(t.Hops())+len(t.Writes("")) <= mostSites
