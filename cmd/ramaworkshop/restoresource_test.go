@@ -134,3 +134,42 @@ func TestRestoreWithRebuildFromARandomDepot(t *testing.T) {
 	l.expect("!*words has a new partitioner", "restore", "Counter", "--from", backups, "--source", rebuilding)
 	l.expect("is running", "restore", "Counter", "--from", backups, "--source", sourceFile(t, "counter.go", counterSource))
 }
+
+// functionsSource has the parts that the check of a restore cannot compare or test.
+const functionsSource = `package main
+
+import . "github.com/ramaworkshop/ramaworkshop/rama"
+
+type Old struct{ N int64 }
+
+type Count struct{ Total int64 }
+
+var Counter = Module("Counter", func(setup *Setup, topologies *Topologies) {
+	setup.Setting("url", "")
+	same := func(word string) string { return word }
+	setup.DeclareDepot("*words", HashBy(same))
+	setup.DeclareDepot("*long", PartitionBy(func(word any, n int) int { return len(word.(string)) % n }),
+		DepotMigration("same", same))
+	s := topologies.Stream("live")
+	s.DeclarePState("$$live", MapSchema(String, ClassOf(Old{})))
+	for _, depot := range []string{"*words", "*long"} {
+		s.Source(depot, "*word", LocalTransform("$$live", Key("*word"), TermVal(Old{1})))
+	}
+})
+`
+
+func TestRestoreWithHarmlessSetting(t *testing.T) {
+	suite.OnlyMedium(t)
+	t.Parallel()
+	l, backups := newLearner(t), t.TempDir()
+	migrated := strings.NewReplacer("TermVal(Old{1})", "TermVal(Count{1})",
+		"ClassOf(Old{})", `Migrated(ClassOf(Count{}), "total", func(o Old) Count { return Count{o.N} })`,
+	).Replace(functionsSource)
+	l.startCluster(1)
+	l.expect("is running", "deploy", "--action", "launch", "--source", sourceFile(t, "counter.go", functionsSource))
+	l.appendWords("Counter")
+	l.expect("is running", "deploy", "--action", "update", "--source", sourceFile(t, "counter.go", migrated))
+	l.expect("", "backup", "Counter", "--to", backups)
+	l.expect("", "destroy", "Counter", "--yes")
+	l.expect("is running", "restore", "Counter", "--from", backups, "--set", "url=new")
+}
