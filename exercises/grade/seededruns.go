@@ -174,7 +174,9 @@ func (t *T) Written() []string {
 // If a topology fails, Deliver returns the error. The topology retries the record when simulated time advances.
 func (t *T) Deliver(d *rama.Depot, record any) (rama.Acks, error) {
 	for {
+		hadRead := t.readFullJournal
 		before := t.appendCount()
+		t.readFullJournal = hadRead // the count matters only if it is taken again below
 		acks, err := d.Append(t.ctx, record)
 		if !errors.Is(err, rama.ErrUnanswered) || t.appendCount() > before {
 			return acks, err
