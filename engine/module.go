@@ -122,6 +122,8 @@ type Launch struct {
 	RecheckFeeds bool
 	// TryMigrations makes Router.Check report what the migrations do to a sample of the data.
 	TryMigrations bool
+	// FromBackup tells Router.Check that After describes a backup, and not the running module of that name.
+	FromBackup bool
 	// Options are those that were set while the module ran, where they are kept elsewhere than with its data.
 	Options []Option
 }

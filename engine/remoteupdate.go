@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -119,7 +120,11 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	if u.old.outdated || !data.known() {
 		data.assumeProgress()
 	}
-	c.planUpdate(u, c.remoteSampler(m.Name), data)
+	sample := c.remoteSampler(m.Name)
+	if l.FromBackup {
+		sample = func(task.Sample, int) ([]task.Sampled, error) { return nil, errors.New("the data is in a backup") }
+	}
+	c.planUpdate(u, sample, data)
 	if l.TryMigrations {
 		u.findings = append(u.findings, u.trials()...)
 	}

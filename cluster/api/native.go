@@ -22,7 +22,8 @@ func (n Node) Unfit(d meta.Deployment) string {
 		return fmt.Sprintf("runs on %s, but the binary was built for %s", n.Platform, b.Platform)
 	case b.OtherProtocol():
 		return fmt.Sprintf("runs ramaworkshop %v, but the module was compiled with %v: require the node's release in "+
-			`go.mod, as "ramaworkshop link" does, and repeat the command`, protocol.Parse(n.Protocol, n.Version), b.Version())
+			`go.mod, as "ramaworkshop link" does, and repeat the command`,
+			protocol.Parse(n.Protocol, n.Version), b.Version())
 	}
 	return ""
 }

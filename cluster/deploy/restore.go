@@ -66,8 +66,9 @@ func (c *Cluster) checkNameIsFree(ctx context.Context, b *backup.Manifest) error
 	}
 	if m := seen.State.Modules[b.Module]; m != nil && m.State != meta.Failed {
 		return fmt.Errorf(`the module already exists (state: %s). To replace its data with the backup, run `+
-			`"ramaworkshop destroy %s" first. Before that, repeat this command with --check, and make sure that a node is `+
-			`available for each replica (the backup has replication factor %d)`, m.State, b.Module, max(1, b.Replication))
+			`"ramaworkshop destroy %s" first. Before that, check that a node is available for each replica (the `+
+			`backup has replication factor %d). If you pass --source or --set, test them with --check`,
+			m.State, b.Module, max(1, b.Replication))
 	}
 	return nil
 }
@@ -282,7 +283,8 @@ func CheckProtocol(b *backup.Manifest) error {
 		return nil
 	}
 	return fmt.Errorf("%w: it was compiled with ramaworkshop %v, and this is %v. Require this release in the module's "+
-		`go.mod, as "ramaworkshop link" does, and restore it with --native --source PATH`, errNeedsCode, b.Binary.Version(), protocol.Own)
+		`go.mod, as "ramaworkshop link" does, and restore it with --native --source PATH`,
+		errNeedsCode, b.Binary.Version(), protocol.Own)
 }
 
 // withBackup returns check with the description of the backup's data.

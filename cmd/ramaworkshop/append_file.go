@@ -209,8 +209,8 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 		}
 		if f.recordType == "" && report.FailedMap != nil {
 			if name := fittingType(job.program, job.program.RecordTypes.Names(), report.FailedMap); name != "" {
-				err = fmt.Errorf("%w\nThe record was read as a Map. If the module expects a struct, name it, as in: --type %s",
-					err, name)
+				err = fmt.Errorf("%w\nThe record was read as a Map. If the module expects a struct, name it, as in: "+
+					"--type %s", err, name)
 			}
 		}
 		skip := transfer.Union(job.skip, report.Stored, report.Unknown)

@@ -80,7 +80,7 @@ func completeRecordTypes(cmd *cobra.Command, args []string, prefix string) ([]st
 	}
 	complete := completeModuleArgs(targetOf(cmd), func(p *task.Program, _ []string) []string {
 		var handled, others []string
-		for _, name := range p.RecordTypes.Names() {
+		for _, name := range append(p.RecordTypes.Names(), valuejson.MapType) {
 			if len(args) > 1 && slices.Contains(p.Handled(args[1]), (&value.RecordType{Name: name}).Short()) {
 				handled = append(handled, name)
 			} else {

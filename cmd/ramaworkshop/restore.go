@@ -129,7 +129,7 @@ one is not the obvious choice, you must select a backup with --id.`,
 	f := cmd.Flags()
 	f.StringVar(&dir, "from", "", "backup directory (required)")
 	f.StringVar(&id, "id", "", "ID of the backup (default: the latest)")
-	f.BoolVar(&check, "check", false, "only verify the backup, and any new source or settings; only those need a cluster")
+	f.BoolVar(&check, "check", false, "only verify the backup; test any --source or --set on the cluster")
 	f.StringVar(&source, "source", "", "Go file or package directory that replaces the backup's code")
 	f.StringVar(&code.Variable, "module", "", "Go variable that holds the module in --source (default: as in the backup)")
 	f.BoolVar(&native, "native", false, "compile --source with the Go toolchain")

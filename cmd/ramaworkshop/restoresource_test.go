@@ -124,13 +124,17 @@ func TestRestoreWithRebuildFromARandomDepot(t *testing.T) {
 	l.expect("is running", "deploy", "--action", "launch", "--source", sourceFile(t, "counter.go", random))
 	l.appendWords("Counter")
 	l.expect("", "backup", "Counter", "--to", backups)
+	// The running module has no records, so a check that sampled it would find none misplaced.
 	l.expect("", "destroy", "Counter", "--yes")
+	l.expect("is running", "deploy", "--action", "launch", "--source", sourceFile(t, "counter.go", random))
 	rebuilding := sourceFile(t, "counter.go", strings.Replace(counterSource, `s := topologies`, `
 		rebuild := topologies.Stream("rebuild")
 		rebuild.DeclarePState("$$seen", MapSchema(String, Long))
 		rebuild.SourceWith(SourceOptions{Depot: "*words", StartFrom: Beginning}, "*word",
 			LocalTransform("$$seen", Key("*word"), TermVal(1)))
 		s := topologies`, 1))
+	l.expect("!*words has a new partitioner", "restore", "Counter", "--from", backups, "--source", rebuilding, "--check")
+	l.expect("", "destroy", "Counter", "--yes")
 	l.expect("!*words has a new partitioner", "restore", "Counter", "--from", backups, "--source", rebuilding)
 	l.expect("is running", "restore", "Counter", "--from", backups, "--source", sourceFile(t, "counter.go", counterSource))
 }

@@ -375,7 +375,7 @@ func TestTypedErrors(t *testing.T) {
 func TestTypeNames(t *testing.T) {
 	types := remote(reflect.TypeFor[Map](), reflect.TypeFor[URL](), reflect.TypeFor[url.URL](),
 		reflect.TypeFor[Box[Left]](), reflect.TypeFor[Addr](), reflect.TypeFor[netip.Addr]())
-	want := []string{"Addr", "Box[Left]", "Left", "url.URL", "valuejson.Map", "valuejson.URL", "Map"}
+	want := []string{"Addr", "Box[Left]", "Left", "url.URL", "valuejson.Map", "valuejson.URL"}
 	if got := types.Names(); !slices.Equal(got, want) {
 		t.Fatalf("got %q, want %q", got, want)
 	}

@@ -79,11 +79,11 @@ func (ts *Types) name(record string) string {
 	return record
 }
 
-// Names returns the sorted names of the structs, followed by MapType.
+// Names returns the sorted names of the structs.
 func (ts *Types) Names() []string {
 	ts.lock()
 	defer ts.mu.Unlock()
-	return append(ts.names(""), MapType)
+	return ts.names("")
 }
 
 func (ts *Types) names(matching string) (names []string) {

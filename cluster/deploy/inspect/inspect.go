@@ -104,7 +104,7 @@ func (c *Check) Run(cluster *client.Opened, m *engine.Module) (r *Result, err er
 		cluster.Workers().Assume(name, catalog)
 	}
 	l := engine.Launch{Tasks: c.Tasks, Threads: c.Threads, Workers: c.Workers, After: c.After, Delete: c.Delete}
-	l.TryMigrations = c.DryRun
+	l.TryMigrations, l.FromBackup = c.DryRun, c.Restore
 	r = &Result{Settings: m.Settings, Secrets: m.Secrets}
 	if c.Catalog {
 		r.Catalog, err = engine.RestoredCatalog(m, l)

@@ -122,20 +122,11 @@ func (x *Index) describe(e *journal.Entry) string {
 	case journal.Append:
 		return fmt.Sprintf("appended %s to %s on task %d", x.printer().Record(e.New, maxValue), e.Object, e.Task)
 	case journal.AckReturn:
-		return x.ackReturn(e)
+		return "set the ack return to " + x.format(e.New) // the client may not wait for it, or may get an error
 	case journal.Error:
 		return "failed: " + x.cut(e.Text, maxCode)
 	}
 	return x.Decision(e)
-}
-
-// ackReturn describes an AckReturn. The journal does not show whether the client has waited for the value.
-func (x *Index) ackReturn(e *journal.Entry) string {
-	text := "set the ack return to " + x.format(e.New)
-	if ack := x.acks[x.trail(e.ID).stored]; ack != nil && ack.Text != "" {
-		text += ", but the append returned an error"
-	}
-	return text
 }
 
 // write describes a write with its place. remark follows the task.

@@ -242,22 +242,6 @@ func TestRetry(t *testing.T) {
 		"GlobalPartition to task 0 (fault: lose hop 1)…Rate{…attempt 2…wrote 3")
 }
 
-func TestAckReturnThatMissesTheClient(t *testing.T) {
-	m := Module("M", func(setup *Setup, topologies *Topologies) {
-		setup.DeclareDepot("*d", HashBy(ops.Identity))
-		topologies.Stream("s").Source("*d", "*k", at(1, AckReturn(1)), GlobalPartition(), at(3, AckReturn(2)))
-	})
-	for faults, want := range map[string]string{
-		"":           "set the ack return to 1\n…set the ack return to 2\n",
-		"lose hop 1": "attempt 2…set the ack return to 2, but the append returned an error",
-	} {
-		entries := record(t, m, faults, func(c *Cluster) {
-			_, _ = c.Depot("M", "*d").Append(t.Context(), HashingKeys("k", 4)[1])
-		})
-		matches(t, text(history.New(entries).Of(lastOf(entries, journal.Append), all)), want)
-	}
-}
-
 func TestChangeOfLongList(t *testing.T) {
 	list := func(letters string) any {
 		var elements []any

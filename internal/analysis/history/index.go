@@ -25,8 +25,6 @@ type Index struct {
 	// undone has the writes that were rolled back, and faults the fault that each hop met.
 	undone map[int64]bool
 	faults map[int64]*journal.Entry
-	// acks has the Ack with which each Append was answered.
-	acks map[int64]*journal.Entry
 }
 
 // A trail is one attempt of one topology to process a record, a query, or the part of a microbatch attempt that belongs
@@ -34,7 +32,6 @@ type Index struct {
 type trail struct {
 	start   *journal.Entry // an Event or Read for a record; otherwise an Ask, Phase, Run or Write
 	source  location
-	stored  int64 // the ID of the record's Append, or 0
 	record  any
 	attempt int
 	first   *trail // the first attempt, if this is a stream's retry
@@ -58,7 +55,6 @@ type topologyOn struct {
 // indexer holds the state of New.
 type indexer struct {
 	*Index
-	appends     map[location]int64
 	queries     map[location]*trail
 	batches     map[topologyOn]*trail
 	attempts    map[string]map[attemptKey][]*trail // by module
@@ -75,9 +71,9 @@ func New(entries []*journal.Entry) *Index {
 	x := indexer{
 		Index: &Index{
 			recorded: entries, entries: mergeRefills(entries), trailOf: make([]*trail, len(entries)),
-			undone: map[int64]bool{}, faults: map[int64]*journal.Entry{}, acks: map[int64]*journal.Entry{},
+			undone: map[int64]bool{}, faults: map[int64]*journal.Entry{},
 		},
-		appends: map[location]int64{}, queries: map[location]*trail{}, batches: map[topologyOn]*trail{},
+		queries: map[location]*trail{}, batches: map[topologyOn]*trail{},
 		attempts: map[string]map[attemptKey][]*trail{}, uncommitted: map[topologyOn][]int64{},
 	}
 	for i, e := range x.entries {
@@ -171,12 +167,7 @@ func (x *indexer) add(e *journal.Entry) *trail {
 		x.uncommitted[on] = x.uncommitted[on][:0]
 	case journal.Fault:
 		x.faults[e.Cause] = e
-	case journal.Ack:
-		if e.Topology == "" { // otherwise it only records that a topology has finished later
-			x.acks[x.appends[locationOf(e)]] = e
-		}
 	case journal.Append:
-		x.appends[locationOf(e)] = e.ID
 		return x.extend(x.trail(e.Cause), e)
 	case journal.Write:
 		r := x.trail(e.Event)
@@ -207,7 +198,7 @@ func (x *indexer) extend(r *trail, e *journal.Entry) *trail {
 
 // beginRecord starts the trail of the record that the entry of is about.
 func (x *indexer) beginRecord(start, of *journal.Entry) *trail {
-	r := &trail{start: start, source: locationOf(of), stored: x.appends[locationOf(of)], record: of.New}
+	r := &trail{start: start, source: locationOf(of), record: of.New}
 	if x.attempts[start.Module] == nil {
 		x.attempts[start.Module] = map[attemptKey][]*trail{}
 	}
