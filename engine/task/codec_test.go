@@ -92,7 +92,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Skip{Task: 1, Reply: f}, "travels asks stores names", "outside"},
 		{&Configure{Task: 1, Options: []Option{{Target: "t", Name: "option", Value: int64(1)}}, Version: 2, Reply: f},
 			"travels asks", "outside"},
-		{&Phase{Task: 1, Root: mb, Step: priming, Part: true, From: 2, To: 5}, "travels sent", "outside far"},
+		{&Phase{Task: 1, Root: mb, Step: priming, Part: true, From: 2, To: 5, Committed: 7}, "travels sent", "outside far"},
 		{&Ready{Root: mb, Step: priming, From: 1, Records: 3, Only: "it"}, "travels sent", "outside far"},
 		{&Body{Root: mb, ID: 5}, "travels sent event", ""},
 		{&Each{Task: 1, From: 1, Root: mb, ID: 5, Frames: frames}, "travels sent event", "outside far"},
@@ -196,7 +196,7 @@ func TestTraceContextTravels(t *testing.T) {
 
 // TestWireFormat notices a change to the encoding, which releases with the same protocol number must share.
 func TestWireFormat(t *testing.T) {
-	const want uint64 = 0x30e95c77c95a97cd
+	const want uint64 = 0x9ea787d4e9ae39c4
 	p := hashingProgram(t)
 	b := EncodeCatalog(nil, p)
 	add := func(encoded []byte, err error) {

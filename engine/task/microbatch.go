@@ -47,6 +47,9 @@ type microbatch struct {
 	// tries counts the failed attempts that preceded the current one.
 	tries int
 	over  int64 // the ID of the last microbatch that the task knows to be committed
+	// reportedCommit serves the statistics after a restart. Only task 0's worker stores the decisions, so on other
+	// workers, over is 0 until the next attempt, which a paused topology does not start.
+	reportedCommit int64
 	// primeReply is this task's reply to the request to prepare for an attempt. It is kept in case the request is
 	// repeated.
 	primeReply Ready

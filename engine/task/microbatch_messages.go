@@ -21,6 +21,8 @@ type Phase struct {
 	// its records: those with indexes in [From, To).
 	Part     bool
 	From, To int64
+	// Committed, in the answer to a notification, is the ID of the last committed microbatch.
+	Committed int64
 }
 
 // Ready tells the runner that a task has completed a phase of a microbatch attempt.
@@ -127,6 +129,7 @@ func (m *Phase) fields(w *wire) {
 	w.flag(&m.Part)
 	w.long(&m.From)
 	w.long(&m.To)
+	w.long(&m.Committed)
 }
 
 // Dest implements Message.

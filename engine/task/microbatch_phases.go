@@ -14,6 +14,7 @@ import (
 func (m *microbatch) runPhase(p *Phase) {
 	if p.Step == resting {
 		m.notifyAcked = m.notifyAcked || p.Root.Key.Offset == m.notifySeq && p.Root.Start == m.t.th.start
+		m.reportedCommit = p.Committed
 		return
 	}
 	if p.Root.Start < m.root.Start || p.Root.Start == m.root.Start && p.Root.Key.Attempt < m.root.Key.Attempt {

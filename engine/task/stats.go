@@ -303,7 +303,7 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 			to.Failing++
 		}
 	}
-	lastCommitted := m.over
+	lastCommitted := max(m.over, m.reportedCommit)
 	// A task that wrote nothing in a microbatch is not notified of the commit. For such a task, count the microbatch as
 	// committed as soon as it reaches the preparing step.
 	if m.step == preparing && len(m.wrote) == 0 {
