@@ -10,6 +10,7 @@ import (
 // activity is what a topology is doing at the moment of the workers' reports.
 type activity struct {
 	isStream, isPaused bool
+	lacksWorkers       bool // some workers have not reported
 	// hadBacklog is set if records were already waiting at the time of the previous reports.
 	hadBacklog       bool
 	running, failing int // see task.TopologyStats
@@ -20,6 +21,7 @@ type activity struct {
 }
 
 func activityOf(topology string, changes []Change) (a activity) {
+	a.lacksWorkers = len(changes) < changes[0].Now.Workers
 	for _, c := range changes {
 		sum := c.Now.Sum()
 		for i, t := range c.Now.Topologies {
@@ -46,6 +48,9 @@ func activityOf(topology string, changes []Change) (a activity) {
 // finishes, as in a long microbatch or with a long queue of hops, so a rate of zero does not mean that it has stopped.
 func describeBacklog(w Work, a activity) string {
 	backlog := fmt.Sprintf("a backlog of %.0f records", w.Behind)
+	if a.lacksWorkers {
+		backlog = fmt.Sprintf("a backlog of at least %.0f records", w.Behind)
+	}
 	// Retries are not progress. A stream can fail on some records while it works on others, but a microbatch cannot.
 	inProgress := a.running > 0 && w.Failed == 0
 	if a.isStream {
@@ -54,6 +59,8 @@ func describeBacklog(w Work, a activity) string {
 	switch {
 	case a.isPaused && a.running == 0:
 		return backlog + " is not being processed"
+	case !a.isStream && a.failing > 0:
+		return backlog + " is waiting for a failed microbatch, which is retried"
 	case w.Records > 0:
 		return fmt.Sprintf("%s will take about %v to process", backlog,
 			time.Duration(w.Behind/w.rate()*float64(time.Second)).Round(time.Second))
@@ -64,7 +71,7 @@ func describeBacklog(w Work, a activity) string {
 		return backlog + " is being processed"
 	case inProgress: // the events may wait for Async, another module or a lost worker
 		return fmt.Sprintf("%s has %d in progress, but no event has finished recently", backlog, a.running)
-	case !a.isStream && !a.hadBacklog && a.failing == 0 && w.Failed == 0:
+	case !a.isStream && !a.hadBacklog && w.Failed == 0:
 		return backlog + " is waiting for the next microbatch"
 	}
 	return backlog + " is not being processed"

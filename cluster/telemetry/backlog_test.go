@@ -10,6 +10,7 @@ import (
 // A backlog "is not being processed" only if its topology is stuck.
 func TestBacklogOfAWorkingTopology(t *testing.T) {
 	const working, stuck = "is being processed", "is not being processed"
+	const retried = "is waiting for a failed microbatch, which is retried"
 	stream, microbatch := Topology{"t", Stream}, Topology{"t", Microbatch}
 	type counts = task.TopologyStats
 	for name, c := range map[string]struct {
@@ -19,8 +20,8 @@ func TestBacklogOfAWorkingTopology(t *testing.T) {
 		want     string
 	}{
 		"a long microbatch":        {microbatch, counts{Events: 9, Running: 1000}, 0, working},
-		"a microbatch's retry":     {microbatch, counts{Events: 9, Running: 1000, Failing: 1}, 0, working},
-		"a failing microbatch":     {microbatch, counts{Events: 9, Running: 1000, Failed: 2, Failing: 1}, 0, stuck},
+		"a microbatch's retry":     {microbatch, counts{Events: 9, Running: 1000, Failing: 1}, 0, retried},
+		"a failing microbatch":     {microbatch, counts{Events: 9, Running: 1000, Failed: 2, Failing: 1}, 0, retried},
 		"a queue of hops":          {stream, counts{Events: 9, Running: 3000}, 0, working},
 		"hops and a poison record": {stream, counts{Events: 9, Running: 3000, Failed: 2, Failing: 1}, 0, working},
 		"only poison records":      {stream, counts{Events: 9, Running: 5, Failed: 9, Failing: 3000}, 0, stuck},
@@ -58,7 +59,7 @@ func TestBacklogBetweenMicrobatches(t *testing.T) {
 	}{
 		"new records":            {counts{}, counts{}, false, "is waiting for the next microbatch"},
 		"stuck":                  {counts{Behind: 5}, counts{}, false, "is not being processed"},
-		"waiting to retry":       {counts{}, counts{Failing: 1}, false, "is not being processed"},
+		"waiting to retry":       {counts{}, counts{Failing: 1}, false, "is waiting for a failed microbatch, which is retried"},
 		"paused":                 {counts{}, counts{}, true, "is not being processed"},
 		"paused after some work": {counts{}, counts{Records: 5}, true, "is not being processed"},
 		"paused, and finishing":  {counts{}, counts{Events: 9, Running: 1000}, true, "is being processed"},
@@ -75,5 +76,16 @@ func TestBacklogBetweenMicrobatches(t *testing.T) {
 		if want := "a backlog of 3000 records " + c.want; len(got) != 1 || got[0].What != want {
 			t.Errorf("%s: got %v, want %q", name, got, want)
 		}
+	}
+}
+
+func TestBacklogWithoutAWorker(t *testing.T) {
+	w := Worker{
+		Module: "M", Workers: 2, NumTasks: 2, Up: 15 * time.Second, Topologies: []Topology{{"t", Stream}},
+		Threads: []task.Stats{{Topologies: []task.TopologyStats{{Behind: 3000}}}},
+	}
+	got := Troubles([]Change{{&w, nil}}, nonePaused)
+	if want := "a backlog of at least 3000 records is not being processed"; len(got) != 1 || got[0].What != want {
+		t.Errorf("got %v, want %q", got, want)
 	}
 }

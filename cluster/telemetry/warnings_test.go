@@ -67,7 +67,7 @@ func TestTroublesOfSome(t *testing.T) {
 	w := sampleReport(10)
 	w.Threads[0].Topologies[0].Behind = 993
 	got := Troubles([]Change{{&w, nil}, {&Worker{Module: w.Module, Worker: 1, Workers: 2}, nil}}, nonePaused)
-	if len(got) == 0 || !strings.HasPrefix(got[0].What, "a backlog of 1000 records") {
+	if len(got) == 0 || !strings.HasPrefix(got[0].What, "a backlog of at least 1000 records") {
 		t.Errorf("got %v", got)
 	}
 }
