@@ -33,8 +33,7 @@ A depot's export has one line for each record that the depot held when the
 export started. "ramaworkshop append" reads it back with the same types.
 
 A PState's export has one line for each entry, and for each element of a
-subindexed structure. It is not a snapshot: writes during the export may or may
-not be included.`,
+subindexed structure. Each partition is read from its own snapshot.`,
 		Example: "  ramaworkshop export Words '*words' --file words.jsonl\n" +
 			"  ramaworkshop export Words '$$counts' | jq .value",
 		ValidArgsFunction: completeModuleArgs(target, func(p *task.Program, args []string) []string {
