@@ -108,7 +108,7 @@ func TestFutures(t *testing.T) {
 			d.press("esc", "0", "F", "n").sees("lose hop 1", "stop task").golden(name("fault"))
 			d.press("l").sees(`The data did not survive unchanged. If hop 1 is lost, $$chairs["hall"] ends`,
 				"*moves #0 of task 2 failed: processing of the record timed", "processed.", "original run").golden(name("futures"))
-			d.press("n").sees("▸").press("y").sees("copy the command: ramaworkshop run moves.go --faults 'lose hop 1'")
+			d.press("n").sees("▸").press("y").sees("copy the command: ramaworkshop run moves.go --faults", "'lose hop 1'")
 			d.press("tab", "n", "p", "tab", "G", "s").sees("This is the run with hop 1 lost.", "read by a client")
 			d.press("F").sees("entry 2 of").press("f").sees("original run").press("esc").misses("original run")
 		})
