@@ -59,7 +59,7 @@ func describeBacklog(w Work, a activity) string {
 	switch {
 	case a.isPaused && a.running == 0:
 		return backlog + " is not being processed"
-	case !a.isStream && a.failing > 0:
+	case !a.isStream && a.failing > 0 && a.blocked == nil:
 		return backlog + " is waiting for a failed microbatch, which is retried"
 	case w.Records > 0:
 		return fmt.Sprintf("%s will take about %v to process", backlog,

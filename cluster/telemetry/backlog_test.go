@@ -30,6 +30,8 @@ func TestBacklogOfAWorkingTopology(t *testing.T) {
 		"the first slow record": {stream, counts{}, time.Second, working},
 		"a blocked thread": {stream, counts{}, time.Hour,
 			"is waiting, and one event has occupied thread 0 for 1h0m0s"},
+		"a blocked microbatch": {microbatch, counts{Failing: 1}, time.Hour,
+			"is waiting, and one event has occupied thread 0 for 1h0m0s"},
 		"a long Async": {stream, counts{Running: 7}, 0,
 			"has 7 in progress, but no event has finished recently"},
 	} {
