@@ -231,7 +231,7 @@ func TestIntoFollowsThePath(t *testing.T) {
 	}
 }
 
-func TestRecordAsWithDoubt(t *testing.T) {
+func TestRecordAsRefusesALoss(t *testing.T) {
 	type stored struct {
 		At   int
 		Name string
@@ -242,14 +242,8 @@ func TestRecordAsWithDoubt(t *testing.T) {
 	if err := errors.Join(p.Transform(Key("k"), TermVal(stored{5, "ann"})), p.SelectInto(&r, Key("k"))); err != nil {
 		t.Fatal(err)
 	}
-	got := struct {
-		At       time.Time
-		ID, Name string
-	}{ID: "7"}
-	var err error
-	warned := conversionWarnings(func() { err = r.As(&got) })
-	if err != nil || got.ID != "7" || got.Name != "ann" || !strings.Contains(warned, "time.UnixMilli") {
-		t.Errorf("got %v, %v, %q", got, err, warned)
+	if err := r.As(new(struct{ At time.Time })); err == nil || !strings.Contains(err.Error(), "time.Time") {
+		t.Errorf("a Long for a time.Time: %v", err)
 	}
 	if r.As(new(struct{ Name int })) == nil {
 		t.Error("a String was stored in an int")

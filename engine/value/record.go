@@ -1,8 +1,6 @@
 package value
 
 import (
-	"fmt"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -177,22 +175,7 @@ func (r *Record) Map() *Map {
 
 // As fills the struct, or whatever else, that dst points to. A field of the struct without a
 // field in the record keeps its value.
-func (r *Record) As(dst any) error {
-	err := Into(r, dst)
-	if err == nil {
-		return nil
-	}
-	// Into also refuses a conversion that is merely doubtful.
-	tolerant := Decoder{ownKeysOnly: true, Doubt: func(action string, cause error) {
-		if shouldWarn(reflect.TypeOf(dst)) {
-			Warn(fmt.Sprintf("Record.As %s: %v", action, cause))
-		}
-	}}
-	if tolerant.Decode(r, dst) == nil {
-		return nil
-	}
-	return err
-}
+func (r *Record) As(dst any) error { return Into(r, dst) }
 
 // String prints the record in order of declaration.
 func (r *Record) String() string { return String(r) }
