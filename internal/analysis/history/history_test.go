@@ -130,7 +130,7 @@ func TestTrailOfRecord(t *testing.T) {
 		want   string
 	}{
 		{Create{"a", ""}, `main.go:10  took the clause On Create…main.go:11  If(ops.Eq(*by, "")) is true, with *by = ""…` +
-			`main.go:12  returned "no owner"`},
+			`main.go:12  set the ack return to "no owner"`},
 		{Create{"a", "bob"}, `main.go:11  If(…) is false…main.go:13  wrote nothing to $$owners on task…after Key("a"), ` +
 			`Pred(…) found nothing in #{"ann"}`},
 		{Share{"b", "bob"}, `main.go:21  HashPartition("bob") to task…main.go:22  stopped at a select of $$owners on task…` +
