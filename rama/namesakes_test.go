@@ -46,7 +46,7 @@ func TestNamesakesAsTaskGlobals(t *testing.T) {
 		setup.DeclareTaskGlobal("*old", func(int) any { return oldrand.New(oldrand.NewSource(1)) })
 		setup.DeclareTaskGlobal("*new", func(int) any { return rand.New(rand.NewPCG(1, 2)) })
 		topologies.Stream("s").Source("*in", "*v",
-			Call(func(a *oldrand.Rand, b *rand.Rand) int { return a.Intn(2) + b.IntN(2) + 7 }, "*old", "*new").Out("*n"),
+			Call(func(a *oldrand.Rand, b *rand.Rand) int { return max(a.Intn(7), b.IntN(7), 7) }, "*old", "*new").Out("*n"),
 			AckReturn("*n"))
 	}), Launch{Tasks: 1}))
 	if got := append1(t, c, "record")["s"]; got != int64(7) {

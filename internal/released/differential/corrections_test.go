@@ -41,7 +41,8 @@ var corrections = []correction{
 }
 
 // The names of the generated types without exported fields start with Hidden.
-var lossyConversion = regexp.MustCompile(`float32: .* is out of range|become the same|to Go type \S*Hidden`)
+var lossyConversion = regexp.MustCompile(
+	`float32: .* is out of range|become the same|has no exported fields|Go type \S*Hidden`)
 
 func TestManualNamesCorrections(t *testing.T) {
 	page, err := os.ReadFile(root + "/CHANGELOG.md")
