@@ -183,7 +183,7 @@ func putEntries(s Struct, was []value.Entry, now []*value.Entry) error {
 		}
 		es = append(es, value.Entry{K: kv.K, V: i})
 		if !value.Equal(kv.K, was[i].K) {
-			v, err := nilIfAbsent(kv.V)
+			v, err := underNewKey(kv.V)
 			if err != nil {
 				return err
 			}
@@ -208,6 +208,16 @@ func putEntries(s Struct, was []value.Entry, now []*value.Entry) error {
 		}
 	}
 	return nil
+}
+
+// underNewKey returns the value to write for an entry whose key has changed. Call it before any entry is deleted or
+// overwritten, because the value can contain a stored collection of the old entry.
+func underNewKey(v any) (any, error) {
+	d, isDraft := v.(*draft)
+	if isStored(v) && (!isDraft || d.base != nil) {
+		return nilIfAbsent(v) // the write refuses a collection that exists
+	}
+	return Portable(v)
 }
 
 // allEntries changes the entries of a stored map: they are read first, then written.
