@@ -27,7 +27,7 @@ type Watch struct {
 	err      error
 	touched  bool
 	ended    bool
-	failed   bool // the last push was an error
+	failed   bool // the last push or Resync reported an error
 }
 
 // following are the watches that a batch has touched.
@@ -93,6 +93,7 @@ func compareKeys(a, b []any) int { return slices.CompareFunc(a, b, value.Compare
 // told at its end.
 func (p *Partition) Resync(w *Watch, e *path.Env) error {
 	v, err := p.watched(w, Committed, e)
+	w.failed = err != nil
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package pstate_test
 
 import (
+	"errors"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -32,6 +33,34 @@ func (s *state) watch(ns ...nav) *any {
 	}
 	copied = w.Value()
 	return &copied
+}
+
+// TestWatchRecoversAfterFailedResync checks that a watch is told when its path works again, even with the same value.
+func TestWatchRecoversAfterFailedResync(t *testing.T) {
+	s := open(t, mapOf(str, long))
+	s.must(n("Key", "a"), n("TermVal", 1))
+	s.commit()
+	var failure error
+	view := func(_ *path.Env, v any) (any, error) { return v, failure }
+	c, err := path.Compile(p(n("Key", "a"), nav{Name: "View", Fn: &path.Func{Name: "view", Call1: view}}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var pushed []diff.Diff
+	w, err := s.p.Watch(c, &path.Env{}, func(d diff.Diff, _ error) { pushed = append(pushed, d) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	failure = errors.New("unavailable")
+	if err := s.p.Resync(w, &path.Env{}); err == nil {
+		t.Fatal("Resync succeeded")
+	}
+	failure = nil
+	s.must(n("Key", "a"), n("TermVal", 1))
+	s.commit()
+	if len(pushed) != 1 || pushed[0].Kind != diff.KindResync {
+		t.Errorf("got the diffs %v, want one resync", pushed)
+	}
 }
 
 // TestWatchesOnOtherKeys checks that a write's allocations do not grow with the number of watches on other keys.
