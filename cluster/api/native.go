@@ -96,5 +96,5 @@ func (c *Client) Inspect(ctx context.Context, b meta.Binary, request json.RawMes
 }
 
 // NotJoined is why a compiled module cannot be deployed to a node that the other nodes do not know.
-const NotJoined = "has a worker of the module, but has not joined the running nodes: start it with their release, or " +
+const NotJoined = "is needed for the module, but has not joined the running nodes: start it with their release, or " +
 	`replace it with "ramaworkshop node remove"`
