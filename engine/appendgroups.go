@@ -60,8 +60,9 @@ func (c *Router) AppendGroups(
 		if !refused[g] {
 			continue
 		}
-		// A random partition is kept, because any other may already have later records of this call.
-		if pending[i] = nil; stop == nil {
+		pending[i] = nil
+		if stop == nil {
+			// A random partition is kept, because any other may already have later records of this call.
 			pending[i], stop = c.appendTo(ctx, module, name, records[i], level, g.(*pendingAppend).m.Task)
 		}
 	}

@@ -41,7 +41,8 @@ var answerKinds = [...]answerKind{
 	}),
 	answerOf(func(w *wire, v *Followed) { w.followed(v) }),
 	answerOf(func(w *wire, v *Update) {
-		if w.flag(&v.Failed); v.Failed {
+		w.flag(&v.Failed)
+		if v.Failed {
 			return
 		}
 		w.long(&v.N)

@@ -67,7 +67,8 @@ func CheckNamesakes(types []reflect.Type) error {
 	}
 	owners := map[string]reflect.Type{}
 	for _, t := range all {
-		if t = pointee(t); t == nil || t.Kind() != reflect.Struct || !isCompiled(t) {
+		t = pointee(t)
+		if t == nil || t.Kind() != reflect.Struct || !isCompiled(t) {
 			continue
 		}
 		if owner := owners[RecordName(t)]; owner != nil && owner.PkgPath() != t.PkgPath() {

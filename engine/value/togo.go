@@ -264,18 +264,17 @@ func storeMap(dst reflect.Value, v any) error {
 		if !hashable(k) && !isKey(rk) {
 			return &ConvertError{"", fmt.Sprintf("%s cannot be used as a Go map key", Describe(k))}
 		}
-		if err == nil && out.MapIndex(rk).IsValid() {
-			return sameKey(k, t.Key())
-		}
-		if err == nil {
-			var re reflect.Value
-			if re, err = toPart(e, t.Elem(), t, 1); err == nil {
-				out.SetMapIndex(rk, re)
-			}
-		}
 		if err != nil {
 			return within("["+Brief(k)+"]", err)
 		}
+		if out.MapIndex(rk).IsValid() {
+			return sameKey(k, t.Key())
+		}
+		re, err := toPart(e, t.Elem(), t, 1)
+		if err != nil {
+			return within("["+Brief(k)+"]", err)
+		}
+		out.SetMapIndex(rk, re)
 	}
 	dst.Set(out)
 	return nil
