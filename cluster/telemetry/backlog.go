@@ -56,12 +56,13 @@ func describeBacklog(w Work, a activity) string {
 	if a.isStream {
 		inProgress = a.running > a.failing
 	}
+	microbatchFailed := !a.isStream && a.failing > 0
 	switch {
 	case a.isPaused && a.running == 0:
 		return backlog + " is not being processed"
-	case !a.isStream && a.failing > 0 && a.blocked == nil:
+	case microbatchFailed && a.blocked == nil:
 		return backlog + " is waiting for a failed microbatch, which is retried"
-	case w.Records > 0:
+	case w.Records > 0 && !microbatchFailed:
 		return fmt.Sprintf("%s will take about %v to process", backlog,
 			time.Duration(w.Behind/w.rate()*float64(time.Second)).Round(time.Second))
 	case a.blocked != nil:

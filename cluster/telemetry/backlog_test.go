@@ -32,6 +32,8 @@ func TestBacklogOfAWorkingTopology(t *testing.T) {
 			"is waiting, and one event has occupied thread 0 for 1h0m0s"},
 		"a blocked microbatch": {microbatch, counts{Failing: 1}, time.Hour,
 			"is waiting, and one event has occupied thread 0 for 1h0m0s"},
+		"a blocked microbatch after progress": {microbatch, counts{Records: 9, Failing: 1}, time.Hour,
+			"is waiting, and one event has occupied thread 0 for 1h0m0s"},
 		"a long Async": {stream, counts{Running: 7}, 0,
 			"has 7 in progress, but no event has finished recently"},
 	} {
