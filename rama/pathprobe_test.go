@@ -170,3 +170,9 @@ func (s spy) Is(other path.Struct) bool {
 	in, ok := other.(spy)
 	return ok && s.Struct.Is(in.Struct)
 }
+
+// RawTerm is like Term, but f receives and returns the engine's values, which can contain references.
+func RawTerm(f func(any) any) Nav {
+	call := func(_ *path.Env, v any) (any, error) { return f(v), nil }
+	return navigator{path.Nav{Name: "Term", Fn: &path.Func{Name: "raw", Call1: call}}}
+}

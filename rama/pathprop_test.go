@@ -350,10 +350,7 @@ func (ss *sharedStates) close() {
 // and for what a path with several ways writes on one and does away with on the next.
 func mayRefuse(err string, nav []Nav, changed bool) bool {
 	moved := strings.Contains(err, "a reference to a top-level or subindexed structure")
-	steps := fmt.Sprint(nav)
-	// See TestRenamedEntryContainsItsOldValue.
-	nested := strings.Contains(steps, "All") && strings.Contains(err, "cannot be read as one value")
-	return changed && (moved || nested) || branches.MatchString(steps) &&
+	return changed && moved || branches.MatchString(fmt.Sprint(nav)) &&
 		(moved || strings.Contains(err, "the schema expects") || strings.Contains(err, "but found a stored"))
 }
 

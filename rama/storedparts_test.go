@@ -157,22 +157,6 @@ func TestNilSubindexedFieldIsAbsent(t *testing.T) {
 	s.get(L{M{"b": nil}}, Key("x"), Whole(nil))
 }
 
-// A renamed entry's new value can contain the old one, which must not be read after the old entry is deleted.
-func TestRenamedEntryContainsItsOldValue(t *testing.T) {
-	// The entry becomes the value of the key [1].
-	nest := Path(All, Subselect(PutVal(1)), SRange(0, 0), None)
-	s := newStates(t, MapSchema(Object, ListSchema(Object).Subindexed()))
-	s.set(Key("a"), TermVal(L{1, 2}))
-	s.fails("cannot be read as one value", nest...)
-	s.fails("cannot be read as one value", All, Term(func(entry any) L { return L{"b", L{entry}} }))
-	s.get(L{1, 2}, Key("a"), All)
-
-	s = newStates(t, MapSchema(Object, ListSchema(Object)))
-	s.set(Key("a"), TermVal(L{1, 2}))
-	s.set(nest...)
-	s.get(L{L{"a", L{1, 2}}}, MapVals)
-}
-
 // A path can move a subindexed structure to the place of its own key. The error must not name an internal type.
 func TestSubindexedStructureIsNoKey(t *testing.T) {
 	const refusal = "a reference to a top-level or subindexed structure"

@@ -300,21 +300,15 @@ func (d *draft) Clear() error {
 
 // applyToBase applies the draft's changes to its base.
 func (d *draft) applyToBase() error {
+	elems, err := detachEntries(d.base, d.elems)
+	if err != nil {
+		return err
+	}
 	var deletes []any
-	var puts []value.Entry
-	for k, v := range d.elems.All() {
+	for k, v := range elems.All() {
 		if v == tombstone {
 			deletes = append(deletes, k)
-			continue
-		}
-		v, err := relocated(d.base, k, v)
-		if err != nil {
-			return err
-		}
-		puts = append(puts, value.Entry{K: k, V: v})
-	}
-	for _, e := range puts {
-		if err := keepAt(d.base, e.K, e.V); err != nil {
+		} else if err := keepAt(d.base, k, v); err != nil {
 			return err
 		}
 	}

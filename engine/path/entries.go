@@ -182,15 +182,20 @@ func putEntries(s Struct, was []value.Entry, now []*value.Entry) error {
 			continue
 		}
 		es = append(es, value.Entry{K: kv.K, V: i})
-		if !value.Equal(kv.K, was[i].K) {
-			v, err := underNewKey(kv.V)
-			if err != nil {
-				return err
-			}
-			kv.V = v
-		}
 	}
 	from := value.NewMap(es...) // the entry for each key
+	var writes []value.Entry
+	for k, i := range from.All() {
+		old, kv := was[i.(int)], now[i.(int)]
+		if value.Equal(k, old.K) && same(old.V, kv.V) {
+			continue
+		}
+		v, err := detach(s, k, kv.V)
+		if err != nil {
+			return err
+		}
+		writes = append(writes, value.Entry{K: k, V: v})
+	}
 	for _, kv := range was {
 		if !from.Has(kv.K) {
 			if err := s.Delete(kv.K); err != nil {
@@ -198,26 +203,12 @@ func putEntries(s Struct, was []value.Entry, now []*value.Entry) error {
 			}
 		}
 	}
-	for k, i := range from.All() {
-		old, kv := was[i.(int)], now[i.(int)]
-		if value.Equal(k, old.K) && same(old.V, kv.V) {
-			continue
-		}
-		if err := keepAt(s, k, kv.V); err != nil {
+	for _, kv := range writes {
+		if err := keepAt(s, kv.K, kv.V); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// underNewKey returns the value to write for an entry whose key has changed. Call it before any entry is deleted or
-// overwritten, because the value can contain a stored collection of the old entry.
-func underNewKey(v any) (any, error) {
-	d, isDraft := v.(*draft)
-	if isStored(v) && (!isDraft || d.base != nil) {
-		return nilIfAbsent(v) // the write refuses a collection that exists
-	}
-	return Portable(v)
 }
 
 // allEntries changes the entries of a stored map: they are read first, then written.

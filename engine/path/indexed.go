@@ -37,7 +37,7 @@ func putList(a at, v any, old, vs []any) (any, error) {
 }
 
 func putStoredList(s Struct, old, vs []any) error {
-	vs, err := relocatedAll(s, 0, vs)
+	vs, err := detachElems(s, 0, vs)
 	if err != nil {
 		return err
 	}
@@ -50,11 +50,7 @@ func putStoredList(s Struct, old, vs []any) error {
 		if i < len(old) && same(old[i], x) {
 			continue
 		}
-		x, err := nilIfAbsent(x)
-		if err == nil {
-			err = keepAt(s, int64(i), x)
-		}
-		if err != nil {
+		if err := keepAt(s, int64(i), x); err != nil {
 			return err
 		}
 	}

@@ -160,7 +160,7 @@ func splice(a at, v any, i int, old, mid []any, make bool) (any, bool, error) {
 func spliceStored(s Struct, i int, old, mid []any) error {
 	n, err := s.Len()
 	if err == nil {
-		mid, err = relocatedAll(s, i, mid)
+		mid, err = detachElems(s, i, mid)
 	}
 	if err != nil {
 		return err
@@ -175,7 +175,7 @@ func spliceStored(s Struct, i int, old, mid []any) error {
 			}
 		} else if x, _, err = s.Get(int64(k - more)); err != nil {
 			return err
-		} else if x, err = relocated(s, int64(k), x); err != nil {
+		} else if x, err = detach(s, int64(k), x); err != nil {
 			return err
 		}
 		return keepAt(s, int64(k), x)

@@ -207,6 +207,18 @@ func replacePart(a at, v, was, part any) (any, error) {
 		return nil, a.errf("the replacement for a submap must be a Map, not %s", describe(part))
 	}
 	var err error
+	var writes []value.Entry
+	for k, x := range m.All() {
+		if was, ok := old.Get(k); ok && same(was, x) {
+			continue
+		}
+		if s, ok := v.(Struct); ok {
+			if x, err = detach(s, k, x); err != nil {
+				return nil, a.wrap(err)
+			}
+		}
+		writes = append(writes, value.Entry{K: k, V: x})
+	}
 	for k := range old.All() {
 		if m.Has(k) {
 			continue
@@ -215,11 +227,8 @@ func replacePart(a at, v, was, part any) (any, error) {
 			return nil, err
 		}
 	}
-	for k, x := range m.All() {
-		if was, ok := old.Get(k); ok && same(was, x) {
-			continue
-		}
-		if v, err = putChild(a, v, k, old.Has(k), x); err != nil {
+	for _, kv := range writes {
+		if v, err = putChild(a, v, kv.K, old.Has(kv.K), kv.V); err != nil {
 			return nil, err
 		}
 	}

@@ -97,10 +97,13 @@ func insertStored(a at, s Struct, i int64, elem any) error {
 	if i < 0 || i > int64(n) {
 		return a.err(errcode.OutOfRange.Errorf("index %d is out of range for a List of length %d", i, n))
 	}
+	if elem, err = detach(s, i, elem); err != nil {
+		return a.err(err)
+	}
 	for j := int64(n); j > i; j-- {
 		v, _, err := s.Get(j - 1)
 		if err == nil {
-			v, err = relocated(s, j, v)
+			v, err = detach(s, j, v)
 		}
 		if err == nil {
 			err = s.Put(j, v)
