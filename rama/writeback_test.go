@@ -67,6 +67,14 @@ func TestMovedCollections(t *testing.T) {
 	}
 }
 
+// A reference to a deleted element is nil, so writing it back does not shorten the list.
+func TestDeletedElementIsWrittenBack(t *testing.T) {
+	s := newStates(t, MapSchema(String, ListSchema(SetSchema(Long).Subindexed())))
+	s.set(Key("k"), TermVal(L{Set{1}, Set{2}}))
+	s.set(Key("k"), CollectOne(Stay), MultiPath(Path(Last, None), Path(Term(func(old, _ any) any { return old }))))
+	s.get(L{L{Set{1}, nil}}, Key("k"), Whole(nil))
+}
+
 // A select can move a subindexed collection within its own result, because it writes nothing.
 func TestTransformedRenamesAnEntry(t *testing.T) {
 	s := newStates(t, MapSchema(String, FixedKeys{"n": Long, "s": SetSchema(Long).Subindexed()}))

@@ -50,7 +50,11 @@ func putStoredList(s Struct, old, vs []any) error {
 		if i < len(old) && same(old[i], x) {
 			continue
 		}
-		if err := keepAt(s, int64(i), x); err != nil {
+		x, err := nilIfAbsent(x)
+		if err == nil {
+			err = keepAt(s, int64(i), x)
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,10 @@
 package path
 
-import "github.com/ramaworkshop/ramaworkshop/engine/value"
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
 
 // This file writes values that contain stored collections. Such a collection is read lazily, so a write can destroy it
 // before it has been copied. Code that makes several writes therefore calls detach on all new values before the first.
@@ -91,6 +95,8 @@ func detach(s Struct, k, x any) (any, error) {
 		}
 		elems, err := detachElems(place, 0, value.ElemsOf(x.(*value.List)))
 		return value.NewList(elems...), err
+	default:
+		return nil, value.CheckPortable(x)
 	}
 	return x, s.Put(k, x) // fails, with an error that names the location
 }
@@ -113,6 +119,9 @@ func detachEntries(s Struct, m *value.Map) (*value.Map, error) {
 
 // detachElems applies detach to xs, which are to be written to the list s from index start on.
 func detachElems(s Struct, start int, xs []any) ([]any, error) {
+	if !slices.ContainsFunc(xs, containsStruct) {
+		return xs, nil
+	}
 	out := make([]any, len(xs))
 	for i, x := range xs {
 		var err error

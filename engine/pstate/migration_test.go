@@ -235,6 +235,29 @@ func migratedIsMapped(rt *rapid.T, t *testing.T, old *schema, now func() *schema
 }
 
 // Fixed keys that come and go; those that are subindexed stay where they are, and go with their rows.
+// A row that has not been converted cannot take another row's references, which the same write would destroy.
+func TestMoveIntoUnconvertedRow(t *testing.T) {
+	s := open(t, mapOf(str, mapOf(str, listOf(setOf(long)))))
+	lists := func(elem int64) any { return value.MapOf("a", value.NewList(value.NewSet(elem))) }
+	s.must(n("Key", "u"), n("TermVal", lists(1)))
+	s.commit()
+	to := mapOf(str, listOf(sub(setOf(long))))
+	to.Migration = &pstate.Migration{ID: "m", Fn: func(v any) (any, error) { return v, nil }, Subindexed: true}
+	if err := s.evolve(mapOf(str, to)); err != nil {
+		t.Fatal(err)
+	}
+	s.must(n("Key", "v"), n("TermVal", lists(2)))
+	rename := &path.Func{Name: "rename", Call1: func(_ *path.Env, m any) (any, error) {
+		v, _ := m.(*value.Map).Get("v")
+		return value.MapOf("u", v), nil
+	}}
+	err := s.transform(n("Submap", "u", "v"), nav{Name: "Term", Fn: rename})
+	if err == nil || !strings.Contains(err.Error(), "cannot be sent or stored") {
+		t.Errorf("got %v, want a refusal", err)
+	}
+	s.want("[2]", n("Key", "v", "a"), n("All"), n("All"))
+}
+
 func TestMigrateFixedKeys(t *testing.T) {
 	s := open(t, mapOf(str, fixed(map[string]*schema{
 		"name": str, "old": long, "set": sub(setOf(long)), "gone": sub(setOf(long)),
