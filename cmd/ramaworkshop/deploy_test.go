@@ -175,7 +175,8 @@ func TestDeploy(t *testing.T) {
 	before := totalVisits(t, c)
 	l = &loadGenerator{c: c, quit: make(chan struct{})}
 	l.run(t, func(err error) bool {
-		return strings.Contains(err.Error(), "crashed") || strings.Contains(err.Error(), "connection was lost")
+		return strings.Contains(err.Error(), "crashed") || strings.Contains(err.Error(), "connection was lost") ||
+			strings.Contains(err.Error(), "AckReturn values were lost")
 	})
 	l.awaitProgress(t)
 	killWorker(t, first)
