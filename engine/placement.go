@@ -84,12 +84,16 @@ func (p placement) evidence() string {
 	return fmt.Sprintf(" (%d of the %d that were tested belong to another task)", p.moved, p.tested)
 }
 
+// placesByRecord reports whether a depot's partitioner computes a task from the record. A review gives a Random depot a
+// function, so that it can control the choice.
+func placesByRecord(d *task.Depot) bool { return d.Partition != nil && d.By != "Random" }
+
 // repeatedCalls is how often a partitioner must repeat its choice for a record, so that it does not count as random.
 const repeatedCalls = 32
 
 func (u *evolution) testPartitioner(d *task.Depot, part depotPart) placement {
 	records, tasks, err := u.sampleRecords(d, part)
-	if err != nil || d.Partition == nil {
+	if err != nil || !placesByRecord(d) {
 		return placement{unsampled: err != nil}
 	}
 	p := placement{ok: len(records) == 0, selected: map[int]bool{}}
