@@ -39,8 +39,8 @@ func absentCulprits(finding string, answer []byte) (absent []string) {
 		}
 		cause, _, _ := strings.Cut(claim, ", so ")
 		for _, name := range identifier.FindAllString(cause, -1) {
-			// Errors name the classes of values.
-			isClass := slices.Contains([]string{"Long", "Double", "String", "List", "Map", "Set", "UUID"}, name)
+			// Errors and premises name the classes of values.
+			isClass := slices.Contains([]string{"Bool", "Long", "Double", "String", "List", "Map", "Set", "UUID"}, name)
 			if lessons.EntryOf(name) != nil && !isClass && !slices.Contains(has, name) {
 				absent = append(absent, name+" in: "+sentence)
 			}
