@@ -23,6 +23,7 @@ func launchWithRefs(t *testing.T, c *Cluster, bodies []Stmt) (run func(i int) (a
 			"name": String, "tags": set, "posts": MapSchema(Long, set).Subindexed(),
 		}))
 		s.DeclarePState("$$sets", MapSchema(Long, set))
+		s.DeclarePState("$$lists", MapSchema(Long, ListSchema(set)))
 		s.DeclarePState("$$any", MapSchema(Long, Object))
 		for i, body := range bodies {
 			depot := fmt.Sprint("*in", i)
@@ -106,6 +107,7 @@ func TestReferencesInVariables(t *testing.T) {
 
 func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 	t.Parallel()
+	deleteUser := LocalTransform("$$users", Key("a"), None)
 	const local = `a reference to the subindexed set at ["a" "tags"] in $$users cannot be sent or stored`
 	cases := []struct {
 		body Stmt
@@ -122,6 +124,11 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 		{LocalTransform("$$any", Key(1), TermVal(L{"*set"})), local},
 		{LocalTransform("$$sets", Key(1), TermVal("*set")), "is a reference to a top-level or subindexed structure"},
 		{LocalTransform("$$users", Key("b"), TermVal("*user")), "is a reference to a top-level or subindexed structure"},
+		{LocalTransform("$$lists", Key(1), TermVal(L{"*set"})), local},
+		{Do(LocalTransform("$$lists", Key(1), TermVal(L{Set{1}})), LocalSelect("$$lists", Key(1)).Out("*list"),
+			LocalTransform("$$lists", Key(2), TermVal("*list"))), "cannot be sent or stored"},
+		{Do(deleteUser, LocalTransform("$$users", Key("a"), TermVal("*user"))), "has been deleted"},
+		{Do(deleteUser, LocalTransform("$$users", Key("a", "tags"), TermVal("*set"))), "has been deleted"},
 		{LocalSelect("*user", Transformed(Key("tags"), NoneElem, TermVal(9))).Out("*v"), "through a reference"},
 	}
 	var bodies []Stmt

@@ -34,6 +34,8 @@ func TestMovedCollections(t *testing.T) {
 			Path(Key("k"), SRange(0, 2), Term(ops.Reverse)), false},
 		"elements shift across lists": {MapSchema(String, sets), M{"a": L{Set{1}, Set{2}}, "b": L{Set{3}}},
 			Path(Subselect(MapVals, All), BeforeElem, TermVal(Set{0})), false},
+		"each list is reversed": {MapSchema(String, sets), M{"a": L{Set{1}, Set{2}}, "b": L{Set{3}, Set{4}}},
+			Path(All, Last, Term(ops.Reverse)), false},
 		"an element is inserted again": {MapSchema(String, ListSchema(sets)), M{"k": L{L{Set{1}}, L{Set{2}}}},
 			Path(Key("k"), CollectOne(Last), BeforeElem, Term(func(last, _ any) any { return last })), false},
 		"a renamed entry contains its plain list": {MapSchema(Object, ListSchema(Object)), M{"a": L{1, 2}},
@@ -67,12 +69,42 @@ func TestMovedCollections(t *testing.T) {
 	}
 }
 
-// A reference to a deleted element is nil, so writing it back does not shorten the list.
-func TestDeletedElementIsWrittenBack(t *testing.T) {
-	s := newStates(t, MapSchema(String, ListSchema(SetSchema(Long).Subindexed())))
-	s.set(Key("k"), TermVal(L{Set{1}, Set{2}}))
-	s.set(Key("k"), CollectOne(Stay), MultiPath(Path(Last, None), Path(Term(func(old, _ any) any { return old }))))
-	s.get(L{L{Set{1}, nil}}, Key("k"), Whole(nil))
+// A reference cannot stand for elements that an earlier write has deleted, replaced or shifted.
+func TestStaleReferencesAreRefused(t *testing.T) {
+	const deleted, moved = "has been deleted", "cannot be sent or stored"
+	data := M{"a": L{Set{1}, Set{2}}, "b": L{Set{3}}}
+	collected := Term(func(v, _ any) any { return v })
+	for name, c := range map[string]struct {
+		source, change, write []Nav
+		want                  string
+	}{
+		"the list is deleted": {Path(Key("a")), Path(Key("a"), None), Path(Key("b"), collected), deleted},
+		"the list is replaced": {
+			Path(Key("a")), Path(Key("a"), TermVal(L{Set{8}, Set{9}})), Path(Key("b"), collected), moved},
+		"the list is replaced, and the target is in a subselect": {
+			Path(Key("a")), Path(Key("a"), TermVal(L{Set{8}, Set{9}})),
+			Path(Subselect(Key("b")), First, collected), moved},
+		"an element is deleted": {Path(Key("a")), Path(Key("a"), Last, None), Path(Key("a"), collected), deleted},
+		"an element is deleted, and written back alone": {
+			Path(Key("b", 0)), Path(Key("b", 0), TermVal(nil)), Path(Key("b", 0), collected), deleted},
+		"the list is replaced, and its references are selected": {
+			Path(Key("a")), Path(Key("a"), TermVal(L{Set{8}, Set{9}})),
+			Path(Submap("b"), Key("b"), MultiPath(Path(collected), Path(Subselect(All), Dispense, Term(ops.Reverse)))),
+			moved},
+		"an element has shifted, and is spliced in": {
+			Path(Key("a"), SRange(1, 2)), Path(Key("a"), BeforeElem, TermVal(Set{0})),
+			Path(Key("a"), SRange(1, 1), collected), moved},
+		"an element has shifted": {
+			Path(Key("a"), Last), Path(Key("a"), BeforeElem, TermVal(Set{0})),
+			Path(Key("a"), BeforeIndex(1), collected), moved},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStates(t, MapSchema(String, ListSchema(SetSchema(Long).Subindexed())))
+			s.set(TermVal(data))
+			s.fails(c.want, CollectOne(c.source...), MultiPath(c.change, c.write))
+			s.get(L{data}, Whole(nil))
+		})
+	}
 }
 
 // A select can move a subindexed collection within its own result, because it writes nothing.

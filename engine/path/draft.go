@@ -362,7 +362,7 @@ func (d *draft) dealtTo(old any) (any, error) {
 	if place, ok := old.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(old)
 	}
-	return Contents(d)
+	return copyOf(d)
 }
 
 // Is implements Struct.

@@ -37,7 +37,7 @@ func putList(a at, v any, old, vs []any) (any, error) {
 }
 
 func putStoredList(s Struct, old, vs []any) error {
-	vs, err := detachElems(s, 0, vs)
+	vs, err := detachElems(s, vs)
 	if err != nil {
 		return err
 	}

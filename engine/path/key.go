@@ -27,7 +27,11 @@ func keyChain(a at, key arg, next *chain) *chain {
 		xf: func(e *Env, v any) (any, bool, error) {
 			k := key.of(e)
 			if s, ok := inPlace(v); ok && next.put != nil {
-				return s, true, putIn(a, s, k, next.put(e))
+				nc := next.put(e)
+				if err := checkNewValue(nc); err != nil {
+					return s, true, a.err(err)
+				}
+				return s, true, putIn(a, s, k, nc)
 			}
 			c, ok, err := child(a, v, k)
 			if err != nil {

@@ -1,6 +1,8 @@
 package path
 
 import (
+	"slices"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
@@ -159,8 +161,13 @@ func splice(a at, v any, i int, old, mid []any, make bool) (any, bool, error) {
 
 func spliceStored(s Struct, i int, old, mid []any) error {
 	n, err := s.Len()
-	if err == nil {
-		mid, err = detachElems(s, i, mid)
+	mid = slices.Clone(mid)
+	for j := 0; j < len(mid) && err == nil; j++ {
+		if j < len(old) {
+			mid[j], err = detach(s, int64(i+j), mid[j])
+		} else {
+			mid[j], err = detachInserted(s, int64(i+j), mid[j])
+		}
 	}
 	if err != nil {
 		return err

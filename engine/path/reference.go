@@ -123,13 +123,17 @@ func Gather(s Struct, convert func(elem any) (any, error)) (any, error) {
 
 // Contents replaces every reference to PState data in v with the data itself. The result is held in memory, and may be
 // very large.
-func Contents(v any) (out any, err error) {
+func Contents(v any) (any, error) { return readNested(v, Contents) }
+
+// readNested returns v as a plain value. If v is a Struct, read converts its elements. Otherwise, read converts the
+// references in v.
+func readNested(v any, read func(any) (any, error)) (out any, err error) {
 	if s, ok := v.(Struct); ok {
-		return Gather(s, Contents)
+		return Gather(s, read)
 	}
 	out = value.ReplaceReferences(v, func(r value.Reference) (in any) {
 		if err == nil {
-			in, err = Contents(r)
+			in, err = read(r)
 		}
 		return in
 	})

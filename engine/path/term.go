@@ -26,9 +26,15 @@ func buildTerm(a at, n *Nav, _ *chain) (*chain, error) {
 		}
 		if len(e.collected) > 0 {
 			nv, err := callCollected(e, n, v)
-			return nv, true, a.reject(v, err)
+			if err != nil {
+				return nv, true, a.reject(v, err)
+			}
+			return nv, true, a.wrap(checkNewValue(nv))
 		}
 		nv, err := call(e, v)
+		if err == nil {
+			err = a.wrap(checkNewValue(nv))
+		}
 		return nv, true, err
 	}), nil
 }
@@ -41,7 +47,10 @@ func callCollected(e *Env, n *Nav, v any) (any, error) {
 
 func buildTermVal(a at, n *Nav, _ *chain) (*chain, error) {
 	val := argOf(n.Args[0])
-	ch := terminal(a, func(e *Env, _ any) (any, bool, error) { return val.of(e), true, nil })
+	ch := terminal(a, func(e *Env, _ any) (any, bool, error) {
+		nv := val.of(e)
+		return nv, true, a.wrap(checkNewValue(nv))
+	})
 	ch.put = val.of
 	return ch, nil
 }

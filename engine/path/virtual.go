@@ -97,7 +97,7 @@ func insertStored(a at, s Struct, i int64, elem any) error {
 	if i < 0 || i > int64(n) {
 		return a.err(errcode.OutOfRange.Errorf("index %d is out of range for a List of length %d", i, n))
 	}
-	if elem, err = detach(s, i, elem); err != nil {
+	if elem, err = detachInserted(s, i, elem); err != nil {
 		return a.err(err)
 	}
 	for j := int64(n); j > i; j-- {

@@ -9,6 +9,36 @@ import (
 // This file writes values that contain stored collections. Such a collection is read lazily, so a write can destroy it
 // before it has been copied. Code that makes several writes therefore calls detach on all new values before the first.
 
+// A Handle is a reference to a stored collection. It identifies the collection by its location, so a write can change
+// which elements it refers to.
+type Handle interface {
+	value.Reference
+	// Fresh reports whether a transform created the reference, and nothing has been written to its partition since.
+	Fresh() bool
+	// CheckExists returns an error if the collection has been deleted.
+	CheckExists() error
+}
+
+// checkNewValue returns an error if v, which a terminal has produced, contains a reference to a deleted collection.
+func checkNewValue(v any) error {
+	if value.ReferenceIn(v) == nil {
+		return nil
+	}
+	return checkHandles(v)
+}
+
+func checkHandles(v any) error {
+	if h, ok := v.(Handle); ok && !h.Fresh() {
+		return h.CheckExists()
+	}
+	for child := range value.Children(v) {
+		if err := checkNewValue(child); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Refill replaces the elements of the stored collection s with those of the in-memory collection v. If v[k] is just a
 // reference to s[k], that entry is not rewritten.
 //
@@ -80,7 +110,7 @@ func detach(s Struct, k, x any) (any, error) {
 		if ok, err := isInPlace(s, k, x); ok || err != nil {
 			return x, err
 		}
-		return Contents(x)
+		return copyOf(x)
 	case isDraft && d.base == nil:
 		if plain, err := d.Value(); err == nil {
 			return plain, nil
@@ -93,12 +123,34 @@ func detach(s Struct, k, x any) (any, error) {
 		if m, ok := x.(*value.Map); ok {
 			return detachEntries(place, m)
 		}
-		elems, err := detachElems(place, 0, value.ElemsOf(x.(*value.List)))
+		elems, err := detachElems(place, value.ElemsOf(x.(*value.List)))
 		return value.NewList(elems...), err
 	default:
 		return nil, value.CheckPortable(x)
 	}
 	return x, s.Put(k, x) // fails, with an error that names the location
+}
+
+// detachInserted is like detach, for an element that is inserted into the list s. Such an element is not written back,
+// even if it refers to its new index.
+func detachInserted(s Struct, i int64, x any) (any, error) {
+	if declaredPlain(s) {
+		return copyOf(x)
+	}
+	return detach(s, i, x)
+}
+
+// copyOf is like Contents, for a value that is to be written to another location. It refuses a reference that is not
+// fresh, because the original elements may be gone.
+func copyOf(v any) (any, error) {
+	source := v
+	if d, ok := v.(*draft); ok {
+		source = d.base
+	}
+	if h, ok := source.(Handle); ok && !h.Fresh() {
+		return nil, value.CheckPortable(h)
+	}
+	return readNested(v, copyOf)
 }
 
 // detachEntries applies detach to the values of m, which are to be written to the same keys of s.
@@ -117,15 +169,15 @@ func detachEntries(s Struct, m *value.Map) (*value.Map, error) {
 	return out, nil
 }
 
-// detachElems applies detach to xs, which are to be written to the list s from index start on.
-func detachElems(s Struct, start int, xs []any) ([]any, error) {
+// detachElems applies detach to xs, which are to be the elements of the list s.
+func detachElems(s Struct, xs []any) ([]any, error) {
 	if !slices.ContainsFunc(xs, containsStruct) {
 		return xs, nil
 	}
 	out := make([]any, len(xs))
 	for i, x := range xs {
 		var err error
-		if out[i], err = detach(s, int64(start+i), x); err != nil {
+		if out[i], err = detach(s, int64(i), x); err != nil {
 			return nil, err
 		}
 	}

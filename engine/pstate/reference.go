@@ -15,12 +15,16 @@ type reference struct {
 	view View
 	keys []any // the keys that lead to the structure
 	loc  spot
+	// writes is the value of rows.writes when a transform created the reference, or notFresh if a select did.
+	writes int
 }
 
+const notFresh = -1
+
 var (
-	_ path.Struct     = (*reference)(nil)
-	_ path.Declared   = (*reference)(nil)
-	_ value.Reference = (*reference)(nil)
+	_ path.Struct   = (*reference)(nil)
+	_ path.Declared = (*reference)(nil)
+	_ path.Handle   = (*reference)(nil)
 )
 
 // newReference returns a reference to the structure stored at loc. The keys argument is the path to that structure.
@@ -31,10 +35,14 @@ func (p *Partition) newReference(v View, keys []any, loc spot) *reference {
 	if p.shown {
 		v = Committed
 	}
+	writes := notFresh
+	if p.doing.nav != nil {
+		writes = rowsOf(p).writes
+	}
 	if p.source != nil {
 		p = p.source
 	}
-	return &reference{p, v, keys, loc}
+	return &reference{p, v, keys, loc, writes}
 }
 
 // subindexed reports whether the structure at this place is subindexed, and therefore cannot be read as a single value.
@@ -79,6 +87,18 @@ func (r *reference) Location() *value.List { return value.NewList(r.p.name).Appe
 // Unreadable implements value.Reference.
 func (r *reference) Unreadable() error { return r.p.unreadable(r.loc.pl, r.keys) }
 
+// Fresh implements path.Handle.
+func (r *reference) Fresh() bool { return r.writes == rowsOf(r.p).writes }
+
+// CheckExists implements path.Handle.
+func (r *reference) CheckExists() error {
+	if exists, err := r.Present(); err != nil || exists {
+		return err
+	}
+	return fmt.Errorf("a reference to the %s cannot be written back, because that collection has been deleted: to keep "+
+		"its elements, select them before the deletion, for example with Subselect(All)", r.Target())
+}
+
 // resolve looks up the referenced structure by following r.keys.
 func (r *reference) resolve() (path.Struct, error) {
 	s := path.Struct(r.p.tops[r.p.as(r.view).index()])
@@ -99,7 +119,7 @@ func (r *reference) resolve() (path.Struct, error) {
 // that it is read-only like r.
 func (r *reference) elem(k, v any) any {
 	if in, ok := v.(interface{ spot() spot }); ok {
-		return &reference{r.p, r.view, append(slices.Clip(r.keys), k), in.spot()}
+		return &reference{r.p, r.view, append(slices.Clip(r.keys), k), in.spot(), r.writes}
 	}
 	return v
 }

@@ -35,7 +35,8 @@ func (s *state) watch(ns ...nav) *any {
 	return &copied
 }
 
-// TestWatchRecoversAfterFailedResync checks that a watch is told when its path works again, even with the same value.
+// TestWatchRecoversAfterFailedResync checks that a watch receives a resync when its path works again, even with
+// the same value.
 func TestWatchRecoversAfterFailedResync(t *testing.T) {
 	s := open(t, mapOf(str, long))
 	s.must(n("Key", "a"), n("TermVal", 1))
