@@ -51,6 +51,7 @@ func launchWithRefs(t *testing.T, c *Cluster, bodies []Stmt) (run func(i int) (a
 
 func TestReferencesInVariables(t *testing.T) {
 	page := LocalSelect("$$sets", SortedMapRangeFromStart(2)).Out("*page")
+	rename := Path(Subselect(MultiPath(Path(Key("name")), Path(Key("tags")))), First, TermVal("Bo"))
 	cases := []struct {
 		body Stmt
 		want any
@@ -84,6 +85,12 @@ func TestReferencesInVariables(t *testing.T) {
 		// A value can be written back to the location that it came from.
 		{Do(LocalTransform("$$users", Key("a"), TermVal(ops.Assoc(ops.Dissoc("*user", "posts"), "name", "Bo"))),
 			AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.Count("*set"), ops.Count("*map")})), L{"Bo", 3, 0}},
+		{Do(LocalTransform("$$users", Key("a"), MultiPath(Path(TermVal("*user")), rename)),
+			AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.Count("*set")})), L{"Bo", 3}},
+		// A select writes nothing, so it accepts any reference.
+		{AckReturn(LocalSelect("*user", Transformed(rename...), Key("name"))), "Bo"},
+		{Do(LocalTransform("$$users", Key("a"), None),
+			AckReturn(LocalSelect("*user", Transformed(Term(ops.Assoc, "name", "Bo")), Key("name")))), "Bo"},
 		// A value can be sent to another task once it no longer contains references to subindexed structures.
 		{Do(ops.Dissoc(ops.Dissoc("*user", "tags"), "posts").Out("*rest"), GlobalPartition(), AckReturn("*rest")),
 			M{"name": "Ann"}},

@@ -32,6 +32,8 @@ type Env struct {
 	deal      []any // what a Subselect still has to put back
 	// void says that the place being visited is not there yet: a virtual navigator's.
 	void bool
+	// stores is set while a transform changes a stored structure, as opposed to a plain value or a select's result.
+	stores bool
 }
 
 // Compiled is a path ready to run.
@@ -252,7 +254,10 @@ func (c *Compiled) SelectAll(e *Env, root any) ([]any, error) {
 // Transform returns root with each visited place replaced. A root that is a Struct is
 // changed where it is stored, and itself returned.
 func (c *Compiled) Transform(e *Env, root any) (any, error) {
+	stored := e.stores
+	e.stores = isStored(root)
 	v, hit, err := c.following(e).xf(e, root)
+	e.stores = stored
 	switch {
 	case err != nil:
 		return nil, err

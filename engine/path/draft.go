@@ -358,9 +358,15 @@ func (d *draft) settle(old any) (any, error) {
 //
 // A plain collection cannot hold a draft. If old is a plain value, it may be inside such a collection, so dealtTo
 // converts d to a plain value too.
-func (d *draft) dealtTo(old any) (any, error) {
+func (d *draft) dealtTo(e *Env, old any) (any, error) {
 	if place, ok := old.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(old)
+	}
+	if !e.stores {
+		return Contents(d)
+	}
+	if d.base != nil && same(old, d.base) && d.elems.Len() == 0 { // an unchanged reference returns to its place
+		return old, nil
 	}
 	return copyOf(d)
 }

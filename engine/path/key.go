@@ -28,7 +28,7 @@ func keyChain(a at, key arg, next *chain) *chain {
 			k := key.of(e)
 			if s, ok := inPlace(v); ok && next.put != nil {
 				nc := next.put(e)
-				if err := checkNewValue(nc); err != nil {
+				if err := e.checkNewValue(nc); err != nil {
 					return s, true, a.err(err)
 				}
 				return s, true, putIn(a, s, k, nc)

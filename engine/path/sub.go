@@ -74,7 +74,7 @@ func buildSubselect(a at, n *Nav, next *chain) (*chain, error) {
 			x := e.deal[0]
 			e.deal = e.deal[1:]
 			if d, ok := x.(*draft); ok {
-				x, err := d.dealtTo(v)
+				x, err := d.dealtTo(e, v)
 				return x, true, a.wrap(err)
 			}
 			return x, true, nil

@@ -29,11 +29,11 @@ func buildTerm(a at, n *Nav, _ *chain) (*chain, error) {
 			if err != nil {
 				return nv, true, a.reject(v, err)
 			}
-			return nv, true, a.wrap(checkNewValue(nv))
+			return nv, true, a.wrap(e.checkNewValue(nv))
 		}
 		nv, err := call(e, v)
 		if err == nil {
-			err = a.wrap(checkNewValue(nv))
+			err = a.wrap(e.checkNewValue(nv))
 		}
 		return nv, true, err
 	}), nil
@@ -49,7 +49,7 @@ func buildTermVal(a at, n *Nav, _ *chain) (*chain, error) {
 	val := argOf(n.Args[0])
 	ch := terminal(a, func(e *Env, _ any) (any, bool, error) {
 		nv := val.of(e)
-		return nv, true, a.wrap(checkNewValue(nv))
+		return nv, true, a.wrap(e.checkNewValue(nv))
 	})
 	ch.put = val.of
 	return ch, nil

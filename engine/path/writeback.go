@@ -19,9 +19,9 @@ type Handle interface {
 	CheckExists() error
 }
 
-// checkNewValue returns an error if v, which a terminal has produced, contains a reference to a deleted collection.
-func checkNewValue(v any) error {
-	if value.ReferenceIn(v) == nil {
+// checkNewValue returns an error if a terminal's result v is to be stored, and refers to a deleted collection.
+func (e *Env) checkNewValue(v any) error {
+	if !e.stores || value.ReferenceIn(v) == nil {
 		return nil
 	}
 	return checkHandles(v)
@@ -32,7 +32,10 @@ func checkHandles(v any) error {
 		return h.CheckExists()
 	}
 	for child := range value.Children(v) {
-		if err := checkNewValue(child); err != nil {
+		if value.ReferenceIn(child) == nil {
+			continue
+		}
+		if err := checkHandles(child); err != nil {
 			return err
 		}
 	}
