@@ -87,6 +87,12 @@ func TestReferencesInVariables(t *testing.T) {
 			AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.Count("*set"), ops.Count("*map")})), L{"Bo", 3, 0}},
 		{Do(LocalTransform("$$users", Key("a"), MultiPath(Path(TermVal("*user")), rename)),
 			AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.Count("*set")})), L{"Bo", 3}},
+		// Changes inside a collection do not prevent that.
+		{Do(LocalTransform("$$users", Key("a", "tags"), NoneElem, TermVal(4)),
+			LocalTransform("$$users", Key("a", "posts", 1), TermVal(Set{})),
+			LocalTransform("$$users", Key("a"), TermVal("*user")),
+			LocalTransform("$$users", Key("a", "posts", 1), TermVal(ops.Get("*map", 1))),
+			AckReturn(L{ops.Count("*set"), ops.Count(ops.Get("*map", 1))})), L{4, 0}},
 		// A select writes nothing, so it accepts any reference.
 		{AckReturn(LocalSelect("*user", Transformed(rename...), Key("name"))), "Bo"},
 		{Do(LocalTransform("$$users", Key("a"), None),
@@ -136,6 +142,11 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 			LocalTransform("$$lists", Key(2), TermVal("*list"))), "cannot be sent or stored"},
 		{Do(deleteUser, LocalTransform("$$users", Key("a"), TermVal("*user"))), "has been deleted"},
 		{Do(deleteUser, LocalTransform("$$users", Key("a", "tags"), TermVal("*set"))), "has been deleted"},
+		{Do(LocalTransform("$$users", Key("a", "tags"), TermVal(Set{4})),
+			LocalTransform("$$users", Key("a"), TermVal("*user"))), "has been replaced or moved"},
+		{Do(LocalTransform("$$lists", Key(1), TermVal(L{Set{1}, Set{2}})), LocalSelect("$$lists", Key(1)).Out("*list"),
+			LocalTransform("$$lists", Key(1), BeforeElem, TermVal(Set{0})),
+			LocalTransform("$$lists", Key(1), TermVal("*list"))), "has been replaced or moved"},
 		{LocalSelect("*user", Transformed(Key("tags"), NoneElem, TermVal(9))).Out("*v"), "through a reference"},
 	}
 	var bodies []Stmt

@@ -1,6 +1,7 @@
 package rama_test
 
 import (
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -71,7 +72,7 @@ func TestMovedCollections(t *testing.T) {
 
 // A reference cannot stand for elements that an earlier write has deleted, replaced or shifted.
 func TestStaleReferencesAreRefused(t *testing.T) {
-	const deleted, moved = "has been deleted", "cannot be sent or stored"
+	const deleted, replaced, moved = "has been deleted", "has been replaced or moved", "cannot be sent or stored"
 	data := M{"a": L{Set{1}, Set{2}}, "b": L{Set{3}}}
 	collected := Term(func(v, _ any) any { return v })
 	for name, c := range map[string]struct {
@@ -80,24 +81,32 @@ func TestStaleReferencesAreRefused(t *testing.T) {
 	}{
 		"the list is deleted": {Path(Key("a")), Path(Key("a"), None), Path(Key("b"), collected), deleted},
 		"the list is replaced": {
-			Path(Key("a")), Path(Key("a"), TermVal(L{Set{8}, Set{9}})), Path(Key("b"), collected), moved},
+			Path(Key("a")), Path(Key("a"), TermVal(L{Set{8}, Set{9}})), Path(Key("b"), collected), replaced},
 		"the list is replaced, and the target is in a subselect": {
 			Path(Key("a")), Path(Key("a"), TermVal(L{Set{8}, Set{9}})),
-			Path(Subselect(Key("b")), First, collected), moved},
+			Path(Subselect(Key("b")), First, collected), replaced},
 		"an element is deleted": {Path(Key("a")), Path(Key("a"), Last, None), Path(Key("a"), collected), deleted},
 		"an element is deleted, and written back alone": {
 			Path(Key("b", 0)), Path(Key("b", 0), TermVal(nil)), Path(Key("b", 0), collected), deleted},
 		"the list is replaced, and its references are selected": {
 			Path(Key("a")), Path(Key("a"), TermVal(L{Set{8}, Set{9}})),
 			Path(Submap("b"), Key("b"), MultiPath(Path(collected), Path(Subselect(All), Dispense, Term(ops.Reverse)))),
-			moved},
+			replaced},
 		"an element has shifted, and is spliced in": {
 			Path(Key("a"), SRange(1, 2)), Path(Key("a"), BeforeElem, TermVal(Set{0})),
-			Path(Key("a"), SRange(1, 1), collected), moved},
+			Path(Key("a"), SRange(1, 1), collected), replaced},
 		"an element has shifted": {
 			Path(Key("a"), Last), Path(Key("a"), BeforeElem, TermVal(Set{0})),
-			Path(Key("a"), BeforeIndex(1), collected), moved},
-	} {
+			Path(Key("a"), BeforeIndex(1), collected), replaced},
+		"the list has shifted, and is written back": {
+			Path(Key("a")), Path(Key("a"), BeforeElem, TermVal(Set{0})), Path(Key("a"), collected), replaced},
+		"the list is replaced, and written back": {
+			Path(Key("a")), Path(Key("a"), TermVal(L{Set{8}, Set{9}})), Path(Key("a"), collected), replaced},
+		"the partition is replaced": {
+			Path(Key("b")), Path(TermVal(M{"b": L{Set{9}}})), Path(Key("b"), collected), replaced},
+		"the partition is replaced, and written back": {Path(Stay), Path(TermVal(M{})), Path(collected), replaced},
+		"another list is written": {
+			Path(Key("a")), Path(Key("b"), TermVal(L{Set{9}})), Path(Key("b"), collected), moved},
 		t.Run(name, func(t *testing.T) {
 			s := newStates(t, MapSchema(String, ListSchema(SetSchema(Long).Subindexed())))
 			s.set(TermVal(data))
@@ -105,6 +114,59 @@ func TestStaleReferencesAreRefused(t *testing.T) {
 			s.get(L{data}, Whole(nil))
 		})
 	}
+}
+
+// A write-back restores a list after any change, or is refused. It must be accepted if its collections are untouched.
+func TestRandomWriteBacksAgree(t *testing.T) {
+	states := sharedStates{}
+	defer states.close()
+	set := &shape{kind: setKind, indexed: true, elem: aLeaf}
+	elems := []struct {
+		shape *shape
+		of    func(n int) any
+	}{
+		{set, func(n int) any { return Set{n} }},
+		{&shape{kind: listKind, elem: set}, func(n int) any { return L{Set{n}} }},
+		{&shape{kind: mapKind, elem: set}, func(n int) any { return M{"x": Set{n}} }},
+		{&shape{kind: fixedKind, fields: map[string]*shape{"a": set}}, func(n int) any { return M{"a": Set{n}} }},
+	}
+	seeded(t, 500, func(t *rapid.T) {
+		d := drawer{t}
+		elem := elems[d.n(len(elems)-1)]
+		put, replace := TermVal(elem.of(9)), TermVal(L{elem.of(7), elem.of(8), elem.of(9)})
+		changes := [][]Nav{
+			{AfterElem, put}, {End, replace}, {BeforeElem, put}, {BeforeIndex(1), put}, {First, put}, {Last, put},
+			{First, None}, {Last, None}, {Term(ops.Reverse)}, {replace}, {None}, {SRange(0, 1), replace},
+		}
+		const appends = 2 // the first changes leave the other elements alone
+		var steps [][]Nav
+		untouched := true
+		for range 1 + d.n(2) {
+			key, change := []string{"a", "b"}[d.n(1)], d.n(len(changes)-1)
+			untouched = untouched && (key == "b" || change < appends)
+			steps = append(steps, append(Path(Key(key), NilToVal(L{})), changes[change]...))
+		}
+		data := M{"a": L{elem.of(1), elem.of(2)}, "b": L{elem.of(3), elem.of(4)}}
+		if _, err := TransformIn(data, MultiPath(steps...)); err != nil {
+			return // an index is out of range
+		}
+		steps = append(steps, Path(Key("a"), Term(func(v, _ any) any { return v })))
+		nav := Path(CollectOne(Key("a")), MultiPath(steps...))
+		states.renew(t)
+		p := states.empty(&shape{kind: mapKind, elem: &shape{kind: listKind, elem: elem.shape}})
+		if err := p.Transform(TermVal(data)); err != nil {
+			t.Fatal(err)
+		}
+		if err := p.Transform(nav...); err != nil {
+			if untouched || !strings.Contains(err.Error(), "cannot be written back") {
+				t.Fatalf("transform %v of %v: %v", nav, data, err)
+			}
+			return
+		}
+		if got, err := p.Select(Whole(nil), Key("a")); err != nil || !Equal(got, L{data["a"]}) {
+			t.Fatalf("transform %v of %v leaves %v, %v", nav, data, got, err)
+		}
+	})
 }
 
 // A select can move a subindexed collection within its own result, because it writes nothing.

@@ -15,11 +15,11 @@ type Handle interface {
 	value.Reference
 	// Fresh reports whether a transform created the reference, and nothing has been written to its partition since.
 	Fresh() bool
-	// CheckExists returns an error if the collection has been deleted.
-	CheckExists() error
+	// CheckCurrent returns an error if the collection has been deleted, replaced or moved.
+	CheckCurrent() error
 }
 
-// checkNewValue returns an error if a terminal's result v is to be stored, and refers to a deleted collection.
+// checkNewValue returns an error if a terminal's result v is to be stored, and refers to a collection that is gone.
 func (e *Env) checkNewValue(v any) error {
 	if !e.stores || value.ReferenceIn(v) == nil {
 		return nil
@@ -29,7 +29,7 @@ func (e *Env) checkNewValue(v any) error {
 
 func checkHandles(v any) error {
 	if h, ok := v.(Handle); ok && !h.Fresh() {
-		return h.CheckExists()
+		return h.CheckCurrent()
 	}
 	for child := range value.Children(v) {
 		if value.ReferenceIn(child) == nil {

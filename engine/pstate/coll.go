@@ -184,7 +184,11 @@ func (c *coll) Put(k, v any) error {
 		c.p.observe(Write{append(c.where(), k), c.was(k, old, there), v, false, c.pl.s.Kind})
 	}
 	if q.deep() {
-		return c.p.store(c, q, k, key, v)
+		if err := c.p.clearBelow(q, key[2:]); err != nil {
+			return err
+		}
+		c.p.store(c, q, k, key, v)
+		return nil
 	}
 	if c.pl.s.Kind == SetSchema {
 		v = nil

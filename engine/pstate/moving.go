@@ -348,7 +348,8 @@ func (p *Partition) migrateRow(part *part, key string, v any) error {
 	}
 	n := len(keys) - 1
 	c := &coll{p: p, pl: part.in, view: Pending, key: []byte(key[2 : 2+ends[n]])}
-	return p.store(c, q, keys[n], []byte(key), out)
+	p.store(c, q, keys[n], []byte(key), out)
+	return nil
 }
 
 // rowMoved tells the journal.

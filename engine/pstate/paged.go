@@ -84,7 +84,7 @@ func (p *Partition) SelectPagedLocal(g *Pager, v View, c *path.Compiled, e *path
 			left = PageSize
 			if s.snap == nil {
 				s.snap, s.rows = p.db.Snapshot(), p.rows
-				q.rows = rowsOf(p).frozen(s.snap, v)
+				q.rows, q.replaced.count = rowsOf(p).frozen(s.snap, v), p.replaced.count
 			}
 			if !pause() {
 				return errStopped

@@ -1,6 +1,7 @@
 package pstate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -17,6 +18,8 @@ type reference struct {
 	loc  spot
 	// writes is the value of rows.writes when a transform created the reference, or notFresh if a select did.
 	writes int
+	// replaced is the partition's count of replacements in the data that the reference was read from.
+	replaced int
 }
 
 const notFresh = -1
@@ -39,10 +42,12 @@ func (p *Partition) newReference(v View, keys []any, loc spot) *reference {
 	if p.doing.nav != nil {
 		writes = rowsOf(p).writes
 	}
-	if p.source != nil {
-		p = p.source
+	source := cmp.Or(p.source, p)
+	replaced := source.replaced.count
+	if rowsOf(p).still {
+		replaced = p.replaced.count
 	}
-	return &reference{p, v, keys, loc, writes}
+	return &reference{source, v, keys, loc, writes, replaced}
 }
 
 // subindexed reports whether the structure at this place is subindexed, and therefore cannot be read as a single value.
@@ -90,13 +95,24 @@ func (r *reference) Unreadable() error { return r.p.unreadable(r.loc.pl, r.keys)
 // Fresh implements path.Handle.
 func (r *reference) Fresh() bool { return r.writes == rowsOf(r.p).writes }
 
-// CheckExists implements path.Handle.
-func (r *reference) CheckExists() error {
-	if exists, err := r.Present(); err != nil || exists {
+// CheckCurrent implements path.Handle.
+func (r *reference) CheckCurrent() error {
+	exists, err := r.Present()
+	var why string
+	switch {
+	case err != nil:
 		return err
+	case !exists:
+		why = "that collection has been deleted"
+	case r.p.replaced.after(r.replaced, r.p.def.top, r.keys):
+		why = "that collection has been replaced or moved"
+	case r.replaced < r.p.replaced.forgotten:
+		why = fmt.Sprintf("it is older than the last %d replacements in its partition", keptReplacements)
+	default:
+		return nil
 	}
-	return fmt.Errorf("a reference to the %s cannot be written back, because that collection has been deleted: to keep "+
-		"its elements, select them before the deletion, for example with Subselect(All)", r.Target())
+	return fmt.Errorf("a reference to the %s cannot be written back, because %s: select the value again, or select "+
+		"the elements instead of the reference, for example with Subselect(All)", r.Target(), why)
 }
 
 // resolve looks up the referenced structure by following r.keys.
@@ -119,7 +135,7 @@ func (r *reference) resolve() (path.Struct, error) {
 // that it is read-only like r.
 func (r *reference) elem(k, v any) any {
 	if in, ok := v.(interface{ spot() spot }); ok {
-		return &reference{r.p, r.view, append(slices.Clip(r.keys), k), in.spot(), r.writes}
+		return &reference{r.p, r.view, append(slices.Clip(r.keys), k), in.spot(), r.writes, r.p.replaced.count}
 	}
 	return v
 }

@@ -115,41 +115,21 @@ func (u *unmoved) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool,
 }
 
 // moved makes it the structure that it is to be.
-func (u *unmoved) moved() (path.Struct, error) {
+func (u *unmoved) moved() path.Struct {
 	if u.now == nil {
 		rowKey := u.c.rowKey(nil, u.k)
 		u.c.p.rowMoved(u.at, u.v, u.v, u.c.pl.s.Kind)
-		if err := u.c.p.store(u.c, u.q, u.k, rowKey, u.v); err != nil {
-			return nil, err
-		}
+		u.c.p.store(u.c, u.q, u.k, rowKey, u.v)
 		u.now = u.c.child(u.q, u.k, u.key)
 	}
-	return u.now, nil
+	return u.now
 }
 
 // Put implements path.Struct.
-func (u *unmoved) Put(k, v any) error {
-	s, err := u.moved()
-	if err != nil {
-		return err
-	}
-	return s.Put(k, v)
-}
+func (u *unmoved) Put(k, v any) error { return u.moved().Put(k, v) }
 
 // Delete implements path.Struct.
-func (u *unmoved) Delete(k any) error {
-	s, err := u.moved()
-	if err != nil {
-		return err
-	}
-	return s.Delete(k)
-}
+func (u *unmoved) Delete(k any) error { return u.moved().Delete(k) }
 
 // Clear implements path.Struct.
-func (u *unmoved) Clear() error {
-	s, err := u.moved()
-	if err != nil {
-		return err
-	}
-	return s.Clear()
-}
+func (u *unmoved) Clear() error { return u.moved().Clear() }
