@@ -147,6 +147,10 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 		{Do(LocalTransform("$$lists", Key(1), TermVal(L{Set{1}, Set{2}})), LocalSelect("$$lists", Key(1)).Out("*list"),
 			LocalTransform("$$lists", Key(1), BeforeElem, TermVal(Set{0})),
 			LocalTransform("$$lists", Key(1), TermVal("*list"))), "has been replaced or moved"},
+		{Do(LocalTransform("$$users", TermVal(M{"a": M{"tags": Set{4}}})),
+			LocalTransform("$$users", Key("a", "tags"), TermVal("*set"))), "has been replaced or moved"},
+		{Do(LocalSelect("$$sets", Stay).Out("*all"), LocalTransform("$$sets", TermVal(M{})),
+			LocalTransform("$$sets", TermVal("*all"))), "has been replaced or moved"},
 		{LocalSelect("*user", Transformed(Key("tags"), NoneElem, TermVal(9))).Out("*v"), "through a reference"},
 	}
 	var bodies []Stmt

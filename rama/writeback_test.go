@@ -102,11 +102,9 @@ func TestStaleReferencesAreRefused(t *testing.T) {
 			Path(Key("a")), Path(Key("a"), BeforeElem, TermVal(Set{0})), Path(Key("a"), collected), replaced},
 		"the list is replaced, and written back": {
 			Path(Key("a")), Path(Key("a"), TermVal(L{Set{8}, Set{9}})), Path(Key("a"), collected), replaced},
-		"the partition is replaced": {
-			Path(Key("b")), Path(TermVal(M{"b": L{Set{9}}})), Path(Key("b"), collected), replaced},
-		"the partition is replaced, and written back": {Path(Stay), Path(TermVal(M{})), Path(collected), replaced},
 		"another list is written": {
 			Path(Key("a")), Path(Key("b"), TermVal(L{Set{9}})), Path(Key("b"), collected), moved},
+	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStates(t, MapSchema(String, ListSchema(SetSchema(Long).Subindexed())))
 			s.set(TermVal(data))
@@ -136,7 +134,7 @@ func TestRandomWriteBacksAgree(t *testing.T) {
 		put, replace := TermVal(elem.of(9)), TermVal(L{elem.of(7), elem.of(8), elem.of(9)})
 		changes := [][]Nav{
 			{AfterElem, put}, {End, replace}, {BeforeElem, put}, {BeforeIndex(1), put}, {First, put}, {Last, put},
-			{First, None}, {Last, None}, {Term(ops.Reverse)}, {replace}, {None}, {SRange(0, 1), replace},
+			{First, None}, {Last, None}, {Dispense, Term(ops.Reverse)}, {replace}, {None}, {SRange(0, 1), replace},
 		}
 		const appends = 2 // the first changes leave the other elements alone
 		var steps [][]Nav

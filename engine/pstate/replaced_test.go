@@ -16,7 +16,7 @@ func (s *state) selectReferences(ns ...nav) *pstate.Paged {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return s.p.SelectPaged(&pstate.Pager{}, pstate.Pending, c, &path.Env{})
+	return s.p.SelectPagedLocal(&pstate.Pager{}, pstate.Pending, c, &path.Env{})
 }
 
 // writeBack writes ref to a key. want is a part of the expected error, or empty if the write must succeed.
@@ -45,10 +45,10 @@ func TestWriteBackInALaterBatch(t *testing.T) {
 	s.writeBack(0, old[0], "")
 	s.writeBack(1, old[1], "has been replaced")
 
-	s.putSets(1001, keys)
+	s.putSets(1001, 2000)
 	recent, _ := pages(t, s.selectReferences(n("MapVals")), func() {})
-	s.putSets(1, 1001) // this batch makes the partition forget older replacements
-	s.putSets(2, 1002)
+	s.putSets(1, 2)
+	s.putSets(2001, keys) // this batch makes the partition forget older replacements
 	s.writeBack(1, old[1], "cannot be written back")
 	s.writeBack(0, old[0], "older than the last 1000 replacements")
 	s.writeBack(1, recent[1], "has been replaced")
