@@ -93,6 +93,10 @@ func TestReferencesInVariables(t *testing.T) {
 			LocalTransform("$$users", Key("a"), TermVal("*user")),
 			LocalTransform("$$users", Key("a", "posts", 1), TermVal(ops.Get("*map", 1))),
 			AckReturn(L{ops.Count("*set"), ops.Count(ops.Get("*map", 1))})), L{4, 0}},
+		// A collection that stays in a replaced one is not replaced.
+		{Do(ops.Get("*map", 2).Out("*post"), LocalTransform("$$users", Key("a", "posts"), TermVal(M{2: "*post"})),
+			LocalTransform("$$users", Key("a", "posts", 2), TermVal("*post")),
+			AckReturn(L{ops.Count("*map"), ops.Count("*post")})), L{1, 2}},
 		// A select writes nothing, so it accepts any reference.
 		{AckReturn(LocalSelect("*user", Transformed(rename...), Key("name"))), "Bo"},
 		{Do(LocalTransform("$$users", Key("a"), None),
@@ -121,6 +125,9 @@ func TestReferencesInVariables(t *testing.T) {
 func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 	t.Parallel()
 	deleteUser := LocalTransform("$$users", Key("a"), None)
+	shiftList := Do(LocalTransform("$$lists", Key(1), TermVal(L{Set{1}, Set{2}})),
+		LocalSelect("$$lists", Key(1)).Out("*list"), LocalTransform("$$lists", Key(1), BeforeElem, TermVal(Set{0})))
+	const replaced = "has been replaced or moved"
 	const local = `a reference to the subindexed set at ["a" "tags"] in $$users cannot be sent or stored`
 	cases := []struct {
 		body Stmt
@@ -143,14 +150,18 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 		{Do(deleteUser, LocalTransform("$$users", Key("a"), TermVal("*user"))), "has been deleted"},
 		{Do(deleteUser, LocalTransform("$$users", Key("a", "tags"), TermVal("*set"))), "has been deleted"},
 		{Do(LocalTransform("$$users", Key("a", "tags"), TermVal(Set{4})),
-			LocalTransform("$$users", Key("a"), TermVal("*user"))), "has been replaced or moved"},
-		{Do(LocalTransform("$$lists", Key(1), TermVal(L{Set{1}, Set{2}})), LocalSelect("$$lists", Key(1)).Out("*list"),
-			LocalTransform("$$lists", Key(1), BeforeElem, TermVal(Set{0})),
-			LocalTransform("$$lists", Key(1), TermVal("*list"))), "has been replaced or moved"},
+			LocalTransform("$$users", Key("a"), TermVal("*user"))), replaced},
+		{Do(LocalTransform("$$users", Key("a", "posts"), TermVal(M{1: ops.Get("*map", 1)})),
+			LocalTransform("$$users", Key("a"), TermVal("*user"))), replaced},
+		{Do(shiftList, LocalTransform("$$lists", Key(1), TermVal("*list"))), replaced},
+		{Do(shiftList, LocalTransform("$$lists", Key(1), View(func(_, old any) any { return old }, "*list"),
+			AfterElem, TermVal(Set{5}))), replaced},
+		{Do(shiftList, LocalTransform("$$lists", Key(1), View(func(any) any { return nil }), NilToVal("*list"),
+			AfterElem, TermVal(Set{5}))), replaced},
 		{Do(LocalTransform("$$users", TermVal(M{"a": M{"tags": Set{4}}})),
-			LocalTransform("$$users", Key("a", "tags"), TermVal("*set"))), "has been replaced or moved"},
+			LocalTransform("$$users", Key("a", "tags"), TermVal("*set"))), replaced},
 		{Do(LocalSelect("$$sets", Stay).Out("*all"), LocalTransform("$$sets", TermVal(M{})),
-			LocalTransform("$$sets", TermVal("*all"))), "has been replaced or moved"},
+			LocalTransform("$$sets", TermVal("*all"))), replaced},
 		{LocalSelect("*user", Transformed(Key("tags"), NoneElem, TermVal(9))).Out("*v"), "through a reference"},
 	}
 	var bodies []Stmt

@@ -39,6 +39,9 @@ func buildCustom(a at, n *Nav, next *chain) (*chain, error) {
 				}
 				return nx, false, nil
 			})
+			if err == nil && hits {
+				err = e.checkNewValue(nv)
+			}
 			if err != nil || !hits {
 				return v, false, a.wrap(err)
 			}

@@ -19,7 +19,7 @@ func buildView(a at, n *Nav, next *chain) (*chain, error) {
 			if err != nil {
 				return nil, false, err
 			}
-			return next.xf(e, v)
+			return transformInstead(a, e, v, next)
 		},
 	}
 	if next.get != nil {
@@ -34,27 +34,35 @@ func buildView(a at, n *Nav, next *chain) (*chain, error) {
 	return ch, nil
 }
 
-func buildNilToVal(_ at, n *Nav, next *chain) (*chain, error) {
-	return nilTo(argOf(n.Args[0]), next), nil
+// transformInstead continues a transform on v, which takes the place of the current value.
+func transformInstead(a at, e *Env, v any, next *chain) (any, bool, error) {
+	if err := e.checkNewValue(v); err != nil {
+		return nil, false, a.err(err)
+	}
+	return next.xf(e, v)
 }
 
-func buildNilToList(_ at, _ *Nav, next *chain) (*chain, error) {
-	return nilTo(argOf(value.EmptyList), next), nil
+func buildNilToVal(a at, n *Nav, next *chain) (*chain, error) {
+	return nilTo(a, argOf(n.Args[0]), next), nil
 }
 
-func buildNilToSet(_ at, _ *Nav, next *chain) (*chain, error) {
-	return nilTo(argOf(value.EmptySet), next), nil
+func buildNilToList(a at, _ *Nav, next *chain) (*chain, error) {
+	return nilTo(a, argOf(value.EmptyList), next), nil
+}
+
+func buildNilToSet(a at, _ *Nav, next *chain) (*chain, error) {
+	return nilTo(a, argOf(value.EmptySet), next), nil
 }
 
 // buildNoneToVal visits v in the place of an element that a virtual navigator is about to add.
-func buildNoneToVal(_ at, n *Nav, next *chain) (*chain, error) {
+func buildNoneToVal(a at, n *Nav, next *chain) (*chain, error) {
 	instead := argOf(n.Args[0])
 	return &chain{
 		sel: next.sel,
 		get: next.get,
 		xf: func(e *Env, v any) (any, bool, error) {
 			if v == nil && e.void {
-				v = instead.of(e)
+				return transformInstead(a, e, instead.of(e), next)
 			}
 			return next.xf(e, v)
 		},
@@ -62,7 +70,7 @@ func buildNoneToVal(_ at, n *Nav, next *chain) (*chain, error) {
 }
 
 // nilTo visits a value in the place of nil.
-func nilTo(instead arg, next *chain) *chain {
+func nilTo(a at, instead arg, next *chain) *chain {
 	or := func(e *Env, v any) (any, error) {
 		if s, ok := v.(Struct); ok {
 			if there, err := s.Present(); err != nil || there {
@@ -85,14 +93,10 @@ func nilTo(instead arg, next *chain) *chain {
 		},
 		xf: func(e *Env, v any) (any, bool, error) {
 			// A stored structure is created by what is put into it.
-			if _, ok := v.(Struct); ok {
+			if v != nil {
 				return next.xf(e, v)
 			}
-			v, err := or(e, v)
-			if err != nil {
-				return nil, false, err
-			}
-			return next.xf(e, v)
+			return transformInstead(a, e, instead.of(e), next)
 		},
 	}
 	if next.get != nil {

@@ -50,5 +50,5 @@ func putBack(s path.Struct, k, v any) (done bool, err error) {
 	case isStruct:
 		return old.Is(in), nil
 	}
-	return path.Refill(old, v)
+	return refill(old, v)
 }

@@ -1,6 +1,9 @@
 package pstate
 
-import "github.com/ramaworkshop/ramaworkshop/engine/value"
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
 
 // keptReplacements is the number of replacements that a partition remembers from earlier batches.
 const keptReplacements = 1000
@@ -17,15 +20,28 @@ type replacements struct {
 type location struct {
 	pl  *place
 	key string
+	// alone excludes the collections inside that one.
+	alone bool
 }
 
 // add records the replacement of the collection at s, and of all collections in it.
-func (r *replacements) add(s spot) {
+func (r *replacements) add(s spot) { r.record(location{pl: s.pl, key: string(s.key)}) }
+
+func (r *replacements) record(at location) {
 	if r.latest == nil {
 		r.latest = map[location]int{}
 	}
 	r.count++
-	r.latest[location{s.pl, string(s.key)}] = r.count
+	r.latest[at] = r.count
+}
+
+// refill is path.Refill. It counts as a replacement of a subindexed s, but not of the collections that stay in it.
+func refill(s path.Struct, v any) (ok bool, err error) {
+	ok, err = path.Refill(s, v)
+	if c, isColl := s.(*coll); ok && isColl && c.Subindexed() {
+		c.p.replaced.record(location{c.pl, string(c.key), true})
+	}
+	return ok, err
 }
 
 // after reports whether a replacement with a number above n affected the collection that keys lead to from top.
@@ -35,7 +51,7 @@ func (r *replacements) after(n int, top *place, keys []any) bool {
 	}
 	pl, key := top, []byte(nil)
 	for _, k := range keys {
-		if r.latest[location{pl, string(key)}] > n {
+		if r.latest[location{pl, string(key), false}] > n {
 			return true
 		}
 		if pl.node >= 0 { // the fixed keys of an element share its row
@@ -43,7 +59,7 @@ func (r *replacements) after(n int, top *place, keys []any) bool {
 		}
 		pl = pl.at(k)
 	}
-	return r.latest[location{pl, string(key)}] > n
+	return max(r.latest[location{pl, string(key), false}], r.latest[location{pl, string(key), true}]) > n
 }
 
 // trim bounds the memory that is used between batches.
