@@ -93,6 +93,11 @@ func TestReferencesInVariables(t *testing.T) {
 			LocalTransform("$$users", Key("a"), TermVal("*user")),
 			LocalTransform("$$users", Key("a", "posts", 1), TermVal(ops.Get("*map", 1))),
 			AckReturn(L{ops.Count("*set"), ops.Count(ops.Get("*map", 1))})), L{4, 0}},
+		// A reference to a replaced collection does no harm if it is not stored.
+		{Do(LocalTransform("$$users", Key("a", "tags"), TermVal(Set{4})),
+			LocalTransform("$$users", Key("a"), View(func(_, old any) any { return old }, "*user"),
+				Key("tags"), TermVal(Set{9})),
+			AckReturn(L{ops.ToList("*set"), ops.Count("*map")})), L{L{9}, 2}},
 		// A collection that stays in a replaced one is not replaced.
 		{Do(ops.Get("*map", 2).Out("*post"), LocalTransform("$$users", Key("a", "posts"), TermVal(M{2: "*post"})),
 			LocalTransform("$$users", Key("a", "posts", 2), TermVal("*post")),
@@ -127,6 +132,10 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 	deleteUser := LocalTransform("$$users", Key("a"), None)
 	shiftList := Do(LocalTransform("$$lists", Key(1), TermVal(L{Set{1}, Set{2}})),
 		LocalSelect("$$lists", Key(1)).Out("*list"), LocalTransform("$$lists", Key(1), BeforeElem, TermVal(Set{0})))
+	useArgument := CustomNav{Name: "useArgument", Transform: func(_ any, args []any, next func(any) (any, bool)) any {
+		v, _ := next(args[0])
+		return v
+	}}
 	const replaced = "has been replaced or moved"
 	const local = `a reference to the subindexed set at ["a" "tags"] in $$users cannot be sent or stored`
 	cases := []struct {
@@ -154,6 +163,10 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 		{Do(LocalTransform("$$users", Key("a", "posts"), TermVal(M{1: ops.Get("*map", 1)})),
 			LocalTransform("$$users", Key("a"), TermVal("*user"))), replaced},
 		{Do(shiftList, LocalTransform("$$lists", Key(1), TermVal("*list"))), replaced},
+		{Do(LocalSelect("$$sets", SortedMapRangeFromStart(2)).Out("*page"), LocalTransform("$$sets", Key(1), TermVal(Set{9})),
+			aggs.Merge("*page").Into("$$sets")), replaced},
+		{Do(shiftList, LocalTransform("$$lists", Key(1), TermVal(L{})), LocalTransform("$$lists", Key(1),
+			useArgument.Nav("*list"), AfterElem, TermVal(Set{5}))), "has been deleted"},
 		{Do(shiftList, LocalTransform("$$lists", Key(1), View(func(_, old any) any { return old }, "*list"),
 			AfterElem, TermVal(Set{5}))), replaced},
 		{Do(shiftList, LocalTransform("$$lists", Key(1), View(func(any) any { return nil }), NilToVal("*list"),

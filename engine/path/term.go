@@ -16,7 +16,11 @@ func buildTerm(a at, n *Nav, _ *chain) (*chain, error) {
 	call := caller(a, n)
 	return terminal(a, func(e *Env, v any) (any, bool, error) {
 		if s, ok := v.(Struct); ok && n.Fn.Joins != nil {
-			return s, true, a.wrap(n.Fn.Joins(s, argOf(n.Args[0]).of(e)))
+			more := argOf(n.Args[0]).of(e)
+			if err := e.checkNewValue(more); err != nil {
+				return nil, false, a.err(err)
+			}
+			return s, true, a.wrap(n.Fn.Joins(s, more))
 		}
 		if isStored(v) {
 			var err error

@@ -36,10 +36,11 @@ func buildView(a at, n *Nav, next *chain) (*chain, error) {
 
 // transformInstead continues a transform on v, which takes the place of the current value.
 func transformInstead(a at, e *Env, v any, next *chain) (any, bool, error) {
-	if err := e.checkNewValue(v); err != nil {
-		return nil, false, a.err(err)
+	nv, hit, err := next.xf(e, v)
+	if err == nil && hit {
+		err = a.wrap(e.checkNewValue(nv))
 	}
-	return next.xf(e, v)
+	return nv, hit, err
 }
 
 func buildNilToVal(a at, n *Nav, next *chain) (*chain, error) {

@@ -19,7 +19,7 @@ type Handle interface {
 	CheckCurrent() error
 }
 
-// checkNewValue returns an error if v, which a navigator supplies, is to be stored and refers to a collection that is gone.
+// checkNewValue returns an error if the new value v is to be stored, and refers to a collection that is gone.
 func (e *Env) checkNewValue(v any) error {
 	if !e.stores || value.ReferenceIn(v) == nil {
 		return nil
