@@ -14,6 +14,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/privatedir"
 )
 
 // disk wraps the file system to hide write errors from Pebble. On such an error, Pebble would panic while holding
@@ -138,8 +140,9 @@ func (d *disk) Rename(old, name string) error {
 	return d.modify(name, func() error { return d.FS.Rename(old, name) })
 }
 
-func (d *disk) MkdirAll(name string, perm os.FileMode) error {
-	return d.modify(name, func() error { return d.FS.MkdirAll(name, perm) })
+// MkdirAll ignores the permissions that Pebble asks for, with which every user could read the store.
+func (d *disk) MkdirAll(name string, _ os.FileMode) error {
+	return d.modify(name, func() error { return d.FS.MkdirAll(name, privatedir.Mode) })
 }
 
 // Remove deletes a file. A failure does not stop the DB, because a leftover file is harmless and is removed at the next

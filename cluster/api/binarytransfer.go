@@ -100,17 +100,13 @@ func (r *chunkReader) Read(p []byte) (int, error) {
 
 // beginTransfer opens a stream for transferring the binary b, and reports whether the node agrees to the transfer.
 func (c *Client) beginTransfer(ctx context.Context, name string, b meta.Binary) (grpc.ClientStream, bool, error) {
-	proof, err := c.Prove(ctx)
-	if err != nil {
-		return nil, false, err
-	}
 	desc := &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}
 	s, err := c.Conn.NewStream(ctx, desc, "/"+service+"/"+MethodName(name))
 	if err != nil {
 		return nil, false, c.explain(ctx, err)
 	}
 	// Ignore a send error. If the stream has failed, awaitReply returns the error.
-	_ = s.SendMsg(&BinaryQuery{b, proof})
+	_ = s.SendMsg(&BinaryQuery{b})
 	accepted, err := c.awaitReply(ctx, s)
 	return s, accepted, err
 }

@@ -14,11 +14,11 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
+	"github.com/ramaworkshop/ramaworkshop/cluster/sameuser"
 )
 
 // Client calls the API of one node. It is safe for concurrent use.
@@ -51,7 +51,7 @@ const (
 // Dial returns a client for the node at the given address. It does not connect yet, so the first request reports any
 // connection error. Pass a nil tlsConfig if the node does not use TLS.
 func Dial(address string, tlsConfig *tls.Config, opts ...grpc.DialOption) (*Client, error) {
-	creds := insecure.NewCredentials()
+	creds := sameuser.Credentials()
 	if tlsConfig != nil {
 		creds = credentials.NewTLS(tlsConfig)
 	}
@@ -246,22 +246,6 @@ func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
 	return call[meta.Answer](ctx, c, "Do", &q)
 }
 
-// OrderAsOwner is like Order, but also works for commands that are restricted to the node's owner, such as deploying a
-// compiled module.
-//
-// With TLS, the client's certificate authorizes the command. Without TLS, a command rejected as unauthorized is resent
-// with proof that the caller can read the node's secret file.
-func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error) {
-	a, err := c.Order(ctx, q)
-	if !errors.Is(err, meta.ErrUnauthorized) || c.secure {
-		return a, err
-	}
-	if q.Proof, err = c.Prove(ctx); err != nil {
-		return a, err
-	}
-	return c.Order(ctx, q)
-}
-
 type byKey struct{}
 
 // As returns a context for sending commands on behalf of the given user. The operation log then records that user
@@ -282,7 +266,7 @@ func (c *Client) Do(ctx context.Context, a meta.Action) (meta.Answer, error) {
 		return meta.Answer{}, err
 	}
 	return withRetry(ctx, func(ctx context.Context) (meta.Answer, error) {
-		return c.OrderAsOwner(ctx, Order{Command: cmd})
+		return c.Order(ctx, Order{Command: cmd})
 	})
 }
 

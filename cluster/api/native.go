@@ -36,16 +36,12 @@ func (n Node) Available() bool {
 // BinaryQuery is a request to a node about one compiled module's binary.
 type BinaryQuery struct {
 	Binary meta.Binary `json:"binary"`
-	// Proof authorizes a caller that has no certificate. The methods of Client fill it in by calling Client.Prove.
-	Proof string `json:"proof,omitempty"`
 }
 
 // Shipment asks a node to upload its copy of a binary to the node named To.
 type Shipment struct {
 	Binary meta.Binary `json:"binary"`
 	To     string      `json:"to"`
-	// Proof is a credential for callers that have no TLS certificate. Client.Ship fills it in.
-	Proof string `json:"proof,omitempty"`
 }
 
 // Inspection asks a node to run a compiled module's binary. The Request field is the binary's input, an encoded
@@ -74,10 +70,7 @@ const transferTimeout = 10 * time.Minute
 func (c *Client) Ship(ctx context.Context, q Shipment) error {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
-	var err error
-	if q.Proof, err = c.Prove(ctx); err == nil {
-		_, err = call[Empty](ctx, c, "Ship", &q)
-	}
+	_, err := call[Empty](ctx, c, "Ship", &q)
 	return err
 }
 
@@ -86,13 +79,9 @@ const InspectLimit = time.Minute
 
 // Inspect makes the node run a previously uploaded module binary with the given request, and returns the outcome.
 func (c *Client) Inspect(ctx context.Context, b meta.Binary, request json.RawMessage) (*Inspected, error) {
-	proof, err := c.Prove(ctx)
-	if err != nil {
-		return nil, err
-	}
 	ctx, cancel := context.WithTimeout(ctx, InspectLimit+callTimeout)
 	defer cancel()
-	return call[*Inspected](ctx, c, "Inspect", &Inspection{BinaryQuery{b, proof}, request})
+	return call[*Inspected](ctx, c, "Inspect", &Inspection{BinaryQuery{b}, request})
 }
 
 // NotJoined is why a compiled module cannot be deployed to a node that the other nodes do not know.

@@ -50,9 +50,6 @@ type Service interface {
 	// Remove asks the leader to remove a node that is not running.
 	Remove(ctx context.Context, q *Removal) (Empty, error)
 
-	// SecretFile returns the path of the node's secret file. A caller without a certificate authenticates by proving
-	// that it can read this file (see Proof).
-	SecretFile(ctx context.Context, q *Empty) (string, error)
 	// Upload prepares this node to receive a binary. Call the returned store function with the binary's content. store
 	// is nil if the node already has an intact copy.
 	Upload(ctx context.Context, q *BinaryQuery) (store func(content io.Reader) error, err error)
@@ -136,7 +133,6 @@ type Node struct {
 type Order struct {
 	Command json.RawMessage `json:"command"` // encoded by meta.Command.Encode
 	Hops    int             `json:"hops,omitempty"`
-	Proof   string          `json:"proof,omitempty"` // authorizes a caller that has no certificate; see Client.Prove
 }
 
 // SourceQuery requests the module source code with the given hash.
@@ -288,7 +284,7 @@ func Register(s *grpc.Server, node Service, authorize func(ctx context.Context, 
 		method("Source", Service.Source), method("Log", Service.Log), method("Vouch", Service.Vouch),
 		method("Worker", Service.Worker), method("Conducts", Service.Conducts), method("Profile", Service.Profile),
 		method("Survey", Service.Survey), method("Drain", Service.Drain),
-		method("Remove", Service.Remove), method("SecretFile", Service.SecretFile), method("Ship", Service.Ship),
+		method("Remove", Service.Remove), method("Ship", Service.Ship),
 		method("Inspect", Service.Inspect), method("MissingSecrets", Service.MissingSecrets), unnumberedState(),
 	}, Streams: transfers}, g)
 }

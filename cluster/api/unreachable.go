@@ -15,6 +15,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/sameuser"
 )
 
 // These errors describe a failure to connect to a node. Test for them with errors.Is.
@@ -92,6 +94,8 @@ func (c *Client) explain(ctx context.Context, err error) error {
 	// The connection was accepted and the handshake failed. gRPC's error does not distinguish the possible causes, so
 	// probe the address.
 	switch found := c.lastProbe.identify(ctx, c.address); {
+	case found != secureNode && has(sameuser.Rule):
+		return unreachable(nil, ": %s", strings.TrimPrefix(trimGRPCError(text), "authentication handshake failed: "))
 	case found == stalled:
 		return unreachable(nil,
 			": the port accepts connections but does not respond. The process may be paused or overloaded")

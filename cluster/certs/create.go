@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/base64"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -85,9 +84,7 @@ func create(dir string, now time.Time, hosts ...string) (renewed bool, err error
 	if _, err := os.Lstat(filepath.Join(dir, GossipKey)); !errors.Is(err, fs.ErrNotExist) {
 		return renewed, err
 	}
-	key := make([]byte, 32)
-	rand.Read(key)
-	return renewed, writeFile(dir, GossipKey, []byte(base64.StdEncoding.EncodeToString(key)+"\n"), 0o600)
+	return renewed, writeFile(dir, GossipKey, newGossipKey(), 0o600)
 }
 
 // hostsOf returns the hosts in the certificate of a node.

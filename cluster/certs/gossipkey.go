@@ -1,20 +1,32 @@
 package certs
 
 import (
+	"crypto/rand"
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/rogpeppe/go-internal/lockedfile"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/privatedir"
 )
 
 // Gossip returns the gossip encryption key. encodedKey is the base64 value of the --encrypt flag. If encodedKey is
-// empty, Gossip reads the key from a file in dir.
+// empty, Gossip reads the key from a file in dir. If dir is empty too, it uses the key of this user.
 func Gossip(dir, encodedKey string) ([]byte, error) {
 	source := "the --encrypt key"
-	if encodedKey == "" && dir != "" {
+	if encodedKey == "" && dir == "" {
+		var err error
+		if source, encodedKey, err = userGossipKey(); err != nil {
+			return nil, fmt.Errorf("cannot store the key that keeps other users from joining this node: %w. Set HOME "+
+				"to a writable directory, or use --tls-dir", err)
+		}
+	} else if encodedKey == "" {
 		source = filepath.Join(dir, GossipKey)
 		b, err := os.ReadFile(source)
 		if errors.Is(err, fs.ErrPermission) {
@@ -26,13 +38,40 @@ func Gossip(dir, encodedKey string) ([]byte, error) {
 		}
 		encodedKey = strings.TrimSpace(string(b))
 	}
-	if encodedKey == "" && dir == "" {
-		return nil, nil
-	}
 	key, err := base64.StdEncoding.DecodeString(encodedKey)
 	if err != nil || len(key) != 16 && len(key) != 24 && len(key) != 32 { // never include the key in the error
 		return nil, fmt.Errorf(`%s must be 16, 24 or 32 bytes, encoded in base64: copy the key from another node. For a new `+
 			`cluster, generate a key with "head -c 32 /dev/urandom | base64"`, source)
 	}
 	return key, nil
+}
+
+// userGossipKey returns the key that the nodes of this user share if they have no certificates, and the name of its
+// file. It generates the key at first use. The file is locked, because the nodes of a cluster often start together.
+func userGossipKey() (file, encodedKey string, err error) {
+	config, err := os.UserConfigDir()
+	if err != nil {
+		return "", "", err
+	}
+	file = filepath.Join(config, "ramaworkshop", GossipKey)
+	if err := os.MkdirAll(filepath.Dir(file), privatedir.Mode); err != nil {
+		return "", "", err
+	}
+	f, err := lockedfile.OpenFile(file, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return "", "", err
+	}
+	content, err := io.ReadAll(f)
+	if err == nil && len(content) == 0 {
+		content = newGossipKey()
+		_, err = f.Write(content)
+	}
+	return file, strings.TrimSpace(string(content)), errors.Join(err, f.Close())
+}
+
+// newGossipKey returns the content of a key file with a random key.
+func newGossipKey() []byte {
+	key := make([]byte, 32)
+	rand.Read(key)
+	return []byte(base64.StdEncoding.EncodeToString(key) + "\n")
 }

@@ -41,13 +41,9 @@ func platformsOf(nodes []api.Node) (platforms []string) {
 }
 
 // Platform returns the GOOS/GOARCH for which to build a compiled module, based on the platforms of the cluster's nodes.
-// A non-empty goos or goarch narrows the choice. Platform fails if no suitable node exists or the caller is not
-// authorized to deploy binaries.
+// A non-empty goos or goarch narrows the choice. Platform fails if no suitable node exists.
 func Platform(ctx context.Context, node *api.Client, goos, goarch string) (string, error) {
 	nodes, err := nativeNodes(ctx, node)
-	if err == nil {
-		_, err = node.Prove(ctx)
-	}
 	if err != nil {
 		return "", err
 	}
@@ -240,7 +236,7 @@ func (c *Cluster) download(ctx context.Context, i *meta.Instance, store binaries
 		}
 		err = from.Download(ctx, *i.Binary, func(content io.Reader) error { return store.Put(*i.Binary, content) })
 		from.Close()
-		if err == nil || errors.Is(err, meta.ErrUnauthorized) || ctx.Err() != nil {
+		if err == nil || ctx.Err() != nil {
 			return err
 		}
 		reasons = append(reasons, err.Error())

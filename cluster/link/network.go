@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
+	"github.com/ramaworkshop/ramaworkshop/cluster/sameuser"
 )
 
 // preface is the first data that each side of a tcpConn sends. It must never change, so that any two releases reach the
@@ -24,10 +24,10 @@ import (
 //   - The listener sends its reason for refusing the connection, if any.
 const preface = "ramalink frames 1\r\n\r\n\r\n\n"
 
-// credentialsOf returns the same TLS handshake that a node's RPC port uses.
+// credentialsOf returns the same handshake that a node's RPC port uses.
 func credentialsOf(tlsConfig *tls.Config) credentials.TransportCredentials {
 	if tlsConfig == nil {
-		return insecure.NewCredentials()
+		return sameuser.Credentials()
 	}
 	return credentials.NewTLS(tlsConfig)
 }

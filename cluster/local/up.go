@@ -13,6 +13,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
+	"github.com/ramaworkshop/ramaworkshop/internal/privatedir"
 	"github.com/ramaworkshop/ramaworkshop/internal/protocol"
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
@@ -107,6 +108,9 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node)
 		return nil, err
 	}
 	if err := c.checkProtocol(ctx, k.Nodes); err != nil {
+		return nil, err
+	}
+	if err := privatedir.Restrict(c.dir); err != nil { // the nodes' logs can quote records
 		return nil, err
 	}
 	if err := os.MkdirAll(c.path("cut"), 0o755); err != nil {

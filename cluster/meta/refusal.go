@@ -26,8 +26,6 @@ var (
 	ErrVersion     = &Refusal{Kind: "version", Text: "the state was modified concurrently"}
 	ErrToken       = &Refusal{Kind: "token", Text: "unknown or invalid token"}
 	ErrFormat      = &Refusal{Kind: "format", Text: "the data was written by a newer release of ramaworkshop"}
-
-	ErrUnauthorized = &Refusal{Kind: "unauthorized", Text: "the caller may not manage compiled modules"}
 )
 
 // Error returns r.Text.

@@ -32,13 +32,9 @@ func (f *dataDir) binaries() binaries.Store {
 	return s
 }
 
-// checkBinary checks that the caller may store and run the binary on this node. It skips the check of the protocol
-// version, which is unknown until the binary has run.
-func (n *Node) checkBinary(ctx context.Context, q *api.BinaryQuery) error {
-	if err := n.authorize(ctx, q.Proof); err != nil {
-		return err
-	}
-	b := q.Binary
+// checkBinary checks that this node may store and run the binary. It skips the check of the protocol version, which is
+// unknown until the binary has run.
+func (n *Node) checkBinary(b meta.Binary) error {
 	b.Protocol = api.Protocol
 	if err := n.checkRunnable(meta.Deployment{Binary: &b}); err != nil {
 		return err
@@ -47,8 +43,8 @@ func (n *Node) checkBinary(ctx context.Context, q *api.BinaryQuery) error {
 }
 
 // Upload implements api.Service.
-func (n *Node) Upload(ctx context.Context, q *api.BinaryQuery) (store func(io.Reader) error, err error) {
-	if err := n.checkBinary(ctx, q); err != nil || n.data.binaries().Renew(q.Binary) == nil {
+func (n *Node) Upload(_ context.Context, q *api.BinaryQuery) (store func(io.Reader) error, err error) {
+	if err := n.checkBinary(q.Binary); err != nil || n.data.binaries().Renew(q.Binary) == nil {
 		return nil, err
 	}
 	return func(content io.Reader) error {
@@ -61,10 +57,7 @@ func (n *Node) Upload(ctx context.Context, q *api.BinaryQuery) (store func(io.Re
 }
 
 // Download implements api.Service.
-func (n *Node) Download(ctx context.Context, q *api.BinaryQuery) (io.ReadCloser, error) {
-	if err := n.authorize(ctx, q.Proof); err != nil {
-		return nil, err
-	}
+func (n *Node) Download(_ context.Context, q *api.BinaryQuery) (io.ReadCloser, error) {
 	return n.openBinary(q.Binary)
 }
 
@@ -83,13 +76,7 @@ func (n *Node) openBinary(b meta.Binary) (*os.File, error) {
 }
 
 // Ship implements api.Service by uploading a binary to another node.
-//
-// Ship requires the same authorization as Download. Otherwise, in a cluster without certificates, any local user could
-// obtain the binary by starting a node and shipping the binary to it.
 func (n *Node) Ship(ctx context.Context, q *api.Shipment) (api.Empty, error) {
-	if err := n.authorize(ctx, q.Proof); err != nil {
-		return api.Empty{}, err
-	}
 	nodes := n.members.all()
 	at := slices.IndexFunc(nodes, func(m member) bool { return m.Name == q.To })
 	if at < 0 {
@@ -109,7 +96,7 @@ func (n *Node) Ship(ctx context.Context, q *api.Shipment) (api.Empty, error) {
 
 // Inspect implements api.Service.
 func (n *Node) Inspect(ctx context.Context, q *api.Inspection) (*api.Inspected, error) {
-	if err := n.checkBinary(ctx, &q.BinaryQuery); err != nil {
+	if err := n.checkBinary(q.Binary); err != nil {
 		return nil, err
 	}
 	if err := n.verifyBinary(q.Binary); err != nil {

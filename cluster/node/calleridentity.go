@@ -102,7 +102,7 @@ func (n *Node) checkCluster(ctx context.Context) error {
 const nodeOnlyMethods = "Vouch Survey " + conductor.ServiceName
 
 // authorizeCall rejects calls from nodes of other clusters. With TLS, it also keeps clients from calling
-// nodeOnlyMethods. Without TLS, any local process may call those methods.
+// nodeOnlyMethods. Without TLS, any process of the node's user may call those methods.
 func (n *Node) authorizeCall(ctx context.Context, method string) error {
 	if err := n.checkCluster(ctx); err != nil {
 		return err

@@ -46,7 +46,7 @@ type Config struct {
 	Expect int
 	Roles  []string
 	// Encrypt is the gossip encryption key in base64. TLSDir is a directory of certificates, created by package certs.
-	// If Encrypt is empty, the gossip key is read from TLSDir.
+	// If Encrypt is empty, the gossip key is read from TLSDir, or else from the user's configuration directory.
 	Encrypt, TLSDir string
 	Log             *slog.Logger
 	// Worker is the command line that starts a worker process.
@@ -147,7 +147,7 @@ func (c *Config) check() error {
 	}
 	if exposed != "" && c.TLSDir == "" {
 		errs = append(errs, fmt.Errorf("%s is reachable from other machines and requires certificates. Without "+
-			`certificates, anyone who can connect to a node can run programs on it. Run "ramaworkshop tls init --tls-dir `+
+			`certificates, a node can authenticate only the users of its own machine. Run "ramaworkshop tls init --tls-dir `+
 			`tls" once to create the certificates and a gossip key. Then copy the tls directory to each node, and start the `+
 			"nodes with --tls-dir tls", exposed))
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/privatedir"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -24,7 +25,6 @@ import (
 //	modules/STORE/WORKER/     a worker's data
 //	modules/STORE/owner.json  identifies the module launch that the data belongs to
 //	binaries/SHA256           the executable of a compiled module
-//	native-secret             lets callers without a certificate manage compiled modules
 //	orphaned/                 module data that is unknown to the cluster, and damaged copies of node/
 //	started-ID                a marker file, used to detect that the directory has been copied
 //	disk-probe                rewritten every second to detect a slow or stalled disk
@@ -89,6 +89,17 @@ func HasData(dir string) bool {
 	// Ignore the error. If the directory is unreadable, opening the data directory fails later and reports the problem.
 	entries, _ := os.ReadDir(filepath.Join(dir, "node"))
 	return len(entries) > 0
+}
+
+// restrictAccess keeps other users from reading the node's data. It leaves the data directory itself unchanged, because
+// that can be a directory with other purposes, such as the user's home.
+func (f *dataDir) restrictAccess() error {
+	for _, name := range []string{"node", "modules", "orphaned", "logs"} {
+		if err := privatedir.Restrict(filepath.Join(f.dir, name)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // openDataDir opens or creates the data directory of the named node, and replaces the node's store if the store is

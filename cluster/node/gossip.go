@@ -273,10 +273,15 @@ func (m *members) checkCompatible(name string, tags map[string]string) error {
 	}
 	// A node of v0.12.0 or earlier refuses this one in turn, because it misses the tag "format".
 	if theirs := protocol.Parse(tags[tagProtocol], tags[tagVersion]); theirs.Number != protocol.Number {
-		return fmt.Errorf("%w: stop all nodes, and start them with the same release. They keep their data",
-			protocol.Mismatch(m.name, protocol.Own, name, theirs))
+		return mismatchError(m.name, name, theirs)
 	}
 	return nil
+}
+
+// mismatchError returns the error of the node named self for a peer with another protocol number.
+func mismatchError(self, peer string, theirs protocol.Version) error {
+	return fmt.Errorf("%w: stop all nodes, and start them with the same release. They keep their data",
+		protocol.Mismatch(self, protocol.Own, peer, theirs))
 }
 
 // decodeTags decodes Serf's tag format: the byte 255, followed by MessagePack.

@@ -22,6 +22,7 @@ import (
 )
 
 // serveHTTP starts the HTTP server. If the cluster uses TLS, every route except /healthz and /readyz requires a token.
+// Otherwise, only the node's user may use those routes.
 //
 // /healthz is the liveness probe. /readyz succeeds while the cluster has a leader and can serve modules. /rest serves
 // module data, /api serves cluster information, and /metrics serves Prometheus metrics. All other paths belong to the
@@ -90,7 +91,11 @@ func (n *Node) serveHTTP(l net.Listener) {
 	for _, pattern := range webui.Profiles {
 		mux.Handle(pattern, s.interruptible(pages))
 	}
-	s.Handler, s.TLSConfig = via.strip(n.checkOrigin(via, s.admit(mux))), n.httpTLS
+	handler := n.checkOrigin(via, s.admit(mux))
+	if n.clientTLS == nil {
+		handler, s.ConnContext = requireSameUser(handler), withCallerCheck
+	}
+	s.Handler, s.TLSConfig = via.strip(handler), n.httpTLS
 	s.ReadHeaderTimeout, s.IdleTimeout = 5*time.Second, 2*time.Minute
 	s.ErrorLog = log.New(httpErrorLog{n.log}, "", 0)
 	n.stopHTTP = func() { n.drainHTTP(s) }

@@ -178,9 +178,12 @@ func (m *members) join(address string) error {
 		return fmt.Errorf("cannot reach a node at %s (%s)", address, cause)
 	case has("timeout"):
 		return fmt.Errorf("%s accepts connections but does not respond: the process may be paused or overloaded", address)
-	case has("decrypt"), has("encrypt") && !speaksOtherProtocol(address):
+	case has("decrypt"):
 		return fmt.Errorf("cannot exchange gossip with the node at %s: check that both nodes use the same gossip key, from "+
-			"--encrypt or --tls-dir (%s)", address, cause)
+			"--encrypt or --tls-dir. Without those flags, they must run as one user, with one home directory (%s)",
+			address, cause)
+	case has("is not encrypted") && !speaksOtherProtocol(address): // only v0.12.0 and earlier send plain gossip
+		return mismatchError(m.name, "the node at "+address, protocol.Version{})
 	case closedByPeer && !speaksOtherProtocol(address):
 		// Omit the cause. It names the local port, which would make every retry look like a new error to log.
 		return fmt.Errorf("%s closed the connection before completing the gossip exchange: check the network between "+
@@ -190,8 +193,11 @@ func (m *members) join(address string) error {
 		"by default (%s)", address, cause)
 }
 
-// speaksOtherProtocol reports whether an HTTP or gRPC server listens at address. Without this check, passing such an
-// address to --join would give a misleading encryption error.
+// encryptedGossip is the first byte of every encrypted message of memberlist.
+const encryptedGossip = 10
+
+// speaksOtherProtocol reports whether a server other than gossip, such as an HTTP or gRPC server, listens at address.
+// Without this check, passing such an address to --join would give a misleading error.
 func speaksOtherProtocol(address string) bool {
 	conn, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {
@@ -202,5 +208,5 @@ func speaksOtherProtocol(address string) bool {
 	io.WriteString(conn, "HEAD /healthz HTTP/1.0\r\n\r\n")
 	var first [1]byte
 	n, _ := conn.Read(first[:])
-	return n > 0 && (first[0] == 'H' || first[0] == 0) // an HTTP/1 response starts with 'H', an HTTP/2 frame with 0
+	return n > 0 && first[0] != encryptedGossip
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
+	"github.com/ramaworkshop/ramaworkshop/internal/privatedir"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -84,7 +85,7 @@ func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 			return fmt.Errorf("%s %w", dir, errForeignStore)
 		}
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := os.MkdirAll(dir, privatedir.Mode); err != nil {
 		return err
 	}
 	if exists {
@@ -132,7 +133,7 @@ func (f *dataDir) orphan(store uint64) (string, error) {
 // followed by a timestamp.
 func (f *dataDir) setAside(path, prefix string) (string, error) {
 	to := filepath.Join(f.dir, "orphaned", prefix+"-"+time.Now().UTC().Format("20060102T150405.000"))
-	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(to), privatedir.Mode); err != nil {
 		return "", err
 	}
 	if err := durable.SyncDir(f.dir); err != nil {

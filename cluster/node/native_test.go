@@ -3,10 +3,8 @@
 package node
 
 import (
-	"context"
 	"errors"
 	"io"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -42,7 +40,7 @@ func wantError(t *testing.T, what string, err error, want string) {
 	}
 }
 
-// TestNativeAuthorization checks who may deploy a binary, and to which nodes. Only node1 and node2 allow native code.
+// TestNativeAuthorization checks to which nodes a binary can be deployed. Only node1 and node2 allow native code.
 // The commands are sent to a follower, which forwards them.
 func TestNativeAuthorization(t *testing.T) {
 	t.Parallel()
@@ -53,48 +51,7 @@ func TestNativeAuthorization(t *testing.T) {
 	suite.Eventually(t, "all nodes know each other", func() bool {
 		return !slices.ContainsFunc(nodes, func(n *Node) bool { return len(n.members.all()) < 3 })
 	})
-	expectUnauthorized := func(actions ...meta.Action) {
-		t.Helper()
-		for _, n := range nodes {
-			elsewhere := api.Proof(n.secret, &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1})
-			c := dialNode(t, n)
-			for _, a := range actions {
-				for _, proof := range []string{"", elsewhere} {
-					order := api.Order{Command: must[[]byte](t)(meta.Command{Do: a}.Encode()), Proof: proof}
-					var err error
-					suite.Eventually(t, "a leader answers", func() bool { _, err = c.Order(ctx, order); return !api.Later(err) })
-					if !errors.Is(err, meta.ErrUnauthorized) {
-						t.Errorf("%T through %s with the proof %q: %v", a, n.cfg.Name, proof, err)
-					}
-				}
-			}
-		}
-	}
 	launch := nativeLaunch("node1", "node2", "node3")
-	update := meta.Update{Module: "shop", Source: []byte("types"), Deployment: launch.Deployment}
-	expectUnauthorized(&launch, &meta.LaunchReplicated{Launch: launch}, &meta.Restore{Launch: launch}, &update,
-		&meta.Mend{Update: update})
-
-	secret := filepath.Join(nodes[0].Data(), api.SecretName)
-	if mode := must[os.FileInfo](t)(os.Stat(secret)).Mode(); mode != 0o600 {
-		t.Errorf("the secret has the mode %v", mode)
-	}
-	if err := os.WriteFile(secret, []byte("a guess"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	_, inspected := first.Inspect(ctx, scriptBinary, nil)
-	for what, err := range map[string]error{
-		"upload": first.Upload(ctx, scriptBinary, strings.NewReader(script)), "inspect": inspected,
-		"download": first.Download(ctx, scriptBinary, func(io.Reader) error { return nil }),
-		"ship":     first.Ship(ctx, api.Shipment{Binary: scriptBinary, To: "node2"}),
-	} {
-		if !errors.Is(err, meta.ErrUnauthorized) {
-			t.Errorf("%s with a wrong secret: %v", what, err)
-		}
-	}
-	if err := os.WriteFile(secret, nodes[0].secret, 0o600); err != nil {
-		t.Fatal(err)
-	}
 
 	interrupted := io.MultiReader(strings.NewReader(script[:9]), iotest.ErrReader(errors.New("interrupted")))
 	wantError(t, "interrupted upload", first.Upload(ctx, scriptBinary, interrupted), "interrupted")
@@ -128,9 +85,6 @@ func TestNativeAuthorization(t *testing.T) {
 		t.Fatalf("launch: %+v, %v", m, err)
 	}
 	scale := meta.Scale{Module: "shop", Nodes: []string{"node3"}}
-	expectUnauthorized(&scale, &meta.ScaleReplicated{Scale: scale},
-		&meta.Update{Module: "shop"}, &meta.Replace{Module: "shop"},
-		&meta.Rebuild{Module: "shop"})
 	_, err = follower.Do(ctx, &scale)
 	wantError(t, "scale to node3", err, "--allow-native")
 
@@ -149,8 +103,7 @@ func TestNativeAuthorization(t *testing.T) {
 	suite.Eventually(t, "the unused binary is deleted", collected)
 }
 
-// TestNativeWithCertificates checks that a TLS client certificate is enough to authorize deploying a binary. The node
-// must therefore not create a secret file, which only clusters without TLS need.
+// TestNativeWithCertificates checks that a TLS client certificate is enough to deploy a binary.
 func TestNativeWithCertificates(t *testing.T) {
 	t.Parallel()
 	cfg := config(t, "node1")
@@ -167,8 +120,5 @@ func TestNativeWithCertificates(t *testing.T) {
 	launch := nativeLaunch("node1")
 	if _, err := doAndWait(t, c, "shop", &launch); err != nil {
 		t.Error(err)
-	}
-	if _, err := os.Stat(filepath.Join(n.Data(), api.SecretName)); err == nil || n.authorize(context.Background(), "") == nil {
-		t.Error("the node has a secret, or authorizes a caller without a certificate")
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/sameuser"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 )
@@ -54,9 +55,6 @@ type Node struct {
 	problems      problemLog
 	lastState     atomic.Pointer[meta.State] // the latest cluster state that the node has acted on
 
-	// To deploy a compiled module, a client must prove that it knows this secret, which is stored in the file
-	// api.SecretName. With TLS, client certificates serve that purpose, and secret is nil.
-	secret   []byte
 	admitMu  sync.Mutex    // held by the leader while it checks and applies a deployment
 	fetchSem chan struct{} // a semaphore, held while a binary is fetched
 
@@ -95,13 +93,14 @@ func (n *Node) open() (err error) {
 	cfg := &n.cfg
 	// Make Stop wait for the handlers, because they use the data directory.
 	options := append(api.ServerOptions(), grpc.WaitForHandlers(true))
+	creds := sameuser.Credentials()
 	if cfg.TLSDir != "" {
 		server, out, err := certs.Node(cfg.TLSDir)
 		if err != nil {
 			return err
 		}
 		n.clientTLS = out
-		options = append(options, grpc.Creds(credentials.NewTLS(server)))
+		creds = credentials.NewTLS(server)
 		if cfg.https {
 			n.httpTLS = certs.Web(server)
 		}
@@ -110,7 +109,7 @@ func (n *Node) open() (err error) {
 	if err != nil {
 		return err
 	}
-	n.server = grpc.NewServer(options...)
+	n.server = grpc.NewServer(append(options, grpc.Creds(creds))...)
 	var listener, httpListener net.Listener
 	defer func() {
 		for _, l := range []net.Listener{listener, httpListener} {
@@ -144,10 +143,10 @@ func (n *Node) open() (err error) {
 	n.raftService = &conductor.Service{
 		DB: n.data.db, Authorize: n.authorizeCall, Dial: n.dialMember, Isolated: cfg.isIsolated,
 	}
-	if err := n.data.detectCopy(); err != nil {
+	if err := n.data.restrictAccess(); err != nil {
 		return err
 	}
-	if err := n.createSecret(); err != nil {
+	if err := n.data.detectCopy(); err != nil {
 		return err
 	}
 	saved, err := n.data.savedState()

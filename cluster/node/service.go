@@ -52,7 +52,6 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 
 // Do implements api.Service.
 func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
-	authErr := n.authorize(ctx, q.Proof)
 	if c := n.conductor(); c != nil && c.Leads() {
 		cmd, err := meta.DecodeCommand(q.Command)
 		if err != nil {
@@ -64,7 +63,7 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 			defer n.admitMu.Unlock()
 			var s *meta.State
 			if s, err = c.Fresh(ctx); err == nil && !s.Applied(cmd.ID) {
-				err = admit(cmd.Do, s, n.members.all(), authErr)
+				err = admit(cmd.Do, s, n.members.all())
 			}
 			if err == nil {
 				_, _, err = s.Apply(cmd) // keep a refused command, which may hold source code, out of the Raft log
@@ -80,13 +79,7 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 		return answer, err
 	}
 	return forward(ctx, n, q.Hops, requestTimeout, func(ctx context.Context, p *api.Client) (meta.Answer, error) {
-		order := api.Order{Command: q.Command, Hops: q.Hops + 1}
-		if authErr != nil {
-			// The caller is not authorized to run native code. Forward the command without this node's credentials, so
-			// that the caller does not gain this node's privileges.
-			return p.Order(ctx, order)
-		}
-		return p.OrderAsOwner(ctx, order)
+		return p.Order(ctx, api.Order{Command: q.Command, Hops: q.Hops + 1})
 	})
 }
 

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/privatedir"
 )
 
 // dirLevels is the number of directory levels that the supervisor may have to create: modules/STORE/WORKER.
@@ -13,7 +15,7 @@ const dirLevels = 3
 //
 // Even existing parents need a sync: their creator may not have synced them, and Pebble will not.
 func makeDir(dir string, sync func(dir string) error) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := os.MkdirAll(dir, privatedir.Mode); err != nil {
 		return err
 	}
 	for range dirLevels {

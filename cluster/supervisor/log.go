@@ -12,6 +12,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/privatedir"
 )
 
 // defaultLogLen is the default size, in bytes, at which a worker's log is rotated.
@@ -44,7 +46,7 @@ func openLog(path string, maxSize int64) (*logFile, error) {
 }
 
 func (l *logFile) open() error {
-	if err := os.MkdirAll(filepath.Dir(l.path), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(l.path), privatedir.Mode); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(l.path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)

@@ -74,7 +74,7 @@ func newTokenCreate() *cobra.Command {
 				"shown again:\n",
 				created.Called(), created.Role, formatExpiry(created.Token, "revoked"))
 			if _, err = fmt.Fprintln(cmd.OutOrStdout(), created.Text); err == nil && tlsConfig == nil {
-				fmt.Fprintln(w, "The nodes have no certificates, so they accept local requests without a token.")
+				fmt.Fprintln(w, "The nodes have no certificates, so they need no token, and accept only their own user.")
 			}
 			return err
 		},

@@ -1,0 +1,102 @@
+// Package sameuser authenticates the connections of a cluster that has no certificates. Such a cluster listens only on
+// loopback, so the operating system knows which user owns the other end of each connection.
+package sameuser
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+)
+
+// Rule begins every error of this package, so that a caller can recognize one that gRPC has reduced to text.
+const Rule = "without certificates, only the user who runs a node can use it"
+
+var (
+	errOtherUser = errors.New(Rule + ", and this connection is between two users. " +
+		"Run both programs as one user, or give the nodes certificates with --tls-dir")
+	errNoSocket = errors.New("no open socket is visible at the other end")
+)
+
+// root is the name of the superuser, as socketOwner returns it on Linux. The superuser can read a node's files anyway.
+const root = "0"
+
+// CheckCaller returns an error unless an accepted connection comes from this process's user, or from root.
+func CheckCaller(conn net.Conn) error {
+	self, err := currentUser()
+	if err != nil {
+		return lookupError(err)
+	}
+	caller, err := socketOwner(addrPort(conn.RemoteAddr()), addrPort(conn.LocalAddr()))
+	if err != nil {
+		return lookupError(err)
+	}
+	if caller != self && caller != root {
+		return errOtherUser
+	}
+	return nil
+}
+
+// checkServer returns an error if a dialed connection leads to another user's port on loopback. That user could have
+// taken the port of a node or a worker that has stopped. Root may connect to any user's port.
+func checkServer(conn net.Conn) error {
+	self, err := currentUser()
+	if err != nil {
+		return lookupError(err)
+	}
+	address := addrPort(conn.RemoteAddr())
+	if self == root || !address.Addr().IsLoopback() {
+		return nil
+	}
+	// Look up the listener, because the connection's other end has no owner until the server has accepted it.
+	server, err := socketOwner(address, netip.AddrPort{})
+	if err != nil {
+		return lookupError(err)
+	}
+	if server != self {
+		return errOtherUser
+	}
+	return nil
+}
+
+func lookupError(err error) error {
+	return fmt.Errorf("%s, and the user of this connection is unknown (%w). "+
+		"If the node is running, give it certificates with --tls-dir", Rule, err)
+}
+
+// addrPort converts a TCP address. For any other address, it returns the zero value, which matches no socket.
+func addrPort(a net.Addr) netip.AddrPort {
+	tcp, _ := a.(*net.TCPAddr)
+	address := tcp.AddrPort()
+	return netip.AddrPortFrom(address.Addr().Unmap(), address.Port())
+}
+
+// Credentials returns credentials for unencrypted connections, whose handshakes check the user at the other end. The
+// handshakes exchange no data. A server closes a refused connection silently, and the client's own check explains why.
+func Credentials() credentials.TransportCredentials { return checked{insecure.NewCredentials()} }
+
+type checked struct {
+	credentials.TransportCredentials
+}
+
+func (c checked) ClientHandshake(ctx context.Context, authority string, conn net.Conn) (
+	net.Conn, credentials.AuthInfo, error,
+) {
+	if err := checkServer(conn); err != nil {
+		return nil, nil, err
+	}
+	return c.TransportCredentials.ClientHandshake(ctx, authority, conn)
+}
+
+func (c checked) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	if err := CheckCaller(conn); err != nil {
+		return nil, nil, err
+	}
+	return c.TransportCredentials.ServerHandshake(conn)
+}
+
+func (c checked) Clone() credentials.TransportCredentials { return c }
