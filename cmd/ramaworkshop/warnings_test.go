@@ -26,7 +26,6 @@ stored in $$accepted as a     | 0   | 0    | 0      | 0     | 0      | 0       |
 which has no key "k3"         | 1   | 1    | 1      | 1     | 1      | 0       | 0      | 1    | 1
 has no field "nmae"           | 1   | 1    | 1      | 0     | 1      | 0       | 0      | 1    | 1
 but the key is stored on task | 1   | 1    | 1      | 0     | 0      | 0       | 0      | 1    | 1
-unexported fields of type     | 1   | 1    | 1      | 1     | 1      | 0       | 0      | 1    | 1
 discards the error            | 1   | 1    | 0      | 0     | 1      | 0       | 0      | 1    | 1`
 
 // exerciseWith copies Go files into the exercise mend-the-counts of a new workshop folder. It returns a function that

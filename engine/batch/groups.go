@@ -37,7 +37,7 @@ func (x *index) reserve(n int) {
 // separator.
 func appendKeys(b []byte, keys []any) []byte {
 	for _, k := range keys {
-		b = value.AppendKey(b, k)
+		b = value.AppendWholeKey(b, k)
 	}
 	return b
 }

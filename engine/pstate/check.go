@@ -99,7 +99,7 @@ func (s *Schema) check(v any) error {
 			return bad()
 		}
 		for k, e := range m.All() {
-			if err := s.Key.checkKey(k); err != nil {
+			if err := s.Key.checkKey(k, s.Subindexed); err != nil {
 				return err
 			}
 			if err := s.Elem.check(e); err != nil {
@@ -112,7 +112,7 @@ func (s *Schema) check(v any) error {
 			return bad()
 		}
 		for e := range set.All() {
-			if err := s.Elem.checkKey(e); err != nil {
+			if err := s.Elem.checkKey(e, s.Subindexed); err != nil {
 				return err
 			}
 		}
@@ -158,12 +158,16 @@ func (s *Schema) classTakes(v any) bool {
 	return k != value.KindNone && (s.Class == value.KindNone || s.Class == k)
 }
 
-// checkKey checks a key of a map or an element of a set, which may not be nil.
-func (s *Schema) checkKey(k any) error {
+// checkKey checks a key of a map or an element of a set, which may not be nil. ofRow is set if k becomes part of
+// the key of a row.
+func (s *Schema) checkKey(k any, ofRow bool) error {
 	if k == nil || !s.classTakes(k) {
 		return &SchemaError{nil, keyOfClass + s.String(), describe(k)}
 	}
-	return checkDepth(k)
+	if err := checkDepth(k); err != nil || !ofRow {
+		return err
+	}
+	return value.CheckKey(k)
 }
 
 // checkDepth refuses what could be written but not read again.
@@ -215,11 +219,11 @@ func (c *coll) check(k, v any) (*place, error) {
 			return nil, under(c.pl.s.unknownKey(k), c.where()...)
 		}
 	case MapSchema:
-		if err := c.pl.s.Key.checkKey(k); err != nil {
+		if err := c.pl.s.Key.checkKey(k, true); err != nil {
 			return nil, under(err, c.where()...)
 		}
 	case SetSchema:
-		if err := c.pl.s.Elem.checkKey(k); err != nil {
+		if err := c.pl.s.Elem.checkKey(k, true); err != nil {
 			return nil, under(err, c.where()...)
 		}
 		return q, nil

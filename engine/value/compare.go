@@ -17,8 +17,7 @@ func rank(k Kind) int {
 	return int(k)
 }
 
-// Compare orders two values: negative, zero or positive. Zero means that they are the same key. That implies Equal,
-// except for records that differ only in a BinaryField that follows other fields.
+// Compare orders two values: negative, zero or positive. Zero means that they are equal.
 func Compare(a, b any) int {
 	switch x := a.(type) {
 	case string:
@@ -226,7 +225,7 @@ func compareRecords(x, y *Record) int {
 	if c := strings.Compare(x.t.Name, y.t.Name); c != 0 {
 		return c
 	}
-	nx, ny := len(x.vals)-x.t.unkeyed, len(y.vals)-y.t.unkeyed
+	nx, ny := len(x.vals), len(y.vals)
 	for i := range min(nx, ny) {
 		if x.t.RecordType != y.t.RecordType {
 			if c := strings.Compare(x.t.Fields[i], y.t.Fields[i]); c != 0 {
@@ -236,9 +235,6 @@ func compareRecords(x, y *Record) int {
 		if c := Compare(x.vals[i], y.vals[i]); c != 0 {
 			return c
 		}
-	}
-	if nx == ny && x.t.unkeyed > 0 && !slices.EqualFunc(x.vals[nx:], y.vals[ny:], Equal) {
-		warnUnkeyed(x.t.RecordType)
 	}
 	return nx - ny
 }

@@ -82,7 +82,7 @@ func plain(v any) any {
 // walk is the state of a conversion by From.
 type walk struct {
 	depth int
-	// lost, if not nil, is set when an unexported field is dropped, instead of a warning being issued: an enclosing
+	// lost, if not nil, is set when an unexported field is dropped, instead of the conversion failing: an enclosing
 	// struct can preserve the field with its MarshalBinary method.
 	lost *bool
 }

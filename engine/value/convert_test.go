@@ -307,23 +307,24 @@ func TestBinaryRecord(t *testing.T) {
 // TestBinaryRecordOfEarlierRelease checks that a record is still readable without its MarshalBinary output. Earlier
 // releases stored such records, with only the exported fields.
 func TestBinaryRecordOfEarlierRelease(t *testing.T) {
-	warnings := collectWarnings(t)
 	old := value.NewRecord(value.RecordTypeOf("value_test.filter", "k"), int64(3))
 	var f filter
 	if err := old.As(&f); err != nil || f.K != 3 {
 		t.Errorf("got %+v, %v", f, err)
 	}
 	now, other := mustConvert(t, filter{3, []byte{1}}), mustConvert(t, filter{3, []byte{2}})
-	if !bytes.Equal(value.AppendKey(nil, now), value.AppendKey(nil, old)) || !value.MapOf(old, nil).Has(now) {
+	if !bytes.Equal(value.AppendKey(nil, now), value.AppendKey(nil, old)) {
 		t.Error("the stored key is not found")
 	}
-	if len(*warnings) != 1 || !strings.Contains((*warnings)[0], "by their exported fields only") {
-		t.Errorf("warnings: %q", *warnings)
+	if bytes.Equal(value.AppendWholeKey(nil, now), value.AppendWholeKey(nil, other)) || value.Compare(now, other) >= 0 {
+		t.Error("records with different encodings are one key in memory")
 	}
 	for name, c := range containers(now) {
-		isKey := strings.Contains(name, "key") || value.KindOf(c) == value.KindSet
-		if got := value.Equal(c, containers(other)[name]); got != isKey {
-			t.Errorf("%s: Equal is %v for different encodings", name, got)
+		if value.Equal(c, containers(other)[name]) {
+			t.Errorf("%s: Equal is true for different encodings", name)
+		}
+		if value.CheckKey(c) == nil {
+			t.Errorf("%s: accepted as the key of a row", name)
 		}
 	}
 }
@@ -335,7 +336,7 @@ type marshalOnly struct {
 
 func (marshalOnly) MarshalBinary() ([]byte, error) { return nil, nil }
 
-func TestUnexportedFieldWarning(t *testing.T) {
+func TestUnexportedFields(t *testing.T) {
 	type tagged struct {
 		A int
 		b int `rama:"-"`
@@ -351,15 +352,12 @@ func TestUnexportedFieldWarning(t *testing.T) {
 	}{
 		{partial{A: 1}, ""},
 		{tagged{1, 2}, ""},
-		{[]partial{{1, 2}, {3, 4}}, "the unexported fields of type value_test.partial (b) are dropped"},
+		{[]partial{{1, 2}, {3, 4}}, "the unexported fields of type value_test.partial (b) hold data"},
 		{marshalOnly{1, 2}, "add an UnmarshalBinary method"},
-		{promoted{note: "n"}, "type value_test.promoted (embedsFilter, note)"},
+		{promoted{note: "n"}, "type value_test.promoted (note)"},
 	} {
-		warnings := collectWarnings(t)
-		mustConvert(t, c.v)
-		mustConvert(t, c.v)
-		if got := strings.Join(*warnings, ""); len(*warnings) != min(len(c.want), 1) || !strings.Contains(got, c.want) {
-			t.Errorf("%+v: got %q, want %q", c.v, *warnings, c.want)
+		if _, err := value.From(c.v); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%+v: got %v, want %q", c.v, err, c.want)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import "github.com/cespare/xxhash/v2"
 // always have equal hashes. Stored data is partitioned by this hash, so the function is part of the storage format.
 func Hash(v any) uint64 {
 	var buf [128]byte
-	return xxhash.Sum64(append(appendKey(buf[:0], v, false), HashSalt...))
+	return xxhash.Sum64(append(AppendKey(buf[:0], v), HashSalt...))
 }
 
 // HashSalt turns Hash into another function, to find the results that depend on it. Only a process that keeps no data

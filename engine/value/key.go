@@ -49,11 +49,31 @@ const (
 	numLongMore = 0x02
 )
 
-// AppendKey appends the ordered encoding of v.
-func AppendKey(b []byte, v any) []byte { return appendKey(b, v, true) }
+// AppendKey appends the ordered encoding of v. The encoding omits a BinaryField that follows other fields; see CheckKey.
+func AppendKey(b []byte, v any) []byte { return appendKey(b, v, false) }
 
-// appendKey is AppendKey. If warn is true, it warns of a BinaryField that the encoding omits.
-func appendKey(b []byte, v any, warn bool) []byte {
+// AppendWholeKey is like AppendKey, but omits nothing. Its result is not a storage format.
+func AppendWholeKey(b []byte, v any) []byte { return appendKey(b, v, true) }
+
+// CheckKey returns an error if AppendKey would omit a part of v.
+func CheckKey(v any) error {
+	if !holdsBytes(v) {
+		return nil
+	}
+	if r, ok := v.(*Record); ok && r.t.unkeyed > 0 {
+		return fmt.Errorf("%s with data in unexported fields cannot be part of a key or set element in a top-level or "+
+			"subindexed collection, which would store only its exported fields: export the fields, or tag them "+
+			"`rama:\"-\"` to drop them", r.t.One())
+	}
+	for child := range Children(v) {
+		if err := CheckKey(child); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func appendKey(b []byte, v any, whole bool) []byte {
 	switch v := v.(type) {
 	case nil:
 		return append(b, keyNil)
@@ -76,28 +96,29 @@ func appendKey(b []byte, v any, warn bool) []byte {
 	case *List:
 		b = append(b, keyList)
 		for e := range v.All() {
-			b = appendKey(b, e, warn)
+			b = appendKey(b, e, whole)
 		}
 		return append(b, keyEnd)
 	case *Set:
 		b = append(b, keySet)
 		for _, e := range v.elems() {
-			b = appendKey(b, e.K, warn)
+			b = appendKey(b, e.K, whole)
 		}
 		return append(b, keyEnd)
 	case *Map:
 		b = append(b, keyMap)
 		for _, e := range v.entries() {
-			b = appendKey(appendKey(b, e.K, warn), e.V, warn)
+			b = appendKey(appendKey(b, e.K, whole), e.V, whole)
 		}
 		return append(b, keyEnd)
 	case *Record:
 		b = appendEscaped(append(b, keyRecord), v.t.Name)
-		if warn && v.t.unkeyed > 0 {
-			warnUnkeyed(v.t.RecordType)
+		fields := v.t.Fields
+		if !whole {
+			fields = fields[:len(fields)-v.t.unkeyed]
 		}
-		for i, f := range v.t.Fields[:len(v.t.Fields)-v.t.unkeyed] {
-			b = appendKey(appendEscaped(append(b, keyString), f), v.vals[i], warn)
+		for i, f := range fields {
+			b = appendKey(appendEscaped(append(b, keyString), f), v.vals[i], whole)
 		}
 		return append(b, keyEnd)
 	}

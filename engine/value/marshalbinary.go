@@ -61,7 +61,7 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 		*w.lost = true
 		return NewRecord(p.record, vals...), nil
 	}
-	return fromFields(r, p, w) // convert again, this time with a warning about the dropped data
+	return fromFields(r, p, w) // convert again, for the error that names the fields
 }
 
 // binaryInstead converts r to a record that holds only the output of MarshalBinary. It is the fallback after the normal
@@ -88,7 +88,7 @@ func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 	if !ok {
 		return nil, convertErr
 	}
-	if err := clashError(claimName(t)); err != nil {
+	if err := clashError(t, claimName(t)); err != nil {
 		return nil, err
 	}
 	Register(t)

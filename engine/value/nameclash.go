@@ -17,6 +17,7 @@ import (
 
 var (
 	nameOwners    sync.Map // record name → reflect.Type
+	declaredTypes sync.Map // the set of types that declare has visited
 	firstClash    atomic.Pointer[error]
 	refuseClashes atomic.Bool
 )
@@ -24,8 +25,8 @@ var (
 // RefuseNamesakes makes conversions fail if two Go types have the same record name. For example, the types
 // billing/events.Created and audit/events.Created both have the record name events.Created.
 //
-// By default a clash is only a warning, because the types may belong to different modules. Call RefuseNamesakes in a
-// process that runs only one module.
+// By default a clash is only a warning if a definition names the second type, which then belongs to another module or
+// version. Call RefuseNamesakes in a process that runs only one module.
 func RefuseNamesakes() { refuseClashes.Store(true) }
 
 // FirstNameClash returns an error if two Go types have been found to share a record name. The error describes the first
@@ -67,6 +68,7 @@ func CheckNamesakes(types []reflect.Type) error {
 	}
 	owners := map[string]reflect.Type{}
 	for _, t := range all {
+		declare(t)
 		t = pointee(t)
 		if t == nil || t.Kind() != reflect.Struct || !isCompiled(t) {
 			continue
@@ -77,6 +79,27 @@ func CheckNamesakes(types []reflect.Type) error {
 		owners[RecordName(t)] = t
 	}
 	return nil
+}
+
+// declare records that a definition names a type, and with it the types of its fields and elements.
+func declare(t reflect.Type) {
+	if t == nil {
+		return
+	}
+	if _, seen := declaredTypes.LoadOrStore(t, nil); seen {
+		return
+	}
+	switch t.Kind() {
+	case reflect.Struct:
+		for f := range t.Fields() {
+			declare(f.Type)
+		}
+	case reflect.Map:
+		declare(t.Key())
+		declare(t.Elem())
+	case reflect.Pointer, reflect.Slice, reflect.Array:
+		declare(t.Elem())
+	}
 }
 
 // isCompiled reports whether a type's package path has a slash, which that of an interpreted type lacks.
@@ -94,25 +117,32 @@ func claimName(t reflect.Type) error {
 	if t.Name() == "" {
 		return nil
 	}
-	owner, _ := nameOwners.LoadOrStore(RecordName(t), t)
+	nameOwners.LoadOrStore(RecordName(t), t)
 	err := NameClash(t)
-	if err == nil {
-		return nil
-	}
-	firstClash.CompareAndSwap(nil, &err)
-	// An interpreted type may just be a copy of a compiled one, so warn only if both types are compiled.
-	compiled := isCompiled(t) && isCompiled(owner.(reflect.Type))
-	if compiled && !refuseClashes.Load() && shouldWarn(t) {
-		Warn(err.Error())
+	if err != nil {
+		firstClash.CompareAndSwap(nil, &err)
 	}
 	return err
 }
 
-// clashError converts an error from claimName to a ConvertError. Name clashes are tolerated by default, so it returns
-// nil unless RefuseNamesakes has been called.
-func clashError(clash error) error {
-	if clash == nil || !refuseClashes.Load() {
+// clashError converts the result of claimName(t) to a ConvertError. It returns nil if the clash is tolerated.
+func clashError(t reflect.Type, clash error) error {
+	if clash == nil {
 		return nil
 	}
-	return &ConvertError{"", clash.Error()}
+	if refuseClashes.Load() {
+		return &ConvertError{"", clash.Error()}
+	}
+	// An interpreted type may just be a copy of a compiled one.
+	if owner, _ := nameOwners.Load(RecordName(t)); !isCompiled(t) || !isCompiled(owner.(reflect.Type)) {
+		return nil
+	}
+	if _, declared := declaredTypes.Load(t); !declared {
+		return &ConvertError{"", fmt.Sprintf("%v. If the second type belongs to another module or version, pass a value "+
+			"of it to ClassOf first", clash)}
+	}
+	if shouldWarn(t) {
+		Warn(clash.Error())
+	}
+	return nil
 }

@@ -20,6 +20,7 @@ func TestNamesakes(t *testing.T) {
 			warned.Delete(typ)
 			nameOwners.Delete(typ.String())
 		}
+		declaredTypes.Clear()
 		firstClash.Store(nil)
 		refuseClashes.Store(false)
 	}
@@ -31,6 +32,11 @@ func TestNamesakes(t *testing.T) {
 	if err := Into(NewRecord(RecordTypeOf("template.Template")), new(htmltemplate.Template)); err != nil || FirstNameClash() != nil {
 		t.Errorf("reading a record: %v, %v", err, FirstNameClash())
 	}
+	if _, err := From(htmltemplate.Template{}); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("a type that no definition names: %v", err)
+	}
+	type holder struct{ Templates map[string]*htmltemplate.Template }
+	RecordTypeFor(reflect.TypeFor[holder]())
 	if _, err := From(htmltemplate.Template{}); err != nil || len(warnings) != 1 || !strings.Contains(warnings[0], want) {
 		t.Errorf("in a program: %v, with the warnings %q", err, warnings)
 	}

@@ -21,7 +21,7 @@ type RecordType struct {
 	public *RecordType
 	// binary reports whether the last field is BinaryField.
 	binary bool
-	// unkeyed is the number of trailing fields that are not part of the record's identity as a key: 1 if BinaryField
+	// unkeyed is the number of trailing fields that AppendKey omits: 1 if BinaryField
 	// follows other fields, and 0 otherwise. Earlier releases stored such keys without it, and they must still be found.
 	unkeyed int
 }

@@ -18,7 +18,7 @@ func fromStruct(r reflect.Value, w walk) (any, error) {
 	case p.allUnexported:
 		return nil, &ConvertError{"", p.unexportedReason}
 	}
-	if err := clashError(p.claim()); err != nil {
+	if err := clashError(r.Type(), p.claim()); err != nil {
 		return nil, err
 	}
 	if p.repeated != nil {
@@ -30,8 +30,8 @@ func fromStruct(r reflect.Value, w walk) (any, error) {
 	return fromFields(r, p, w)
 }
 
-// fromFields converts a struct to a record of its exported fields. Any data in unexported fields is lost. The loss is
-// reported in *w.lost if the caller supplied that pointer, and otherwise as a warning.
+// fromFields converts a struct to a record of its exported fields. If an unexported field holds data, it sets *w.lost
+// if the caller supplied that pointer, and otherwise fails.
 func fromFields(r reflect.Value, p *structPlan, w walk) (any, error) {
 	vals := make([]any, len(p.index))
 	for i, f := range p.index {
@@ -45,9 +45,31 @@ func fromFields(r reflect.Value, p *structPlan, w walk) (any, error) {
 	case w.lost != nil:
 		*w.lost = true
 	default:
-		warnUnexported(r.Type(), p)
+		return nil, unexportedError(r, p)
 	}
 	return NewRecord(p.record, vals...), nil
+}
+
+// unexportedError returns the error for a struct that has data in unexported fields.
+func unexportedError(r reflect.Value, p *structPlan) error {
+	t := r.Type()
+	var names []string
+	for _, f := range p.unexported {
+		if !r.Field(f).IsZero() {
+			names = append(names, t.Field(f).Name)
+		}
+	}
+	methods := "give the type its own MarshalBinary and UnmarshalBinary methods"
+	if ptr := reflect.PointerTo(t); ptr.Implements(marshalerType) && !ptr.Implements(unmarshalerType) {
+		methods = "add an UnmarshalBinary method to go with MarshalBinary"
+	}
+	name := p.record.Short()
+	if isImported(p.record) {
+		name = p.record.Name
+	}
+	change := "export them, " + methods + ", or tag them `rama:\"-\"` to drop them"
+	return &ConvertError{"", fmt.Sprintf("the unexported fields of type %s (%s) hold data that a record would lose: %s",
+		name, strings.Join(names, ", "), suggestFix(p.record, change))}
 }
 
 // structPlan describes how a struct type is converted to a record. Field i of the record is field index[i] of the
@@ -183,6 +205,7 @@ func RecordTypeFor(t reflect.Type) (rt *RecordType, ok bool) {
 	if t = pointee(t); t == nil || t.Kind() != reflect.Struct {
 		return nil, false
 	}
+	declare(t)
 	p := planOf(t)
 	// Ignore the error. If another type already has this record name, FirstNameClash reports the clash later.
 	_ = p.claim()

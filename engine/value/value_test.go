@@ -200,7 +200,7 @@ func TestStructs(t *testing.T) {
 		Skip    int `rama:"-"`
 		hidden  int
 	}
-	it := Item{TodoID: uuid.UUID{1}, Content: "milk", Inner: &Inner{1, 2}, Skip: 3, hidden: 4}
+	it := Item{TodoID: uuid.UUID{1}, Content: "milk", Inner: &Inner{1, 2}, Skip: 3, hidden: 0}
 	v, err := value.From(it)
 	if err != nil {
 		t.Fatal(err)

@@ -7,13 +7,6 @@ import (
 
 type Item struct{ K1, K2 string }
 
-type Note struct {
-	Text   string
-	secret int
-}
-
-func note() Note { return Note{"text", 1} }
-
 func byUser(user string) []Nav { return Path(Key("user")) }
 
 // StreamModule has one mistake of each kind that causes a warning.
@@ -32,7 +25,6 @@ var StreamModule = Module("StreamModule", func(setup *Setup, topologies *Topolog
 		//review:accept differs-from-rama this module stays here
 		LocalTransform("$$accepted", Key("*k1"), TermVal(ops.Count("*k1"))),
 		LocalSelect("$$users", Key("*k1", "nmae")).Out("*name"),
-		Call(note).Out("*note"),
 		HashPartition("*k2"),
 		LocalSelect("$$sizes", Key("*k1")).Out("*size"),
 	)

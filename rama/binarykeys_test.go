@@ -1,0 +1,54 @@
+package rama_test
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// sketch becomes a record with an exported field and the output of MarshalBinary.
+type sketch struct {
+	K    int
+	bits string
+}
+
+func (s sketch) MarshalBinary() ([]byte, error) { return []byte(s.bits), nil }
+
+func (s *sketch) UnmarshalBinary(b []byte) error {
+	s.bits = string(b)
+	return nil
+}
+
+// Keys that differ only in unexported fields stay apart inside a value. The key of a row cannot hold those fields.
+func TestKeysWithUnexportedFields(t *testing.T) {
+	a, b := sketch{1, "a"}, sketch{1, "b"}
+	for name, test := range map[string]struct {
+		schema  Schema
+		path    []Nav
+		refused bool
+	}{
+		"inline":           {MapSchema(String, SetSchema(Object)), Path(Key("k"), TermVal(Set{a, b})), false},
+		"top-level key":    {MapSchema(Object, Long), Path(Key(a), TermVal(1)), true},
+		"in a list":        {MapSchema(Object, Long), Path(Key(L{a}), TermVal(1)), true},
+		"whole map":        {MapSchema(Object, Long), Path(TermVal(MapOf(a, 1))), true},
+		"key of a parent":  {MapSchema(Object, MapSchema(Long, Long).Subindexed()), Path(Key(a, 1), TermVal(1)), true},
+		"whole subindexed": {MapSchema(String, SetSchema(Object).Subindexed()), Path(Key("k"), TermVal(Set{a})), true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := NewTestPState(test.schema)
+			defer p.Close()
+			err := p.Transform(test.path...)
+			if (err != nil) != test.refused || err != nil && !strings.Contains(err.Error(), "only its exported fields") {
+				t.Fatalf("got %v", err)
+			}
+			if test.refused {
+				return
+			}
+			var got []sketch
+			if err := p.SelectInto(&got, Key("k")); err != nil || len(got) != 2 || got[0] != a || got[1] != b {
+				t.Errorf("got %v, %v", got, err)
+			}
+		})
+	}
+}
