@@ -16,7 +16,7 @@ type Topology struct {
 	// Behind is the number of unprocessed records. Running is the number of records or queries in progress.
 	Behind  int64 `json:"behind"`
 	Running int   `json:"running"`
-	// Partial means that some task threads have not answered, so Behind and Running may be too low.
+	// Partial means that some task threads, or a mirrored module, have not answered, so the counts may be too low.
 	Partial bool `json:"partial,omitempty"`
 	// Silent means that a whole worker has not answered. A thread that is only late contributes its previous report.
 	Silent bool `json:"-"`
@@ -40,7 +40,24 @@ func Backlog(ctx context.Context, c *client.Opened, m *meta.Module) ([]Topology,
 	if err == nil {
 		lags = LagsOf(ctx, c, p, reports)
 	}
-	return topologiesOf(m, reports), lags
+	topologies := topologiesOf(m, reports)
+	for i := range topologies {
+		addMirrors(&topologies[i], TopologyLags(lags, topologies[i].Name))
+	}
+	return topologies, lags
+}
+
+// addMirrors completes the backlog of a topology that reads a mirror. Unlike a worker's report, its lags have waited for
+// a slow module, and show whether a part is unknown.
+func addMirrors(t *Topology, lags []Lag) {
+	total := int64(0)
+	for _, l := range lags {
+		total += l.Total
+		t.Partial = t.Partial || l.MirrorOf != "" && l.Partial
+	}
+	if slices.ContainsFunc(lags, func(l Lag) bool { return l.MirrorOf != "" }) {
+		t.Behind = max(t.Behind, total)
+	}
 }
 
 // topologiesOf returns one entry for each of a module's topologies, with its counts summed over the workers' reports.

@@ -349,6 +349,7 @@ func (w *Worker) Telemetry() telemetry.Worker {
 		Instance: w.cfg.Instance, Worker: w.cfg.Worker, Workers: w.cfg.Workers, Incarnation: w.cfg.Incarnation,
 		Up: time.Since(w.began), MemoryBudget: w.cfg.Memory.Bytes(), DroppedAppends: w.outbox.dropped.Load(),
 	}.Of(w.part)
+	w.addMirrorLag(t.Threads)
 	if w.cfg.Term != nil {
 		t.Group = w.cfg.Term.Group()
 	}

@@ -50,10 +50,10 @@ type SourceLag struct {
 	Topology  int `json:"topology"`
 	Depot     int `json:"depot"`
 	Partition int `json:"partition"`
-	// Behind is the number of unprocessed records in the partition. It is 0 if the depot is a mirror.
+	// Behind is the number of unprocessed records in the partition. For a mirror, it omits unfetched ones.
 	Behind int64 `json:"behind,omitempty"`
-	// Mirror is true if the depot belongs to another module. Only that module knows the partition's end offset, so the
-	// Behind field is left at 0. To get the lag, subtract the Processed field from the end offset.
+	// Mirror is true if the depot belongs to another module. Only that module knows the partition's end offset. To
+	// get the lag, subtract the Processed field from the end offset.
 	Mirror    bool  `json:"mirror,omitempty"`
 	Processed int64 `json:"processed,omitempty"`
 }
@@ -316,7 +316,7 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 		}
 		l := SourceLag{Depot: s.Depot, Partition: s.partition(m.t), Behind: max(0, s.depot.End()-s.next(lastCommitted))}
 		if to.Behind += l.Behind; s.mirror != nil {
-			l.Behind, l.Mirror, l.Processed = 0, true, s.next(lastCommitted)
+			l.Mirror, l.Processed = true, s.next(lastCommitted)
 		}
 		lag(l)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 )
 
@@ -109,12 +110,19 @@ func (c *Cluster) Forget(module string) {
 	c.places.set(module, nil)
 }
 
-// DroppedAppends returns the number of dropped appends that the first worker of a module reports in its telemetry.
-func (c *Cluster) DroppedAppends(module string) int64 {
+// Reports returns the telemetry of a module's running workers.
+func (c *Cluster) Reports(module string) (reports []telemetry.Worker) {
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.running[module].servingWorkers()[0].Telemetry().DroppedAppends
+	workers := c.running[module].servingWorkers()
+	c.mu.Unlock()
+	for _, w := range workers {
+		reports = append(reports, w.Telemetry())
+	}
+	return reports
 }
+
+// DroppedAppends returns the number of dropped appends that the first worker of a module reports in its telemetry.
+func (c *Cluster) DroppedAppends(module string) int64 { return c.Reports(module)[0].DroppedAppends }
 
 // WhileStopped kills all workers of an unreplicated module, calls f with the directory that holds their data, and
 // starts the workers again.

@@ -21,8 +21,8 @@ type charts struct {
 	Window  monitoring.Window
 	Missing bool // true if the monitoring module is not deployed
 	Wrong   string
-	// LacksPeaks is set if some gauges are means, and OmitsMirrors if the lag omits records in mirrored depots.
-	LacksPeaks, OmitsMirrors bool
+	// LacksPeaks is set if some gauges are means.
+	LacksPeaks bool
 
 	now time.Time // the current time in the viewer's time zone
 }

@@ -222,11 +222,6 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 		failures.Text = groupDigits(t.failing) + " failing"
 	}
 	lag.Bad = t.Behind > 0 && slices.ContainsFunc(r.troubles, func(t telemetry.Trouble) bool { return t.Lagging })
-	if r.readsMirror() {
-		// This module reads another module's depot. The recorded history omits the lag in such depots, so the sparkline
-		// would be too low. Hide it.
-		lag.Spark = nil
-	}
 	if answered := t.responded + t.followers; processes > workers && answered > 0 {
 		disk.Note = countNoun(int64(processes), "replica")
 		if answered < processes {

@@ -140,7 +140,6 @@ func (a *pageRequest) module() (string, any, error) {
 		}
 	}
 	wg.Wait()
-	b.Charts.OmitsMirrors = r.readsMirror()
 	b.Row = a.checked(a.snapshot.State.Modules[name])
 	if h := a.health(name); h != nil {
 		b.Health = *h
@@ -249,7 +248,6 @@ func (a *pageRequest) topology() (string, any, error) {
 	})
 	wg.Go(func() { b.Charts = a.topologyCharts(c, p.Name, all[i]) })
 	wg.Wait()
-	b.Charts.OmitsMirrors = slices.ContainsFunc(b.Lags, func(l lag) bool { return l.MirrorOf != "" })
 	b.topology = topologies(p, a.health(p.Name), nil)[i]
 	return name, b, nil
 }
