@@ -235,6 +235,13 @@ var reviewCases = []reviewCase{
 		`//review:accept-file hot-task not the subject
 		for _, r := range []R{{"mid", "leaf", 0}, {"root", "mid", 0}, {"", "root", 1}} { c.c.Depot("M", "*d").Append(ctx, r) }`,
 		[]string{"; 2 records failed", "!Main itself sends"}, false},
+	{"a long chain of retries", source + `Select("$$a", Key("*id")).Out("*parent"), HashPartition("*k"),
+		LocalTransform("$$a", Key("*k"), TermVal(IfExpr(ops.IsPos("*n"), 1, ops.Min(1, "*parent")))))`,
+		`for i := range 20 { // the record that can succeed first is the oldest one that fails
+			c.c.Depot("M", "*d").Append(ctx, R{string(rune('a' + i)), string(rune('b' + i)), 0})
+		}
+		c.send("*d", R{"", "a", 1})` + accepting("hot-task"),
+		[]string{"; 20 records failed", "!Main itself sends", "!The budget ended before"}, false},
 	{"retry after an update", source + `If(version == 1,` + divideA + "))",
 		sendZero + `c.print(nil, c.c.Update(ctx, module(2)))`, nil, true},
 

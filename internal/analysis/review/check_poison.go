@@ -34,25 +34,38 @@ func (g *inputSearch) checkFailedRecords() {
 	}
 }
 
-// maxDependent is the number of failed records that are tested for waiting on each other. The cost is quadratic.
-const maxDependent = 12
-
-// withoutRecovered moves the suspects that succeed after the other calls to their end, so that more can succeed.
+// withoutRecovered moves the suspects that succeed after the other calls to their end, so that more can succeed. It
+// returns no suspects if the budget ends first, because each may be waiting for another.
 func (g *inputSearch) withoutRecovered(
 	suspects []*replay.Outcome, others []*replay.Call,
 ) ([]*replay.Outcome, []*replay.Call) {
-	succeeds := func(o *replay.Outcome) bool {
-		in := append(inputs.FromCalls(&g.Runner, others), inputs.Step{Call: o.Call})
-		return !g.exhausted(maxWorkPerFaultCheck) && g.try(in, trialOptions{long: true}).Poison == nil
-	}
 	for len(suspects) > 1 {
-		from := max(0, len(suspects)-maxDependent)
-		i := slices.IndexFunc(suspects[from:], succeeds)
-		if i < 0 {
+		in := inputs.FromCalls(&g.Runner, others)
+		for _, o := range suspects {
+			in = append(in, inputs.Step{Call: o.Call})
+		}
+		t := g.try(in, trialOptions{long: true, skipsPoison: true})
+		if t.Err == replay.ErrBudget || g.exhausted(maxWorkPerFaultCheck) {
+			g.ranOut("The budget ended before it was known which of %d failing records are poison records.", len(suspects))
+			return nil, others
+		}
+		succeeded := map[*replay.Call]bool{}
+		for i, o := range t.trails {
+			stoppedReplay := t.Err != nil && o == t.Current
+			succeeded[t.sent[i].Call] = o.Failures < replay.MaxAttempts && !stoppedReplay
+		}
+		var failing []*replay.Outcome
+		for _, o := range suspects {
+			if succeeded[o.Call] {
+				others = append(others, o.Call)
+			} else {
+				failing = append(failing, o)
+			}
+		}
+		if len(failing) == len(suspects) {
 			break
 		}
-		others = append(others, suspects[from+i].Call)
-		suspects = slices.Delete(suspects, from+i, from+i+1)
+		suspects = failing
 	}
 	return suspects, others
 }

@@ -59,6 +59,8 @@ type trialOptions struct {
 	explains bool
 	// long raises the budget of the replay.
 	long bool
+	// skipsPoison skips a record that keeps failing, instead of ending the replay.
+	skipsPoison bool
 	// passed, if not nil, has the inputs so far that need no check, because an earlier trial began with them.
 	passed map[uint64]bool
 	// checkFrom is the time before which no invariant is checked.
@@ -86,7 +88,9 @@ func (g *inputSearch) try(in inputs.Input, o trialOptions) *trial {
 
 func (g *inputSearch) tryOnce(in inputs.Input, o trialOptions) *trial {
 	var t *trial
-	s := replay.Scenario{Watched: true, StopsOnPoison: true, Traced: o.traces, PathSteps: o.explains, OneThread: true}
+	s := replay.Scenario{
+		Watched: true, StopsOnPoison: !o.skipsPoison, Traced: o.traces, PathSteps: o.explains, OneThread: true,
+	}
 	s.MaxWork = g.Budget(maxWorkPerInput)
 	if o.allTicks || o.unfiltered || o.long || len(in) > 2*maxRecords {
 		s.MaxWork = g.Budget(3 * replay.MaxWorkPerRun)
