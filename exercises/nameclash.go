@@ -13,7 +13,8 @@ import (
 
 // GraderFor returns the grader's files, with grader.go first. They are compiled in one package with the learner's files
 // (mainFile and otherFiles). If the grader and the learner use the same name for a declaration or a file, GraderFor
-// renames the one in the grader.
+// renames the one in the grader. It also renames a declaration that the learner uses without declaring it, so that the
+// answer fails to compile, as it does without the grader.
 func (e *Exercise) GraderFor(mainFile []byte, otherFiles ...File) []File {
 	files := append([]File{{"grader.go", e.Grader}}, e.Helpers()...)
 	for i := range files {
@@ -22,6 +23,7 @@ func (e *Exercise) GraderFor(mainFile []byte, otherFiles ...File) []File {
 	fset := token.NewFileSet()
 	// Collect the learner's package-level names in both maps. Only "taken" also gets the names of imported packages.
 	taken, declared := map[string]bool{}, map[string]bool{}
+	var used []string
 	for _, f := range append([]File{{"main.go", mainFile}}, otherFiles...) {
 		p, _ := parser.ParseFile(fset, f.Name, f.Text, 0) // syntax errors are reported elsewhere
 		for name := range declaredNames(p) {
@@ -30,6 +32,7 @@ func (e *Exercise) GraderFor(mainFile []byte, otherFiles ...File) []File {
 		for name := range importsByName(p) {
 			taken[name] = true
 		}
+		used = append(used, undeclaredNames(p)...)
 	}
 	var parsed []*ast.File
 	clash := false
@@ -40,6 +43,9 @@ func (e *Exercise) GraderFor(mainFile []byte, otherFiles ...File) []File {
 		}
 		parsed = append(parsed, p)
 		for name := range declaredNames(p) {
+			if slices.Contains(used, name) {
+				taken[name] = true
+			}
 			clash = clash || taken[name]
 		}
 		for name := range importsByName(p) {
@@ -91,6 +97,25 @@ func declaredNames(f *ast.File) map[string]bool {
 	delete(out, "_")
 	delete(out, "init")
 	return out
+}
+
+// undeclaredNames returns the names that a file uses but does not declare. It includes each key of a composite literal,
+// because only the type checker can tell a variable from a field there.
+func undeclaredNames(f *ast.File) (names []string) {
+	if f == nil {
+		return nil
+	}
+	for _, id := range f.Unresolved {
+		names = append(names, id.Name)
+	}
+	for n := range ast.Preorder(f) {
+		if pair, ok := n.(*ast.KeyValueExpr); ok {
+			if key, ok := pair.Key.(*ast.Ident); ok {
+				names = append(names, key.Name)
+			}
+		}
+	}
+	return names
 }
 
 // importsByName returns a file's imports, keyed by their local names.

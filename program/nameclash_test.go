@@ -71,3 +71,24 @@ func TestNamesOfTheGrader(t *testing.T) {
 		}
 	}
 }
+
+// An answer cannot use the grader's declarations, because it would not compile without the grader.
+func TestNameThatOnlyTheGraderDeclares(t *testing.T) {
+	t.Parallel()
+	g, e := grader(t), *exercise(t, "first-module")
+	e.Grader = append(slices.Clone(e.Grader), "\nconst theirs = 1\n"...)
+	for use, want := range map[string]string{
+		"var _ = theirs":                          "theirs is not declared",
+		"var _ = map[int]int{theirs: 1}":          "theirs is not declared",
+		"var _ = struct{ theirs int }{theirs: 1}": "",
+	} {
+		v, err := g.Grade(t.Context(), &e, []byte(string(e.Solution)+"\n"+use+"\n"), patient)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := fmt.Sprintf("%+v", v.Result)
+		if (v.Status == grade.Passed) != (want == "") || !strings.Contains(got, want) || strings.Contains(got, "ʹ") {
+			t.Errorf("%s: %s", use, got)
+		}
+	}
+}
