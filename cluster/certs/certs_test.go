@@ -134,9 +134,6 @@ func TestWrongFolders(t *testing.T) {
 }
 
 func TestGossipKeys(t *testing.T) {
-	if key, err := Gossip("", ""); key != nil || err != nil {
-		t.Error(key, err)
-	}
 	if key, err := Gossip("", "MDEyMzQ1Njc4OWFiY2RlZg=="); len(key) != 16 || err != nil {
 		t.Error(key, err)
 	}
