@@ -13,8 +13,10 @@ import (
 
 // GraderFor returns the grader's files, with grader.go first. They are compiled in one package with the learner's files
 // (mainFile and otherFiles). If the grader and the learner use the same name for a declaration or a file, GraderFor
-// renames the one in the grader. It also renames a declaration that the learner uses without declaring it, so that the
-// answer fails to compile, as it does without the grader.
+// renames the one in the grader.
+//
+// It also renames a declaration that the learner uses without declaring it, so that the answer fails to compile, as it
+// does without the grader. A declaration that the exercise's start file uses is exempt.
 func (e *Exercise) GraderFor(mainFile []byte, otherFiles ...File) []File {
 	files := append([]File{{"grader.go", e.Grader}}, e.Helpers()...)
 	for i := range files {
@@ -43,7 +45,7 @@ func (e *Exercise) GraderFor(mainFile []byte, otherFiles ...File) []File {
 		}
 		parsed = append(parsed, p)
 		for name := range declaredNames(p) {
-			if slices.Contains(used, name) {
+			if slices.Contains(used, name) && !e.startUses(name) {
 				taken[name] = true
 			}
 			clash = clash || taken[name]
@@ -97,6 +99,12 @@ func declaredNames(f *ast.File) map[string]bool {
 	delete(out, "_")
 	delete(out, "init")
 	return out
+}
+
+// startUses reports whether the exercise's start file uses a name without declaring it.
+func (e *Exercise) startUses(name string) bool {
+	f, _ := parser.ParseFile(token.NewFileSet(), "main.go", e.Start, 0) // a start file may have syntax errors
+	return f != nil && slices.ContainsFunc(f.Unresolved, func(id *ast.Ident) bool { return id.Name == name })
 }
 
 // undeclaredNames returns the names that a file uses but does not declare. It includes each key of a composite literal,

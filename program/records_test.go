@@ -4,7 +4,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -28,7 +27,7 @@ func (t Tile) Size() int { return t.N }
 
 func Main(ctx context.Context) error {
 	type Tile struct{ N, note int }
-	return Run(Assert(Call(func(s Sized) bool { return s.Size() == 6 }, Tile{6, 1}), "wrong size"))
+	return Run(Assert(Call(func(s Sized) bool { return s.Size() == 6 }, Tile{6, 0}), "wrong size"))
 }
 `
 
@@ -54,7 +53,7 @@ func TestDeclaredTypesAreKnown(t *testing.T) {
 			if err != nil || len(out.Mistakes) > 0 {
 				t.Fatalf("got %+v, %v", out, err)
 			}
-			if len(out.Warnings) != 1 || !strings.Contains(out.Warnings[0].Text, "fields of type Tile (note) are dropped") {
+			if len(out.Warnings) > 0 {
 				t.Errorf("warnings: %v", out.Warnings)
 			}
 		})

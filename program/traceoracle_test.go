@@ -33,12 +33,13 @@ func TestTracesAgainstLogs(t *testing.T) {
 	t.Parallel()
 	grader := program.NewGrader()
 	t.Cleanup(func() { grader.Close() })
-	e := &exercises.Exercise{ID: "oracle", Grader: oracleGrader}
 	for seed := range cmp.Or(*oraclePrograms, suite.Few(t, 3, suite.Size(40, 500))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			g := generateLoggingProgram(uint64(seed))
-			v, err := grader.Grade(t.Context(), e, []byte(strings.Join(g.lines, "\n")), exercises.Options{})
+			text := []byte(strings.Join(g.lines, "\n"))
+			e := &exercises.Exercise{ID: "oracle", Start: text, Grader: oracleGrader} // the text calls the grader's loggers
+			v, err := grader.Grade(t.Context(), e, text, exercises.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -34,6 +34,9 @@ func TestKeysWithUnexportedFields(t *testing.T) {
 		"whole map":        {MapSchema(Object, Long), Path(TermVal(MapOf(a, 1))), true},
 		"key of a parent":  {MapSchema(Object, MapSchema(Long, Long).Subindexed()), Path(Key(a, 1), TermVal(1)), true},
 		"whole subindexed": {MapSchema(String, SetSchema(Object).Subindexed()), Path(Key("k"), TermVal(Set{a})), true},
+		"above a subindexed set": {
+			MapSchema(String, MapSchema(Object, SetSchema(Long).Subindexed())), Path(Key("k"), TermVal(MapOf(a, Set{1}))), true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := NewTestPState(test.schema)
@@ -50,5 +53,26 @@ func TestKeysWithUnexportedFields(t *testing.T) {
 				t.Errorf("got %v, %v", got, err)
 			}
 		})
+	}
+}
+
+// A key with data in unexported fields must not reach the row of the key that has only the same exported fields.
+func TestKeyWithUnexportedFieldsFindsNoOtherRow(t *testing.T) {
+	stored, other := sketch{K: 1}, sketch{1, "b"}
+	p := NewTestPState(MapSchema(Object, MapSchema(Long, Long).Subindexed()))
+	defer p.Close()
+	must(t, p.Transform(Key(stored, 1), TermVal(7)))
+	_, selected := p.SelectOne(Key(other, 1))
+	for name, err := range map[string]error{
+		"select": selected,
+		"write":  p.Transform(Key(other, 1), TermVal(8)),
+		"delete": p.Transform(Key(other), None),
+	} {
+		if err == nil || !strings.Contains(err.Error(), "only its exported fields") {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+	if got, err := p.SelectOne(Key(stored, 1)); err != nil || got != int64(7) {
+		t.Errorf("the stored key has %v, %v", got, err)
 	}
 }

@@ -162,6 +162,11 @@ func (n *Node) open() (err error) {
 			return err
 		}
 	}
+	if cfg.TLSDir == "" {
+		if err := sameuser.CheckSystem(listener); err != nil {
+			return err
+		}
+	}
 	n.address = cfg.advertised(listener.Addr().String())
 	if n.members, err = openMembers(cfg, n.data.identity(), n.address, key, n.removedNodes); err != nil {
 		return err

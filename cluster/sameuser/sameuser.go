@@ -64,8 +64,17 @@ func checkServer(conn net.Conn) error {
 }
 
 func lookupError(err error) error {
-	return fmt.Errorf("%s, and the user of this connection is unknown (%w). "+
-		"If the node is running, give it certificates with --tls-dir", Rule, err)
+	return fmt.Errorf("%s, and the user of this connection is unknown: %w", Rule, err)
+}
+
+// CheckSystem returns an error if the operating system does not report the owner of a listener of this process. The
+// listener would then refuse every connection.
+func CheckSystem(l net.Listener) error {
+	if _, err := socketOwner(addrPort(l.Addr()), netip.AddrPort{}); err != nil {
+		return fmt.Errorf("%s, but this system does not report the owners of sockets (%w). On Linux, that needs the "+
+			`kernel module tcp_diag, which WSL 1 lacks. Without it, start the node with "serve --tls-dir"`, Rule, err)
+	}
+	return nil
 }
 
 // addrPort converts a TCP address. For any other address, it returns the zero value, which matches no socket.

@@ -30,6 +30,9 @@ func TestHandshakes(t *testing.T) {
 	for _, host := range []string{"127.0.0.1", "::1"} {
 		t.Run(host, func(t *testing.T) {
 			l := listen(t, host)
+			if err := CheckSystem(l); err != nil {
+				t.Error(err)
+			}
 			client := must(net.Dial("tcp", l.Addr().String()))
 			defer client.Close()
 			if _, _, err := Credentials().ClientHandshake(t.Context(), "", client); err != nil {

@@ -47,8 +47,8 @@ func Backlog(ctx context.Context, c *client.Opened, m *meta.Module) ([]Topology,
 	return topologies, lags
 }
 
-// addMirrors completes the backlog of a topology that reads a mirror. Unlike a worker's report, its lags have waited for
-// a slow module, and show whether a part is unknown.
+// addMirrors completes the backlog of a topology that reads a mirror. Unlike a worker's report, its lags have waited
+// for a slow module, and show whether a part is unknown.
 func addMirrors(t *Topology, lags []Lag) {
 	total := int64(0)
 	for _, l := range lags {

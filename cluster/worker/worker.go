@@ -343,27 +343,6 @@ func (w *Worker) sendBusy(l *link.Link) {
 	}
 }
 
-// Telemetry returns the worker's metrics.
-func (w *Worker) Telemetry() telemetry.Worker {
-	t := telemetry.Worker{
-		Instance: w.cfg.Instance, Worker: w.cfg.Worker, Workers: w.cfg.Workers, Incarnation: w.cfg.Incarnation,
-		Up: time.Since(w.began), MemoryBudget: w.cfg.Memory.Bytes(), DroppedAppends: w.outbox.dropped.Load(),
-	}.Of(w.part)
-	w.addMirrorLag(t.Threads)
-	if w.cfg.Term != nil {
-		t.Group = w.cfg.Term.Group()
-	}
-	return t
-}
-
-// sendTelemetry sends the worker's metrics.
-func (w *Worker) sendTelemetry(l *link.Link) {
-	b, _ := json.Marshal(w.Telemetry()) // cannot fail
-	if err := l.Send(b); err != nil {
-		w.cfg.Report(err)
-	}
-}
-
 // sendTraces sends the trace of rec, or the latest traces if rec is the zero value.
 func (w *Worker) sendTraces(l *link.Link, rec trace.Record) {
 	reply := telemetry.Traced{Worker: w.cfg.Worker}

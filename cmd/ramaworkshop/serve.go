@@ -70,7 +70,7 @@ func newServe() *cobra.Command {
 		"number of conductors needed to bootstrap a new cluster; use the same value on each of those conductors")
 	f.StringSliceVar(&c.Roles, "roles", []string{node.RoleConductor, node.RoleSupervisor},
 		"roles of the node: conductor (stores cluster metadata), supervisor (runs workers), or both")
-	f.StringVar(&c.Encrypt, "encrypt", "", "gossip encryption key, in base64 (default: the key in --tls-dir, or one per user)")
+	f.StringVar(&c.Encrypt, "encrypt", "", "gossip encryption key, in base64 (default: in --tls-dir, or per user)")
 	f.StringVar(&c.TLSDir, "tls-dir", "", `directory with the certificates from "ramaworkshop tls init"`)
 	f.BoolVar(&c.AllowNative, "allow-native", false,
 		`run compiled modules ("deploy --native"), whose code has the privileges of the node`)

@@ -99,7 +99,7 @@ func (s *Schema) check(v any) error {
 			return bad()
 		}
 		for k, e := range m.All() {
-			if err := s.Key.checkKey(k, s.Subindexed); err != nil {
+			if err := s.Key.checkKey(k, s.indexed()); err != nil {
 				return err
 			}
 			if err := s.Elem.check(e); err != nil {
@@ -112,7 +112,7 @@ func (s *Schema) check(v any) error {
 			return bad()
 		}
 		for e := range set.All() {
-			if err := s.Elem.checkKey(e, s.Subindexed); err != nil {
+			if err := s.Elem.checkKey(e, s.indexed()); err != nil {
 				return err
 			}
 		}

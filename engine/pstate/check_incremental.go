@@ -79,7 +79,7 @@ func (s *Schema) elementAt(v, k any) (schema *Schema, elem any, allowed bool) {
 		switch s.Kind {
 		case MapSchema:
 			schema = s.Elem
-			allowed = s.Key.checkKey(k, s.Subindexed) == nil
+			allowed = s.Key.checkKey(k, s.indexed()) == nil
 		case FixedSchema:
 			schema = s.field(k)
 			allowed = schema != nil
@@ -116,7 +116,7 @@ func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, inMultiPath boo
 	case "NoneElem":
 		_, isSet := v.(*value.Set)
 		return isSet && s.Kind == SetSchema && end.Name == "TermVal" &&
-			s.Elem.checkKey(filled(end.Args[0], args), s.Subindexed) == nil
+			s.Elem.checkKey(filled(end.Args[0], args), s.indexed()) == nil
 	case "SetElem":
 		return end.Name == "None"
 	case "AfterElem", "BeforeElem":

@@ -122,6 +122,9 @@ func (c *coll) Get(k any) (any, bool, error) {
 	if q == nil {
 		return nil, false, nil
 	}
+	if err := value.CheckKey(k); err != nil {
+		return nil, false, err
+	}
 	c.p.key = c.rowKey(c.p.key[:0], k)
 	if q.mig != nil && c.p.mig != nil {
 		v, ok, err := rowsOf(c.p).get(c.p.key, c.view)
@@ -154,6 +157,9 @@ func (c *coll) child(q *place, k any, key []byte) path.Struct {
 
 // Has implements path.Struct.
 func (c *coll) Has(k any) (bool, error) {
+	if err := value.CheckKey(k); err != nil {
+		return false, err
+	}
 	c.p.key = c.rowKey(c.p.key[:0], k)
 	_, ok, err := rowsOf(c.p).get(c.p.key, c.view)
 	return ok, err
@@ -294,6 +300,9 @@ func (c *coll) Delete(k any) error {
 	q := c.pl.at(k)
 	if q == nil {
 		return nil
+	}
+	if err := value.CheckKey(k); err != nil {
+		return err
 	}
 	key := c.rowKey(nil, k)
 	if c.p.Observe != nil || rowsOf(c.p).meter != nil { // the counts are the same with and without a journal

@@ -49,7 +49,8 @@ const (
 	numLongMore = 0x02
 )
 
-// AppendKey appends the ordered encoding of v. The encoding omits a BinaryField that follows other fields; see CheckKey.
+// AppendKey appends the ordered encoding of v. It omits a BinaryField that follows other fields, and then keeps the
+// order of values only in part; see CheckKey.
 func AppendKey(b []byte, v any) []byte { return appendKey(b, v, false) }
 
 // AppendWholeKey is like AppendKey, but omits nothing. Its result is not a storage format.

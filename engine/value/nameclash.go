@@ -17,16 +17,23 @@ import (
 
 var (
 	nameOwners    sync.Map // record name → reflect.Type
-	declaredTypes sync.Map // the set of types that declare has visited
 	firstClash    atomic.Pointer[error]
 	refuseClashes atomic.Bool
 )
 
+// compiledTypes holds the compiled types that have been converted, or that a definition names.
+var compiledTypes struct {
+	first      sync.Map // record name → reflect.Type
+	clashes    sync.Map // record name → error
+	hasClashes atomic.Bool
+	declared   sync.Map // the set of types that a definition names
+}
+
 // RefuseNamesakes makes conversions fail if two Go types have the same record name. For example, the types
 // billing/events.Created and audit/events.Created both have the record name events.Created.
 //
-// By default a clash is only a warning if a definition names the second type, which then belongs to another module or
-// version. Call RefuseNamesakes in a process that runs only one module.
+// By default a clash is only a warning for a type that a definition names, because the other type may belong to another
+// module or version. Call RefuseNamesakes in a process that runs only one module.
 func RefuseNamesakes() { refuseClashes.Store(true) }
 
 // FirstNameClash returns an error if two Go types have been found to share a record name. The error describes the first
@@ -50,8 +57,8 @@ func NameClash(t reflect.Type) error {
 }
 
 // CheckNamesakes returns an error if two of the given types are compiled structs that have the same record name. A
-// function stands for its parameters and results. A parameter that is a pointer is exempt, because it may receive a
-// task global, which never becomes a record.
+// type includes its fields and elements, and a function stands for its parameters and results. A parameter that is a
+// pointer is exempt, because it may receive a task global, which never becomes a record.
 func CheckNamesakes(types []reflect.Type) error {
 	var all []reflect.Type
 	for _, t := range types {
@@ -67,12 +74,7 @@ func CheckNamesakes(types []reflect.Type) error {
 		all = slices.AppendSeq(all, t.Outs())
 	}
 	owners := map[string]reflect.Type{}
-	for _, t := range all {
-		declare(t)
-		t = pointee(t)
-		if t == nil || t.Kind() != reflect.Struct || !isCompiled(t) {
-			continue
-		}
+	for _, t := range declare(all...) {
 		if owner := owners[RecordName(t)]; owner != nil && owner.PkgPath() != t.PkgPath() {
 			return namesakeError(owner, t)
 		}
@@ -81,24 +83,47 @@ func CheckNamesakes(types []reflect.Type) error {
 	return nil
 }
 
-// declare records that a definition names a type, and with it the types of its fields and elements.
-func declare(t reflect.Type) {
-	if t == nil {
-		return
-	}
-	if _, seen := declaredTypes.LoadOrStore(t, nil); seen {
-		return
-	}
-	switch t.Kind() {
-	case reflect.Struct:
-		for f := range t.Fields() {
-			declare(f.Type)
+// declare records that a definition names the given types, and with them the types of their exported fields and their
+// elements. It returns the compiled structs among those.
+func declare(types ...reflect.Type) (structs []reflect.Type) {
+	seen := map[reflect.Type]bool{}
+	var visit func(t reflect.Type)
+	visit = func(t reflect.Type) {
+		if t == nil || seen[t] {
+			return
 		}
-	case reflect.Map:
-		declare(t.Key())
-		declare(t.Elem())
-	case reflect.Pointer, reflect.Slice, reflect.Array:
-		declare(t.Elem())
+		seen[t] = true
+		compiledTypes.declared.Store(t, nil)
+		switch t.Kind() {
+		case reflect.Struct:
+			if isCompiled(t) {
+				noteCompiled(t)
+				structs = append(structs, t)
+			}
+			for f := range t.Fields() {
+				if f.IsExported() && f.Tag.Get("rama") != "-" {
+					visit(f.Type)
+				}
+			}
+		case reflect.Map:
+			visit(t.Key())
+			visit(t.Elem())
+		case reflect.Pointer, reflect.Slice, reflect.Array:
+			visit(t.Elem())
+		}
+	}
+	for _, t := range types {
+		visit(t)
+	}
+	return structs
+}
+
+// noteCompiled adds a type to compiledTypes.
+func noteCompiled(t reflect.Type) {
+	found, _ := compiledTypes.first.LoadOrStore(RecordName(t), t)
+	if first := found.(reflect.Type); first.PkgPath() != t.PkgPath() {
+		compiledTypes.clashes.LoadOrStore(RecordName(t), namesakeError(first, t))
+		compiledTypes.hasClashes.Store(true)
 	}
 }
 
@@ -117,6 +142,9 @@ func claimName(t reflect.Type) error {
 	if t.Name() == "" {
 		return nil
 	}
+	if isCompiled(t) {
+		noteCompiled(t)
+	}
 	nameOwners.LoadOrStore(RecordName(t), t)
 	err := NameClash(t)
 	if err != nil {
@@ -125,24 +153,26 @@ func claimName(t reflect.Type) error {
 	return err
 }
 
-// clashError converts the result of claimName(t) to a ConvertError. It returns nil if the clash is tolerated.
-func clashError(t reflect.Type, clash error) error {
-	if clash == nil {
-		return nil
-	}
-	if refuseClashes.Load() {
-		return &ConvertError{"", clash.Error()}
+// clashError returns a ConvertError if t must not be converted because it has a namesake. claimErr is the result of
+// claimName(t).
+func clashError(t reflect.Type, claimErr error) error {
+	if claimErr != nil && refuseClashes.Load() {
+		return &ConvertError{"", claimErr.Error()}
 	}
 	// An interpreted type may just be a copy of a compiled one.
-	if owner, _ := nameOwners.Load(RecordName(t)); !isCompiled(t) || !isCompiled(owner.(reflect.Type)) {
+	if refuseClashes.Load() || !compiledTypes.hasClashes.Load() || !isCompiled(t) {
 		return nil
 	}
-	if _, declared := declaredTypes.Load(t); !declared {
-		return &ConvertError{"", fmt.Sprintf("%v. If the second type belongs to another module or version, pass a value "+
-			"of it to ClassOf first", clash)}
+	clash, ok := compiledTypes.clashes.Load(RecordName(t))
+	if !ok {
+		return nil
 	}
-	if shouldWarn(t) {
-		Warn(clash.Error())
+	if _, declared := compiledTypes.declared.Load(t); !declared {
+		return &ConvertError{"", fmt.Sprintf("%v. If the types belong to different modules or versions, first pass a "+
+			"value of each to ClassOf", clash)}
+	}
+	if claimErr != nil && shouldWarn(t) {
+		Warn(claimErr.Error())
 	}
 	return nil
 }

@@ -10,7 +10,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// The reported backlog includes the mirrored records that a topology has not fetched.
+// The reported backlog includes the mirrored records that a topology has not fetched, even if another mirrored module
+// does not respond.
 func TestBacklogInAMirror(t *testing.T) {
 	t.Parallel()
 	c, err := clustertest.New(t.TempDir(), 1, func(string) {})
@@ -22,11 +23,17 @@ func TestBacklogInAMirror(t *testing.T) {
 	defer unblock()
 	wait := Async(func(context.Context) int { <-release.Done(); return 0 }).Out("*n")
 	launchModule(t, c, Module("Source", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*d", Random) }), 2)
+	launchModule(t, c, Module("Silent", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*d", Random) }), 2)
 	launchModule(t, c, Module("Reader", func(setup *Setup, topologies *Topologies) {
+		setup.MirrorDepot("*silent", "Silent", "*d")
 		setup.MirrorDepot("*d", "Source", "*d")
-		topologies.Stream("s").Source("*d", "*r", wait)
+		s := topologies.Stream("s")
+		s.Source("*silent", "*r", wait)
+		s.Source("*d", "*r", wait)
 		topologies.Microbatch("m").Source("*d", "%mb", Invoke("%mb").Out("*r"), wait)
 	}), 2)
+
+	defer c.Isolate("Silent")()
 
 	const records = 10_000 // more than either topology fetches while it waits
 	for i := range records {

@@ -55,9 +55,10 @@ func (g *inputSearch) withoutRecovered(
 			succeeded[t.sent[i].Call] = o.Failures < replay.MaxAttempts && !stoppedReplay
 		}
 		var failing []*replay.Outcome
+		longer := slices.Clone(others)
 		for _, o := range suspects {
 			if succeeded[o.Call] {
-				others = append(others, o.Call)
+				longer = append(longer, o.Call)
 			} else {
 				failing = append(failing, o)
 			}
@@ -65,7 +66,11 @@ func (g *inputSearch) withoutRecovered(
 		if len(failing) == len(suspects) {
 			break
 		}
-		suspects = failing
+		// A success does not count if it needed the partial writes of a record that was skipped.
+		if g.try(inputs.FromCalls(&g.Runner, longer), trialOptions{long: true}).Poison != nil {
+			break
+		}
+		suspects, others = failing, longer
 	}
 	return suspects, others
 }

@@ -91,7 +91,8 @@ func show(b *strings.Builder, what string, v any) {
 // Report converts structs of all kinds, there and back.
 func Report() string {
 	var b strings.Builder
-	ada := User{Name: "Ada", UserID: 7, password: "secret", Email: "a@b", Internal: 9, tags: []string{"x"}}
+	ada := User{Name: "Ada", UserID: 7, Email: "a@b", Internal: 9}
+	show(&b, "unexported data", User{password: "secret", tags: []string{"x"}})
 	show(&b, "struct", ada)
 	show(&b, "pointer", &ada)
 	show(&b, "nil pointer", (*User)(nil))
@@ -102,9 +103,9 @@ func Report() string {
 	g := Group{Lead: &ada, Members: []User{ada}, ByName: map[string]*User{"n": &ada}}
 	show(&b, "group", g)
 	show(&b, "team", Team(g))
-	show(&b, "derived", Derived{Base: Base{1, 2}, Extra: "e"})
-	show(&b, "derived with", Derived{Base{1, 2}, &ada, "e"})
-	show(&b, "small letter", hidden{1, 2})
+	show(&b, "derived", Derived{Base: Base{1, 0}, Extra: "e"})
+	show(&b, "derived with", Derived{Base{1, 0}, &ada, "e"})
+	show(&b, "small letter", hidden{1, 0})
 	show(&b, "empty", Empty{})
 	show(&b, "generic", Pair[string, int]{"a", 1})
 	show(&b, "generic of struct", Pair[User, []Level]{ada, []Level{1, 2}})
@@ -113,13 +114,13 @@ func Report() string {
 	show(&b, "anonymous", struct {
 		X int
 		y int
-	}{1, 2})
+	}{1, 0})
 	type Local struct{ A int }
 	show(&b, "local", Local{5})
 	show(&b, "function", struct{ F func() }{func() {}})
 	show(&b, "channel inside", map[string]any{"a": []any{make(chan int)}})
 
-	fmt.Fprintln(&b, Equal(ada, &ada), Equal(g, Team(g)), Equal(Local{1}, hidden{1, 2}), Equal(Level(3), 3), Compare(Base{ID: 1}, Base{ID: 2}))
+	fmt.Fprintln(&b, Equal(ada, &ada), Equal(g, Team(g)), Equal(Local{1}, hidden{1, 0}), Equal(Level(3), 3), Compare(Base{ID: 1}, Base{ID: 2}))
 	fmt.Fprintln(&b, backAndForth(ada, g))
 	dataflow(&b, ada)
 	return b.String()
