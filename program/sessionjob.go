@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/sameuser"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
@@ -208,6 +210,9 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 	}
 	if r.Cluster != "" && s.sim == nil {
 		c, err = s.open(ctx, Connection{Address: r.Cluster, TLSDir: os.Getenv(TLSVariable)})
+		if errors.Is(err, sameuser.ErrOtherUser) { // the cluster may be running, so writes must not seem to reach it
+			return err
+		}
 		if err != nil {
 			out.Notes = append(out.Notes, "Using an in-process cluster for c: "+err.Error())
 		}

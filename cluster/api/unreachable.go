@@ -94,6 +94,9 @@ func (c *Client) explain(ctx context.Context, err error) error {
 	// The connection was accepted and the handshake failed. gRPC's error does not distinguish the possible causes, so
 	// probe the address.
 	switch found := c.lastProbe.identify(ctx, c.address); {
+	case found == otherUser:
+		return unreachable(sameuser.ErrOtherUser, ": the port belongs to another user's program. Without certificates, "+
+			"only that user can use a node there: connect as that user, or have the node restarted with --tls-dir")
 	case found != secureNode && has(sameuser.Rule):
 		return unreachable(nil, ": %s", strings.TrimPrefix(trimGRPCError(text), "authentication handshake failed: "))
 	case found == stalled:
@@ -130,6 +133,7 @@ const (
 	foreign               // does not speak the protocol of a node's RPC port
 	plainNode             // a node that serves HTTP/2 without TLS
 	secureNode            // a TLS server that asks for a client certificate
+	otherUser             // a port of another user that is not a secureNode
 )
 
 // probe finds out which kind of server listens at an address. It caches the result briefly, so that retried calls do
@@ -193,9 +197,9 @@ func greetPlain(conn net.Conn) (serverKind, error) {
 }
 
 // greetTLS begins a TLS handshake to identify the server. It returns secureNode if the server asks for a client
-// certificate, and foreign otherwise. It sends neither a certificate nor application data.
+// certificate, and otherUser or foreign otherwise. It sends neither a certificate nor application data.
 func greetTLS(conn net.Conn) (serverKind, error) {
-	found := foreign
+	found, belongsToOther := foreign, errors.Is(sameuser.CheckServer(conn), sameuser.ErrOtherUser)
 	_ = tls.Client(conn, &tls.Config{
 		InsecureSkipVerify: true, NextProtos: []string{"h2"},
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
@@ -203,5 +207,8 @@ func greetTLS(conn net.Conn) (serverKind, error) {
 			return nil, errors.ErrUnsupported
 		},
 	}).Handshake() // a node always rejects the handshake, because the probe has no certificate
+	if found == foreign && belongsToOther {
+		return otherUser, nil
+	}
 	return found, nil
 }

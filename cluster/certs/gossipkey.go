@@ -17,16 +17,10 @@ import (
 )
 
 // Gossip returns the gossip encryption key. encodedKey is the base64 value of the --encrypt flag. If encodedKey is
-// empty, Gossip reads the key from a file in dir. If dir is empty too, it uses the key of this user.
+// empty, Gossip reads the key from a file in dir.
 func Gossip(dir, encodedKey string) ([]byte, error) {
 	source := "the --encrypt key"
-	if encodedKey == "" && dir == "" {
-		var err error
-		if source, encodedKey, err = userGossipKey(); err != nil {
-			return nil, fmt.Errorf("cannot store the key that keeps other users from joining this node: %w. Set HOME "+
-				"to a writable directory, or use --tls-dir", err)
-		}
-	} else if encodedKey == "" {
+	if encodedKey == "" {
 		source = filepath.Join(dir, GossipKey)
 		b, err := os.ReadFile(source)
 		if errors.Is(err, fs.ErrPermission) {
@@ -46,27 +40,43 @@ func Gossip(dir, encodedKey string) ([]byte, error) {
 	return key, nil
 }
 
-// userGossipKey returns the key that the nodes of this user share if they have no certificates, and the name of its
-// file. It generates the key at first use. The file is locked, because the nodes of a cluster often start together.
-func userGossipKey() (file, encodedKey string, err error) {
+// NodeGossip returns the gossip key of a node that has no certificates. At its first start, the node copies its user's
+// key into its data directory. It can therefore always rejoin its cluster, even from another environment.
+func NodeGossip(dataDir string) ([]byte, error) {
+	if _, err := os.Lstat(filepath.Join(dataDir, GossipKey)); errors.Is(err, fs.ErrNotExist) {
+		content, err := userGossipKey()
+		if err != nil {
+			return nil, fmt.Errorf("cannot store the key that keeps other users from joining this node: %w. Set HOME "+
+				"to a writable directory, or use --tls-dir", err)
+		}
+		if err := writeFile(dataDir, GossipKey, content, 0o600); err != nil {
+			return nil, err
+		}
+	}
+	return Gossip(dataDir, "")
+}
+
+// userGossipKey returns the content of this user's key file, which it generates at first use. The file is locked,
+// because the nodes of a cluster often start together.
+func userGossipKey() ([]byte, error) {
 	config, err := os.UserConfigDir()
 	if err != nil {
-		return "", "", err
+		return nil, err
 	}
-	file = filepath.Join(config, "ramaworkshop", GossipKey)
+	file := filepath.Join(config, "ramaworkshop", GossipKey)
 	if err := os.MkdirAll(filepath.Dir(file), privatedir.Mode); err != nil {
-		return "", "", err
+		return nil, err
 	}
 	f, err := lockedfile.OpenFile(file, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
-		return "", "", err
+		return nil, err
 	}
 	content, err := io.ReadAll(f)
 	if err == nil && len(content) == 0 {
 		content = newGossipKey()
 		_, err = f.Write(content)
 	}
-	return file, strings.TrimSpace(string(content)), errors.Join(err, f.Close())
+	return content, errors.Join(err, f.Close())
 }
 
 // newGossipKey returns the content of a key file with a random key.

@@ -17,7 +17,7 @@ func TestNodesThatStartTogetherShareTheUsersKey(t *testing.T) {
 	for i := range keys {
 		wg.Go(func() {
 			var err error
-			if keys[i], err = Gossip("", ""); err != nil {
+			if keys[i], err = NodeGossip(t.TempDir()); err != nil {
 				t.Error(err)
 			}
 		})
@@ -32,13 +32,20 @@ func TestNodesThatStartTogetherShareTheUsersKey(t *testing.T) {
 		t.Errorf("the key's file: %v, %v", info, err)
 	}
 
+	data := t.TempDir()
+	if _, err := NodeGossip(data); err != nil {
+		t.Fatal(err)
+	}
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
-	if other, err := Gossip("", ""); err != nil || bytes.Equal(other, keys[0]) {
+	if again, err := NodeGossip(data); err != nil || !bytes.Equal(again, keys[0]) {
+		t.Errorf("after a restart in another environment, the node has the key %x, %v", again, err)
+	}
+	if other, err := NodeGossip(t.TempDir()); err != nil || bytes.Equal(other, keys[0]) {
 		t.Errorf("another user has the key %x, %v", other, err)
 	}
 	t.Setenv("XDG_CONFIG_HOME", "")
 	t.Setenv("HOME", "")
-	if _, err := Gossip("", ""); err == nil || !strings.Contains(err.Error(), "Set HOME") {
+	if _, err := NodeGossip(t.TempDir()); err == nil || !strings.Contains(err.Error(), "Set HOME") {
 		t.Errorf("without a home directory: %v", err)
 	}
 }

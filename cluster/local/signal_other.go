@@ -29,3 +29,5 @@ func signal([]int, syscall.Signal) error { return checkPlatform() }
 func detach(*exec.Cmd) {}
 
 func checkUnused(string) error { return checkPlatform() }
+
+func checkOwner(string) error { return checkPlatform() }

@@ -110,6 +110,9 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node)
 	if err := c.checkProtocol(ctx, k.Nodes); err != nil {
 		return nil, err
 	}
+	if err := checkOwner(c.dir); err != nil {
+		return nil, err
+	}
 	if err := privatedir.Restrict(c.dir); err != nil { // the nodes' logs can quote records
 		return nil, err
 	}

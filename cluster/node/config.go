@@ -46,7 +46,7 @@ type Config struct {
 	Expect int
 	Roles  []string
 	// Encrypt is the gossip encryption key in base64. TLSDir is a directory of certificates, created by package certs.
-	// If Encrypt is empty, the gossip key is read from TLSDir, or else from the user's configuration directory.
+	// If Encrypt is empty, the gossip key is read from TLSDir, or else from the data directory.
 	Encrypt, TLSDir string
 	Log             *slog.Logger
 	// Worker is the command line that starts a worker process.

@@ -25,6 +25,7 @@ import (
 //	modules/STORE/WORKER/     a worker's data
 //	modules/STORE/owner.json  identifies the module launch that the data belongs to
 //	binaries/SHA256           the executable of a compiled module
+//	gossip.key                the gossip key of a node without certificates
 //	orphaned/                 module data that is unknown to the cluster, and damaged copies of node/
 //	started-ID                a marker file, used to detect that the directory has been copied
 //	disk-probe                rewritten every second to detect a slow or stalled disk

@@ -177,7 +177,8 @@ func explainBind(flag, address string, err error) error {
 	if oserr.InText(err.Error(), syscall.EADDRINUSE) {
 		return fmt.Errorf("%s %s is already in use, possibly by another node. To start a second node on this machine, "+
 			"run\n  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join "+
-			"127.0.0.1:7946\nwhere --join is the first node's --bind address", flag, address)
+			"127.0.0.1:7946\nwhere --join is the first node's --bind address. If that node belongs to another user, "+
+			"omit --join", flag, address)
 	}
 	if strings.Contains(err.Error(), "no private IP address") {
 		return fmt.Errorf("%s %s: this machine has no private IP address to advertise: use --advertise to specify the "+

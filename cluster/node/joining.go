@@ -180,8 +180,8 @@ func (m *members) join(address string) error {
 		return fmt.Errorf("%s accepts connections but does not respond: the process may be paused or overloaded", address)
 	case has("decrypt"):
 		return fmt.Errorf("cannot exchange gossip with the node at %s: check that both nodes use the same gossip key, from "+
-			"--encrypt or --tls-dir. Without those flags, they must run as one user, with one home directory (%s)",
-			address, cause)
+			"--encrypt or --tls-dir. Without those flags, they must run as one user, and have the same file gossip.key "+
+			"in their data directories (%s)", address, cause)
 	case has("is not encrypted") && !speaksOtherProtocol(address): // only v0.12.0 and earlier send plain gossip
 		return mismatchError(m.name, "the node at "+address, protocol.Version{})
 	case closedByPeer && !speaksOtherProtocol(address):

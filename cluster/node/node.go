@@ -105,9 +105,11 @@ func (n *Node) open() (err error) {
 			n.httpTLS = certs.Web(server)
 		}
 	}
-	key, err := certs.Gossip(cfg.TLSDir, cfg.Encrypt)
-	if err != nil {
-		return err
+	var key []byte
+	if cfg.TLSDir != "" || cfg.Encrypt != "" {
+		if key, err = certs.Gossip(cfg.TLSDir, cfg.Encrypt); err != nil {
+			return err
+		}
 	}
 	n.server = grpc.NewServer(append(options, grpc.Creds(creds))...)
 	var listener, httpListener net.Listener
@@ -145,6 +147,11 @@ func (n *Node) open() (err error) {
 	}
 	if err := n.data.restrictAccess(); err != nil {
 		return err
+	}
+	if key == nil {
+		if key, err = certs.NodeGossip(n.data.dir); err != nil {
+			return err
+		}
 	}
 	if err := n.data.detectCopy(); err != nil {
 		return err

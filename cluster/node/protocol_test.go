@@ -47,7 +47,7 @@ func TestGossipWithoutAKeyIsRefused(t *testing.T) {
 func TestNodeOfAnotherProtocol(t *testing.T) {
 	next := protocol.Version{Number: protocol.Number + 1, Release: "v9.0.0"}
 	tags := map[string]string{tagProtocol: fmt.Sprint(next.Number), tagVersion: next.Release}
-	newer := startSerf(t, "newer", tags, must[[]byte](t)(certs.Gossip("", "")))
+	newer := startSerf(t, "newer", tags, must[[]byte](t)(certs.NodeGossip(t.TempDir())))
 
 	cfg := config(t, "a")
 	cfg.Bind, cfg.RPC = suite.ReserveAddress(t), suite.ReserveAddress(t)

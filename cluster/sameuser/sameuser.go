@@ -17,8 +17,9 @@ import (
 const Rule = "without certificates, only the user who runs a node can use it"
 
 var (
-	errOtherUser = errors.New(Rule + ", and this connection is between two users. " +
-		"Run both programs as one user, or give the nodes certificates with --tls-dir")
+	// ErrOtherUser means that the other end of a connection belongs to another user.
+	ErrOtherUser = errors.New(Rule + ", and you are another user. " +
+		"Connect as the node's user, or restart the node with certificates (--tls-dir)")
 	errNoSocket = errors.New("no open socket is visible at the other end")
 )
 
@@ -36,14 +37,14 @@ func CheckCaller(conn net.Conn) error {
 		return lookupError(err)
 	}
 	if caller != self && caller != root {
-		return errOtherUser
+		return ErrOtherUser
 	}
 	return nil
 }
 
-// checkServer returns an error if a dialed connection leads to another user's port on loopback. That user could have
+// CheckServer returns an error if a dialed connection leads to another user's port on loopback. That user could have
 // taken the port of a node or a worker that has stopped. Root may connect to any user's port.
-func checkServer(conn net.Conn) error {
+func CheckServer(conn net.Conn) error {
 	self, err := currentUser()
 	if err != nil {
 		return lookupError(err)
@@ -58,7 +59,7 @@ func checkServer(conn net.Conn) error {
 		return lookupError(err)
 	}
 	if server != self {
-		return errOtherUser
+		return ErrOtherUser
 	}
 	return nil
 }
@@ -95,7 +96,7 @@ type checked struct {
 func (c checked) ClientHandshake(ctx context.Context, authority string, conn net.Conn) (
 	net.Conn, credentials.AuthInfo, error,
 ) {
-	if err := checkServer(conn); err != nil {
+	if err := CheckServer(conn); err != nil {
 		return nil, nil, err
 	}
 	return c.TransportCredentials.ClientHandshake(ctx, authority, conn)

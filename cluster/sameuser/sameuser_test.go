@@ -47,10 +47,10 @@ func TestHandshakes(t *testing.T) {
 			own := currentUser
 			defer func() { currentUser = own }()
 			currentUser = func() (string, error) { return "another", nil }
-			if _, _, err := Credentials().ClientHandshake(t.Context(), "", client); !errors.Is(err, errOtherUser) {
+			if _, _, err := Credentials().ClientHandshake(t.Context(), "", client); !errors.Is(err, ErrOtherUser) {
 				t.Errorf("another user's port: %v", err)
 			}
-			want := errOtherUser
+			want := ErrOtherUser
 			if must(own()) == root {
 				want = nil
 			}

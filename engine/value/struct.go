@@ -1,6 +1,7 @@
 package value
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -50,6 +51,14 @@ func fromFields(r reflect.Value, p *structPlan, w walk) (any, error) {
 	return NewRecord(p.record, vals...), nil
 }
 
+const unexportedPrefix = "the unexported fields of type "
+
+// LosesFields reports whether a conversion has failed because a struct has data in unexported fields.
+func LosesFields(err error) bool {
+	e, ok := errors.AsType[*ConvertError](err)
+	return ok && strings.HasPrefix(e.Reason, unexportedPrefix)
+}
+
 // unexportedError returns the error for a struct that has data in unexported fields.
 func unexportedError(r reflect.Value, p *structPlan) error {
 	t := r.Type()
@@ -68,7 +77,7 @@ func unexportedError(r reflect.Value, p *structPlan) error {
 		name = p.record.Name
 	}
 	change := "export them, " + methods + ", or tag them `rama:\"-\"` to drop them"
-	return &ConvertError{"", fmt.Sprintf("the unexported fields of type %s (%s) hold data that a record would lose: %s",
+	return &ConvertError{"", fmt.Sprintf(unexportedPrefix+"%s (%s) hold data that a record would lose: %s",
 		name, strings.Join(names, ", "), suggestFix(p.record, change))}
 }
 
