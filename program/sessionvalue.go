@@ -38,8 +38,8 @@ func (s *sessionChild) toShown(v reflect.Value) Shown {
 			return Shown{Value: value.Encode(nil, r)}
 		}
 		return Shown{Text: value.Brief(r)}
-	} else if value.LosesFields(err) && v.Kind() != reflect.Struct { // only a struct is printed with its data
-		return Shown{Text: formatGoValue(v) + ", which is not a Rama value: " + err.Error()}
+	} else if value.LosesFields(err) && v.Kind() != reflect.Struct {
+		return Shown{Text: short(formatGoValue(v)) + ", which is not a Rama value: " + err.Error()}
 	}
 	return Shown{Text: short(formatGoValue(v))}
 }

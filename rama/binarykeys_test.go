@@ -66,6 +66,7 @@ func TestKeyWithUnexportedFieldsFindsNoOtherRow(t *testing.T) {
 	for name, err := range map[string]error{
 		"select": selected,
 		"write":  p.Transform(Key(other, 1), TermVal(8)),
+		"range":  p.Transform(SortedMapRange(other, sketch{K: 2}), MapVals, None),
 		"delete": p.Transform(Key(other), None),
 	} {
 		if err == nil || !strings.Contains(err.Error(), "only its exported fields") {

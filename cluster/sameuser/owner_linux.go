@@ -38,6 +38,8 @@ type (
 // noCookie makes a query match a socket by its addresses alone.
 const noCookie = ^uint32(0)
 
+var errNoSocket = errors.New("no open socket is visible at the other end")
+
 // currentUser returns the ID of this process's user. Tests replace it.
 var currentUser = func() (string, error) { return strconv.Itoa(os.Geteuid()), nil }
 

@@ -3,6 +3,7 @@
 package sameuser
 
 import (
+	"fmt"
 	"net/netip"
 	"os"
 	"sync"
@@ -15,7 +16,9 @@ import (
 var currentUser = sync.OnceValues(func() (string, error) { return processOwner(int32(os.Getpid())) })
 
 // socketOwner returns the name of the user who owns the TCP socket with the given addresses. If remote is the zero
-// value, it returns the owner of the listener at local. Other users' sockets or processes may be invisible.
+// value, it returns the owner of the listener at local.
+//
+// Other users' sockets or processes may be invisible. The name is then empty.
 func socketOwner(local, remote netip.AddrPort) (string, error) {
 	sockets, err := net.Connections("tcp")
 	if err != nil {
@@ -24,10 +27,11 @@ func socketOwner(local, remote netip.AddrPort) (string, error) {
 	for _, s := range sockets {
 		hasRemote := sameAddress(s.Raddr, remote) || !remote.IsValid() && s.Status == "LISTEN"
 		if hasRemote && sameAddress(s.Laddr, local) && s.Pid != 0 {
-			return processOwner(s.Pid)
+			name, _ := processOwner(s.Pid) // fails for a process that this user may not inspect
+			return name, nil
 		}
 	}
-	return "", errNoSocket
+	return "", nil
 }
 
 func sameAddress(a net.Addr, b netip.AddrPort) bool {
@@ -35,4 +39,10 @@ func sameAddress(a net.Addr, b netip.AddrPort) bool {
 	return err == nil && netip.AddrPortFrom(ip.Unmap(), uint16(a.Port)) == b
 }
 
-func processOwner(pid int32) (string, error) { return (&process.Process{Pid: pid}).Username() }
+func processOwner(pid int32) (string, error) {
+	name, err := (&process.Process{Pid: pid}).Username()
+	if err == nil && name == "" {
+		err = fmt.Errorf("process %d has no user", pid)
+	}
+	return name, err
+}

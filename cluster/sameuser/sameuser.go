@@ -16,12 +16,9 @@ import (
 // Rule begins every error of this package, so that a caller can recognize one that gRPC has reduced to text.
 const Rule = "without certificates, only the user who runs a node can use it"
 
-var (
-	// ErrOtherUser means that the other end of a connection belongs to another user.
-	ErrOtherUser = errors.New(Rule + ", and you are another user. " +
-		"Connect as the node's user, or restart the node with certificates (--tls-dir)")
-	errNoSocket = errors.New("no open socket is visible at the other end")
-)
+// ErrOtherUser means that the other end of a connection belongs to another user.
+var ErrOtherUser = errors.New(Rule + ", and you are another user. " +
+	"Connect as the node's user, or restart the node with certificates (--tls-dir)")
 
 // root is the name of the superuser, as socketOwner returns it on Linux. The superuser can read a node's files anyway.
 const root = "0"
@@ -71,7 +68,11 @@ func lookupError(err error) error {
 // CheckSystem returns an error if the operating system does not report the owner of a listener of this process. The
 // listener would then refuse every connection.
 func CheckSystem(l net.Listener) error {
-	if _, err := socketOwner(addrPort(l.Addr()), netip.AddrPort{}); err != nil {
+	owner, err := socketOwner(addrPort(l.Addr()), netip.AddrPort{})
+	if err == nil && owner == "" {
+		err = errors.New("the node's own port is not listed")
+	}
+	if err != nil {
 		return fmt.Errorf("%s, but this system does not report the owners of sockets (%w). On Linux, that needs the "+
 			`kernel module tcp_diag, which WSL 1 lacks. Without it, start the node with "serve --tls-dir"`, Rule, err)
 	}

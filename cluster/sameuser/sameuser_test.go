@@ -63,8 +63,8 @@ func TestHandshakes(t *testing.T) {
 
 func TestConnectionWithoutSocketIsRefused(t *testing.T) {
 	conn, _ := net.Pipe()
-	if err := CheckCaller(conn); !errors.Is(err, errNoSocket) {
-		t.Error(err)
+	if CheckCaller(conn) == nil {
+		t.Error("the connection is accepted")
 	}
 }
 

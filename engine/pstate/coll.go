@@ -1,6 +1,7 @@
 package pstate
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -374,6 +375,9 @@ func (c *coll) Len() (int, error) {
 
 // Scan implements path.Struct: one seek, then rows in order.
 func (c *coll) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool, error)) error {
+	if err := cmp.Or(value.CheckKey(b.Lo), value.CheckKey(b.Hi)); err != nil {
+		return err
+	}
 	prefix := append([]byte{inRows, byte(c.pl.node)}, c.key...)
 	lo, hi := string(prefix), above(prefix)
 	if b.HasLo {

@@ -54,25 +54,35 @@ func (g *inputSearch) withoutRecovered(
 			stoppedReplay := t.Err != nil && o == t.Current
 			succeeded[t.sent[i].Call] = o.Failures < replay.MaxAttempts && !stoppedReplay
 		}
-		var failing []*replay.Outcome
-		longer := slices.Clone(others)
+		var recovered []*replay.Call
 		for _, o := range suspects {
 			if succeeded[o.Call] {
-				longer = append(longer, o.Call)
-			} else {
-				failing = append(failing, o)
+				recovered = append(recovered, o.Call)
 			}
 		}
-		if len(failing) == len(suspects) {
+		if recovered = g.confirmRecovered(others, recovered); len(recovered) == 0 {
 			break
 		}
-		// A success does not count if it needed the partial writes of a record that was skipped.
-		if g.try(inputs.FromCalls(&g.Runner, longer), trialOptions{long: true}).Poison != nil {
-			break
-		}
-		suspects, others = failing, longer
+		others = append(others, recovered...)
+		suspects = lists.Filter(suspects, func(o *replay.Outcome) bool { return !slices.Contains(recovered, o.Call) })
 	}
 	return suspects, others
+}
+
+// confirmRecovered returns the recovered calls that also succeed without the partial writes of skipped records.
+func (g *inputSearch) confirmRecovered(others, recovered []*replay.Call) []*replay.Call {
+	for len(recovered) > 0 {
+		t := g.try(inputs.FromCalls(&g.Runner, slices.Concat(others, recovered)), trialOptions{long: true})
+		if t.Poison == nil {
+			break
+		}
+		i := slices.Index(recovered, t.sent[len(t.sent)-1].Call)
+		if i < 0 {
+			return nil
+		}
+		recovered = slices.Delete(recovered, i, i+1)
+	}
+	return recovered
 }
 
 // shortestPoison returns a traced trial with only the steps that a topology needs to keep failing, or nil if none keeps
