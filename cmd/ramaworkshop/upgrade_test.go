@@ -197,7 +197,7 @@ func TestUpgradeOfRunningCluster(t *testing.T) {
 	current.expect(restart, "cluster", "start", "node3")
 	out, err := current.run("serve", "--name", "node3", "--data", old.dataOf("node3"), "--bind", "127.0.0.1:0", "--rpc",
 		"127.0.0.1:0", "--http", "127.0.0.1:0")
-	namesBoth := regexp.MustCompile(`node3 runs .* and node[12] runs v0.12.0 or earlier.*: stop all nodes`)
+	namesBoth := regexp.MustCompile(`node3 runs .* and the node at \S+ runs v0.12.0 or earlier.*: stop all nodes`)
 	if err == nil || !namesBoth.MatchString(out) {
 		t.Errorf("the new node prints %q, %v", out, err)
 	}
@@ -223,8 +223,10 @@ func TestUpgradeOfRunningCluster(t *testing.T) {
 		t.Errorf("the client that has outlived the upgrade prints %q", got)
 	}
 	current.expect("", "cluster", "kill", "node3")
-	old.expect("!runs "+protocol.Release+". These releases are incompatible", "cluster", "start", "node3")
+	// The old node cannot decrypt the refusal, so it keeps running outside the cluster.
+	old.expect("!did not become ready", "cluster", "start", "node3")
 	current.appendWords("Counter")
+	current.expect("", "cluster", "kill", "node3")
 	current.expect("", "cluster", "start", "node3")
 	current.expectCounts("Counter", "$$live", 3)
 	current.expectCounts("Counter", "$$late", 3)
