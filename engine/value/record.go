@@ -21,8 +21,8 @@ type RecordType struct {
 	public *RecordType
 	// binary reports whether the last field is BinaryField.
 	binary bool
-	// unkeyed is the number of trailing fields that AppendKey omits: 1 if BinaryField
-	// follows other fields, and 0 otherwise. Earlier releases stored such keys without it, and they must still be found.
+	// unkeyed is the number of trailing fields that AppendKey omits: 1 if BinaryField follows other fields, and 0
+	// otherwise. The omission is part of the storage format, because it determines the hashes of stored data.
 	unkeyed int
 }
 
