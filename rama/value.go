@@ -82,14 +82,16 @@ func TypeName(v any) string {
 }
 
 // Equal reports whether two Go values are the same value in the engine: 1 and int64(1) are, 1
-// and 1.0 are not. What cannot be a value equals nothing.
+// and 1.0 are not.
+//
+// A Go value that cannot be converted, such as a function, differs from every value that contains no record. Comparing
+// it with anything else panics with a *ConvertError.
 func Equal(a, b any) bool {
-	x, err := value.From(a)
+	equal, err := value.EquivalentGo(a, b)
 	if err != nil {
-		return false
+		panic(err)
 	}
-	y, err := value.From(b)
-	return err == nil && value.Equivalent(x, y)
+	return equal
 }
 
 // Compare orders two values by the engine's one order of all values: negative, zero or

@@ -11,6 +11,33 @@ import (
 // of their fields. Map keys and set elements must be the same keys, as for Equal.
 func Equivalent(a, b any) bool { return relate(a, b) == same }
 
+// EquivalentGo converts two Go values, and reports whether they are Equivalent. It returns a conversion's error only if
+// the values could still be the same. For example, a struct that is refused may equal a stored record, but never a Long.
+func EquivalentGo(a, b any) (bool, error) {
+	x, errA := From(a)
+	y, errB := From(b)
+	switch {
+	case errA == nil && errB == nil:
+		return Equivalent(x, y), nil
+	case errA == nil && !holdsRecord(x), errB == nil && !holdsRecord(y):
+		return false, nil
+	}
+	return false, cmp.Or(errA, errB)
+}
+
+// holdsRecord reports whether v is a record, or contains one.
+func holdsRecord(v any) bool {
+	if KindOf(v) == KindRecord {
+		return true
+	}
+	for child := range Children(v) {
+		if holdsRecord(child) {
+			return true
+		}
+	}
+	return false
+}
+
 // relation is the result of comparing two values without their Go types.
 type relation uint8
 

@@ -3,8 +3,6 @@ package grade
 import (
 	"reflect"
 	"slices"
-
-	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // A possibility is one sequence of calls that explains all results so far. There are several after calls have
@@ -122,7 +120,7 @@ func (ps *possibilities) observe(calls ...*call) (wrong *call, want any, narrowe
 }
 
 // sameResult compares two results of a function. A nil slice or map equals an empty one.
-func sameResult(a, b any) bool { return rama.Equal(orEmpty(a), orEmpty(b)) }
+func sameResult(a, b any) bool { return matches(orEmpty(a), orEmpty(b)) }
 
 func orEmpty(result any) any {
 	switch v := reflect.ValueOf(result); {

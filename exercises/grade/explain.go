@@ -123,6 +123,13 @@ func show(v any) string {
 	return value.String(c)
 }
 
+// matches is like rama.Equal, but does not panic. A result that cannot be converted fails its check, and show explains
+// why.
+func matches(got, want any) bool {
+	equal, err := value.EquivalentGo(got, want)
+	return err == nil && equal
+}
+
 // ownFile is the name of the file that an exercise starts with.
 const ownFile = "main.go"
 

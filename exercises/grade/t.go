@@ -246,7 +246,7 @@ func (c *C) fail(why string) {
 // Equal compares two values as the engine does: 1 and int64(1) are equal. why says what the
 // value means.
 func (c *C) Equal(got, want any, why string, args ...any) {
-	if rama.Equal(got, want) {
+	if matches(got, want) {
 		return
 	}
 	c.fail(sprintf(why, args...))

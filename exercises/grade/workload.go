@@ -164,7 +164,7 @@ func (w *Workload) Await(limit time.Duration, done func() bool) {
 // Equal verifies a result. what names it, as in "the balance of %q". A difference ends the run with the code
 // "wrong-at-scale", which is a failed check in [T.Budget], and otherwise a note in the cost report.
 func (w *Workload) Equal(got, want any, what string, args ...any) {
-	if rama.Equal(got, want) {
+	if matches(got, want) {
 		return
 	}
 	w.mismatch = &Check{
