@@ -13,7 +13,6 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
-	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
@@ -51,10 +50,7 @@ const (
 // Dial returns a client for the node at the given address. It does not connect yet, so the first request reports any
 // connection error. Pass a nil tlsConfig if the node does not use TLS.
 func Dial(address string, tlsConfig *tls.Config, opts ...grpc.DialOption) (*Client, error) {
-	creds := sameuser.Credentials()
-	if tlsConfig != nil {
-		creds = credentials.NewTLS(tlsConfig)
-	}
+	creds := sameuser.Credentials(tlsConfig)
 	pauses := backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second}
 	conn, err := grpc.NewClient("passthrough:///"+address, append(append(opts, netfault.Self().DialOptions()...),
 		grpc.WithTransportCredentials(creds), grpc.WithNoProxy(), grpc.WithDisableServiceConfig(),

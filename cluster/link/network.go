@@ -24,17 +24,9 @@ import (
 //   - The listener sends its reason for refusing the connection, if any.
 const preface = "ramalink frames 1\r\n\r\n\r\n\n"
 
-// credentialsOf returns the same handshake that a node's RPC port uses.
-func credentialsOf(tlsConfig *tls.Config) credentials.TransportCredentials {
-	if tlsConfig == nil {
-		return sameuser.Credentials()
-	}
-	return credentials.NewTLS(tlsConfig)
-}
-
 // Network returns a dialer for Options.Dial. The dialer connects over TCP, and uses TLS unless tlsConfig is nil.
 func Network(tlsConfig *tls.Config) func(ctx context.Context, addr string) (Conn, error) {
-	creds := credentialsOf(tlsConfig)
+	creds := sameuser.Credentials(tlsConfig)
 	return func(ctx context.Context, addr string) (Conn, error) {
 		dialCtx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 		defer cancel()
@@ -108,7 +100,7 @@ const acceptRetryDelay = time.Second
 // returned function closes the listener and all connections.
 func Listen(l net.Listener, tlsConfig *tls.Config, server Server, onError func(error)) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
-	creds := credentialsOf(tlsConfig)
+	creds := sameuser.Credentials(tlsConfig)
 	var accepting sync.WaitGroup
 	accepting.Go(func() {
 		for ctx.Err() == nil {

@@ -272,7 +272,6 @@ func (m *members) checkCompatible(name string, tags map[string]string) error {
 			"%s belongs to another cluster and cannot join %s: to move the joining node to a "+
 				"different cluster, start it with an empty data directory (--data)", m.name, name)}
 	}
-	// A node of v0.12.0 or earlier refuses this one in turn, because it misses the tag "format".
 	if theirs := protocol.Parse(tags[tagProtocol], tags[tagVersion]); theirs.Number != protocol.Number {
 		return mismatchError(m.name, name, theirs)
 	}

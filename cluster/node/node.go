@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
@@ -93,16 +92,13 @@ func (n *Node) open() (err error) {
 	cfg := &n.cfg
 	// Make Stop wait for the handlers, because they use the data directory.
 	options := append(api.ServerOptions(), grpc.WaitForHandlers(true))
-	creds := sameuser.Credentials()
+	var serverTLS *tls.Config
 	if cfg.TLSDir != "" {
-		server, out, err := certs.Node(cfg.TLSDir)
-		if err != nil {
+		if serverTLS, n.clientTLS, err = certs.Node(cfg.TLSDir); err != nil {
 			return err
 		}
-		n.clientTLS = out
-		creds = credentials.NewTLS(server)
 		if cfg.https {
-			n.httpTLS = certs.Web(server)
+			n.httpTLS = certs.Web(serverTLS)
 		}
 	}
 	var key []byte
@@ -111,7 +107,7 @@ func (n *Node) open() (err error) {
 			return err
 		}
 	}
-	n.server = grpc.NewServer(append(options, grpc.Creds(creds))...)
+	n.server = grpc.NewServer(append(options, grpc.Creds(sameuser.Credentials(serverTLS)))...)
 	var listener, httpListener net.Listener
 	defer func() {
 		for _, l := range []net.Listener{listener, httpListener} {

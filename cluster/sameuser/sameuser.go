@@ -4,6 +4,7 @@ package sameuser
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -86,9 +87,16 @@ func addrPort(a net.Addr) netip.AddrPort {
 	return netip.AddrPortFrom(address.Addr().Unmap(), address.Port())
 }
 
-// Credentials returns credentials for unencrypted connections, whose handshakes check the user at the other end. The
-// handshakes exchange no data. A server closes a refused connection silently, and the client's own check explains why.
-func Credentials() credentials.TransportCredentials { return checked{insecure.NewCredentials()} }
+// Credentials returns the credentials of a cluster's connections. They use TLS unless tlsConfig is nil.
+//
+// Without TLS, the handshakes check the user at the other end, and exchange no data. A server closes a refused
+// connection silently, and the client's own check explains why.
+func Credentials(tlsConfig *tls.Config) credentials.TransportCredentials {
+	if tlsConfig != nil {
+		return credentials.NewTLS(tlsConfig)
+	}
+	return checked{insecure.NewCredentials()}
+}
 
 type checked struct {
 	credentials.TransportCredentials

@@ -35,26 +35,26 @@ func TestHandshakes(t *testing.T) {
 			}
 			client := must(net.Dial("tcp", l.Addr().String()))
 			defer client.Close()
-			if _, _, err := Credentials().ClientHandshake(t.Context(), "", client); err != nil {
+			if _, _, err := Credentials(nil).ClientHandshake(t.Context(), "", client); err != nil {
 				t.Errorf("before the server has accepted the connection: %v", err)
 			}
 			server := must(l.Accept())
 			defer server.Close()
-			if _, _, err := Credentials().ServerHandshake(server); err != nil {
+			if _, _, err := Credentials(nil).ServerHandshake(server); err != nil {
 				t.Error(err)
 			}
 
 			own := currentUser
 			defer func() { currentUser = own }()
 			currentUser = func() (string, error) { return "another", nil }
-			if _, _, err := Credentials().ClientHandshake(t.Context(), "", client); !errors.Is(err, ErrOtherUser) {
+			if _, _, err := Credentials(nil).ClientHandshake(t.Context(), "", client); !errors.Is(err, ErrOtherUser) {
 				t.Errorf("another user's port: %v", err)
 			}
 			want := ErrOtherUser
 			if must(own()) == root {
 				want = nil
 			}
-			if _, _, err := Credentials().ServerHandshake(server); !errors.Is(err, want) {
+			if _, _, err := Credentials(nil).ServerHandshake(server); !errors.Is(err, want) {
 				t.Errorf("a caller who is another user: got %v, want %v", err, want)
 			}
 		})
