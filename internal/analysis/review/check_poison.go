@@ -60,7 +60,8 @@ func (g *inputSearch) withoutRecovered(
 				recovered = append(recovered, o.Call)
 			}
 		}
-		if recovered = g.confirmRecovered(others, recovered); len(recovered) == 0 {
+		recovered = g.confirmRecovered(others, recovered)
+		if len(recovered) == 0 {
 			break
 		}
 		others = append(others, recovered...)
