@@ -152,6 +152,10 @@ func (n *numbers) addFacts(other *numbers) {
 		}
 	}
 	n.addMissed(other)
+	// After an upgrade, only the workers without doubtful keys have started and recorded Marshaled.
+	if own, theirs := n.types.Catalog, other.types.Catalog; own != nil && theirs != nil {
+		maps.DeleteFunc(own.Marshaled, func(name string, _ bool) bool { return !theirs.Marshaled[name] })
+	}
 }
 
 // AdoptTypeNames makes the process use the names that a module's data has for generic structs; see value.AdoptNames.

@@ -79,73 +79,55 @@ func TestKeyWithUnexportedFieldsFindsNoOtherRow(t *testing.T) {
 	}
 }
 
-// A key that was stored without its unexported fields may or may not be the key that has them. Every use must fail,
-// instead of missing the entry or adding a second one.
-func TestKeyStoredWithoutUnexportedFields(t *testing.T) {
-	stored, whole := sketch{K: 1}, sketch{1, "b"}
-	const want = "may be this key, stored without its unexported fields"
-	for name, nest := range map[string]func(any) any{
-		"record":    func(k any) any { return k },
-		"in a list": func(k any) any { return L{k, 1} },
-		"in a map":  func(k any) any { return M{"k": k} },
-	} {
-		t.Run(name, func(t *testing.T) {
-			p := NewTestPState(MapSchema(String, Object))
-			defer p.Close()
-			must(t, p.Transform(Key("map"), TermVal(MapOf(nest(stored), 7))))
-			must(t, p.Transform(Key("set"), TermVal(Set{nest(stored)})))
-			k := nest(whole)
-			_, selected := p.SelectOne(Key("map", k))
-			_, member := p.Select(Key("set"), SetElem(k))
-			_, contained := p.SelectOne(Key("set"), View(ops.Contains, k))
-			for use, err := range map[string]error{
-				"select":   selected,
-				"member":   member,
-				"contains": contained,
-				"write":    p.Transform(Key("map", k), TermVal(8)),
-				"delete":   p.Transform(Key("map", k), None),
-				"add":      p.Transform(Key("set"), NoneElem, TermVal(k)),
-			} {
-				if err == nil || !strings.Contains(err.Error(), want) {
-					t.Errorf("%s: got %v", use, err)
-				}
-			}
-			if got, err := p.SelectOne(Key("map", nest(stored))); err != nil || got != int64(7) {
-				t.Errorf("the stored key has %v, %v", got, err)
-			}
-			// Other keys are not in doubt.
-			must(t, p.Transform(Key("map", nest(sketch{2, "a"})), TermVal(1)))
-			must(t, p.Transform(Key("map", nest(sketch{2, "b"})), TermVal(2)))
-			if got, err := p.SelectOne(Key("map"), View(ops.Count)); err != nil || got != int64(3) {
-				t.Errorf("the map has %v entries, %v", got, err)
-			}
-		})
+// sketchBefore returns a sketch as it was before it had MarshalBinary.
+func sketchBefore(k int) any {
+	type sketch struct {
+		K    int
+		bits string `rama:"-"`
 	}
+	return sketch{k, "b"}
 }
 
-// A client's doubtful lookup fails with an error, and leaves the task running.
-func TestKeyStoredWithoutUnexportedFieldsInModule(t *testing.T) {
-	c := NewCluster()
-	defer c.Close()
-	must(t, c.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
-		setup.DeclareDepot("*in", Random, Global)
-		s := topologies.Stream("t")
-		s.DeclarePState("$$p", MapSchema(String, MapSchema(Object, Long)), Global)
-		s.Source("*in", "*k", LocalTransform("$$p", Key("m", "*k"), TermVal(7)))
-	}), Launch{Tasks: 1}))
-	_, err := c.Depot("M", "*in").Append(t.Context(), sketch{K: 1})
-	must(t, err)
-	p := c.PState("M", "$$p")
-	_, selected := p.SelectOne(t.Context(), Key("m", sketch{1, "b"}))
-	_, scanned := p.Select(t.Context(), MapVals, Key(sketch{1, "b"}))
-	_, watched := p.Proxy(t.Context(), Path(Key("m", sketch{1, "b"})), nil)
-	for use, err := range map[string]error{"select": selected, "scan": scanned, "proxy": watched} {
-		if err == nil || !strings.Contains(err.Error(), "stored without its unexported fields") {
-			t.Errorf("%s: got %v", use, err)
+// A key that was stored without its unexported fields would not match the key that has them.
+func TestUpdateAddsUnexportedFieldsToKeys(t *testing.T) {
+	const want = "$$p (unexported fields of sketch) was not part of a key"
+	now := func(k int) any { return sketch{k, "b"} }
+	module := func(s Schema, key func(int) any, nest func(any) any) *ModuleDef {
+		return purses(s, func(k int) any { return nest(key(k)) }, declared(key(0)))
+	}
+	inSet := func(k any) any { return Set{k} }
+	for name, test := range map[string]struct {
+		nest func(any) any
+		want string
+	}{
+		"set element":   {inSet, want},
+		"map key":       {func(k any) any { return MapOf(k, 1) }, want},
+		"part of a key": {func(k any) any { return Set{L{k, 1}} }, want},
+		"value":         {func(k any) any { return M{"k": k} }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, next := launchWith(t, module(Object, sketchBefore, test.nest), 1), module(Object, now, test.nest)
+			wantDamage(t, c, next, test.want)
+			update(t, c, next) // a confirmation is needed only once
+		})
+	}
+
+	t.Run("migration", func(t *testing.T) {
+		c := launchWith(t, module(Object, sketchBefore, inSet), 1)
+		restore := func(keys []sketch) any { return Set{now(keys[0].K)} }
+		update(t, c, module(Migrated(Object, "m", restore), now, inSet))
+		finish(t, c)
+		if found, err := c.PState("M", "$$p").Select(t.Context(), Key("ann"), SetElem(now(1))); err != nil || len(found) != 1 {
+			t.Errorf("got %v, %v", found, err)
 		}
-		t.Log(err)
-	}
-	if got, err := p.SelectOne(t.Context(), Key("m", sketch{K: 1})); err != nil || got != int64(7) {
-		t.Errorf("the stored key has %v, %v", got, err)
-	}
+	})
+
+	t.Run("zero fields in new data", func(t *testing.T) {
+		both := module(Object, now, func(k any) any { return Set{sketch{K: 1}, k} })
+		c := launchWith(t, both, 1)
+		wantWarning(t, c, both, "")
+		if got, err := c.PState("M", "$$p").SelectOne(t.Context(), Key("ann"), View(ops.Count)); err != nil || got != int64(2) {
+			t.Errorf("the set has %v elements, %v", got, err)
+		}
+	})
 }

@@ -131,7 +131,7 @@ func (p *Partition) Unwatch(w *Watch) {
 func (p *Partition) watched(w *Watch, v View, e *path.Env) (val any, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = fmt.Errorf("the path panicked: %v", r)
+			err = fmt.Errorf("a function in the path panicked: %v", r)
 		}
 	}()
 	n := 0

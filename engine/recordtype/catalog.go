@@ -31,6 +31,9 @@ type Catalog struct {
 	Bodies []*Body `json:"bodies,omitempty"`
 	// Grouped holds the objects of the bodies that group values or collect them in sets.
 	Grouped map[string]bool `json:"grouped,omitempty"`
+	// Marshaled holds the names of the structs whose unexported fields are stored by MarshalBinary, and distinguish keys.
+	// It is empty in a catalog of v0.12.0 or earlier, where those fields were not part of a key.
+	Marshaled map[string]bool `json:"marshaled,omitempty"`
 	// Complete is set if all of the program's types are known, which is not the case in a program that uses the library.
 	Complete bool `json:"-"`
 
@@ -79,6 +82,7 @@ func NewCatalog(used, declared []reflect.Type) *Catalog {
 	c := &Catalog{
 		Format: 1, Structs: map[string][]*Struct{}, Used: map[string]bool{}, Cases: map[string][]string{},
 		Interfaces: map[string][]string{}, Complete: declared != nil, interfaces: map[string]*value.Interface{},
+		Marshaled: map[string]bool{},
 	}
 	seen := map[reflect.Type]bool{}
 	for _, t := range used {
@@ -129,6 +133,9 @@ func (c *Catalog) add(t reflect.Type, used bool, seen map[reflect.Type]bool) {
 		c.Structs[r.Name], c.types = append(c.Structs[r.Name], structOf(t)), append(c.types, t)
 		if used {
 			c.Used[r.Name] = true
+		}
+		if value.HasOptionalBinary(t) {
+			c.Marshaled[r.Name] = true
 		}
 		for _, f := range fields {
 			add(f.Type, f.Index[0])

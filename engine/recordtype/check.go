@@ -214,7 +214,7 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 	if f.Field != "" {
 		return cmp.Or(c.resized(f, s), c.nested(f, s, s.next))
 	}
-	if p := cmp.Or(c.replaced(f, s), c.displaced(f, s)); p != nil {
+	if p := cmp.Or(c.replaced(f, s), c.displaced(f, s), c.marshaled(f, s)); p != nil {
 		return p
 	}
 	if p := c.New.misfit(s.next, f, true); p != nil && c.AnyKey != "" && !c.isKey(f) {

@@ -1,7 +1,6 @@
 package value
 
 import (
-	"fmt"
 	"reflect"
 	"slices"
 	"sync"
@@ -61,15 +60,9 @@ func Upgraded(v any, structs map[string][]reflect.Type) any {
 	return current(v, func(name string) []reflect.Type { return structs[name] })
 }
 
-// keyed is a Map or a Set.
-type keyed interface{ Has(k any) bool }
-
 // Match returns the key of a Map or the element of a Set that is k, possibly in another form. It returns k if there is
-// none, and panics if that cannot be decided; see checkUnambiguous.
-func Match(in keyed, k any) any {
-	if err := checkUnambiguous(in, k); err != nil {
-		panic(err)
-	}
+// none.
+func Match(in interface{ Has(k any) bool }, k any) any {
 	if !hasForms(k) || in.Has(k) {
 		return k
 	}
@@ -79,23 +72,6 @@ func Match(in keyed, k any) any {
 		}
 	}
 	return k
-}
-
-// checkUnambiguous returns an error if k has a BinaryField, and the collection has k only without that field.
-//
-// That entry may be k, stored before its struct had a MarshalBinary method. It may also be another key, whose
-// unexported fields are zero. Either guess could give a wrong result.
-func checkUnambiguous(in keyed, k any) error {
-	r := unkeyedRecordIn(k)
-	if r == nil || in.Has(k) {
-		return nil
-	}
-	if exported, _, err := ReadKey(AppendKey(nil, k)); err != nil || !in.Has(exported) {
-		return err
-	}
-	return fmt.Errorf("cannot look up %s: the collection has a key with the same exported fields and no others, which "+
-		"may be this key, stored without its unexported fields. Set the unexported fields of %s to zero to find that "+
-		"key, or export them and migrate the data", Brief(k), r.t.Short())
 }
 
 // formsOf returns v with its records in each of their known forms. Those that drop a field may not be Equivalent to v.

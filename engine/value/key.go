@@ -58,25 +58,17 @@ func AppendWholeKey(b []byte, v any) []byte { return appendKey(b, v, true) }
 
 // CheckKey returns an error if AppendKey would omit a part of v.
 func CheckKey(v any) error {
-	if r := unkeyedRecordIn(v); r != nil {
-		return fmt.Errorf("%s with data in unexported fields cannot be part of a key or set element in a top-level or "+
-			"subindexed collection, which would store only its exported fields: export the fields, or tag them "+
-			"`rama:\"-\"` to drop them", r.t.One())
-	}
-	return nil
-}
-
-// unkeyedRecordIn returns the first record in v of which AppendKey would omit a field, or nil.
-func unkeyedRecordIn(v any) *Record {
 	if !holdsBytes(v) {
 		return nil
 	}
 	if r, ok := v.(*Record); ok && r.t.unkeyed > 0 {
-		return r
+		return fmt.Errorf("%s with data in unexported fields cannot be part of a key or set element in a top-level or "+
+			"subindexed collection, which would store only its exported fields: export the fields, or tag them "+
+			"`rama:\"-\"` to drop them", r.t.One())
 	}
 	for child := range Children(v) {
-		if r := unkeyedRecordIn(child); r != nil {
-			return r
+		if err := CheckKey(child); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 )
 
 // BinaryField is the name of the record field that holds the output of a struct's MarshalBinary. It is added as the
@@ -21,6 +22,32 @@ var (
 func hasBinaryMethods(t reflect.Type) bool {
 	p := reflect.PointerTo(t)
 	return p.Implements(marshalerType) && p.Implements(unmarshalerType)
+}
+
+// HasOptionalBinary reports whether the records of the struct type t have a BinaryField for some values, and not for
+// others. That depends on whether an unexported field holds data.
+func HasOptionalBinary(t reflect.Type) bool {
+	p := planOf(t)
+	return p.withBinary != nil && !p.allUnexported && hasUnexported(t, map[reflect.Type]bool{})
+}
+
+// hasUnexported reports whether t, or a type inside it, is a struct with an unexported field that is not dropped.
+func hasUnexported(t reflect.Type, seen map[reflect.Type]bool) bool {
+	if seen[t] {
+		return false
+	}
+	seen[t] = true
+	switch t.Kind() {
+	case reflect.Struct:
+		p := planOf(t)
+		return len(p.unexported) > 0 ||
+			slices.ContainsFunc(p.index, func(f int) bool { return hasUnexported(t.Field(f).Type, seen) })
+	case reflect.Map:
+		return hasUnexported(t.Key(), seen) || hasUnexported(t.Elem(), seen)
+	case reflect.Pointer, reflect.Slice, reflect.Array:
+		return hasUnexported(t.Elem(), seen)
+	}
+	return false
 }
 
 // fromMarshaler converts a struct that has MarshalBinary and UnmarshalBinary methods to a record. The record holds the
