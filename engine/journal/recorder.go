@@ -44,11 +44,11 @@ func (r *Recorder) Add(e Entry) int64 {
 		return 0
 	}
 	for i, v := range e.Vals {
-		e.Vals[i] = printable(v)
+		e.Vals[i] = value.Recordable(v)
 	}
-	e.Key = printable(e.Key)
+	e.Key = value.Recordable(e.Key)
 	for i := 0; i < len(e.Path) && e.Kind != Write; i++ {
-		e.Path[i] = printable(e.Path[i])
+		e.Path[i] = value.Recordable(e.Path[i])
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -68,13 +68,6 @@ func (r *Recorder) Add(e Entry) int64 {
 		r.entries = append(r.entries, &e)
 	}
 	return e.ID
-}
-
-func printable(v any) any {
-	if value.KindOf(v) == value.KindNone {
-		return value.String(v)
-	}
-	return value.Recordable(v)
 }
 
 // Entries returns what was recorded so far, unless a sink took it. The entries must not be changed.

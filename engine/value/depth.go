@@ -1,6 +1,10 @@
 package value
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/google/uuid"
+)
 
 // MaxDepth limits how deeply collections can be nested. Without the limit, a recursive traversal could cause a stack
 // overflow, which is fatal in Go. Real data stays far below the limit.
@@ -41,8 +45,8 @@ func levelsOf(v any) int {
 			return v.s.levels()
 		}
 		return 1
-	case nil, int64, string, float64, bool: // common types skip the slower test for Reference
-	case Reference:
+	case nil, int64, string, float64, bool, []byte, uuid.UUID:
+	default: // a Reference, a function or a PState
 		return referenceLevels
 	}
 	return 0
@@ -73,7 +77,7 @@ func Nested(v any) (any, error) {
 	if levels > buildDepth {
 		return nil, ErrTooDeep
 	}
-	if ReferenceIn(v) != nil {
+	if nonDataIn(v) != nil {
 		levels += referenceLevels
 	}
 	switch v := v.(type) {
@@ -95,6 +99,9 @@ func Nested(v any) (any, error) {
 // exactDepth computes the nesting depth of v. seen caches the results, so that a shared collection
 // is visited only once.
 func exactDepth(v any, seen map[any]int) int {
+	if KindOf(v) == KindNone { // it may not be usable as a key of seen
+		return 0
+	}
 	if levelsOf(v) <= 1 {
 		return levelsOf(v)
 	}

@@ -15,8 +15,8 @@ type Reference interface {
 	Unreadable() error
 }
 
-// referenceLevels is the artificially large nesting depth that a Reference counts as. A collection with a smaller depth
-// cannot contain a Reference, so ReferenceIn does not have to search it.
+// referenceLevels is the artificially large nesting depth that a Reference counts as, like anything else that is not
+// data. A collection with a smaller depth contains only data, so it does not have to be searched.
 const referenceLevels = 1 << 20
 
 // ReferenceIn returns v if it is a Reference, or else the first Reference nested inside v. It returns nil if there is
@@ -38,11 +38,36 @@ func firstReference(v any) Reference {
 	return r
 }
 
-// CheckPortable returns an error if v is or contains a Reference. A Reference cannot be sent or stored.
+// nonDataIn returns the first thing in the collection v that is not data, such as a function. It returns nil if there
+// is none.
+func nonDataIn(v any) any {
+	if levelsOf(v) < referenceLevels {
+		return nil
+	}
+	for child := range Children(v) {
+		if KindOf(child) == KindNone {
+			return child
+		}
+		if found := nonDataIn(child); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+// CheckPortable returns an error if v is or contains a Reference, or is a collection that contains a function. Neither
+// can be sent or stored.
 func CheckPortable(v any) error {
+	if levelsOf(v) < referenceLevels {
+		return nil
+	}
 	if r := ReferenceIn(v); r != nil {
 		return fmt.Errorf("a reference to the %s cannot be sent or stored: select the elements that you need, for "+
 			"example with Subselect(All), and use those instead", r.Target())
+	}
+	if found := nonDataIn(v); found != nil {
+		return fmt.Errorf("a collection that contains %s cannot be sent or stored: keep it in a variable of its own "+
+			"instead", Describe(found))
 	}
 	return nil
 }
@@ -58,5 +83,14 @@ func ReplaceReferences(v any, f func(r Reference) any) any {
 	return ReplaceChildren(v, func(child any) any { return ReplaceReferences(child, f) })
 }
 
-// Recordable returns v with each Reference replaced by its printed form, so that v can be encoded.
-func Recordable(v any) any { return ReplaceReferences(v, func(r Reference) any { return r.String() }) }
+// Recordable returns v with everything that is not data, such as a Reference, replaced by its printed form. The result
+// can be encoded.
+func Recordable(v any) any {
+	switch {
+	case levelsOf(v) < referenceLevels:
+		return v
+	case KindOf(v) == KindNone:
+		return String(v)
+	}
+	return ReplaceChildren(v, Recordable)
+}
