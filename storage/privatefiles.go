@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -34,9 +33,6 @@ func (p privateFiles) Create(name string, c vfs.DiskWriteCategory) (vfs.File, er
 	}
 	return p.FS.OpenReadWrite(name, c)
 }
-
-// dataFileName matches the names of Pebble's files that contain keys or values.
-var dataFileName = regexp.MustCompile(`^(\d{6,}\.(log|sst|blob)|` + manifestPrefix + `\d{6,})$`)
 
 // restrictDataFiles keeps other users from reading the existing files of the store in dir. names lists the directory.
 func restrictDataFiles(dir string, names []string) error {
