@@ -1,6 +1,7 @@
 package rama_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ func TestEqualWithoutConversion(t *testing.T) {
 		hash int
 	}
 	refused, now := cached{1, 2}, time.Unix(1, 0)
+	identity := RamaFn("identity", In("*v"), Emit("*v"))
 	for name, test := range map[string]struct {
 		a, b   any
 		panics bool
@@ -24,13 +26,15 @@ func TestEqualWithoutConversion(t *testing.T) {
 		"two times":               {now, now, true},
 		"struct with nil":         {refused, nil, false},
 		"time with a Long":        {now, 1000, false},
-		"function with a List":    {func() {}, L{1, M{"k": 2}}, false},
+		"time with a List":        {now, L{1, M{"k": 2}}, false},
+		"function with a record":  {func() {}, cached{ID: 1}, false},
+		"dataflow functions":      {L{identity}, L{identity}, false},
 	} {
 		for _, pair := range [][2]any{{test.a, test.b}, {test.b, test.a}} {
 			t.Run(name, func(t *testing.T) {
 				defer func() {
 					r := recover()
-					if _, isConvertError := r.(*ConvertError); isConvertError != test.panics || r != nil && !test.panics {
+					if err, _ := r.(error); errors.As(err, new(*ConvertError)) != test.panics || r != nil && !test.panics {
 						t.Errorf("the panic is %v", r)
 					}
 				}()

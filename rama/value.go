@@ -1,6 +1,7 @@
 package rama
 
 import (
+	"fmt"
 	"reflect"
 
 	"github.com/google/uuid"
@@ -14,6 +15,8 @@ func init() {
 	value.Refuse(reflect.TypeFor[Expr](), "a dataflow expression cannot be used in a value such as the result of MapOf "+
 		"or Lit, because Go builds that value before the dataflow runs. Use M{...} or L{...} instead, and pass that "+
 		"collection to a statement")
+	value.Refuse(reflect.TypeFor[Fn](), value.FunctionReason)
+	value.Refuse(reflect.TypeFor[OpDef](), value.FunctionReason)
 	value.Refuse(reflect.TypeFor[navigator](), "a navigator is not a value and can be used only in a path")
 	value.Refuse(reflect.TypeFor[Clause](), "a branch is not a value and can be used only in Cond, Switch or SubSource")
 	value.Refuse(reflect.TypeFor[Binding](), "a binding is not a value and can be used only in In or Out")
@@ -84,12 +87,13 @@ func TypeName(v any) string {
 // Equal reports whether two Go values are the same value in the engine: 1 and int64(1) are, 1
 // and 1.0 are not.
 //
-// A Go value that cannot be converted, such as a function, differs from every value that contains no record. Comparing
-// it with anything else panics with a *ConvertError.
+// A function equals nothing. Any other Go value that cannot be converted differs from a value that contains no record.
+// Comparing it with anything else panics with an error that wraps the *ConvertError.
 func Equal(a, b any) bool {
 	equal, err := value.EquivalentGo(a, b)
 	if err != nil {
-		panic(err)
+		panic(fmt.Errorf("cannot compare the arguments of Equal, because one is not a Rama value (Go's "+
+			"reflect.DeepEqual can compare it): %w", err))
 	}
 	return equal
 }

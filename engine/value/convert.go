@@ -1,6 +1,7 @@
 package value
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"reflect"
@@ -157,6 +158,15 @@ func fromSlice(vs []any, w walk) ([]any, error) {
 var tooDeepReason = fmt.Sprintf(
 	"nested more than %d levels deep; check for a pointer or slice that refers to itself", MaxDepth)
 
+// FunctionReason is the Reason of the ConvertError for a function, whether it is written in Go or in dataflow.
+const FunctionReason = "a func cannot be used as a value: it cannot be stored or sent to another task"
+
+// HoldsFunction reports whether a conversion has failed because the Go value is or contains a function.
+func HoldsFunction(err error) bool {
+	e, ok := errors.AsType[*ConvertError](err)
+	return ok && e.Reason == FunctionReason
+}
+
 func tooDeep() error { return &ConvertError{"", tooDeepReason} }
 
 func fromReflect(r reflect.Value, w walk) (any, error) {
@@ -193,6 +203,8 @@ func fromReflect(r reflect.Value, w walk) (any, error) {
 		return fromReflectMap(r, w)
 	case reflect.Struct:
 		return fromStruct(r, w)
+	case reflect.Func:
+		return nil, &ConvertError{"", FunctionReason}
 	case reflect.Complex64, reflect.Complex128:
 		return nil, &ConvertError{"", fmt.Sprintf("a %s cannot be used as a value: store real(x) and imag(x) as "+
 			"Doubles", r.Kind())}

@@ -12,14 +12,15 @@ import (
 func Equivalent(a, b any) bool { return relate(a, b) == same }
 
 // EquivalentGo converts two Go values, and reports whether they are Equivalent. It returns a conversion's error only if
-// the values could still be the same. For example, a struct that is refused may equal a stored record, but never a Long.
+// the values could still be the same. For example, a struct that is refused may equal a record, but never a Long. As in
+// Go, a function equals nothing.
 func EquivalentGo(a, b any) (bool, error) {
 	x, errA := From(a)
 	y, errB := From(b)
 	switch {
 	case errA == nil && errB == nil:
 		return Equivalent(x, y), nil
-	case errA == nil && !holdsRecord(x), errB == nil && !holdsRecord(y):
+	case HoldsFunction(errA), HoldsFunction(errB), errA == nil && !holdsRecord(x), errB == nil && !holdsRecord(y):
 		return false, nil
 	}
 	return false, cmp.Or(errA, errB)

@@ -122,7 +122,7 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		if sent = total; !ok {
 			break
 		}
-		if after, ok := resultAfter(i, i+1); ok && !rama.Equal(before, after) {
+		if after, ok := resultAfter(i, i+1); ok && !matches(before, after) {
 			return limit, true
 		}
 	}

@@ -117,6 +117,9 @@ func ownDifferences() (out []string) {
 // show prints a Go value as the engine prints it.
 func show(v any) string {
 	c, err := value.From(v)
+	if value.HoldsFunction(err) {
+		return "a function, or a collection that contains one"
+	}
 	if err != nil {
 		return "a Go value: " + err.Error()
 	}
