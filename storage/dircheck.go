@@ -1,14 +1,11 @@
 package storage
 
 import (
-	"bytes"
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // Pebble deletes every file that has a name like its own and that it does not need. The checks in this file run before
@@ -34,28 +31,31 @@ func checkManifestMarker(names []string) error {
 		"was not modified", names[data], markerPrefix)}
 }
 
-// checkForeignLogs returns an error if dir has a text file, such as 20270110.log, that Pebble would take for a
-// write-ahead log and delete.
-func checkForeignLogs(disk vfs.FS, dir string, names []string) error {
+// maxLogLead limits how far the number of a store's log can exceed those of its other files. All files share one
+// sequence of numbers, and a table or a manifest is written with each new log, so the real lead is small.
+const maxLogLead = 10_000
+
+// checkForeignLogs returns an error if a directory has another program's file, such as 20270110.log, that Pebble would
+// take for a write-ahead log and delete.
+func checkForeignLogs(names []string) error {
+	var logs []string
+	var newest uint64
 	for _, name := range names {
-		if strings.HasSuffix(name, ".log") && dataFileName.MatchString(name) && isText(disk, dir, name) {
-			return fmt.Errorf("%s is a text file with the name of a write-ahead log, so the store would delete it: "+
-				"move it out of the directory; the directory was not modified", name)
+		switch {
+		case !dataFileName.MatchString(name):
+		case strings.HasSuffix(name, ".log"):
+			logs = append(logs, name)
+		default:
+			digits, _, _ := strings.Cut(strings.TrimPrefix(name, manifestPrefix), ".")
+			number, _ := strconv.ParseUint(digits, 10, 64) // only an overflow can fail
+			newest = max(newest, number)
+		}
+	}
+	for _, name := range logs {
+		if e, _ := extentOf(name); e.name() != name || e.number > newest+maxLogLead {
+			return fmt.Errorf("%s is not one of the store's files, but its name is like that of a write-ahead log, so "+
+				"the store would delete it: move it out of the directory; the directory was not modified", name)
 		}
 	}
 	return nil
-}
-
-// isText reports whether a file begins with lines of text. A write-ahead log does not, because the header of its first
-// record has a zero byte. isText returns false for an unreadable file, which Pebble then reports.
-func isText(disk vfs.FS, dir, name string) bool {
-	f, err := disk.Open(disk.PathJoin(dir, name))
-	if err != nil {
-		return false
-	}
-	defer f.Close()
-	head, err := io.ReadAll(io.LimitReader(f, blockSize))
-	// One of Pebble's logs, whose numbers are padded with zeros, may have been cut off before the zero byte.
-	mayBeTruncated := len(head) < oldLogHeader && strings.HasPrefix(name, "0")
-	return err == nil && !mayBeTruncated && bytes.Contains(head, []byte("\n")) && !bytes.Contains(head, []byte{0})
 }
