@@ -87,8 +87,9 @@ func TypeName(v any) string {
 // Equal reports whether two Go values are the same value in the engine: 1 and int64(1) are, 1
 // and 1.0 are not.
 //
-// A function equals nothing. Any other Go value that cannot be converted differs from a value that contains no record.
-// Comparing it with anything else panics with an error that wraps the *ConvertError.
+// A function, or a collection that contains one, equals nothing. Any other Go value that cannot be converted differs
+// from a value that contains no record. Comparing it with anything else panics with an error that wraps the
+// *ConvertError.
 func Equal(a, b any) bool {
 	equal, err := value.EquivalentGo(a, b)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 )
@@ -161,10 +162,11 @@ var tooDeepReason = fmt.Sprintf(
 // FunctionReason is the Reason of the ConvertError for a function, whether it is written in Go or in dataflow.
 const FunctionReason = "a func cannot be used as a value: it cannot be stored or sent to another task"
 
-// HoldsFunction reports whether a conversion has failed because the Go value is or contains a function.
+// HoldsFunction reports whether a conversion has failed because the Go value is a function, or a collection that
+// contains one. It is false for a function in a struct's field, which adds a dot to the error's path.
 func HoldsFunction(err error) bool {
 	e, ok := errors.AsType[*ConvertError](err)
-	return ok && e.Reason == FunctionReason
+	return ok && e.Reason == FunctionReason && !strings.HasPrefix(e.Path, ".") && !strings.Contains(e.Path, "].")
 }
 
 func tooDeep() error { return &ConvertError{"", tooDeepReason} }

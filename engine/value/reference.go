@@ -66,8 +66,8 @@ func CheckPortable(v any) error {
 			"example with Subselect(All), and use those instead", r.Target())
 	}
 	if found := nonDataIn(v); found != nil {
-		return fmt.Errorf("a collection that contains %s cannot be sent or stored: keep it in a variable of its own "+
-			"instead", Describe(found))
+		return fmt.Errorf("a collection that contains %s cannot be sent or stored: use only data in the "+
+			"collection, such as the function's result", Describe(found))
 	}
 	return nil
 }
