@@ -152,9 +152,8 @@ func (n *numbers) addFacts(other *numbers) {
 		}
 	}
 	n.addMissed(other)
-	// After an upgrade, only the workers without doubtful keys have started and recorded Marshaled.
-	if own, theirs := n.types.Catalog, other.types.Catalog; own != nil && theirs != nil {
-		maps.DeleteFunc(own.Marshaled, func(name string, _ bool) bool { return !theirs.Marshaled[name] })
+	if n.types.Catalog != nil && other.types.Catalog != nil {
+		n.types.Catalog.ForgetUnchecked(other.types.Catalog, other.types.held)
 	}
 }
 

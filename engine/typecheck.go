@@ -352,6 +352,7 @@ func (c *typeCheck) checkLateTypes() {
 			value.WhenRegistered(name, module+check.Object, func(t reflect.Type) {
 				late, facts := check.Check, maps.Clone(check.facts)
 				late.Old, late.New, late.HashBy = known, recordtype.NewCatalog([]reflect.Type{t}, nil), ""
+				late.New.Marshaled = nil // nothing has recorded the type's earlier fields
 				maps.DeleteFunc(facts, func(f recordtype.Fact, _ bool) bool { return f.Record.Name != name })
 				result := late.Run(facts)
 				warn(updateErrors(late.Object, append(result.Refused, result.Doubtful...)))

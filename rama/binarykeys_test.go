@@ -90,7 +90,7 @@ func sketchBefore(k int) any {
 
 // A key that was stored without its unexported fields would not match the key that has them.
 func TestUpdateAddsUnexportedFieldsToKeys(t *testing.T) {
-	const want = "$$p (unexported fields of sketch) was not part of a key"
+	const want = "$$p (unexported fields of sketch) was stored with keys that lack them"
 	now := func(k int) any { return sketch{k, "b"} }
 	module := func(s Schema, key func(int) any, nest func(any) any) *ModuleDef {
 		return purses(s, func(k int) any { return nest(key(k)) }, declared(key(0)))
@@ -130,4 +130,59 @@ func TestUpdateAddsUnexportedFieldsToKeys(t *testing.T) {
 			t.Errorf("the set has %v elements, %v", got, err)
 		}
 	})
+}
+
+// binaryMethods gives a test's local struct the binary methods.
+type binaryMethods struct{ Mark bool }
+
+func (binaryMethods) MarshalBinary() ([]byte, error) { return nil, nil }
+
+func (*binaryMethods) UnmarshalBinary([]byte) error { return nil }
+
+// Each case stores a sketch as a set element, and then edits its unexported fields.
+func TestUpdateEditsUnexportedFieldsOfKeys(t *testing.T) {
+	var none, one, two any
+	{
+		type sketch struct {
+			binaryMethods `rama:"-"`
+			K             int
+		}
+		none = sketch{}
+	}
+	{
+		type sketch struct {
+			binaryMethods `rama:"-"`
+			K             int
+			renamed       string
+		}
+		one = sketch{renamed: ""}
+	}
+	{
+		type sketch struct {
+			binaryMethods `rama:"-"`
+			K             int
+			bits, more    string
+		}
+		two = sketch{bits: "", more: ""}
+	}
+	for name, test := range map[string]struct {
+		stored sketch
+		edited any
+		want   string
+	}{
+		"drop a stored field":      {sketch{1, "b"}, none, "keys that include them"},
+		"add to a stored field":    {sketch{1, "b"}, two, "keys that include them"},
+		"rename a stored field":    {sketch{1, "b"}, one, ""},
+		"drop a field that's zero": {sketch{K: 1}, none, ""},
+		"add to a zero field":      {sketch{K: 1}, two, "keys that lack them"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			module := func(key any) *ModuleDef {
+				return purses(Object, func(int) any { return Set{key} }, declared(key))
+			}
+			c := launchWith(t, module(test.stored), 1)
+			wantDamage(t, c, module(test.edited), test.want)
+			update(t, c, module(test.edited)) // a confirmation is needed only once
+		})
+	}
 }

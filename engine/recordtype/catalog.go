@@ -31,9 +31,9 @@ type Catalog struct {
 	Bodies []*Body `json:"bodies,omitempty"`
 	// Grouped holds the objects of the bodies that group values or collect them in sets.
 	Grouped map[string]bool `json:"grouped,omitempty"`
-	// Marshaled holds the names of the structs whose unexported fields are stored by MarshalBinary, and distinguish keys.
-	// It is empty in a catalog of v0.12.0 or earlier, where those fields were not part of a key.
-	Marshaled map[string]bool `json:"marshaled,omitempty"`
+	// Marshaled counts, for each struct that has exported fields and the binary methods, the unexported fields that
+	// distinguish its keys. It is empty in a catalog of v0.12.0 or earlier, where those fields were not part of a key.
+	Marshaled map[string]int `json:"marshaled,omitempty"`
 	// Complete is set if all of the program's types are known, which is not the case in a program that uses the library.
 	Complete bool `json:"-"`
 
@@ -82,7 +82,7 @@ func NewCatalog(used, declared []reflect.Type) *Catalog {
 	c := &Catalog{
 		Format: 1, Structs: map[string][]*Struct{}, Used: map[string]bool{}, Cases: map[string][]string{},
 		Interfaces: map[string][]string{}, Complete: declared != nil, interfaces: map[string]*value.Interface{},
-		Marshaled: map[string]bool{},
+		Marshaled: map[string]int{},
 	}
 	seen := map[reflect.Type]bool{}
 	for _, t := range used {
@@ -134,8 +134,8 @@ func (c *Catalog) add(t reflect.Type, used bool, seen map[reflect.Type]bool) {
 		if used {
 			c.Used[r.Name] = true
 		}
-		if value.HasOptionalBinary(t) {
-			c.Marshaled[r.Name] = true
+		if n, ok := value.MarshaledFields(t); ok {
+			c.Marshaled[r.Name] = max(n, c.Marshaled[r.Name]) // local types can share a name
 		}
 		for _, f := range fields {
 			add(f.Type, f.Index[0])

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"slices"
 )
 
 // BinaryField is the name of the record field that holds the output of a struct's MarshalBinary. It is added as the
@@ -24,30 +23,42 @@ func hasBinaryMethods(t reflect.Type) bool {
 	return p.Implements(marshalerType) && p.Implements(unmarshalerType)
 }
 
-// HasOptionalBinary reports whether the records of the struct type t have a BinaryField for some values, and not for
-// others. That depends on whether an unexported field holds data.
-func HasOptionalBinary(t reflect.Type) bool {
+// MarshaledFields counts the unexported fields that give a record of the struct type t a BinaryField if they hold data.
+// ok is false unless t has exported fields and the binary methods.
+func MarshaledFields(t reflect.Type) (n int, ok bool) {
 	p := planOf(t)
-	return p.withBinary != nil && !p.allUnexported && hasUnexported(t, map[reflect.Type]bool{})
+	if p.withBinary == nil || p.allUnexported {
+		return 0, false
+	}
+	return p.countUnexported(t, map[reflect.Type]bool{}), true
 }
 
-// hasUnexported reports whether t, or a type inside it, is a struct with an unexported field that is not dropped.
-func hasUnexported(t reflect.Type, seen map[reflect.Type]bool) bool {
-	if seen[t] {
-		return false
+// countUnexported counts the unexported fields of the plan's struct type t, and those of its exported fields.
+func (p *structPlan) countUnexported(t reflect.Type, seen map[reflect.Type]bool) int {
+	n := len(p.unexported)
+	for _, f := range p.index {
+		n += unexportedIn(t.Field(f).Type, seen)
+	}
+	return n
+}
+
+// unexportedIn counts the unexported fields inside t that only the MarshalBinary of an enclosing struct can preserve.
+func unexportedIn(t reflect.Type, seen map[reflect.Type]bool) int {
+	if seen[t] || hasBinaryMethods(t) {
+		return 0
 	}
 	seen[t] = true
 	switch t.Kind() {
 	case reflect.Struct:
-		p := planOf(t)
-		return len(p.unexported) > 0 ||
-			slices.ContainsFunc(p.index, func(f int) bool { return hasUnexported(t.Field(f).Type, seen) })
+		if p := planOf(t); !p.allUnexported {
+			return p.countUnexported(t, seen)
+		}
 	case reflect.Map:
-		return hasUnexported(t.Key(), seen) || hasUnexported(t.Elem(), seen)
+		return unexportedIn(t.Key(), seen) + unexportedIn(t.Elem(), seen)
 	case reflect.Pointer, reflect.Slice, reflect.Array:
-		return hasUnexported(t.Elem(), seen)
+		return unexportedIn(t.Elem(), seen)
 	}
-	return false
+	return 0
 }
 
 // fromMarshaler converts a struct that has MarshalBinary and UnmarshalBinary methods to a record. The record holds the
