@@ -1,11 +1,17 @@
 package storage
 
 import (
+	"bytes"
+	"encoding/binary"
 	"fmt"
+	"io"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // Pebble deletes every file that has a name like its own and that it does not need. The checks in this file run before
@@ -31,31 +37,57 @@ func checkManifestMarker(names []string) error {
 		"was not modified", names[data], markerPrefix)}
 }
 
-// maxLogLead limits how far the number of a store's log can exceed those of its other files. All files share one
-// sequence of numbers, and a table or a manifest is written with each new log, so the real lead is small.
+// maxLogLead limits how far the number of a new, empty log can exceed those of the store's other files. All files share
+// one sequence of numbers, so the real lead is small.
 const maxLogLead = 10_000
 
-// checkForeignLogs returns an error if a directory has another program's file, such as 20270110.log, that Pebble would
-// take for a write-ahead log and delete.
-func checkForeignLogs(names []string) error {
-	var logs []string
+// checkForeignLogs returns an error if dir has another program's file, such as 20270110.log, that Pebble would take for
+// a write-ahead log and delete. It never reports a log that the SYNCED file lists, or that begins with its own record.
+func checkForeignLogs(files vfs.FS, dir string, names []string) error {
+	tracked := synced{d: &disk{FS: files, dir: dir}}
+	_, _ = tracked.load() // opening the store reports an error
 	var newest uint64
+	doubtful := map[string][]byte{} // the beginning of each log
 	for _, name := range names {
-		switch {
-		case !dataFileName.MatchString(name):
-		case strings.HasSuffix(name, ".log"):
-			logs = append(logs, name)
-		default:
-			digits, _, _ := strings.Cut(strings.TrimPrefix(name, manifestPrefix), ".")
-			number, _ := strconv.ParseUint(digits, 10, 64) // only an overflow can fail
-			newest = max(newest, number)
+		if !dataFileName.MatchString(name) {
+			continue
 		}
+		digits, extension, _ := strings.Cut(strings.TrimPrefix(name, manifestPrefix), ".")
+		number, _ := strconv.ParseUint(digits, 10, 64) // 0 for a name such as 2027-01.log
+		if extension == "log" && !slices.ContainsFunc(tracked.extents, func(e extent) bool { return e.name() == name }) {
+			if head := beginning(files, files.PathJoin(dir, name)); !beginsLog(head, uint32(number)) {
+				doubtful[name] = head
+				continue
+			}
+		}
+		newest = max(newest, number)
 	}
-	for _, name := range logs {
-		if e, _ := extentOf(name); e.name() != name || e.number > newest+maxLogLead {
+	for _, name := range slices.Sorted(maps.Keys(doubtful)) {
+		if e, _ := extentOf(name); e.name() != name || e.number > newest+maxLogLead || isText(doubtful[name]) {
 			return fmt.Errorf("%s is not one of the store's files, but its name is like that of a write-ahead log, so "+
 				"the store would delete it: move it out of the directory; the directory was not modified", name)
 		}
 	}
 	return nil
+}
+
+// beginning returns the first block of a file. It returns nil for an unreadable file, which Pebble then reports.
+func beginning(files vfs.FS, path string) []byte {
+	f, err := files.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	head, _ := io.ReadAll(io.LimitReader(f, blockSize))
+	return head
+}
+
+// beginsLog reports whether b begins with a header or the trailer of the log that has the given number.
+func beginsLog(b []byte, logNum uint32) bool {
+	return len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b[7:]) == logNum || endsLog(b, logNum)
+}
+
+// isText reports whether b holds lines of text. A log does not, because its first record has a zero byte.
+func isText(b []byte) bool {
+	return len(b) > logHeader && bytes.Contains(b, []byte("\n")) && !bytes.Contains(b, []byte{0})
 }

@@ -1,18 +1,33 @@
 package storage
 
 import (
+	"encoding/binary"
 	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestOtherLogsAreKept opens a store in a directory to which an application also writes its log.
 func TestOtherLogsAreKept(t *testing.T) {
-	for name, refused := range map[string]bool{
-		"app.log": false, "2027-01-10.log": false, "20270110.log": true, "2027-01.log": true, "1.log": true,
-		"270110.log": true,
+	const line = "10:00:00 the server has started\n"
+	for _, test := range []struct {
+		name, text string
+		refused    bool
+	}{
+		{"app.log", line, false},
+		{"2027-01-10.log", line, false},
+		{"20270110.log", line, true},
+		{"20270110.log", "", true},
+		{"20270110.log", strings.Repeat("a\x00", 20), true}, // UTF-16
+		{"2027-01.log", "", true},
+		{"1.log", "", true},
+		{"000123.log", line, true},
 	} {
 		for _, exists := range []bool{false, true} {
 			dir := t.TempDir()
@@ -21,24 +36,47 @@ func TestOtherLogsAreKept(t *testing.T) {
 				ok(t, err)
 				ok(t, db.Close())
 			}
-			log := filepath.Join(dir, name)
-			ok(t, os.WriteFile(log, nil, 0o600))
+			log := filepath.Join(dir, test.name)
+			ok(t, os.WriteFile(log, []byte(test.text), 0o600))
 			db, err := Open(Options{Dir: dir})
 			if err == nil {
 				ok(t, db.Close())
 			}
-			if (err != nil) != refused || errors.Is(err, ErrCorrupt) ||
-				refused && !strings.Contains(err.Error(), name+" is not one of the store's files") {
-				t.Errorf("%s, existing store %t: got %v", name, exists, err)
+			if (err != nil) != test.refused || errors.Is(err, ErrCorrupt) ||
+				test.refused && !strings.Contains(err.Error(), test.name+" is not one of the store's files") {
+				t.Errorf("%v, existing store %t: got %v", test, exists, err)
 			}
-			if text, err := os.ReadFile(log); err != nil || len(text) > 0 {
-				t.Errorf("%s, existing store %t: the file has %q, %v", name, exists, text, err)
+			if text, err := os.ReadFile(log); err != nil || string(text) != test.text {
+				t.Errorf("%v, existing store %t: the file has %q, %v", test, exists, text, err)
 			}
 		}
 	}
 }
 
-// The logs of a store that has run for a long time have numbers that look like dates.
+// If compactions have deleted all recent tables, a store's logs are its only files with large numbers.
 func TestLargeLogNumbers(t *testing.T) {
-	ok(t, checkForeignLogs([]string{"MANIFEST-000001", "000007.sst", "20270108.sst", "20270110.log", "000002.log"}))
+	const number = 20270110
+	header := binary.LittleEndian.AppendUint32([]byte("crc.\x01\x00\x09"), number)
+	dir := t.TempDir()
+	ok(t, os.WriteFile(filepath.Join(dir, "20270110.log"), header, 0o600))
+	ok(t, os.WriteFile(filepath.Join(dir, "20270112.log"), nil, 0o600))
+	ok(t, checkForeignLogs(vfs.Default, dir, []string{"MANIFEST-000001", "000007.sst", "20270112.log", "20270110.log"}))
+}
+
+func TestOwnLogOverwrittenWithText(t *testing.T) {
+	dir := t.TempDir()
+	db, err := Open(Options{Dir: dir})
+	ok(t, err)
+	b := db.NewBatch()
+	b.Set([]byte("key"), []byte("value"))
+	ok(t, db.Apply(b))
+	b.Close()
+	crashed := t.TempDir()
+	ok(t, errors.Join(suite.CopyOpenStore(crashed, dir), db.Close()))
+	logs, err := filepath.Glob(filepath.Join(crashed, "*.log"))
+	ok(t, err)
+	ok(t, os.WriteFile(logs[len(logs)-1], []byte(strings.Repeat("junk\n", 10)), 0o600))
+	if _, err := Open(Options{Dir: crashed}); !errors.Is(err, ErrCorrupt) {
+		t.Errorf("got %v", err)
+	}
 }
