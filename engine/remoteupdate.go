@@ -217,6 +217,9 @@ func (c *Router) compileUpdate(
 	}
 	num.options, num.local = local.options, local
 	num.addFacts(local)
+	if num.types.Catalog != nil && local.types.Catalog != nil {
+		num.types.Catalog.NoteUnchecked(local.types.Catalog, local.types.held)
+	}
 	if l.Tasks != num.tasks {
 		return nil, fmt.Errorf("update %s: %w: the module has %d tasks, and the number of tasks cannot be "+
 			"changed", m.Name,

@@ -152,9 +152,6 @@ func (n *numbers) addFacts(other *numbers) {
 		}
 	}
 	n.addMissed(other)
-	if n.types.Catalog != nil && other.types.Catalog != nil {
-		n.types.Catalog.ForgetUnchecked(other.types.Catalog, other.types.held)
-	}
 }
 
 // AdoptTypeNames makes the process use the names that a module's data has for generic structs; see value.AdoptNames.

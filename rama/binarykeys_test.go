@@ -90,7 +90,7 @@ func sketchBefore(k int) any {
 
 // A key that was stored without its unexported fields would not match the key that has them.
 func TestUpdateAddsUnexportedFieldsToKeys(t *testing.T) {
-	const want = "$$p (unexported fields of sketch) was stored with keys that lack them"
+	const want = "$$p (key sketch) was sketch without some unexported fields"
 	now := func(k int) any { return sketch{k, "b"} }
 	module := func(s Schema, key func(int) any, nest func(any) any) *ModuleDef {
 		return purses(s, func(k int) any { return nest(key(k)) }, declared(key(0)))
@@ -139,9 +139,21 @@ func (binaryMethods) MarshalBinary() ([]byte, error) { return nil, nil }
 
 func (*binaryMethods) UnmarshalBinary([]byte) error { return nil }
 
+// unmarshalMethod gives a test's local struct only UnmarshalBinary.
+type unmarshalMethod struct{ Mark bool }
+
+func (*unmarshalMethod) UnmarshalBinary([]byte) error { return nil }
+
 // Each case stores a sketch as a set element, and then edits its unexported fields.
 func TestUpdateEditsUnexportedFieldsOfKeys(t *testing.T) {
-	var none, one, two any
+	var readOnly, none, one, two any
+	{
+		type sketch struct {
+			unmarshalMethod `rama:"-"`
+			K               int
+		}
+		readOnly = sketch{}
+	}
 	{
 		type sketch struct {
 			binaryMethods `rama:"-"`
@@ -170,11 +182,12 @@ func TestUpdateEditsUnexportedFieldsOfKeys(t *testing.T) {
 		edited any
 		want   string
 	}{
-		"drop a stored field":      {sketch{1, "b"}, none, "keys that include them"},
-		"add to a stored field":    {sketch{1, "b"}, two, "keys that include them"},
+		"drop a stored field":      {sketch{1, "b"}, none, "more or fewer of them"},
+		"drop MarshalBinary":       {sketch{1, "b"}, readOnly, "more or fewer of them"},
+		"add to a stored field":    {sketch{1, "b"}, two, "more or fewer of them"},
 		"rename a stored field":    {sketch{1, "b"}, one, ""},
 		"drop a field that's zero": {sketch{K: 1}, none, ""},
-		"add to a zero field":      {sketch{K: 1}, two, "keys that lack them"},
+		"add to a zero field":      {sketch{K: 1}, two, "without some unexported fields"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			module := func(key any) *ModuleDef {

@@ -40,7 +40,7 @@ var Tags = Module("Tags", func(setup *Setup, topologies *Topologies) {
 // TestUpgradeOfKeysWithoutBinary covers keys that an early release may have stored without their unexported fields.
 // Only one of the two workers has such a key, and the other one's start must not count as a confirmation.
 func TestUpgradeOfKeysWithoutBinary(t *testing.T) {
-	const confirmation = `setup.ConfirmTypeChange("$$tags", "unexported fields of Tag")`
+	const confirmation = `setup.ConfirmTypeChange("$$tags", "key Tag")`
 	old, current := newUpgrade(t)
 	unchanged := sourceFile(t, "tags.go", fmt.Sprintf(marshaledKeysSource, ""))
 	confirmed := sourceFile(t, "tags.go", fmt.Sprintf(marshaledKeysSource, confirmation))

@@ -37,6 +37,8 @@ type Catalog struct {
 	// Complete is set if all of the program's types are known, which is not the case in a program that uses the library.
 	Complete bool `json:"-"`
 
+	// unchecked is set by NoteUnchecked.
+	unchecked map[string]bool
 	// The Go types that are described. A stored catalog has none.
 	types      []reflect.Type
 	interfaces map[string]*value.Interface

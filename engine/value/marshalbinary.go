@@ -53,6 +53,8 @@ func unexportedIn(t reflect.Type, seen map[reflect.Type]bool) int {
 		if p := planOf(t); !p.allUnexported {
 			return p.countUnexported(t, seen)
 		}
+	case reflect.Interface: // it can hold a struct with such a field
+		return 1
 	case reflect.Map:
 		return unexportedIn(t.Key(), seen) + unexportedIn(t.Elem(), seen)
 	case reflect.Pointer, reflect.Slice, reflect.Array:
