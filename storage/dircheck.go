@@ -2,9 +2,12 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"regexp"
 	"slices"
@@ -14,11 +17,54 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Pebble deletes every file that has a name like its own and that it does not need. The checks in this file run before
-// it opens a directory.
+// Pebble deletes or overwrites every file that has a name like its own and that it does not need. The checks in this
+// file run before it opens a directory.
 
-// dataFileName matches the names that Pebble takes for its files with keys or values.
-var dataFileName = regexp.MustCompile(`^(\d+(-\d+)?\.log|\d+\.(sst|blob)|` + manifestPrefix + `\d+)$`)
+// lockFile names the empty file that Pebble locks. It is the first file of a new store.
+const lockFile = "LOCK"
+
+var (
+	// claimedName matches the numbered names that Pebble takes for its own.
+	claimedName = regexp.MustCompile(
+		`^(\d+(-\d+)?\.log|\d+\.(sst|blob)|(MANIFEST|OPTIONS)-\d+|(CURRENT|temporary)\.\d+\.dbtmp)$`)
+	// generatedName matches those of them that a store can create.
+	generatedName = regexp.MustCompile(strings.ReplaceAll(
+		`^(#\.(log|sst)|(MANIFEST|OPTIONS)-#|temporary\.#\.dbtmp)$`, "#", `(\d{6}|[1-9]\d{6,})`))
+	// dataFileName matches the names of a store's files with keys or values.
+	dataFileName = regexp.MustCompile(`^(\d+\.(log|sst)|` + manifestPrefix + `\d+)$`)
+)
+
+// checkDirectory returns an error if opening a store in dir could destroy a file. names lists the directory.
+func checkDirectory(files vfs.FS, dir string, names []string) error {
+	// Examine LOCK last, because another process may be creating the store. Do not open the file, because closing it
+	// would release this process's lock.
+	_, syncedErr := files.Stat(files.PathJoin(dir, SyncedFile))
+	lock, lockErr := files.Stat(files.PathJoin(dir, lockFile))
+	if lockErr == nil && lock.Size() > 0 {
+		return foreignFileError(lockFile)
+	}
+	isUnused := errors.Is(lockErr, fs.ErrNotExist) && !slices.ContainsFunc(names, isManifestMarker)
+	for _, name := range names {
+		if claimedName.MatchString(name) && !generatedName.MatchString(name) {
+			return foreignFileError(name)
+		}
+	}
+	if err := cmp.Or(checkForeignLogs(files, dir, names), checkManifestMarker(names)); err != nil || !isUnused {
+		return err
+	}
+	if i := slices.IndexFunc(names, claimedName.MatchString); i >= 0 {
+		return foreignFileError(names[i])
+	}
+	if syncedErr == nil {
+		return foreignFileError(SyncedFile)
+	}
+	return nil
+}
+
+func foreignFileError(name string) error {
+	return fmt.Errorf("%s is not one of the store's files, but its name is like theirs, so the store could delete or "+
+		"overwrite it: move the file, or use another directory; the directory was not modified", name)
+}
 
 func isManifestMarker(name string) bool { return strings.HasPrefix(name, markerPrefix+"manifest.") }
 
@@ -53,7 +99,7 @@ func checkForeignLogs(files vfs.FS, dir string, names []string) error {
 			continue
 		}
 		digits, extension, _ := strings.Cut(strings.TrimPrefix(name, manifestPrefix), ".")
-		number, _ := strconv.ParseUint(digits, 10, 64) // 0 for a name such as 2027-01.log
+		number, _ := strconv.ParseUint(digits, 10, 64) // the maximum if it is out of range
 		if extension == "log" && !slices.ContainsFunc(tracked.extents, func(e extent) bool { return e.name() == name }) {
 			if head := beginning(files, files.PathJoin(dir, name)); !beginsLog(head, uint32(number)) {
 				doubtful[name] = head
@@ -63,9 +109,8 @@ func checkForeignLogs(files vfs.FS, dir string, names []string) error {
 		newest = max(newest, number)
 	}
 	for _, name := range slices.Sorted(maps.Keys(doubtful)) {
-		if e, _ := extentOf(name); e.name() != name || e.number > newest+maxLogLead || isText(doubtful[name]) {
-			return fmt.Errorf("%s is not one of the store's files, but its name is like that of a write-ahead log, so "+
-				"the store would delete it: move it out of the directory; the directory was not modified", name)
+		if e, _ := extentOf(name); e.number > newest+maxLogLead || isText(doubtful[name]) {
+			return foreignFileError(name)
 		}
 	}
 	return nil

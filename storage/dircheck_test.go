@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestOtherLogsAreKept opens a store in a directory to which an application also writes its log.
-func TestOtherLogsAreKept(t *testing.T) {
+// TestOtherFilesAreKept opens a store in a directory that an application also uses.
+func TestOtherFilesAreKept(t *testing.T) {
 	const line = "10:00:00 the server has started\n"
 	for _, test := range []struct {
 		name, text string
@@ -22,12 +22,22 @@ func TestOtherLogsAreKept(t *testing.T) {
 	}{
 		{"app.log", line, false},
 		{"2027-01-10.log", line, false},
+		{"photo.blob", line, false},
+		{"LOCK", "", false},
 		{"20270110.log", line, true},
 		{"20270110.log", "", true},
 		{"20270110.log", strings.Repeat("a\x00", 20), true}, // UTF-16
 		{"2027-01.log", "", true},
 		{"1.log", "", true},
+		{"0000123.log", "", true},
 		{"000123.log", line, true},
+		{"123.sst", line, true},
+		{"123.blob", line, true},
+		{"000123.blob", line, true},
+		{"MANIFEST-1", line, true},
+		{"OPTIONS-1", line, true},
+		{"temporary.1.dbtmp", line, true},
+		{"LOCK", "4711", true},
 	} {
 		for _, exists := range []bool{false, true} {
 			dir := t.TempDir()
@@ -36,8 +46,8 @@ func TestOtherLogsAreKept(t *testing.T) {
 				ok(t, err)
 				ok(t, db.Close())
 			}
-			log := filepath.Join(dir, test.name)
-			ok(t, os.WriteFile(log, []byte(test.text), 0o600))
+			path := filepath.Join(dir, test.name)
+			ok(t, os.WriteFile(path, []byte(test.text), 0o600))
 			db, err := Open(Options{Dir: dir})
 			if err == nil {
 				ok(t, db.Close())
@@ -46,8 +56,26 @@ func TestOtherLogsAreKept(t *testing.T) {
 				test.refused && !strings.Contains(err.Error(), test.name+" is not one of the store's files") {
 				t.Errorf("%v, existing store %t: got %v", test, exists, err)
 			}
-			if text, err := os.ReadFile(log); err != nil || string(text) != test.text {
+			if text, err := os.ReadFile(path); err != nil || string(text) != test.text {
 				t.Errorf("%v, existing store %t: the file has %q, %v", test, exists, text, err)
+			}
+		}
+	}
+}
+
+// A new store is refused for every name that it could use, even if the file looks like one of its own.
+func TestNewStoreKeepsFilesWithItsNames(t *testing.T) {
+	for _, name := range []string{
+		"SYNCED", "MANIFEST-000001", "OPTIONS-000003", "temporary.000003.dbtmp", "000002.log", "000005.sst",
+	} {
+		for _, text := range []string{"", "\x00\x01"} {
+			dir := t.TempDir()
+			ok(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
+			if _, err := Open(Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), name) {
+				t.Errorf("%s with %q: got %v", name, text, err)
+			}
+			if files, err := os.ReadDir(dir); err != nil || len(files) != 1 {
+				t.Errorf("%s with %q: the directory has %v, %v", name, text, files, err)
 			}
 		}
 	}

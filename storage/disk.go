@@ -14,8 +14,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
-
-	"github.com/ramaworkshop/ramaworkshop/internal/privatedir"
 )
 
 // disk wraps the file system to hide write errors from Pebble. On such an error, Pebble would panic while holding
@@ -32,6 +30,7 @@ type disk struct {
 	dir  string
 	fail *failure
 
+	isNew     bool // set if dir had no complete store
 	simulated bool // set for a simulated disk, whose syncs take no time
 	synced    synced
 	readDelay time.Duration
@@ -140,9 +139,8 @@ func (d *disk) Rename(old, name string) error {
 	return d.modify(name, func() error { return d.FS.Rename(old, name) })
 }
 
-// MkdirAll ignores the permissions that Pebble asks for, with which every user could read the store.
-func (d *disk) MkdirAll(name string, _ os.FileMode) error {
-	return d.modify(name, func() error { return d.FS.MkdirAll(name, privatedir.Mode) })
+func (d *disk) MkdirAll(name string, perm os.FileMode) error {
+	return d.modify(name, func() error { return d.FS.MkdirAll(name, perm) })
 }
 
 // Remove deletes a file. A failure does not stop the DB, because a leftover file is harmless and is removed at the next
@@ -188,6 +186,10 @@ func (d *disk) Lock(name string) (io.Closer, error) {
 		return nil, err
 	}
 	held := heldLock{lock, &d.synced}
+	// If a power loss kept other files of a new store but not the lock file, checkDirectory would call them foreign.
+	if d.isNew {
+		_ = d.modify(name, d.syncDir) // a failure stops the DB
+	}
 	if err := d.synced.open(); err != nil {
 		_ = held.Close() // report the earlier error instead
 		return nil, err

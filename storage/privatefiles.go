@@ -34,6 +34,11 @@ func (p privateFiles) Create(name string, c vfs.DiskWriteCategory) (vfs.File, er
 	return p.FS.OpenReadWrite(name, c)
 }
 
+// MkdirAll ignores the permissions that Pebble asks for, with which every user could read the store.
+func (p privateFiles) MkdirAll(name string, _ os.FileMode) error {
+	return p.FS.MkdirAll(name, privatedir.Mode)
+}
+
 // restrictDataFiles keeps other users from reading the existing files of the store in dir. names lists the directory.
 func restrictDataFiles(dir string, names []string) error {
 	for _, name := range names {
