@@ -217,7 +217,7 @@ func (c *Router) compileUpdate(
 	}
 	num.options, num.local = local.options, local
 	num.addFacts(local)
-	if num.types.Catalog != nil && local.types.Catalog != nil {
+	if num.types.Catalog != nil {
 		num.types.Catalog.NoteUnchecked(local.types.Catalog, local.types.held)
 	}
 	if l.Tasks != num.tasks {
@@ -247,7 +247,7 @@ func (c *Router) compileUpdate(
 func (c *Cluster) takeOver(
 	m *Module, l Launch, local *numbers, leftovers, obsolete *storage.Batch,
 ) (*evolution, error) {
-	if err := local.readFacts(c.db); err != nil {
+	if err := local.readFactsFor(m, c.db); err != nil {
 		return nil, err
 	}
 	if err := local.findMissedMigrations(c.db, m.Name, l.After); err != nil {
@@ -262,6 +262,10 @@ func (c *Cluster) takeOver(
 	if u.report.refused != nil && (u.old.types.Catalog == nil || local.types.Catalog == nil ||
 		local.types.Catalog.Equal(u.catalog)) {
 		u.report.refused = nil
+		// No check of an earlier release has covered the unexported fields of keys.
+		if len(u.catalog.MarshaledChanges(local.types.Catalog)) > 0 {
+			u.report.refused = u.report.marshaled
+		}
 	}
 	local.readProgress(c.db)
 	// Unreadable objects do not stop a worker.

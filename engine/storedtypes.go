@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -108,6 +109,49 @@ func (n *numbers) readFacts(db *storage.DB) error {
 	}
 	n.types.sampled = true
 	return nil
+}
+
+// readFactsFor is readFacts before m takes over the data. If m changes which unexported fields distinguish the keys of
+// a type, a sample could miss such a key, so readFactsFor scans the PStates that were written without facts.
+func (n *numbers) readFactsFor(m *Module, db *storage.DB) error {
+	if err := n.readFacts(db); err != nil || n.types.TrackedFrom == 0 {
+		return err
+	}
+	catalog := m.types().catalog
+	for name, object := range n.objects {
+		changed := catalog.MarshaledChanges(cmp.Or(n.types.Omitted[name], n.types.Catalog))
+		if !isPState(name) || object >= n.types.TrackedFrom || len(changed) == 0 {
+			continue
+		}
+		for t := range n.tasks {
+			n.scan(db, name, t, changed)
+		}
+	}
+	return nil
+}
+
+// scan adds the facts about those rows of a PState's partition that may contain one of the named record types. Like
+// sample, it ignores rows that it cannot read.
+func (n *numbers) scan(db *storage.DB, name string, partition int, types []string) {
+	var t recordtype.Tracker
+	for _, node := range pstate.StoredNodes(n.shapes[name]) {
+		prefix := append(storage.ObjectPrefix(n.id, partition, storage.SpaceRows, n.objects[name]), byte(node))
+		it, err := db.Iter(prefix, storage.After(prefix))
+		if err != nil {
+			continue
+		}
+		for ok := it.First(); ok; ok = it.Next() {
+			row := it.Value()
+			if !slices.ContainsFunc(types, func(record string) bool { return bytes.Contains(row, []byte(record)) }) {
+				continue
+			}
+			if v, err := value.Decode(row); err == nil {
+				t.Note(node, recordtype.Value, v)
+			}
+		}
+		_ = it.Close() // the store reports its damage
+	}
+	t.Drain(n.types.held.Of(name).Add)
 }
 
 // sampleRows is how many rows numbers.sample reads from each end of a structure, over all tasks.

@@ -31,7 +31,9 @@ func newTypeCheck(m *Module, prog *task.Program, old *numbers) typeCheck {
 
 // typeReport is the result of a typeCheck.
 type typeReport struct {
-	refused   error
+	refused error
+	// marshaled holds those of the refusals that concern the unexported fields of keys.
+	marshaled error
 	confirmed []error
 	doubtful  []Change
 	pending   recordtype.Inventory
@@ -73,6 +75,8 @@ func (c *typeCheck) run() typeReport {
 			r.unreadable[name] = refused
 		} else {
 			r.refused = pstate.Join(r.refused, refused)
+			marshaled := slices.DeleteFunc(result.Refused, func(p recordtype.Problem) bool { return !p.OfMarshaled })
+			r.marshaled = pstate.Join(r.marshaled, pstate.Join(updateErrors(name, marshaled)...))
 		}
 		r.confirmed = append(r.confirmed, updateErrors(name, result.Confirmed)...)
 		r.doubtful = append(r.doubtful, doubts(name, result.Doubtful)...)
@@ -340,6 +344,7 @@ func (c *typeCheck) checkLateTypes() {
 		}
 	}
 	for _, check := range c.checks() {
+		isUntracked := c.old.objects[check.Object] < c.old.types.TrackedFrom
 		unknown := map[string]bool{}
 		for f := range check.facts {
 			// A complete catalog lacks only the types of dependencies, and those that the program has removed.
@@ -352,7 +357,10 @@ func (c *typeCheck) checkLateTypes() {
 			value.WhenRegistered(name, module+check.Object, func(t reflect.Type) {
 				late, facts := check.Check, maps.Clone(check.facts)
 				late.Old, late.New, late.HashBy = known, recordtype.NewCatalog([]reflect.Type{t}, nil), ""
-				late.New.Marshaled = nil // nothing has recorded the type's earlier fields
+				// Nothing has recorded the type's earlier fields. Only the earliest releases ignored MarshalBinary.
+				if !isUntracked {
+					late.New.Marshaled = nil
+				}
 				maps.DeleteFunc(facts, func(f recordtype.Fact, _ bool) bool { return f.Record.Name != name })
 				result := late.Run(facts)
 				warn(updateErrors(late.Object, append(result.Refused, result.Doubtful...)))

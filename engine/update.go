@@ -58,7 +58,7 @@ func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (await
 	}
 	num, err := loadNumbers(c.db, m.Name)
 	if err == nil {
-		err = num.readFacts(c.db)
+		err = num.readFactsFor(m, c.db)
 	}
 	if err != nil {
 		return nil, err

@@ -72,9 +72,12 @@ func main() {
 var countedWords = strings.Fields("a b c d e f g h")
 
 // newUpgrade returns two learners who share a folder: one with v0.12.0, and one with this release.
-func newUpgrade(t *testing.T) (old, current *learner) {
+func newUpgrade(t *testing.T) (old, current *learner) { return newUpgradeFrom(t, "v0.12.0") }
+
+// newUpgradeFrom is newUpgrade for any release.
+func newUpgradeFrom(t *testing.T, release string) (old, current *learner) {
 	suite.OnlyLong(t)
-	executable := released.Executable(t, "v0.12.0")
+	executable := released.Executable(t, release)
 	suite.ShareBuildCache(t)
 	shareGoCaches(t)
 	current = newLearner(t)

@@ -7,10 +7,14 @@ import (
 	"testing"
 )
 
-// marshaledKeysSource stores a set element whose unexported field is zero. Its verb receives further declarations.
+// marshaledKeysSource stores a set element whose unexported field is zero. Its row is too far from both ends of the
+// PState to be in a sample. The verb receives further declarations.
 const marshaledKeysSource = `package keys
 
-import . "github.com/ramaworkshop/ramaworkshop/rama"
+import (
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
 
 type Tag struct {
 	ID   int
@@ -24,35 +28,52 @@ func (t *Tag) UnmarshalBinary(b []byte) error {
 	return nil
 }
 
-func tag(id int) Tag { return Tag{ID: id} }
+func tags(id int) any {
+	if id == 2000 {
+		return Set{Tag{ID: id}}
+	}
+	return Set{}
+}
 
 var Tags = Module("Tags", func(setup *Setup, topologies *Topologies) {
 	%s
-	setup.DeclareDepot("*ids", Random)
+	setup.DeclareDepot("*counts", Random)
 	s := topologies.Stream("s")
-	s.DeclarePState("$$tags", MapSchema(String, SetSchema(Object)))
-	s.Source("*ids", "*id",
-		HashPartition("all"),
-		LocalTransform("$$tags", Key("all"), NoneElem, TermVal(Call(tag, "*id"))))
+	s.DeclarePState("$$tags", MapSchema(Long, Object))
+	s.Source("*counts", "*count",
+		ops.Range(0, "*count").Out("*id"),
+		HashPartition("*id"),
+		LocalTransform("$$tags", Key("*id"), TermVal(Call(tags, "*id"))))
 })
 `
 
 // TestUpgradeOfKeysWithoutBinary covers keys that an early release may have stored without their unexported fields.
 // Only one of the two workers has such a key, and the other one's start must not count as a confirmation.
 func TestUpgradeOfKeysWithoutBinary(t *testing.T) {
+	for _, release := range []string{"v0.2.0", "v0.12.0"} {
+		t.Run(release+" launched", func(t *testing.T) { testUpgradeOfKeys(t, release, "launch") })
+		t.Run(release+" updated", func(t *testing.T) { testUpgradeOfKeys(t, release, "update") })
+	}
+}
+
+// testUpgradeOfKeys upgrades a module whose last deployment had the given action.
+func testUpgradeOfKeys(t *testing.T, release, action string) {
 	const confirmation = `setup.ConfirmTypeChange("$$tags", "key Tag")`
-	old, current := newUpgrade(t)
+	old, current := newUpgradeFrom(t, release)
 	unchanged := sourceFile(t, "tags.go", fmt.Sprintf(marshaledKeysSource, ""))
 	confirmed := sourceFile(t, "tags.go", fmt.Sprintf(marshaledKeysSource, confirmation))
 	old.startCluster(1)
-	old.expect("is running", "deploy", "--action", "launch", "--source", unchanged,
+	old.expect("", "deploy", "--action", "launch", "--source", unchanged,
 		"--tasks", "2", "--threads", "2", "--workers", "2")
-	old.expect("processed", "append", "Tags", "*ids", "1")
+	if action == "update" {
+		old.expect("", "deploy", "--action", "update", "--source", unchanged)
+	}
+	old.expect("", "append", "Tags", "*counts", "4000")
 	current.upgrade()
 
 	current.expectEventually(confirmation, "status", "Tags")
 	current.expect("!"+confirmation, "deploy", "--action", "update", "--source", unchanged)
 	current.expect("is running", "deploy", "--action", "update", "--source", confirmed)
 	current.expect("is running", "deploy", "--action", "update", "--source", unchanged)
-	current.expect("Tag{id: 1}", "select", "Tags", "$$tags", `Key("all")`)
+	current.expect("Tag{id: 2000}", "select", "Tags", "$$tags", `Key(2000)`)
 }

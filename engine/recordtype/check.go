@@ -59,6 +59,8 @@ type Problem struct {
 	// Damages is set for an uncertain problem that the new version introduces, and that makes the code lose or misread
 	// the values that it used to read. An update is refused for it. Other uncertain problems are warnings.
 	Damages bool
+	// OfMarshaled is set for a change in Catalog.Marshaled. An upgrade can cause such a problem in an unchanged module.
+	OfMarshaled bool
 
 	// invisible is set if correctly converted records have the same facts as unconverted ones.
 	invisible bool

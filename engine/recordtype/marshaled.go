@@ -1,6 +1,11 @@
 package recordtype
 
-import "github.com/ramaworkshop/ramaworkshop/engine/value"
+import (
+	"maps"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
 
 // marshaled reports a change in the unexported fields that are part of a key inside a row. The keys of rows need no
 // check, because value.CheckKey refuses those that have data in such fields.
@@ -14,7 +19,7 @@ func (c *Check) marshaled(f Fact, s *shape) *Problem {
 	if c.Old.unchecked[r.Name] {
 		was, recorded = 0, false
 	}
-	p := &Problem{Change: "key " + r.Short(), Uncertain: s.old == nil, invisible: true}
+	p := &Problem{Change: "key " + r.Short(), OfMarshaled: true, invisible: true}
 	// Without a count for the old version, the fields are known to have changed only if none is left.
 	changed := recorded && now != was || !recorded && hasMethods && now == 0
 	switch hasBinary := r.Index(value.BinaryField) >= 0; {
@@ -32,12 +37,34 @@ func (c *Check) marshaled(f Fact, s *shape) *Problem {
 	return p
 }
 
+// MarshaledChanges returns the sorted names of the types whose entries in Marshaled differ from those of an old catalog,
+// which may be nil.
+func (c *Catalog) MarshaledChanges(old *Catalog) []string {
+	changed := maps.Clone(c.Marshaled)
+	for name, was := range old.marshaledOrNil() {
+		if now, ok := changed[name]; ok && now == was {
+			delete(changed, name)
+		} else {
+			changed[name] = now
+		}
+	}
+	return slices.Sorted(maps.Keys(changed))
+}
+
+func (c *Catalog) marshaledOrNil() map[string]int {
+	if c == nil {
+		return nil
+	}
+	return c.Marshaled
+}
+
 // NoteUnchecked marks the entries of Marshaled that a worker has not yet checked its own keys against. local and held
-// describe the worker's store. After an upgrade, only the workers without doubtful keys start and record the entries.
+// describe the worker's store, and local may be nil. After an upgrade, only the workers without doubtful keys start and
+// record the entries.
 func (c *Catalog) NoteUnchecked(local *Catalog, held Inventory) {
 	c.unchecked = map[string]bool{}
 	for name := range c.Marshaled {
-		_, checked := local.Marshaled[name]
+		_, checked := local.marshaledOrNil()[name]
 		c.unchecked[name] = !checked && held.hasKey(name)
 	}
 }

@@ -1,6 +1,7 @@
 package recordtype
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -18,5 +19,16 @@ func TestNoteUnchecked(t *testing.T) {
 		if c.unchecked[name] != (name == "unchecked") {
 			t.Errorf("%s: got %t", name, c.unchecked[name])
 		}
+	}
+}
+
+func TestMarshaledChanges(t *testing.T) {
+	old := &Catalog{Marshaled: map[string]int{"same": 1, "edited": 1, "removed": 0}}
+	c := &Catalog{Marshaled: map[string]int{"same": 1, "edited": 2, "added": 0}}
+	if got := c.MarshaledChanges(old); !slices.Equal(got, []string{"added", "edited", "removed"}) {
+		t.Errorf("got %q", got)
+	}
+	if got := c.MarshaledChanges(nil); !slices.Equal(got, []string{"added", "edited", "same"}) {
+		t.Errorf("without an old catalog: got %q", got)
 	}
 }

@@ -55,8 +55,8 @@ func nonDataIn(v any) any {
 	return nil
 }
 
-// CheckPortable returns an error if v is or contains a Reference, or is a collection that contains a function. Neither
-// can be sent or stored.
+// CheckPortable returns an error if v is or contains a Reference, or is a collection that contains something other than
+// data, such as a function or a PState. Neither can be sent or stored.
 func CheckPortable(v any) error {
 	if levelsOf(v) < referenceLevels {
 		return nil
@@ -66,8 +66,8 @@ func CheckPortable(v any) error {
 			"example with Subselect(All), and use those instead", r.Target())
 	}
 	if found := nonDataIn(v); found != nil {
-		return fmt.Errorf("a collection that contains %s cannot be sent or stored: use only data in the "+
-			"collection, such as the function's result", Describe(found))
+		return fmt.Errorf("a collection that contains %s cannot be sent or stored: put only data in the "+
+			"collection, such as the result of a call or a select", Describe(found))
 	}
 	return nil
 }

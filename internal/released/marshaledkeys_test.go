@@ -1,0 +1,72 @@
+package released
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/released/testdata/second/tags"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// These tests open structs that v0.2.0 stored without their unexported fields, although they had MarshalBinary.
+
+func openTags(t *testing.T) *Cluster {
+	c := NewCluster(OnDisk(unpackArchive(t, "second/tags") + "/library"))
+	t.Cleanup(func() { c.Close() })
+	return c
+}
+
+func nothingMore(*Setup) {}
+
+// The only such key is outside the sample of the PState's rows.
+func TestKeyWithoutItsUnexportedFields(t *testing.T) {
+	find := func(tag tags.Tag) []Nav { return Path(Key(tags.Middle, "tags"), SetElem(tag), Key("id")) }
+	refused := func(t *testing.T) *Cluster {
+		c := openTags(t)
+		err := c.Launch(t.Context(), tags.Elements(Object, nothingMore), Launch{Tasks: 1})
+		if err == nil || !strings.Contains(err.Error(), `setup.ConfirmTypeChange("$$posts", "key Tag")`) {
+			t.Fatalf("got %v, want a refusal", err)
+		}
+		return c
+	}
+
+	t.Run("confirmed", func(t *testing.T) {
+		c := refused(t)
+		launch(t, c, 1, tags.Elements(Object, func(setup *Setup) { setup.ConfirmTypeChange("$$posts", "key Tag") }))
+		update(t, c, tags.Elements(Object, nothingMore))
+		checkSelect(t, c, "Elements", "$$posts", L{1500}, find(tags.Tag{ID: tags.Middle})...)
+	})
+
+	t.Run("migrated", func(t *testing.T) {
+		c := refused(t)
+		restore := func(post *Record) any {
+			if post.Get("tags") == nil {
+				return post
+			}
+			return tags.Post{Tags: Set{tags.New(tags.Middle)}}
+		}
+		launch(t, c, 1, tags.Elements(Migrated(Object, "notes", restore), nothingMore))
+		checkSelect(t, c, "Elements", "$$posts", L{1500}, find(tags.New(tags.Middle))...)
+	})
+}
+
+func TestValueWithoutItsUnexportedFields(t *testing.T) {
+	c := openTags(t)
+	launch(t, c, 1, tags.Values)
+	checkSelect(t, c, "Values", "$$posts", L{tags.Tag{ID: tags.Middle}}, Key(tags.Middle, "tags"))
+}
+
+// A program that uses the library reveals such a type only when it converts a value.
+func TestKeyOfUndeclaredType(t *testing.T) {
+	var warnings []string
+	defer func(old func(string)) { value.Warn = old }(value.Warn)
+	value.Warn = func(text string) { warnings = append(warnings, text) }
+	c := openTags(t)
+	launch(t, c, 1, tags.Hidden)
+	checkSelect(t, c, "Hidden", "$$posts", L{1}, Key(1), SetElem(tags.Tag{ID: 1}), Key("id"))
+	if !slices.ContainsFunc(warnings, func(text string) bool { return strings.Contains(text, "$$posts (key Tag)") }) {
+		t.Errorf("got the warnings %q", warnings)
+	}
+}
