@@ -233,6 +233,7 @@ func (c *typeCheck) rebuiltFrom(depot string) (shapes []*value.Map) {
 // class of the schema has been stored. untyped describes these classes.
 func (c *typeCheck) facts() (held recordtype.Inventory, untyped *recordtype.Catalog) {
 	held, untyped = recordtype.Inventory{}, recordtype.NewCatalog(nil, nil)
+	untyped.Format = 0 // it has no bodies, which must not make the module's functions look new
 	for name, facts := range c.old.types.held {
 		held[name] = maps.Clone(facts)
 	}

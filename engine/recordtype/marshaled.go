@@ -37,8 +37,8 @@ func (c *Check) marshaled(f Fact, s *shape) *Problem {
 	return p
 }
 
-// MarshaledChanges returns the sorted names of the types whose entries in Marshaled differ from those of an old catalog,
-// which may be nil.
+// MarshaledChanges returns the sorted names of the types whose entries in Marshaled differ from those of an old
+// catalog, which may be nil.
 func (c *Catalog) MarshaledChanges(old *Catalog) []string {
 	changed := maps.Clone(c.Marshaled)
 	for name, was := range old.marshaledOrNil() {

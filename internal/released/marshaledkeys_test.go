@@ -58,6 +58,15 @@ func TestValueWithoutItsUnexportedFields(t *testing.T) {
 	checkSelect(t, c, "Values", "$$posts", L{tags.Tag{ID: tags.Middle}}, Key(tags.Middle, "tags"))
 }
 
+// The data does not describe the module's functions, so none of them may count as new.
+func TestUnchangedFunctionsOnUntypedData(t *testing.T) {
+	c := openTags(t)
+	if err := c.Launch(t.Context(), tags.Untagged, Launch{Tasks: 1, RefuseWarnings: true}); err != nil {
+		t.Fatal(err)
+	}
+	checkSelect(t, c, "Untagged", "$$posts", L{tags.Post{}}, Key(tags.Middle))
+}
+
 // A program that uses the library reveals such a type only when it converts a value.
 func TestKeyOfUndeclaredType(t *testing.T) {
 	var warnings []string
@@ -65,7 +74,7 @@ func TestKeyOfUndeclaredType(t *testing.T) {
 	value.Warn = func(text string) { warnings = append(warnings, text) }
 	c := openTags(t)
 	launch(t, c, 1, tags.Hidden)
-	checkSelect(t, c, "Hidden", "$$posts", L{1}, Key(1), SetElem(tags.Tag{ID: 1}), Key("id"))
+	checkSelect(t, c, "Hidden", "$$posts", L{1500}, Key(tags.Middle), SetElem(tags.Tag{ID: tags.Middle}), Key("id"))
 	if !slices.ContainsFunc(warnings, func(text string) bool { return strings.Contains(text, "$$posts (key Tag)") }) {
 		t.Errorf("got the warnings %q", warnings)
 	}

@@ -22,7 +22,8 @@ func (t *Tag) UnmarshalBinary(b []byte) error {
 // Post has a field that hides its contents from a schema.
 type Post struct{ Tags any }
 
-// Rows is the number of rows in each module. The row Middle is too far from both ends to be in a sample.
+// Rows is the number of rows in Elements. The row Middle is too far from both ends to be in a sample. It is the only
+// row of the other modules.
 const Rows, Middle = 3000, 1500
 
 func asKey(id int, t Tag) Post {
@@ -33,6 +34,8 @@ func asKey(id int, t Tag) Post {
 }
 
 func asValue(_ int, t Tag) Post { return Post{t} }
+
+func untagged(int, Tag) Post { return Post{} }
 
 // hidden does not show the type Tag in its signature.
 func hidden(id int) any { return Set{New(id)} }
@@ -55,6 +58,8 @@ func Elements(schema Schema, more func(*Setup)) *ModuleDef {
 var (
 	// Values stores tags only as values.
 	Values = posts("Values", Object, Call(asValue, "*id", Call(New, "*id")), func(*Setup) {})
+	// Untagged has a function that takes a tag, and none that takes the stored type.
+	Untagged = posts("Untagged", Object, Call(untagged, "*id", Call(New, "*id")), func(*Setup) {})
 	// Hidden stores tags as set elements, but its definition does not refer to their type.
 	Hidden = posts("Hidden", Object, Call(hidden, "*id"), func(*Setup) {})
 )

@@ -21,14 +21,18 @@ func check(err error) {
 
 func main() {
 	ctx, c := context.Background(), NewCluster(OnDisk(os.Args[1]))
-	for _, m := range []*ModuleDef{tags.Elements(Object, func(*Setup) {}), tags.Values, tags.Hidden} {
+	for _, m := range []*ModuleDef{tags.Elements(Object, func(*Setup) {}), tags.Values, tags.Untagged, tags.Hidden} {
 		check(c.Launch(ctx, m, Launch{Tasks: 1}))
 	}
-	for _, module := range []string{"Elements", "Values", "Hidden"} {
-		for id := range tags.Rows {
-			_, err := c.Depot(module, "*ids").Append(ctx, id)
-			check(err)
-		}
+	store := func(module string, id int) {
+		_, err := c.Depot(module, "*ids").Append(ctx, id)
+		check(err)
+	}
+	for id := range tags.Rows {
+		store("Elements", id)
+	}
+	for _, module := range []string{"Values", "Untagged", "Hidden"} {
+		store(module, tags.Middle)
 	}
 	check(c.Close())
 	check(NewCluster(OnDisk(os.Args[1])).Close()) // this replaces the log with a smaller table
