@@ -3,12 +3,10 @@ package storage
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -20,7 +18,7 @@ import (
 // Pebble deletes or overwrites every file that has a name like its own and that it does not need. The checks in this
 // file run before it opens a directory.
 
-// lockFile names the empty file that Pebble locks. It is the first file of a new store.
+// lockFile names the empty file that Pebble locks.
 const lockFile = "LOCK"
 
 var (
@@ -36,26 +34,21 @@ var (
 
 // checkDirectory returns an error if opening a store in dir could destroy a file. names lists the directory.
 func checkDirectory(files vfs.FS, dir string, names []string) error {
-	// Examine LOCK last, because another process may be creating the store. Do not open the file, because closing it
-	// would release this process's lock.
-	_, syncedErr := files.Stat(files.PathJoin(dir, SyncedFile))
-	lock, lockErr := files.Stat(files.PathJoin(dir, lockFile))
-	if lockErr == nil && lock.Size() > 0 {
+	// Do not open the lock file, because closing it would release this process's lock.
+	if info, err := files.Stat(files.PathJoin(dir, lockFile)); err == nil && info.Size() > 0 {
 		return foreignFileError(lockFile)
 	}
-	isUnused := errors.Is(lockErr, fs.ErrNotExist) && !slices.ContainsFunc(names, isManifestMarker)
 	for _, name := range names {
 		if claimedName.MatchString(name) && !generatedName.MatchString(name) {
 			return foreignFileError(name)
 		}
 	}
-	if err := cmp.Or(checkForeignLogs(files, dir, names), checkManifestMarker(names)); err != nil || !isUnused {
+	if err := cmp.Or(checkForeignData(files, dir, names), checkManifestMarker(names)); err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(names, claimedName.MatchString); i >= 0 {
-		return foreignFileError(names[i])
-	}
-	if syncedErr == nil {
+	// In an existing store, a SYNCED file of another size is a damaged one.
+	info, err := files.Stat(files.PathJoin(dir, SyncedFile))
+	if err == nil && info.Size() != 0 && info.Size() != syncedSize && !slices.ContainsFunc(names, isManifestMarker) {
 		return foreignFileError(SyncedFile)
 	}
 	return nil
@@ -83,37 +76,51 @@ func checkManifestMarker(names []string) error {
 		"was not modified", names[data], markerPrefix)}
 }
 
-// maxLogLead limits how far the number of a new, empty log can exceed those of the store's other files. All files share
-// one sequence of numbers, so the real lead is small.
-const maxLogLead = 10_000
+// maxLead limits how far the number of an empty or incomplete file can exceed those of the store's other files. All
+// files share one sequence of numbers, so the real lead is small.
+const maxLead = 10_000
 
-// checkForeignLogs returns an error if dir has another program's file, such as 20270110.log, that Pebble would take for
-// a write-ahead log and delete. It never reports a log that the SYNCED file lists, or that begins with its own record.
-func checkForeignLogs(files vfs.FS, dir string, names []string) error {
+// checkForeignData returns an error if dir has another program's file, such as 20270110.log, that Pebble would take for
+// a write-ahead log or a table, and delete. It never reports a valid table, or a log that the SYNCED file lists or that
+// begins with its own record.
+func checkForeignData(files vfs.FS, dir string, names []string) error {
 	tracked := synced{d: &disk{FS: files, dir: dir}}
 	_, _ = tracked.load() // opening the store reports an error
-	var newest uint64
-	doubtful := map[string][]byte{} // the beginning of each log
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !dataFileName.MatchString(name) })
+	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(fileNumber(b), fileNumber(a)) })
+	var newest uint64 // among the files that are certainly the store's
 	for _, name := range names {
-		if !dataFileName.MatchString(name) {
-			continue
-		}
-		digits, extension, _ := strings.Cut(strings.TrimPrefix(name, manifestPrefix), ".")
-		number, _ := strconv.ParseUint(digits, 10, 64) // the maximum if it is out of range
-		if extension == "log" && !slices.ContainsFunc(tracked.extents, func(e extent) bool { return e.name() == name }) {
-			if head := beginning(files, files.PathJoin(dir, name)); !beginsLog(head, uint32(number)) {
-				doubtful[name] = head
-				continue
+		number, path, isOwn := fileNumber(name), files.PathJoin(dir, name), true
+		switch {
+		case strings.HasSuffix(name, ".sst"):
+			isOwn = number > newest && isTable(files, path) // older tables need not be read
+		case strings.HasSuffix(name, ".log") &&
+			!slices.ContainsFunc(tracked.extents, func(e extent) bool { return e.name() == name }):
+			head := beginning(files, path)
+			if isOwn = beginsLog(head, uint32(number)); !isOwn && isText(head) {
+				return foreignFileError(name)
 			}
 		}
-		newest = max(newest, number)
-	}
-	for _, name := range slices.Sorted(maps.Keys(doubtful)) {
-		if e, _ := extentOf(name); e.number > newest+maxLogLead || isText(doubtful[name]) {
-			return foreignFileError(name)
+		if isOwn {
+			newest = max(newest, number)
 		}
 	}
+	if len(names) > 0 && fileNumber(names[0])-newest > maxLead {
+		return foreignFileError(names[0])
+	}
 	return nil
+}
+
+// fileNumber returns the number in a name that dataFileName matches.
+func fileNumber(name string) uint64 {
+	digits, _, _ := strings.Cut(strings.TrimPrefix(name, manifestPrefix), ".")
+	number, _ := strconv.ParseUint(digits, 10, 64) // the maximum if it is out of range
+	return number
+}
+
+func isTable(files vfs.FS, path string) bool {
+	table, err := openTable(context.Background(), files, path)
+	return err == nil && table.Close() == nil
 }
 
 // beginning returns the first block of a file. It returns nil for an unreadable file, which Pebble then reports.

@@ -32,6 +32,7 @@ func TestOtherFilesAreKept(t *testing.T) {
 		{"0000123.log", "", true},
 		{"000123.log", line, true},
 		{"123.sst", line, true},
+		{"20270110.sst", line, true},
 		{"123.blob", line, true},
 		{"000123.blob", line, true},
 		{"MANIFEST-1", line, true},
@@ -63,22 +64,35 @@ func TestOtherFilesAreKept(t *testing.T) {
 	}
 }
 
-// A new store is refused for every name that it could use, even if the file looks like one of its own.
+// A new store is refused even if the file could be a damaged one of its own.
 func TestNewStoreKeepsFilesWithItsNames(t *testing.T) {
-	for _, name := range []string{
-		"SYNCED", "MANIFEST-000001", "OPTIONS-000003", "temporary.000003.dbtmp", "000002.log", "000005.sst",
-	} {
-		for _, text := range []string{"", "\x00\x01"} {
-			dir := t.TempDir()
-			ok(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
-			if _, err := Open(Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), name) {
-				t.Errorf("%s with %q: got %v", name, text, err)
-			}
-			if files, err := os.ReadDir(dir); err != nil || len(files) != 1 {
-				t.Errorf("%s with %q: the directory has %v, %v", name, text, files, err)
-			}
+	for _, name := range []string{"SYNCED", "000002.log", "000005.sst"} {
+		dir := t.TempDir()
+		ok(t, os.WriteFile(filepath.Join(dir, name), []byte{0, 1}, 0o600))
+		if _, err := Open(Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), name) {
+			t.Errorf("%s: got %v", name, err)
+		}
+		if files, err := os.ReadDir(dir); err != nil || len(files) != 1 {
+			t.Errorf("%s: the directory has %v, %v", name, files, err)
 		}
 	}
+}
+
+// The logs of a closed store may be deleted, and its tables can then be far ahead of its manifest.
+func TestLargeTableNumbers(t *testing.T) {
+	dir := t.TempDir()
+	db, err := Open(Options{Dir: dir})
+	ok(t, err)
+	b := db.NewBatch()
+	b.Set([]byte("key"), []byte("value"))
+	ok(t, db.Apply(b))
+	b.Close()
+	ok(t, errors.Join(pebbleDB(db).Flush(), db.Close()))
+	tables, err := filepath.Glob(filepath.Join(dir, "*.sst"))
+	ok(t, err)
+	ok(t, os.Rename(tables[0], filepath.Join(dir, "20270110.sst")))
+	ok(t, os.WriteFile(filepath.Join(dir, "20270111.sst"), []byte("incomplete"), 0o600))
+	ok(t, checkForeignData(vfs.Default, dir, []string{"MANIFEST-000001", "20270110.sst", "20270111.sst"}))
 }
 
 // If compactions have deleted all recent tables, a store's logs are its only files with large numbers.
@@ -88,7 +102,7 @@ func TestLargeLogNumbers(t *testing.T) {
 	dir := t.TempDir()
 	ok(t, os.WriteFile(filepath.Join(dir, "20270110.log"), header, 0o600))
 	ok(t, os.WriteFile(filepath.Join(dir, "20270112.log"), nil, 0o600))
-	ok(t, checkForeignLogs(vfs.Default, dir, []string{"MANIFEST-000001", "000007.sst", "20270112.log", "20270110.log"}))
+	ok(t, checkForeignData(vfs.Default, dir, []string{"MANIFEST-000001", "000007.sst", "20270112.log", "20270110.log"}))
 }
 
 func TestOwnLogOverwrittenWithText(t *testing.T) {

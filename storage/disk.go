@@ -30,7 +30,6 @@ type disk struct {
 	dir  string
 	fail *failure
 
-	isNew     bool // set if dir had no complete store
 	simulated bool // set for a simulated disk, whose syncs take no time
 	synced    synced
 	readDelay time.Duration
@@ -186,10 +185,6 @@ func (d *disk) Lock(name string) (io.Closer, error) {
 		return nil, err
 	}
 	held := heldLock{lock, &d.synced}
-	// If a power loss kept other files of a new store but not the lock file, checkDirectory would call them foreign.
-	if d.isNew {
-		_ = d.modify(name, d.syncDir) // a failure stops the DB
-	}
 	if err := d.synced.open(); err != nil {
 		_ = held.Close() // report the earlier error instead
 		return nil, err
