@@ -101,7 +101,7 @@ func (u *evolution) input(object string, m *recordtype.Migration) (input *record
 	if begun := u.begunIn(object, m.ID()); begun != nil {
 		input = begun.types.Inputs[key]
 	} else if !missed && u.evolved[object].Abandoned == nil {
-		input = m.Result(cmp.Or(u.old.types.Omitted[object], u.old.types.Catalog, &recordtype.Catalog{}))
+		input = m.Result(cmp.Or(u.old.types.catalogOf(object), &recordtype.Catalog{}))
 	}
 	u.num.types.Inputs[key] = input
 	return input
@@ -113,7 +113,7 @@ func (u *evolution) restricted(object string, m *recordtype.Migration) *recordty
 	if m.Takes() == "" {
 		return m
 	}
-	old := cmp.Or(u.old.types.Omitted[object], u.old.types.Catalog, &recordtype.Catalog{})
+	old := cmp.Or(u.old.types.catalogOf(object), &recordtype.Catalog{})
 	parameter, id := object+" "+m.Takes(), object+" "+m.ID()
 	begun := u.begunIn(object, m.ID())
 	original, decided := cmp.Or(begun, u.old).types.Originals[parameter]

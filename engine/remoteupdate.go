@@ -111,7 +111,7 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 		}
 		return &Readings{}, err
 	}
-	u, err := c.compileUpdate(m, l, num, b, false)
+	u, err := c.compileUpdate(m, l, nil, num, b, false)
 	if err != nil {
 		return nil, err
 	}
@@ -208,8 +208,9 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 
 // compileUpdate compiles m as an update of a running module. l.After holds the old module's metadata, and local holds
 // the metadata in this process's store. The obsolete batch receives the deletion of the data that m no longer uses.
+// db is that store, or nil in a dry run.
 func (c *Router) compileUpdate(
-	m *Module, l Launch, local *numbers, obsolete *storage.Batch, journaled bool,
+	m *Module, l Launch, db *storage.DB, local *numbers, obsolete *storage.Batch, journaled bool,
 ) (*evolution, error) {
 	num, finished, err := readMetadata(m.Name, l.After)
 	if err != nil {
@@ -217,6 +218,9 @@ func (c *Router) compileUpdate(
 	}
 	num.options, num.local = local.options, local
 	num.addFacts(local)
+	if db != nil && local.fresh { // a restored store has rows, but no metadata yet
+		num.scanKeys(m, db)
+	}
 	if num.types.Catalog != nil {
 		num.types.Catalog.NoteUnchecked(local.types.Catalog, local.types.held)
 	}
@@ -253,7 +257,7 @@ func (c *Cluster) takeOver(
 	if err := local.findMissedMigrations(c.db, m.Name, l.After); err != nil {
 		return nil, err
 	}
-	u, err := c.compileUpdate(m, l, local, obsolete, c.cfg.Journal != nil)
+	u, err := c.compileUpdate(m, l, c.db, local, obsolete, c.cfg.Journal != nil)
 	if err != nil {
 		return nil, err
 	}

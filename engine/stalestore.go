@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"maps"
 	"math"
 	"strings"
@@ -65,7 +64,7 @@ func (n *numbers) findMissedMigrations(db *storage.DB, module string, after []by
 			}
 			if !progress.Done && it.First() {
 				n.types.Missed[name] = unresolvable
-				n.types.Omitted[name] = cmp.Or(n.types.Omitted[name], n.types.Catalog)
+				n.types.Omitted[name] = n.types.catalogOf(name)
 			}
 			if err := it.Close(); err != nil {
 				return err

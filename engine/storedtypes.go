@@ -2,7 +2,6 @@ package engine
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,7 +20,8 @@ import (
 type storedTypes struct {
 	// Catalog describes the code that last ran on the data. It is nil if that release did not describe types.
 	Catalog *recordtype.Catalog `json:"catalog"`
-	// Omitted holds the catalog of each object that a later launch did not declare, or could not read.
+	// Omitted holds the catalog of each object that a later launch did not declare, or could not read. An entry can
+	// be nil, like Catalog.
 	Omitted map[string]*recordtype.Catalog `json:"omitted,omitempty"`
 	// TrackedFrom is the number of the first object whose facts are complete. Earlier objects are sampled.
 	TrackedFrom int `json:"tracked_from,omitempty"`
@@ -43,6 +43,14 @@ type storedTypes struct {
 	held recordtype.Inventory
 	// sampled is set once held includes the samples, which the pause of an update need not repeat.
 	sampled bool
+}
+
+// catalogOf returns the catalog of the code that last ran on an object, or nil if that release did not describe types.
+func (s *storedTypes) catalogOf(object string) *recordtype.Catalog {
+	if c, omitted := s.Omitted[object]; omitted {
+		return c
+	}
+	return s.Catalog
 }
 
 // forget deletes what is known about a deleted object.
@@ -93,7 +101,7 @@ func (n *numbers) readFacts(db *storage.DB) error {
 			continue
 		}
 		facts := n.types.held.Of(name)
-		sampled := recordtype.Tracker{MapKeys: cmp.Or(n.types.Omitted[name], n.types.Catalog).MapKeys(name)}
+		sampled := recordtype.Tracker{MapKeys: n.types.catalogOf(name).MapKeys(name)}
 		untracked := object < n.types.TrackedFrom || sampled.MapKeys != nil && !n.types.MapsTracked[name]
 		initial, _ := n.shapes[name].Get("born") // the value of a partition that has never been written
 		sampled.Note(0, recordtype.Value, initial)
@@ -111,23 +119,33 @@ func (n *numbers) readFacts(db *storage.DB) error {
 	return nil
 }
 
-// readFactsFor is readFacts before m takes over the data. If m changes which unexported fields distinguish the keys of
-// a type, a sample could miss such a key, so readFactsFor scans the PStates that were written without facts.
+// readFactsFor is readFacts before m takes over the data.
 func (n *numbers) readFactsFor(m *Module, db *storage.DB) error {
-	if err := n.readFacts(db); err != nil || n.types.TrackedFrom == 0 {
+	if err := n.readFacts(db); err != nil {
 		return err
 	}
+	n.scanKeys(m, db)
+	return nil
+}
+
+// scanKeys reads the PStates that were written without facts, if m changes which unexported fields distinguish the keys
+// of a type. A sample could miss such a key.
+func (n *numbers) scanKeys(m *Module, db *storage.DB) {
+	if n.types.TrackedFrom == 0 {
+		return
+	}
 	catalog := m.types().catalog
-	for name, object := range n.objects {
-		changed := catalog.MarshaledChanges(cmp.Or(n.types.Omitted[name], n.types.Catalog))
-		if !isPState(name) || object >= n.types.TrackedFrom || len(changed) == 0 {
-			continue
-		}
-		for t := range n.tasks {
-			n.scan(db, name, t, changed)
+	for _, topology := range slices.Concat(m.Streams, m.Microbatches) {
+		for _, p := range topology.PStates {
+			changed := catalog.MarshaledChanges(n.types.catalogOf(p.Name))
+			if object, ok := n.objects[p.Name]; !ok || object >= n.types.TrackedFrom || len(changed) == 0 {
+				continue
+			}
+			for t := range n.tasks {
+				n.scan(db, p.Name, t, changed)
+			}
 		}
 	}
-	return nil
 }
 
 // scan adds the facts about those rows of a PState's partition that may contain one of the named record types. Like

@@ -155,7 +155,7 @@ func (c *typeCheck) checks() (out []objectCheck) {
 		if len(facts) == 0 && !missed && !baseline.Rehashed[name] {
 			return
 		}
-		old := cmp.Or(baseline.Omitted[name], baseline.Catalog, untyped)
+		old := cmp.Or(baseline.catalogOf(name), untyped)
 		check := recordtype.Check{
 			Object: name, Old: old, New: c.catalog, Retired: baseline.Retired[name], Keys: keys,
 			OldKeys: old.WithFields(oldKeys), PlacesData: placesData && c.prog.Tasks > 1, Confirmed: c.m.Confirmed[name],
@@ -288,7 +288,7 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	c.blockMissed(num, r)
 	for name := range num.shapes {
 		if !num.used[name] {
-			num.types.Omitted[name], r.pending[name] = cmp.Or(old.Omitted[name], old.Catalog), old.pending[name]
+			num.types.Omitted[name], r.pending[name] = old.catalogOf(name), old.pending[name]
 			if old.Retired[name] != nil {
 				r.retired[name] = old.Retired[name]
 			}

@@ -20,27 +20,41 @@ func openTags(t *testing.T) *Cluster {
 
 func nothingMore(*Setup) {}
 
+func wantKeysRefused(t *testing.T, c *Cluster) {
+	t.Helper()
+	err := c.Launch(t.Context(), tags.Elements(Object, nothingMore), Launch{Tasks: 1})
+	if err == nil || !strings.Contains(err.Error(), `setup.ConfirmTypeChange("$$posts", "key Tag")`) {
+		t.Fatalf("got %v, want a refusal", err)
+	}
+}
+
 // The only such key is outside the sample of the PState's rows.
 func TestKeyWithoutItsUnexportedFields(t *testing.T) {
 	find := func(tag tags.Tag) []Nav { return Path(Key(tags.Middle, "tags"), SetElem(tag), Key("id")) }
-	refused := func(t *testing.T) *Cluster {
-		c := openTags(t)
-		err := c.Launch(t.Context(), tags.Elements(Object, nothingMore), Launch{Tasks: 1})
-		if err == nil || !strings.Contains(err.Error(), `setup.ConfirmTypeChange("$$posts", "key Tag")`) {
-			t.Fatalf("got %v, want a refusal", err)
-		}
-		return c
-	}
 
 	t.Run("confirmed", func(t *testing.T) {
-		c := refused(t)
+		c := openTags(t)
+		wantKeysRefused(t, c)
 		launch(t, c, 1, tags.Elements(Object, func(setup *Setup) { setup.ConfirmTypeChange("$$posts", "key Tag") }))
 		update(t, c, tags.Elements(Object, nothingMore))
 		checkSelect(t, c, "Elements", "$$posts", L{1500}, find(tags.Tag{ID: tags.Middle})...)
 	})
 
+	t.Run("omitted at first", func(t *testing.T) {
+		dir := unpackArchive(t, "second/tags") + "/library"
+		c := NewCluster(OnDisk(dir))
+		launch(t, c, 1, Module("Elements", func(setup *Setup, _ *Topologies) { setup.DeclareTypes(tags.Tag{}) }))
+		if err := c.Close(); err != nil {
+			t.Fatal(err)
+		}
+		c = NewCluster(OnDisk(dir))
+		defer c.Close()
+		wantKeysRefused(t, c)
+	})
+
 	t.Run("migrated", func(t *testing.T) {
-		c := refused(t)
+		c := openTags(t)
+		wantKeysRefused(t, c)
 		restore := func(post *Record) any {
 			if post.Get("tags") == nil {
 				return post
