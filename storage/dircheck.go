@@ -46,17 +46,23 @@ func checkDirectory(files vfs.FS, dir string, names []string) error {
 	if err := cmp.Or(checkForeignData(files, dir, names), checkManifestMarker(names)); err != nil {
 		return err
 	}
-	// In an existing store, a SYNCED file of another size is a damaged one.
-	info, err := files.Stat(files.PathJoin(dir, SyncedFile))
-	if err == nil && info.Size() != 0 && info.Size() != syncedSize && !slices.ContainsFunc(names, isManifestMarker) {
-		return foreignFileError(SyncedFile)
+	exists := slices.ContainsFunc(names, isManifestMarker)
+	if !exists && slices.Contains(names, "CURRENT") { // Pebble would report a store in an obsolete format
+		return foreignFileError("CURRENT")
+	}
+	// An existing store can have a damaged SYNCED file. If the store is from v0.3.0 or earlier, it has none of its own.
+	path := files.PathJoin(dir, SyncedFile)
+	if info, err := files.Stat(path); err == nil && info.Size() != 0 && info.Size() != syncedSize {
+		if head := beginning(files, path); !exists || len(head) > syncedHeader && !bytes.Contains(head, []byte{0}) {
+			return foreignFileError(SyncedFile)
+		}
 	}
 	return nil
 }
 
 func foreignFileError(name string) error {
-	return fmt.Errorf("%s is not one of the store's files, but its name is like theirs, so the store could delete or "+
-		"overwrite it: move the file, or use another directory; the directory was not modified", name)
+	return fmt.Errorf("%s is not one of the store's files, but its name is like theirs, so the store could misread, "+
+		"delete or overwrite it: move the file, or use another directory; the directory was not modified", name)
 }
 
 func isManifestMarker(name string) bool { return strings.HasPrefix(name, markerPrefix+"manifest.") }

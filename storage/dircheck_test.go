@@ -39,6 +39,7 @@ func TestOtherFilesAreKept(t *testing.T) {
 		{"OPTIONS-1", line, true},
 		{"temporary.1.dbtmp", line, true},
 		{"LOCK", "4711", true},
+		{"SYNCED", line, true},
 	} {
 		for _, exists := range []bool{false, true} {
 			dir := t.TempDir()
@@ -66,7 +67,7 @@ func TestOtherFilesAreKept(t *testing.T) {
 
 // A new store is refused even if the file could be a damaged one of its own.
 func TestNewStoreKeepsFilesWithItsNames(t *testing.T) {
-	for _, name := range []string{"SYNCED", "000002.log", "000005.sst"} {
+	for _, name := range []string{"SYNCED", "CURRENT", "000002.log", "000005.sst"} {
 		dir := t.TempDir()
 		ok(t, os.WriteFile(filepath.Join(dir, name), []byte{0, 1}, 0o600))
 		if _, err := Open(Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), name) {
