@@ -190,6 +190,12 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 	case p == nil:
 	case c.Pending[f]:
 		return p
+	case c.hidesImplementation(f, s):
+		return nil
+	case s.old == nil && c.mayHideAnonymous(s):
+		p.Uncertain, p.Damages = true, false
+		p.Do += " (if the stored struct is unchanged, and only a function's body has it, add it to setup.DeclareTypes)"
+		return p
 	case s.old == nil:
 		p.Damages = false
 		// A version that wrote such keys would have left one that fits.

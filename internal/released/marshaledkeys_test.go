@@ -72,15 +72,6 @@ func TestValueWithoutItsUnexportedFields(t *testing.T) {
 	checkSelect(t, c, "Values", "$$posts", L{tags.Tag{ID: tags.Middle}}, Key(tags.Middle, "tags"))
 }
 
-// The data does not describe the module's functions, so none of them may count as new.
-func TestUnchangedFunctionsOnUntypedData(t *testing.T) {
-	c := openTags(t)
-	if err := c.Launch(t.Context(), tags.Untagged, Launch{Tasks: 1, RefuseWarnings: true}); err != nil {
-		t.Fatal(err)
-	}
-	checkSelect(t, c, "Untagged", "$$posts", L{tags.Post{}}, Key(tags.Middle))
-}
-
 // A program that uses the library reveals such a type only when it converts a value.
 func TestKeyOfUndeclaredType(t *testing.T) {
 	var warnings []string

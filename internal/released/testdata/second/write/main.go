@@ -21,7 +21,9 @@ func check(err error) {
 
 func main() {
 	ctx, c := context.Background(), NewCluster(OnDisk(os.Args[1]))
-	for _, m := range []*ModuleDef{tags.Elements(Object, func(*Setup) {}), tags.Values, tags.Untagged, tags.Hidden} {
+	for _, m := range []*ModuleDef{
+		tags.Elements(Object, func(*Setup) {}), tags.Values, tags.Untagged, tags.Hidden, tags.Drawings, tags.Pairs,
+	} {
 		check(c.Launch(ctx, m, Launch{Tasks: 1}))
 	}
 	store := func(module string, id int) {
@@ -31,7 +33,7 @@ func main() {
 	for id := range tags.Rows {
 		store("Elements", id)
 	}
-	for _, module := range []string{"Values", "Untagged", "Hidden"} {
+	for _, module := range []string{"Values", "Untagged", "Hidden", "Drawings", "Pairs"} {
 		store(module, tags.Middle)
 	}
 	check(c.Close())
