@@ -1,9 +1,7 @@
 package storage
 
 import (
-	"bytes"
 	"cmp"
-	"context"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -11,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -38,24 +37,21 @@ func checkDirectory(files vfs.FS, dir string, names []string) error {
 	if info, err := files.Stat(files.PathJoin(dir, lockFile)); err == nil && info.Size() > 0 {
 		return foreignFileError(lockFile)
 	}
+	exists := slices.ContainsFunc(names, isManifestMarker)
 	for _, name := range names {
-		if claimedName.MatchString(name) && !generatedName.MatchString(name) {
+		// Pebble takes CURRENT for the sign of a store in an obsolete format.
+		if claimedName.MatchString(name) && !generatedName.MatchString(name) || name == "CURRENT" && !exists {
 			return foreignFileError(name)
 		}
 	}
 	if err := cmp.Or(checkForeignData(files, dir, names), checkManifestMarker(names)); err != nil {
 		return err
 	}
-	exists := slices.ContainsFunc(names, isManifestMarker)
-	if !exists && slices.Contains(names, "CURRENT") { // Pebble would report a store in an obsolete format
-		return foreignFileError("CURRENT")
-	}
 	// An existing store can have a damaged SYNCED file. If the store is from v0.3.0 or earlier, it has none of its own.
-	path := files.PathJoin(dir, SyncedFile)
-	if info, err := files.Stat(path); err == nil && info.Size() != 0 && info.Size() != syncedSize {
-		if head := beginning(files, path); !exists || len(head) > syncedHeader && !bytes.Contains(head, []byte{0}) {
-			return foreignFileError(SyncedFile)
-		}
+	const checksumAndFormat = 5
+	head := beginning(files, files.PathJoin(dir, SyncedFile))
+	if isText(head, checksumAndFormat) || !exists && len(head) != 0 && len(head) != syncedSize {
+		return foreignFileError(SyncedFile)
 	}
 	return nil
 }
@@ -86,26 +82,29 @@ func checkManifestMarker(names []string) error {
 // files share one sequence of numbers, so the real lead is small.
 const maxLead = 10_000
 
-// checkForeignData returns an error if dir has another program's file, such as 20270110.log, that Pebble would take for
-// a write-ahead log or a table, and delete. It never reports a valid table, or a log that the SYNCED file lists or that
-// begins with its own record.
+// checkForeignData returns an error if dir has another program's file, such as 20270110.log, whose name the store could
+// have generated. Such a file is recognized by its large number or, if it is named like a log, by its text.
 func checkForeignData(files vfs.FS, dir string, names []string) error {
 	tracked := synced{d: &disk{FS: files, dir: dir}}
 	_, _ = tracked.load() // opening the store reports an error
-	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !dataFileName.MatchString(name) })
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !generatedName.MatchString(name) })
 	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(fileNumber(b), fileNumber(a)) })
 	var newest uint64 // among the files that are certainly the store's
 	for _, name := range names {
-		number, path, isOwn := fileNumber(name), files.PathJoin(dir, name), true
+		number, path := fileNumber(name), files.PathJoin(dir, name)
+		isOwn := slices.ContainsFunc(tracked.extents, func(e extent) bool { return e.name() == name })
 		switch {
-		case strings.HasSuffix(name, ".sst"):
-			isOwn = number > newest && isTable(files, path) // older tables need not be read
-		case strings.HasSuffix(name, ".log") &&
-			!slices.ContainsFunc(tracked.extents, func(e extent) bool { return e.name() == name }):
+		case isOwn:
+		case strings.HasSuffix(name, ".log"):
 			head := beginning(files, path)
-			if isOwn = beginsLog(head, uint32(number)); !isOwn && isText(head) {
+			if isOwn = beginsLog(head, uint32(number)); !isOwn && isText(head, oldLogHeader) {
 				return foreignFileError(name)
 			}
+		case number <= newest: // the file need not be read
+		case strings.HasSuffix(name, ".sst"):
+			isOwn = isTable(files, path)
+		case strings.HasPrefix(name, manifestPrefix):
+			isOwn = parseChunk(beginning(files, path), 0).size > 0
 		}
 		if isOwn {
 			newest = max(newest, number)
@@ -117,16 +116,28 @@ func checkForeignData(files vfs.FS, dir string, names []string) error {
 	return nil
 }
 
-// fileNumber returns the number in a name that dataFileName matches.
+// fileNumber returns the number in a name that generatedName matches.
 func fileNumber(name string) uint64 {
-	digits, _, _ := strings.Cut(strings.TrimPrefix(name, manifestPrefix), ".")
+	digits := strings.TrimFunc(name, func(r rune) bool { return !unicode.IsDigit(r) })
 	number, _ := strconv.ParseUint(digits, 10, 64) // the maximum if it is out of range
 	return number
 }
 
+// isTable reports whether a file ends like one of Pebble's tables. Pebble's reader can panic for another program's.
 func isTable(files vfs.FS, path string) bool {
-	table, err := openTable(context.Background(), files, path)
-	return err == nil && table.Close() == nil
+	const magic = "\xf0\x9f\xaa\xb3\xf0\x9f\xaa\xb3"
+	f, err := files.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil || info.Size() < int64(len(magic)) {
+		return false
+	}
+	end := make([]byte, len(magic))
+	_, err = f.ReadAt(end, info.Size()-int64(len(magic)))
+	return err == nil && string(end) == magic
 }
 
 // beginning returns the first block of a file. It returns nil for an unreadable file, which Pebble then reports.
@@ -145,7 +156,9 @@ func beginsLog(b []byte, logNum uint32) bool {
 	return len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b[7:]) == logNum || endsLog(b, logNum)
 }
 
-// isText reports whether b holds lines of text. A log does not, because its first record has a zero byte.
-func isText(b []byte) bool {
-	return len(b) > logHeader && bytes.Contains(b, []byte("\n")) && !bytes.Contains(b, []byte{0})
+// isText reports whether b holds only text, which may be colored. No log or SYNCED file does, because each has a
+// control character in its header. A file that is shorter than that header does not count as text either.
+func isText(b []byte, header int) bool {
+	isBinary := func(c byte) bool { return c < ' ' && c != '\x1b' && !unicode.IsSpace(rune(c)) || c == 0xff }
+	return len(b) >= header && !slices.ContainsFunc(b, isBinary)
 }

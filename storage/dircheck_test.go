@@ -36,10 +36,14 @@ func TestOtherFilesAreKept(t *testing.T) {
 		{"123.blob", line, true},
 		{"000123.blob", line, true},
 		{"MANIFEST-1", line, true},
+		{"MANIFEST-20270110", line, true},
 		{"OPTIONS-1", line, true},
+		{"OPTIONS-20270110", line, true},
+		{"temporary.20270110.dbtmp", line, true},
 		{"temporary.1.dbtmp", line, true},
 		{"LOCK", "4711", true},
-		{"SYNCED", line, true},
+		{"SYNCED", "2027-01-10\n", true},
+		{"SYNCED", strings.Repeat("a", syncedSize), true},
 	} {
 		for _, exists := range []bool{false, true} {
 			dir := t.TempDir()

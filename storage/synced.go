@@ -31,7 +31,6 @@ import (
 const (
 	syncedFormat = 1
 	syncedSize   = 512
-	syncedHeader = 15 // the bytes before the extents
 	syncedDelay  = 250 * time.Millisecond
 	// The SYNCED file lists at most this many logs and manifests. That is enough for all unflushed logs, and for both
 	// the old and the new manifest while one replaces the other.
@@ -164,7 +163,7 @@ func (s *synced) load() (upToDate bool, err error) {
 		return false, nil
 	}
 	s.torn, upToDate = b[5] != 0, s.boot != 0 && s.boot == binary.LittleEndian.Uint64(b[7:])
-	for count, b := b[6], b[syncedHeader:]; count > 0 && len(b) >= 17; count, b = count-1, b[17:] {
+	for count, b := b[6], b[15:]; count > 0 && len(b) >= 17; count, b = count-1, b[17:] {
 		s.extents = append(s.extents, extent{
 			b[0] != 0, binary.LittleEndian.Uint64(b[1:]), int64(binary.LittleEndian.Uint64(b[9:])),
 		})
