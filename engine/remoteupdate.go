@@ -251,6 +251,9 @@ func (c *Router) compileUpdate(
 func (c *Cluster) takeOver(
 	m *Module, l Launch, local *numbers, leftovers, obsolete *storage.Batch,
 ) (*evolution, error) {
+	if previous := local.types.Unsettled; previous != nil { // the last update may have been rolled back
+		local.types.Catalog.Marshaled = previous.Marshaled
+	}
 	if err := local.readFactsFor(m, c.db); err != nil {
 		return nil, err
 	}
@@ -282,6 +285,15 @@ func (c *Cluster) takeOver(
 		}
 	}
 	return u, nil
+}
+
+// postponeKeyChanges keeps the store's keys from counting as checked until Settle applies the batch. After a rollback,
+// the migration that the check has relied on would never run.
+func (u *evolution) postponeKeyChanges(settle *storage.Batch) {
+	if previous := u.num.local.types.Catalog; len(u.catalog.MarshaledChanges(previous)) > 0 {
+		u.num.save(settle, u.m.Name)
+		u.num.types.Unsettled = previous.OnlyMarshaled()
+	}
 }
 
 // readMetadata decodes the result of ModuleMetadata. It returns the numbers that identify the module and its objects in

@@ -192,16 +192,13 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 		return p
 	case c.hidesImplementation(f, s):
 		return nil
-	case s.old == nil && c.mayHideAnonymous(s):
-		p.Uncertain, p.Damages = true, false
-		p.Do += " (if the stored struct is unchanged, and only a function's body has it, add it to setup.DeclareTypes)"
-		return p
 	case s.old == nil:
 		p.Damages = false
 		// A version that wrote such keys would have left one that fits.
 		p.Uncertain = f.Role < Key || f.Field != "" || slices.ContainsFunc(s.all.named(f.Record.Name), func(o *shape) bool {
 			return c.New.misfit(o.next, Fact{Record: o.record}, true) == nil
 		})
+		c.allowForHiddenStruct(p, s)
 		return p
 	case c.Old.misfit(s.old, f, c.wasKey(f)) == nil,
 		// A field that was removed can return with a type that does not fit its stored values.

@@ -19,10 +19,13 @@ func (c *Check) hidesImplementation(f Fact, s *shape) bool {
 	return t != nil && t.Interface != "" && c.New.Structs[f.Inner.Name] == nil && value.GoTypes(f.Inner.Name) == nil
 }
 
-// mayHideAnonymous reports whether a hidden struct may have made the anonymous records of a shape. Its next struct is
-// then unrelated, and only a parameter of some function.
-func (c *Check) mayHideAnonymous(s *shape) bool {
+// allowForHiddenStruct adjusts a problem with anonymous records that a hidden struct may have made. The shape's next
+// struct would then be unrelated, which is likely if functions only take it.
+func (c *Check) allowForHiddenStruct(p *Problem, s *shape) {
+	if s.record.Name != anonymous || c.New.Complete || c.Old.Format > 0 {
+		return
+	}
 	makes := func(r Ref) bool { return r.Usage != Takes && r.is(anonymous, s.next) }
-	return s.record.Name == anonymous && !c.New.Complete && c.Old.Format == 0 &&
-		!slices.ContainsFunc(c.New.refsIn(scope{object: c.Object}), makes)
+	p.Uncertain = p.Uncertain || !slices.ContainsFunc(c.New.refsIn(scope{object: c.Object}), makes)
+	p.Do += " (if the stored struct is unchanged, and only a function's body has it, add it to setup.DeclareTypes)"
 }

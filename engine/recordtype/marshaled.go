@@ -51,6 +51,9 @@ func (c *Catalog) MarshaledChanges(old *Catalog) []string {
 	return slices.Sorted(maps.Keys(changed))
 }
 
+// OnlyMarshaled returns a catalog with nothing but the Marshaled of c, which may be nil.
+func (c *Catalog) OnlyMarshaled() *Catalog { return &Catalog{Marshaled: c.marshaledOrNil()} }
+
 func (c *Catalog) marshaledOrNil() map[string]int {
 	if c == nil {
 		return nil

@@ -1,11 +1,14 @@
 package released
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/released/testdata/second/tags"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -19,6 +22,13 @@ func openTags(t *testing.T) *Cluster {
 }
 
 func nothingMore(*Setup) {}
+
+var migratedElements = tags.Elements(Migrated(Object, "notes", func(post *Record) any {
+	if post.Get("tags") == nil {
+		return post
+	}
+	return tags.Post{Tags: Set{tags.New(tags.Middle)}}
+}), nothingMore)
 
 func wantKeysRefused(t *testing.T, c *Cluster) {
 	t.Helper()
@@ -55,15 +65,53 @@ func TestKeyWithoutItsUnexportedFields(t *testing.T) {
 	t.Run("migrated", func(t *testing.T) {
 		c := openTags(t)
 		wantKeysRefused(t, c)
-		restore := func(post *Record) any {
-			if post.Get("tags") == nil {
-				return post
-			}
-			return tags.Post{Tags: Set{tags.New(tags.Middle)}}
-		}
-		launch(t, c, 1, tags.Elements(Migrated(Object, "notes", restore), nothingMore))
+		launch(t, c, 1, migratedElements)
 		checkSelect(t, c, "Elements", "$$posts", L{1500}, find(tags.New(tags.Middle))...)
 	})
+}
+
+// A worker's keys count as checked only once the update that migrates them can no longer be rolled back.
+func TestRolledBackMigrationOfKeys(t *testing.T) {
+	dir := unpackArchive(t, "second/tags") + "/library"
+	withWorker := func(cfg engine.Config, use func(w *engine.Cluster) error) error {
+		cfg.Dir = dir
+		w, err := engine.New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return errors.Join(use(w), w.Close())
+	}
+	var after []byte
+	readMetadata := func(w *engine.Cluster) (err error) {
+		after, err = w.ModuleMetadata(t.Context(), "Elements")
+		return err
+	}
+	start := func(def *ModuleDef) func(w *engine.Cluster) error {
+		return func(w *engine.Cluster) error {
+			m, err := ramabridge.Module(def)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return w.Launch(t.Context(), m, engine.Launch{Tasks: 1, Threads: 1, After: after})
+		}
+	}
+	provisional := engine.Config{Hold: make(chan struct{})}
+	unchanged := tags.Elements(Object, nothingMore)
+	if err := errors.Join(withWorker(engine.Config{}, readMetadata),
+		withWorker(provisional, start(migratedElements))); err != nil {
+		t.Fatal(err)
+	}
+	if err := withWorker(engine.Config{}, start(unchanged)); err == nil || !strings.Contains(err.Error(), "key Tag") {
+		t.Fatalf("after the rollback: got %v, want a refusal", err)
+	}
+
+	confirmed := tags.Elements(Object, func(setup *Setup) { setup.ConfirmTypeChange("$$posts", "key Tag") })
+	err := withWorker(provisional, func(w *engine.Cluster) error {
+		return errors.Join(start(confirmed)(w), w.Settle("Elements"), readMetadata(w))
+	})
+	if err := errors.Join(err, withWorker(engine.Config{}, start(unchanged))); err != nil {
+		t.Errorf("after a settled update: %v", err)
+	}
 }
 
 func TestValueWithoutItsUnexportedFields(t *testing.T) {
