@@ -3,6 +3,7 @@ package storage
 import (
 	"cmp"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
@@ -87,6 +88,7 @@ const maxLead = 10_000
 func checkForeignData(files vfs.FS, dir string, names []string) error {
 	tracked := synced{d: &disk{FS: files, dir: dir}}
 	_, _ = tracked.load() // opening the store reports an error
+	markers := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !isManifestMarker(name) })
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !generatedName.MatchString(name) })
 	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(fileNumber(b), fileNumber(a)) })
 	var newest uint64 // among the files that are certainly the store's
@@ -104,16 +106,21 @@ func checkForeignData(files vfs.FS, dir string, names []string) error {
 		case strings.HasSuffix(name, ".sst"):
 			isOwn = isTable(files, path)
 		case strings.HasPrefix(name, manifestPrefix):
-			isOwn = parseChunk(beginning(files, path), 0).size > 0
+			isOwn = slices.ContainsFunc(markers, func(marker string) bool { return strings.HasSuffix(marker, name) }) ||
+				parseChunk(beginning(files, path), 0).size > 0
 		}
 		if isOwn {
 			newest = max(newest, number)
 		}
 	}
-	if len(names) > 0 && fileNumber(names[0])-newest > maxLead {
-		return foreignFileError(names[0])
+	if len(names) == 0 || fileNumber(names[0])-newest <= maxLead {
+		return nil
 	}
-	return nil
+	f, err := files.Open(files.PathJoin(dir, names[0]))
+	if err != nil { // an unreadable file may be the store's
+		return explainOpen(err)
+	}
+	return errors.Join(foreignFileError(names[0]), f.Close())
 }
 
 // fileNumber returns the number in a name that generatedName matches.

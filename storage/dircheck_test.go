@@ -3,12 +3,14 @@ package storage
 import (
 	"encoding/binary"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
@@ -98,6 +100,20 @@ func TestLargeTableNumbers(t *testing.T) {
 	ok(t, os.Rename(tables[0], filepath.Join(dir, "20270110.sst")))
 	ok(t, os.WriteFile(filepath.Join(dir, "20270111.sst"), []byte("incomplete"), 0o600))
 	ok(t, checkForeignData(vfs.Default, dir, []string{"MANIFEST-000001", "20270110.sst", "20270111.sst"}))
+}
+
+// The store's own files must not be called foreign because they cannot be read.
+func TestUnreadableLargeNumbers(t *testing.T) {
+	dir := t.TempDir()
+	names := []string{"MANIFEST-020000", "020003.sst", "marker.manifest.000002.MANIFEST-020000"}
+	for _, name := range names {
+		ok(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
+	}
+	ok(t, checkForeignData(vfs.Default, dir, names))
+	denied := errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(errorfs.Op) error { return fs.ErrPermission }))
+	if err := checkForeignData(denied, dir, append(names, "040000.sst")); !errors.Is(err, fs.ErrPermission) {
+		t.Errorf("got %v", err)
+	}
 }
 
 // If compactions have deleted all recent tables, a store's logs are its only files with large numbers.
