@@ -182,6 +182,21 @@ func askOldVersion[T any](request func(ctx context.Context) (T, error)) (zero T,
 	}
 }
 
+// MarkFinal records that an update can no longer be rolled back. Call it before you close Config.Hold.
+func (c *Cluster) MarkFinal(module string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	num, err := loadNumbers(c.db, module)
+	if err != nil || num.types.Provisional == nil {
+		return err
+	}
+	num.types.Provisional = nil
+	b := c.db.NewBatch()
+	defer b.Close()
+	num.save(b, module)
+	return c.db.Apply(b)
+}
+
 // Settle finishes an update in which new worker processes replaced the old ones. It deletes the data that the update
 // has made obsolete. Call it after all of the module's new workers are running.
 func (c *Cluster) Settle(module string) error {
@@ -251,7 +266,7 @@ func (c *Router) compileUpdate(
 func (c *Cluster) takeOver(
 	m *Module, l Launch, local *numbers, leftovers, obsolete *storage.Batch,
 ) (*evolution, error) {
-	if previous := local.types.Unsettled; previous != nil { // the last update may have been rolled back
+	if previous := local.types.Provisional; previous != nil { // the last update may have been rolled back
 		local.types.Catalog.Marshaled = previous.Marshaled
 	}
 	if err := local.readFactsFor(m, c.db); err != nil {
@@ -287,12 +302,11 @@ func (c *Cluster) takeOver(
 	return u, nil
 }
 
-// postponeKeyChanges keeps the store's keys from counting as checked until Settle applies the batch. After a rollback,
-// the migration that the check has relied on would never run.
-func (u *evolution) postponeKeyChanges(settle *storage.Batch) {
+// postponeKeyChanges keeps the store's keys from counting as checked until MarkFinal. After a rollback, the migration
+// that the check has relied on would never run.
+func (u *evolution) postponeKeyChanges() {
 	if previous := u.num.local.types.Catalog; len(u.catalog.MarshaledChanges(previous)) > 0 {
-		u.num.save(settle, u.m.Name)
-		u.num.types.Unsettled = previous.OnlyMarshaled()
+		u.num.types.Provisional = previous.OnlyMarshaled()
 	}
 }
 

@@ -23,8 +23,8 @@ type storedTypes struct {
 	// Omitted holds the catalog of each object that a later launch did not declare, or could not read. An entry can
 	// be nil, like Catalog.
 	Omitted map[string]*recordtype.Catalog `json:"omitted,omitempty"`
-	// Unsettled holds the Marshaled of the previous catalog, while an update that changes it can be rolled back.
-	Unsettled *recordtype.Catalog `json:"unsettled,omitempty"`
+	// Provisional holds the Marshaled of the previous catalog, while an update that changes it can be rolled back.
+	Provisional *recordtype.Catalog `json:"provisional,omitempty"`
 	// TrackedFrom is the number of the first object whose facts are complete. Earlier objects are sampled.
 	TrackedFrom int `json:"tracked_from,omitempty"`
 	// Retired holds, for each object, the last structs of the stored types that the code no longer has.

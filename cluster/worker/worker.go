@@ -123,7 +123,13 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		First: cfg.Incarnation << 13, Failed: cfg.Failed, Epoch: depot.NewEpoch(w.began.UnixMilli(), rand.Uint64()),
 	}
 	hold := make(chan struct{})
-	if w.release = sync.OnceFunc(func() { close(hold) }); cfg.Provisional {
+	w.release = sync.OnceFunc(func() {
+		if err := w.engine.MarkFinal(m.Name); err != nil {
+			cfg.Report(err)
+		}
+		close(hold)
+	})
+	if cfg.Provisional {
 		config.Hold = hold
 	}
 	cfg.Memory.setLimits(&config, w.useBudget(l.Threads), cfg.RowCache)

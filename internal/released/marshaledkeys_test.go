@@ -107,10 +107,10 @@ func TestRolledBackMigrationOfKeys(t *testing.T) {
 
 	confirmed := tags.Elements(Object, func(setup *Setup) { setup.ConfirmTypeChange("$$posts", "key Tag") })
 	err := withWorker(provisional, func(w *engine.Cluster) error {
-		return errors.Join(start(confirmed)(w), w.Settle("Elements"), readMetadata(w))
+		return errors.Join(start(confirmed)(w), w.MarkFinal("Elements"), readMetadata(w))
 	})
 	if err := errors.Join(err, withWorker(engine.Config{}, start(unchanged))); err != nil {
-		t.Errorf("after a settled update: %v", err)
+		t.Errorf("after a final update: %v", err)
 	}
 }
 
