@@ -231,6 +231,18 @@ func TestIntoFollowsThePath(t *testing.T) {
 	}
 }
 
+func TestRecordAsReadsASetAsAMap(t *testing.T) {
+	type stored struct{ Tags, Done any }
+	got := struct {
+		Tags, Done map[string]bool
+		Own        int
+	}{Own: 7}
+	err := Value(stored{Set{"a"}, L{"b"}}).(*Record).As(&got)
+	if err != nil || !got.Tags["a"] || !got.Done["b"] || got.Own != 7 {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
+
 func TestRecordAsRefusesALoss(t *testing.T) {
 	type stored struct {
 		At   int

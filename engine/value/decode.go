@@ -22,6 +22,8 @@ type Decoder struct {
 	// Doubt, if set, receives the first sign that a result is not what the caller meant, with a phrase for what the
 	// decoder did about it. If Doubt is nil, such a sign is an error.
 	Doubt func(action string, cause error)
+
+	ownKeysOnly bool // a field without its own key keeps its value, as with Into
 }
 
 // Shape is what a schema declares about a value.

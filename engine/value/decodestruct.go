@@ -108,6 +108,8 @@ func (d *decoding) decodeStruct(dst place, v any, s Shape) error {
 			if err := d.part(dst.field(i), e, shapeAt(s, key), t, i); err != nil {
 				return within("."+key, err)
 			}
+		} else if d.ownKeysOnly {
+			continue
 		} else if found, err = d.decodeLoosely(dst, i, m, s, possible); err != nil {
 			return err
 		} else if !found && checked && !namesAny(possible, t, i) {

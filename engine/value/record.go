@@ -175,7 +175,14 @@ func (r *Record) Map() *Map {
 
 // As fills the struct, or whatever else, that dst points to. A field of the struct without a
 // field in the record keeps its value.
-func (r *Record) As(dst any) error { return Into(r, dst) }
+func (r *Record) As(dst any) error {
+	err := Into(r, dst)
+	// Only a Decoder reads a list or a set as a map[T]bool. Like Into, it must accept a struct that matches no key.
+	if err != nil && (Decoder{ownKeysOnly: true, Doubt: func(string, error) {}}).Decode(r, dst) == nil {
+		return nil
+	}
+	return err
+}
 
 // String prints the record in order of declaration.
 func (r *Record) String() string { return String(r) }
