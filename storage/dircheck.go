@@ -99,7 +99,8 @@ func checkForeignData(files vfs.FS, dir string, names []string) error {
 		case isOwn:
 		case strings.HasSuffix(name, ".log"):
 			head := beginning(files, path)
-			if isOwn = beginsLog(head, uint32(number)); !isOwn && isText(head, oldLogHeader) {
+			isOwn = beginsLog(head, uint32(number))
+			if !isOwn && isText(head, oldLogHeader) {
 				return foreignFileError(name)
 			}
 		case number <= newest: // the file need not be read
