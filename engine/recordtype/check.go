@@ -198,7 +198,7 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 		p.Uncertain = f.Role < Key || f.Field != "" || slices.ContainsFunc(s.all.named(f.Record.Name), func(o *shape) bool {
 			return c.New.misfit(o.next, Fact{Record: o.record}, true) == nil
 		})
-		c.allowForHiddenStruct(p, s)
+		p.Do += c.hiddenStructAdvice(f)
 		return p
 	case c.Old.misfit(s.old, f, c.wasKey(f)) == nil,
 		// A field that was removed can return with a type that does not fit its stored values.

@@ -23,5 +23,7 @@ func pairs(in struct{ ID int }) any { return Set{struct{ ID, Twice int }{in.ID, 
 
 func input(id int) any { return M{"id": id} }
 
-// Pairs stores an anonymous struct as a set element, and has a function that takes another one.
-var Pairs = posts("Pairs", Object, Call(pairs, Call(input, "*id")), func(*Setup) {})
+// Pairs stores an anonymous struct as a set element, and has a function that takes another one. more adds declarations.
+func Pairs(more func(*Setup)) *ModuleDef {
+	return posts("Pairs", Object, Call(pairs, Call(input, "*id")), more)
+}

@@ -21,8 +21,9 @@ func check(err error) {
 
 func main() {
 	ctx, c := context.Background(), NewCluster(OnDisk(os.Args[1]))
+	nothing := func(*Setup) {}
 	for _, m := range []*ModuleDef{
-		tags.Elements(Object, func(*Setup) {}), tags.Values, tags.Untagged, tags.Hidden, tags.Drawings, tags.Pairs,
+		tags.Elements(Object, nothing), tags.Values, tags.Untagged, tags.Hidden, tags.Drawings, tags.Pairs(nothing),
 	} {
 		check(c.Launch(ctx, m, Launch{Tasks: 1}))
 	}
